@@ -7,12 +7,11 @@ interface Change {
   readonly value: Uint8Array | undefined;
 }
 
-/** Changes that are not written yet, by bucket and key. A later change of the same key replaces the earlier one. */
+/** Changes that are not written yet, by bucket and in their order. Few have the same key: most are revisions. */
 export class PendingChanges {
-  readonly #byBucket = new Map<BucketName, Map<string, Change>>();
+  readonly #byBucket = new Map<BucketName, Change[]>();
   #count = 0;
 
-  /** The number of calls of `add`, including changes that were replaced later. */
   get count(): number {
     return this.#count;
   }
@@ -21,22 +20,22 @@ export class PendingChanges {
   add(bucket: BucketName, key: Uint8Array, value: Uint8Array | undefined): void {
     let changes = this.#byBucket.get(bucket);
     if (!changes) {
-      changes = new Map<string, Change>();
+      changes = [];
       this.#byBucket.set(bucket, changes);
     }
-    changes.set(Buffer.from(key).toString('latin1'), { key, value });
+    changes.push({ key, value });
     this.#count += 1;
   }
 
   writeTo(root: WriteBucket): void {
     for (const name of BUCKETS) {
       const changes = this.#byBucket.get(name);
-      if (changes) write(root.bucketOrCreate(name), changes.values());
+      if (changes) write(root.bucketOrCreate(name), changes);
     }
   }
 }
 
-function write(bucket: WriteBucket, changes: Iterable<Change>): void {
+function write(bucket: WriteBucket, changes: readonly Change[]): void {
   for (const { key, value } of changes) {
     if (value === undefined) bucket.delete(key);
     else bucket.put(key, value);

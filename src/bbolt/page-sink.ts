@@ -8,7 +8,7 @@ const FIRST_BUFFER_SIZE = 64 * 1024;
 export class PageSink {
   readonly pageSize: number;
   readonly #file: File;
-  #buffer: Buffer = Buffer.alloc(FIRST_BUFFER_SIZE);
+  #buffer: Buffer = Buffer.allocUnsafe(FIRST_BUFFER_SIZE);
   /** The number of buffered bytes. */
   #used = 0;
   /** The file offset of the buffer's first byte. */
@@ -34,11 +34,11 @@ export class PageSink {
     const length = pages * this.pageSize;
     if (this.#used + length > this.#buffer.length) {
       this.flush();
-      const isSmall = this.#buffer.length < Math.max(length, BUFFER_SIZE);
-      if (isSmall) this.#buffer = Buffer.alloc(Math.max(length, BUFFER_SIZE));
+      const wanted = Math.max(length, Math.min(2 * this.#buffer.length, BUFFER_SIZE));
+      if (wanted !== this.#buffer.length) this.#buffer = Buffer.allocUnsafe(wanted);
     }
     const id = this.#nextId;
-    fill(this.#buffer.subarray(this.#used, this.#used + length), id, pages - 1);
+    fill(this.#buffer.subarray(this.#used, this.#used + length).fill(0), id, pages - 1);
     this.#used += length;
     this.#nextId += pages;
     return id;
@@ -50,7 +50,5 @@ export class PageSink {
     writeFully(this.#file, this.#buffer.subarray(0, this.#used), this.#position);
     this.#position += this.#used;
     this.#used = 0;
-    if (this.#buffer.length > BUFFER_SIZE) this.#buffer = Buffer.alloc(BUFFER_SIZE);
-    else this.#buffer.fill(0);
   }
 }

@@ -6,7 +6,7 @@ import { Node, type NodeElement, readInlineNode, readNode } from './node.ts';
 import type { PageAllocator } from './page-allocator.ts';
 import { PageBuilder } from './page-builder.ts';
 import type { PageReader } from './page-reader.ts';
-import { elementSize, type SplitRule } from './split.ts';
+import type { SplitRule } from './split.ts';
 import type { TreeRoot } from './tree-walker.ts';
 
 const NO_VALUE = new Uint8Array(0);
@@ -46,7 +46,9 @@ export class TreeEditor {
     const known = leaf.elements[at];
     const replaced = known && equalBytes(known.key, key) ? 1 : 0;
     if (replaced === 1 && known?.flags !== flags) throw new BboltError('incompatible', 'incompatible value');
-    leaf.elements.splice(at, replaced, { key, value, flags, child: 0 });
+    const element = { key, value, flags, child: 0 };
+    if (known === undefined) leaf.elements.push(element);
+    else leaf.elements.splice(at, replaced, element);
     this.#changed = true;
   }
 
@@ -74,7 +76,9 @@ export class TreeEditor {
     if (!plain || size > pages.pageSize / INLINE_SHARE) return bucketValue(sequence, this.#writeRoot(pages));
     pages.free(source);
     const image = Buffer.alloc(size);
-    builderOf(elements, true, this.#rule).write(elements.length, image, 0, 0);
+    const builder = new PageBuilder(true, this.#rule);
+    for (const { key, value, flags } of elements) builder.add(key, value, flags);
+    builder.write(elements.length, image, 0, 0);
     return bucketValue(sequence, 0, image);
   }
 
@@ -153,14 +157,21 @@ export class TreeEditor {
     const elements = node.isLeaf ? node.elements : node.elements.flatMap((element) => this.#writeChild(element, pages));
     pages.free(node.source);
     const parts: NodeElement[] = [];
-    for (let rest = elements; rest.length > 0 || parts.length === 0; ) {
-      const count = this.#rule.firstPart(rest.map(({ key, value }) => elementSize(key.length, value.length)));
-      const part = rest.slice(0, count);
-      rest = rest.slice(count);
-      const builder = builderOf(part, node.isLeaf, this.#rule);
+    const builder = new PageBuilder(node.isLeaf, this.#rule);
+    let first = 0;
+    const writePage = (count: number): void => {
       const child = pages.take(builder.sizeOf(count), (run, id, overflow) => builder.write(count, run, id, overflow));
-      parts.push({ key: part[0]?.key ?? NO_VALUE, value: NO_VALUE, flags: 0, child });
+      parts.push({ key: elements[first]?.key ?? NO_VALUE, value: NO_VALUE, flags: 0, child });
+      builder.drop(count);
+      first += count;
+    };
+    // One leaf gets all new revisions of an update, which can be many thousands: each is looked at once.
+    for (const { key, value, flags, child } of elements) {
+      builder.add(key, value, node.isLeaf ? flags : child);
+      for (let count = builder.fullPage; count !== undefined; count = builder.fullPage) writePage(count);
     }
+    do writePage(builder.lastPages);
+    while (builder.count > 0);
     return parts;
   }
 
@@ -183,10 +194,4 @@ function position(node: Node, key: Uint8Array): number {
     else high = middle;
   }
   return low;
-}
-
-function builderOf(elements: readonly NodeElement[], isLeaf: boolean, rule: SplitRule): PageBuilder {
-  const builder = new PageBuilder(isLeaf, rule);
-  for (const { key, value, flags, child } of elements) builder.add(key, value, isLeaf ? flags : child);
-  return builder;
 }
