@@ -70,7 +70,7 @@ export class Metrics {
 
   #series(name: string, values: readonly string[]): Series {
     let branch = this.#branches.get(name) ?? newBranch();
-    for (const value of values) {
+    for (let at = 0, value = values[0]; value !== undefined; value = values[++at]) {
       let next = branch.next.get(value);
       if (next === undefined) branch.next.set(value, (next = newBranch()));
       branch = next;

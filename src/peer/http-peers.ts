@@ -92,6 +92,8 @@ class HttpLink implements PeerLink {
 
   send(messages: readonly Message[]): void {
     for (const m of messages) this.#peers.get(m.to)?.send(m);
+    // At once, so that the others work on the messages while this member applies entries.
+    for (const m of messages) this.#peers.get(m.to)?.flush();
   }
 
   async sendSnapshot(m: Message, image: Parameters<PeerLink['sendSnapshot']>[1]): Promise<void> {

@@ -74,6 +74,12 @@ export class Peer {
     this.#pipeline.send(m);
   }
 
+  /** Writes the messages that `send` has given to the streams. */
+  flush(): void {
+    this.#writers.msgapp.flush();
+    this.#writers.message.flush();
+  }
+
   /** Uses a stream that the peer has opened to send messages on it. */
   attach(name: StreamName, response: ServerResponse): void {
     this.#writers[name].attach(response);

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { type Clock, concatBytes, soon } from '../base/index.ts';
+import { type Clock, concatBytes } from '../base/index.ts';
 import type { Message } from '../raft/index.ts';
 import type { StreamEncoder } from './codec/streams.ts';
 import type { PeerStatus } from './status.ts';
@@ -27,7 +27,7 @@ export class StreamWriter {
   #response: ServerResponse | undefined;
   #encoder: StreamEncoder | undefined;
   #stopHeartbeat: (() => void) | undefined;
-  /** What was written in this turn. */
+  /** What was added since the last flush. */
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
 
@@ -55,7 +55,7 @@ export class StreamWriter {
     this.#scheduleHeartbeat();
   }
 
-  /** Returns false if no stream is open. */
+  /** Adds a message to the next `flush`. Returns false if no stream is open. */
   send(m: Message): boolean {
     const response = this.#response;
     if (response === undefined || this.#encoder === undefined) return false;
@@ -64,7 +64,7 @@ export class StreamWriter {
       response.destroy();
       return true;
     }
-    this.#write(response, this.#encoder.encode(m));
+    this.#add(this.#encoder.encode(m));
     return true;
   }
 
@@ -78,18 +78,17 @@ export class StreamWriter {
     response?.destroy();
   }
 
-  /** Everything written in the same turn is sent together, as one chunk of the response. */
-  #write(response: ServerResponse, parts: readonly Uint8Array[]): void {
-    if (this.#waiting.length === 0) soon(() => this.#flush(response));
+  #add(parts: readonly Uint8Array[]): void {
     for (const part of parts) {
       this.#waiting.push(part);
       this.#waitingBytes += part.length;
     }
   }
 
-  #flush(response: ServerResponse): void {
-    if (this.#response !== response) return;
-    writeChunk(response, this.#waiting, this.#waitingBytes);
+  /** Sends what was added, as one chunk of the response. */
+  flush(): void {
+    if (this.#response === undefined || this.#waitingBytes === 0) return;
+    writeChunk(this.#response, this.#waiting, this.#waitingBytes);
     this.#options.status.metrics.sent(this.#waitingBytes);
     this.#forgetWaiting();
   }
@@ -101,9 +100,9 @@ export class StreamWriter {
 
   #scheduleHeartbeat(): void {
     this.#stopHeartbeat = this.#options.clock.after(this.#options.heartbeatMs, () => {
-      const response = this.#response;
-      if (response === undefined || this.#encoder === undefined) return;
-      this.#write(response, this.#encoder.heartbeat());
+      if (this.#encoder === undefined) return;
+      this.#add(this.#encoder.heartbeat());
+      this.flush();
       this.#scheduleHeartbeat();
     });
   }

@@ -44,3 +44,4 @@ export {
 export { DecodeError, KeyValueReader } from '../wire/key-value-reader.ts';
 export { keyValueSize, type PutFields, writeKeyValue } from './key-value-writer.ts';
 export { lengthSize, varintSize, writeLength } from './varint.ts';
+export { type EntryFields, entrySize, writeEntry } from './entry-writer.ts';

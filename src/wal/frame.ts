@@ -16,15 +16,25 @@ const paddingFor = (recordBytes: number): number => -recordBytes & 7;
 
 /** Returns a record with its length field and padding. */
 export function frame(record: Uint8Array): Uint8Array {
-  const padding = paddingFor(record.length);
-  const bytes = new Uint8Array(FRAME_HEADER_BYTES + record.length + padding);
-  bytes[0] = record.length;
-  bytes[1] = record.length >>> 8;
-  bytes[2] = record.length >>> 16;
-  bytes[3] = record.length >>> 24;
-  bytes[7] = padding === 0 ? 0 : 0x80 | padding;
+  const bytes = new Uint8Array(FRAME_HEADER_BYTES + record.length + paddingFor(record.length));
   bytes.set(record, FRAME_HEADER_BYTES);
+  frameInPlace(bytes, FRAME_HEADER_BYTES, record.length);
   return bytes;
+}
+
+/** Writes the length field before a record, and the padding behind it. Returns the end of the frame. */
+export function frameInPlace(bytes: Uint8Array, start: number, length: number): number {
+  const padding = paddingFor(length);
+  const at = start - FRAME_HEADER_BYTES;
+  bytes[at] = length;
+  bytes[at + 1] = length >>> 8;
+  bytes[at + 2] = length >>> 16;
+  bytes[at + 3] = length >>> 24;
+  bytes[at + 4] = bytes[at + 5] = bytes[at + 6] = 0;
+  bytes[at + 7] = padding === 0 ? 0 : 0x80 | padding;
+  const end = start + length + padding;
+  for (let zero = start + length; zero < end; zero += 1) bytes[zero] = 0;
+  return end;
 }
 
 /**

@@ -6,7 +6,6 @@ import { WalError } from './errors.ts';
 import {
   EMPTY_SNAPSHOT,
   type Entry,
-  encodeEntry,
   encodeHardState,
   encodeSnapshotMark,
   type HardState,
@@ -116,7 +115,7 @@ export class LogWriter {
     await this.#exclusively(async () => {
       const mustSync = entries.length > 0 || !this.#isCommit(state);
       for (const entry of entries) {
-        this.#append(RecordType.ENTRY, encodeEntry(entry));
+        this.#tail.buffer.append(this.#encoder.encodeEntry(entry));
         this.#lastIndex = entry.index;
       }
       this.#appendState(state);

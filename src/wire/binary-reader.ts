@@ -31,6 +31,12 @@ export class BinaryReader {
       this.pos += 1;
       return first;
     }
+    // Most lengths have two bytes at most.
+    const second = this.#bytes[this.pos + 1];
+    if (first !== undefined && second !== undefined && second < 0x80) {
+      this.pos += 2;
+      return (first & 0x7f) | (second << 7);
+    }
     return Number(BigInt.asUintN(32, this.uint64()));
   }
 
@@ -43,6 +49,10 @@ export class BinaryReader {
   }
 
   uint64(): bigint {
+    if (this.#bytes[this.pos] === 0) {
+      this.pos += 1;
+      return 0n;
+    }
     // A number can hold seven bytes of a varint exactly.
     let value = 0;
     let scale = 1;

@@ -48,9 +48,14 @@ export class BinaryWriter {
       this.#bytes[start] = length;
       return this;
     }
-    const content = this.#bytes.slice(start + 1, this.#end);
+    // The content moves up by the further bytes of its length.
+    const further = Math.floor((31 - Math.clz32(length)) / 7);
+    if (this.#end + further > this.#bytes.length) this.#makeRoom(further);
+    this.#bytes.copyWithin(start + 1 + further, start + 1, this.#end);
     this.#end = start;
-    return this.bytes(content);
+    this.uint32(length);
+    this.#end += length;
+    return this;
   }
 
   /** Also writes tags. */

@@ -1,8 +1,9 @@
 import { encodeUint64 } from '../../base/index.ts';
 import { type Entry, type Message, message } from '../../raft/index.ts';
+import { type EntryFields, entrySize, writeEntry } from '../../schema/index.ts';
 import { PeerError } from '../errors.ts';
 import { ByteQueue, readCount, readUint64 } from './byte-queue.ts';
-import { decodeEntry, decodeMessage, encodeEntry, encodeMessage } from './raft-message.ts';
+import { decodeEntry, decodeMessage, encodeMessage, numbered } from './raft-message.ts';
 import { MAX_MESSAGE_BYTES, type StreamDecoder, type StreamEncoder } from './streams.ts';
 
 /** The type of a frame, which is its first byte. */
@@ -32,14 +33,8 @@ export class AppendStreamEncoder implements StreamEncoder {
   encode(m: Message): Uint8Array[] {
     const { term, index } = this.#position;
     if (m.index !== index || m.logTerm !== term || m.logTerm !== m.term) return this.#encodeWhole(m);
-    const parts = [Uint8Array.of(ENTRIES), encodeUint64(BigInt(m.entries.length))];
-    for (const entry of m.entries) {
-      const bytes = encodeEntry(entry);
-      parts.push(encodeUint64(BigInt(bytes.length)), bytes);
-    }
-    parts.push(encodeUint64(m.commit));
     this.#position.index += BigInt(m.entries.length);
-    return parts;
+    return [entriesFrame(m.entries.map(numbered)), encodeUint64(m.commit)];
   }
 
   heartbeat(): Uint8Array[] {
@@ -51,6 +46,27 @@ export class AppendStreamEncoder implements StreamEncoder {
     const body = encodeMessage(m);
     return [Uint8Array.of(WHOLE_MESSAGE), encodeUint64(BigInt(body.length)), body];
   }
+}
+
+/** The frame up to its commit index: the number of entries, and each with its length. */
+function entriesFrame(entries: readonly EntryFields[]): Uint8Array {
+  let size = 1 + 8;
+  for (const entry of entries) size += 8 + entrySize(entry);
+  const bytes = new Uint8Array(size);
+  bytes[0] = ENTRIES;
+  writeCount(bytes, 1, entries.length);
+  let at = 1 + 8;
+  for (const entry of entries) {
+    const end = writeEntry(bytes, at + 8, entry);
+    writeCount(bytes, at, end - at - 8);
+    at = end;
+  }
+  return bytes;
+}
+
+/** Writes a 64-bit big-endian number below 2^32 over zeros. */
+function writeCount(bytes: Uint8Array, start: number, count: number): void {
+  for (let at = start + 7, rest = count; rest > 0; at -= 1, rest >>>= 8) bytes[at] = rest;
 }
 
 /** Reads the next part of a frame, and says what follows it. Returns the message that it completes. */
@@ -88,7 +104,8 @@ export class AppendStreamDecoder implements StreamDecoder {
     this.#step = step;
   }
 
-  readonly #kind: Step = ([kind]) => {
+  readonly #kind: Step = (bytes) => {
+    const kind = bytes[0];
     if (kind === ENTRIES) return this.#expect(8, this.#count);
     if (kind === WHOLE_MESSAGE) return this.#expect(8, this.#messageLength);
     if (kind === LINK_HEARTBEAT) return undefined;

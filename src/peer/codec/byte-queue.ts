@@ -25,7 +25,7 @@ export class ByteQueue {
    */
   take(count: number): Uint8Array | undefined {
     if (count > this.#length) return undefined;
-    const [first] = this.#chunks;
+    const first = this.#chunks[0];
     if (first === undefined || this.#taken + count > first.length) return this.#gather(count);
     return this.#takeFirst(first, count);
   }

@@ -1,3 +1,4 @@
+import { equalBytes } from '../../base/index.ts';
 import {
   EMPTY_CONF_STATE,
   type Entry,
@@ -7,19 +8,18 @@ import {
   MESSAGE_TYPES,
   type Snapshot,
 } from '../../raft/index.ts';
-import { wireConfState } from '../../schema/index.ts';
-import { Entry as EntryCodec } from '../../wire/disk.ts';
+import { type EntryFields, wireConfState } from '../../schema/index.ts';
+import { Entry as EntryCodec, RaftSnapshot } from '../../wire/disk.ts';
 import { RaftMessage } from '../../wire/peer.ts';
 import { PeerError } from '../errors.ts';
 
 const ENTRY_TYPES: readonly EntryType[] = ['EntryNormal', 'EntryConfChange', 'EntryConfChangeV2'];
 const NO_BYTES = new Uint8Array(0);
 
-/** The types of an entry and of a snapshot in {@link RaftMessage}. */
 type WireEntry = ReturnType<typeof EntryCodec.decode>;
-type WireSnapshot = ReturnType<typeof RaftMessage.decode>['snapshot'];
 
-const NO_SNAPSHOT: WireSnapshot = { metadata: { conf_state: wireConfState(EMPTY_CONF_STATE), index: 0n, term: 0n } };
+/** Members up to 3.6 read the snapshot metadata of every message without checking whether there is a snapshot. */
+const NO_SNAPSHOT = encodeSnapshot({ confState: EMPTY_CONF_STATE, index: 0n, term: 0n, data: NO_BYTES });
 
 // Scalar fields with the value 0 are encoded, because members up to 3.6 expect them; 3.7 accepts both forms.
 
@@ -33,7 +33,7 @@ export function encodeMessage(m: Message): Uint8Array {
     index: m.index,
     entries: m.entries.map(toWireEntry),
     commit: m.commit,
-    snapshot: toWireSnapshot(m.snapshot),
+    snapshot: m.snapshot === undefined ? NO_SNAPSHOT : encodeSnapshot(m.snapshot),
     reject: m.reject,
     reject_hint: m.rejectHint,
     context: m.context.length > 0 ? m.context : undefined,
@@ -54,7 +54,7 @@ export function decodeMessage(bytes: Uint8Array): Message {
     index: wire.index ?? 0n,
     entries: wire.entries.map(fromWireEntry),
     commit: wire.commit ?? 0n,
-    snapshot: fromWireSnapshot(wire.snapshot),
+    snapshot: decodeSnapshot(wire.snapshot),
     reject: wire.reject ?? false,
     rejectHint: wire.reject_hint ?? 0n,
     context: wire.context ?? NO_BYTES,
@@ -62,7 +62,15 @@ export function decodeMessage(bytes: Uint8Array): Message {
   });
 }
 
-export const encodeEntry = (entry: Entry): Uint8Array => EntryCodec.encode(toWireEntry(entry)).finish();
+/** The entry with the number of its type. */
+export const numbered = ({ type, term, index, data }: Entry): EntryFields => ({
+  type: numberOf(type),
+  term,
+  index,
+  data,
+});
+
+const numberOf = (type: EntryType) => (type === 'EntryNormal' ? 0 : type === 'EntryConfChange' ? 1 : 2);
 
 /** @throws PeerError `malformed` */
 export const decodeEntry = (bytes: Uint8Array): Entry => fromWireEntry(decode('entry', () => EntryCodec.decode(bytes)));
@@ -76,8 +84,7 @@ function decode<T>(what: string, read: () => T): T {
 }
 
 function toWireEntry({ type, term, index, data }: Entry): WireEntry {
-  const number = type === 'EntryNormal' ? 0 : type === 'EntryConfChange' ? 1 : 2;
-  return { type: number, term, index, data: data.length > 0 ? data : undefined };
+  return { type: numberOf(type), term, index, data: data.length > 0 ? data : undefined };
 }
 
 function fromWireEntry({ type, term, index, data }: WireEntry): Entry {
@@ -86,23 +93,16 @@ function fromWireEntry({ type, term, index, data }: WireEntry): Entry {
   return { type: named, term: term ?? 0n, index: index ?? 0n, data: data ?? NO_BYTES };
 }
 
-function toWireSnapshot(snapshot: Snapshot | undefined): WireSnapshot {
-  // Members up to 3.6 read the snapshot metadata of every message without checking whether there is a snapshot.
-  if (snapshot === undefined) return NO_SNAPSHOT;
-  const { confState: state, index, term, data } = snapshot;
-  return {
-    data: data.length > 0 ? data : undefined,
-    metadata: {
-      conf_state: wireConfState(state),
-      index,
-      term,
-    },
-  };
+function encodeSnapshot({ confState, index, term, data }: Snapshot): Uint8Array {
+  const metadata = { conf_state: wireConfState(confState), index, term };
+  return RaftSnapshot.encode({ data: data.length > 0 ? data : undefined, metadata }).finish();
 }
 
 /** A snapshot with index 0 means that there is none. */
-function fromWireSnapshot(wire: WireSnapshot): Snapshot | undefined {
-  const { index = 0n, term = 0n, conf_state: state } = wire?.metadata ?? {};
+function decodeSnapshot(bytes: Uint8Array | undefined): Snapshot | undefined {
+  if (bytes === undefined || equalBytes(bytes, NO_SNAPSHOT)) return undefined;
+  const wire = decode('snapshot', () => RaftSnapshot.decode(bytes));
+  const { index = 0n, term = 0n, conf_state: state } = wire.metadata ?? {};
   if (index === 0n) return undefined;
   return {
     index,
@@ -114,6 +114,6 @@ function fromWireSnapshot(wire: WireSnapshot): Snapshot | undefined {
       learnersNext: state?.learners_next ?? [],
       autoLeave: state?.auto_leave ?? false,
     },
-    data: wire?.data ?? NO_BYTES,
+    data: wire.data ?? NO_BYTES,
   };
 }

@@ -40,9 +40,8 @@ function encodedSize({ term, index, type, data: { length } }: Entry): number {
 }
 
 function bigVarintSize(value: bigint): number {
-  if (value < 0x80n) return 1;
-  if (value < 0x4000n) return 2;
-  return value <= BigInt(Number.MAX_SAFE_INTEGER) ? varintSize(Number(value)) : Math.ceil(value.toString(2).length / 7);
+  const rounded = Number(value);
+  return rounded <= Number.MAX_SAFE_INTEGER ? varintSize(rounded) : Math.ceil(value.toString(2).length / 7);
 }
 
 function varintSize(value: number): number {

@@ -118,7 +118,9 @@ export class MemoryStorage implements Storage {
     if (at > this.#entries.length) {
       fail(`the log ends at ${this.lastIndex()}, but the entries to append begin at ${first.index}`);
     }
-    this.#entries.length = at;
+    if (at < this.#entries.length) {
+      this.#entries.length = at;
+    }
     for (let i = skipped; i < entries.length; i++) {
       const entry = entries[i];
       if (entry !== undefined) {

@@ -90,8 +90,11 @@ export interface Message {
   log_term?: bigint | undefined;
   index?: bigint | undefined;
   entries: Entry[];
-  commit?: bigint | undefined;
-  snapshot: Snapshot | undefined;
+  commit?:
+    | bigint
+    | undefined;
+  /** An encoded Snapshot. Nearly all messages have the same empty one, which need not be encoded and decoded each time. */
+  snapshot?: Uint8Array | undefined;
   reject?: boolean | undefined;
   reject_hint?: bigint | undefined;
   context?: Uint8Array | undefined;
@@ -754,7 +757,7 @@ export const Message: MessageFns<Message> = {
       writer.uint32(64).uint64(message.commit);
     }
     if (message.snapshot !== undefined) {
-      Snapshot.encode(message.snapshot, writer.uint32(74).fork()).join();
+      writer.uint32(74).bytes(message.snapshot);
     }
     if (message.reject !== undefined) {
       writer.uint32(80).bool(message.reject);
@@ -859,7 +862,7 @@ export const Message: MessageFns<Message> = {
               break;
             }
 
-            message.snapshot = Snapshot.decode(reader, reader.uint32());
+            message.snapshot = reader.bytes();
             continue;
           }
           case 10: {
@@ -921,9 +924,7 @@ export const Message: MessageFns<Message> = {
     message.index = (object.index !== undefined && object.index !== null) ? BigInt(object.index) : undefined;
     message.entries = object.entries?.map((e) => Entry.fromPartial(e)) || [];
     message.commit = (object.commit !== undefined && object.commit !== null) ? BigInt(object.commit) : undefined;
-    message.snapshot = (object.snapshot !== undefined && object.snapshot !== null)
-      ? Snapshot.fromPartial(object.snapshot)
-      : undefined;
+    message.snapshot = object.snapshot ?? undefined;
     message.reject = object.reject ?? undefined;
     message.reject_hint = (object.reject_hint !== undefined && object.reject_hint !== null)
       ? BigInt(object.reject_hint)
