@@ -20,6 +20,9 @@ export class AppendWindow {
   /** The last index of the append that is timed; 0 if none is. */
   #timed = 0n;
   #sinceMs = 0;
+  #isNear = true;
+  /** A tick has passed since the timed append was sent. */
+  #isLate = false;
   #commits = 0;
   #fastestMs = Number.POSITIVE_INFINITY;
 
@@ -34,6 +37,19 @@ export class AppendWindow {
     if (this.#timed > 0n || type !== 'MsgApp' || entries.length === 0) return;
     this.#timed = index + BigInt(entries.length);
     this.#sinceMs = this.#clock.nowMs();
+    this.#isLate = false;
+  }
+
+  tick(): void {
+    this.#isLate = true;
+  }
+
+  /**
+   * Whether new entries could not be sent now. Proposals then wait, and the leader writes them to its log in one batch, too.
+   * They wait until the next tick at most, so that requests fail as in etcd if the quorum is lost.
+   */
+  isFull(commit: bigint): boolean {
+    return this.#isNear && !this.#isLate && commit < this.#timed;
   }
 
   committed(index: bigint): void {
@@ -42,7 +58,8 @@ export class AppendWindow {
     this.#fastestMs = Math.min(this.#fastestMs, this.#clock.nowMs() - this.#sinceMs);
     this.#commits += 1;
     if (this.#commits < COMMITS) return;
-    this.#limit(this.#fastestMs < NEAR_MS ? NEAR : DISTANT);
+    this.#isNear = this.#fastestMs < NEAR_MS;
+    this.#limit(this.#isNear ? NEAR : DISTANT);
     this.#commits = 0;
     this.#fastestMs = Number.POSITIVE_INFINITY;
   }

@@ -16,7 +16,8 @@ import { WorkScheduler } from '../work-scheduler.ts';
 import { AppendQueue } from './append-queue.ts';
 import { AppendWindow } from './append-window.ts';
 import type { LogStore } from './log-store.ts';
-import { type Proposal, Proposals, takesProposals } from './proposals.ts';
+import { type Proposal, Proposals } from './proposals.ts';
+import { withoutSuperseded } from './superseded.ts';
 
 /** The callbacks that receive raft's output. */
 export interface DriverEvents {
@@ -44,12 +45,14 @@ export class RaftDriver {
   readonly #appends: AppendQueue;
   readonly #proposals: Proposals;
   readonly #window: AppendWindow;
+  readonly #isOnDisk: boolean;
   #isLeader = false;
   #isStopped = false;
 
   constructor(node: RaftNode, log: LogStore, clock: Clock, events: DriverEvents) {
     this.node = node;
     this.#events = events;
+    this.#isOnDisk = log.isOnDisk;
     this.#proposals = new Proposals(clock);
     this.#window = new AppendWindow(clock, (messages) => this.node.limitAppends(messages));
     this.#turns = new WorkScheduler(clock, () => this.#run(), log.isOnDisk ? 'afterInput' : 'once');
@@ -61,6 +64,7 @@ export class RaftDriver {
 
   tick(): void {
     this.#turns.paused();
+    this.#window.tick();
     this.#proposals.forgetUnwanted();
     this.#callNode(() => this.node.tick());
   }
@@ -73,10 +77,10 @@ export class RaftDriver {
   /** Processes a message from a peer. Invalid messages are dropped, as if the network had lost them. */
   receive(m: Message): void {
     this.#turns.paused();
-    // The sender believes that this node is the leader. If the proposal were dropped, its request would wait until it
-    // times out.
-    if (m.type === 'MsgProp' && !takesProposals(this.node)) return this.#proposals.addForwarded(m);
-    this.#callNode(() => this.node.step(m));
+    if (m.type !== 'MsgProp') return this.#callNode(() => this.node.step(m));
+    // The sender believes that this node is the leader. If it is not, and dropped the proposal, the request would wait
+    // until it times out.
+    this.#callNode(() => this.#proposals.addForwarded(m, this.node));
   }
 
   /** Queues a proposal, which is passed to raft as soon as there is a leader. */
@@ -131,14 +135,20 @@ export class RaftDriver {
   #run(): void {
     try {
       // Without a leader, proposals stay in the queue, because one may be elected before they time out.
-      this.#proposals.handTo(this.node);
+      this.#propose();
       while (!this.#isStopped && this.node.hasReady()) {
         this.#work();
-        this.#proposals.handTo(this.node);
+        this.#propose();
       }
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  #propose(): void {
+    if (this.#proposals.isEmpty) return;
+    if (this.#isOnDisk && this.#window.isFull(this.node.basicStatus().commit)) return;
+    this.#proposals.handTo(this.node);
   }
 
   #fail(error: unknown): void {
@@ -202,7 +212,7 @@ export class RaftDriver {
   #send(messages: readonly Message[]): void {
     if (messages.length === 0 || this.#isStopped) return;
     for (const m of messages) if (m.type === 'MsgSnap') this.#events.sendSnapshot(m);
-    this.#events.send(messages.filter(({ type }) => type !== 'MsgSnap'));
+    this.#events.send(withoutSuperseded(messages.filter(({ type }) => type !== 'MsgSnap')));
   }
 }
 

@@ -15,6 +15,9 @@ export interface Proposal {
   dropped(error: Error): void;
 }
 
+/** No request waits here for the entries of other members. */
+type Batched = Pick<Proposal, 'data'> & Partial<Proposal>;
+
 /** A proposal from another member, which believes that this one is the leader. */
 interface Forwarded {
   readonly message: Message;
@@ -24,8 +27,8 @@ interface Forwarded {
 /** After this time the request has timed out, or is about to, on the member that forwarded it. */
 const KEEP_MS = 5_000;
 /**
- * When this many are queued, further ones are dropped as if the network had lost them. The other members soon learn of
- * the new leader.
+ * When this many wait for a leader, further ones are dropped as if the network had lost them. The other members soon
+ * learn of the new leader.
  */
 const MAX_FORWARDED = 1_000;
 
@@ -45,7 +48,12 @@ export class Proposals {
     this.#waiting.push(proposal);
   }
 
-  addForwarded(message: Message): void {
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0 && this.#forwarded.length === 0;
+  }
+
+  addForwarded(message: Message, node: RaftNode): void {
+    if (this.#forwarded.length >= MAX_FORWARDED) this.handTo(node);
     if (this.#forwarded.length >= MAX_FORWARDED) return;
     this.#forwarded.push({ message, untilMs: this.#clock.nowMs() + KEEP_MS });
   }
@@ -70,12 +78,12 @@ export class Proposals {
    * change separately.
    */
   handTo(node: RaftNode): void {
-    if ((this.#waiting.length === 0 && this.#forwarded.length === 0) || !takesProposals(node)) return;
+    if (!takesProposals(node)) return;
     this.forgetUnwanted();
     const proposals = this.#waiting;
     const forwarded = this.#forwarded;
     this.clear();
-    let batch: Proposal[] = [];
+    let batch: Batched[] = [];
     for (const proposal of proposals) {
       if (proposal.data instanceof Uint8Array) batch.push(proposal);
       else {
@@ -84,13 +92,17 @@ export class Proposals {
         proposeAll(node, [proposal]);
       }
     }
+    const isLeader = node.basicStatus().role === 'leader';
+    for (const { message } of forwarded) {
+      if (!isLeader || message.entries.some(({ type }) => type !== 'EntryNormal')) stepForwarded(node, message);
+      else for (const { data } of message.entries) batch.push({ data });
+    }
     proposeAll(node, batch);
-    for (const { message } of forwarded) stepForwarded(node, message);
   }
 }
 
 /** Whether raft accepts proposals now. Check this each time, because a leader can be lost at any moment. */
-export function takesProposals(node: RaftNode): boolean {
+function takesProposals(node: RaftNode): boolean {
   const { lead, leadTransferee } = node.basicStatus();
   return lead !== 0n && leadTransferee === 0n;
 }
@@ -104,7 +116,7 @@ function stepForwarded(node: RaftNode, message: Message): void {
   }
 }
 
-function proposeAll(node: RaftNode, proposals: readonly Proposal[]): void {
+function proposeAll(node: RaftNode, proposals: readonly Batched[]): void {
   const [first] = proposals;
   if (!first) return;
   try {
@@ -113,7 +125,7 @@ function proposeAll(node: RaftNode, proposals: readonly Proposal[]): void {
     for (const { taken } of proposals) taken?.();
   } catch (error) {
     if (!(error instanceof RaftError)) throw error;
-    for (const proposal of proposals) proposal.dropped(new EtcdError(UNKNOWN, error.message));
+    for (const proposal of proposals) proposal.dropped?.(new EtcdError(UNKNOWN, error.message));
   }
 }
 

@@ -59,3 +59,13 @@ describe('the number of appends under way', () => {
     expect(limits).toEqual([1, 1]);
   });
 });
+
+it.each([
+  { commitMs: 1, isFull: true },
+  { commitMs: 20, isFull: false },
+])('proposals wait for a commit only if it is fast: $commitMs ms', ({ commitMs, isFull }) => {
+  const { window, commits } = world();
+  commits(commitMs, 32);
+  window.sent(message('MsgApp', { index: 32n, entries: [{ ...entry, index: 33n }] }));
+  expect([window.isFull(32n), window.isFull(33n)]).toEqual([isFull, false]);
+});

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../src/base/index.ts';
 import { type DriverEvents, RaftDriver } from '../../../src/member/consensus/driver.ts';
 import { MemoryLogStore } from '../../../src/member/consensus/log-store.ts';
@@ -6,8 +6,8 @@ import { encodeConfChange, type Message, message, RaftNode } from '../../../src/
 import { randomFrom, settle } from './support.ts';
 
 /** Member 1 of three, driven by hand. What it does is noted in order. */
-function world(isFollowerOf: bigint | undefined) {
-  const log = new MemoryLogStore();
+function world(isFollowerOf: bigint | undefined, isOnDisk = false) {
+  const log = Object.assign(new MemoryLogStore(), { isOnDisk });
   const done: string[] = [];
   const dropped: string[] = [];
   const node = new RaftNode({
@@ -46,7 +46,7 @@ function world(isFollowerOf: bigint | undefined) {
     driver.receive(message(type, { from: isFollowerOf ?? 2n, to: 1n, term: 2n, ...fields }));
   const propose = (data: Uint8Array, isWanted = true): void =>
     driver.propose({ data, isWanted: () => isWanted, dropped: (error) => void dropped.push(error.message) });
-  return { driver, node, clock, done, dropped, receive, propose };
+  return { log, driver, node, clock, done, dropped, receive, propose };
 }
 
 describe('a driver', () => {
@@ -125,6 +125,51 @@ describe('a driver', () => {
     late.receive('MsgHeartbeat', {});
     await settle(2);
     expect(late.done).not.toContain('send MsgProp');
+  });
+
+  describe('with a log on disk, while an append is not committed', () => {
+    async function waiting() {
+      const it = world(undefined, true);
+      await lead(it);
+      const append = vi.spyOn(it.log, 'append');
+      for (let turn = 0; turn < 3; turn++) {
+        it.propose(Uint8Array.of(turn));
+        it.receive('MsgProp', { term: 0n, entries });
+        await settle(2);
+      }
+      const written = () => append.mock.calls.map(([each]) => each.entries.length).filter((count) => count > 0);
+      expect(written()).toEqual([]);
+      return { ...it, written };
+    }
+
+    it('collects its own and forwarded proposals for one write after the commit', async () => {
+      const { receive, written } = await waiting();
+      receive('MsgAppResp', { from: 3n, index: 4n });
+      await settle(2);
+      expect(written()).toEqual([6]);
+    });
+
+    it('waits until the next tick at most', async () => {
+      const { driver, written } = await waiting();
+      driver.tick();
+      await settle(2);
+      expect(written()).toEqual([6]);
+    });
+
+    it('drops no forwarded proposal, however many arrive', async () => {
+      const { driver, receive, written } = await waiting();
+      for (let count = 0; count < 2500; count++) receive('MsgProp', { term: 0n, entries });
+      driver.tick();
+      await settle(2);
+      expect(written()).toEqual([2506]);
+    });
+
+    it('forwards what waits to a new leader', async () => {
+      const { receive, done, dropped } = await waiting();
+      receive('MsgHeartbeat', { from: 3n, term: 3n });
+      await settle(2);
+      expect([done.filter((what) => what === 'send MsgProp').length, dropped]).toEqual([4, []]);
+    });
   });
 
   it('rejects the proposal when it fails', async () => {
