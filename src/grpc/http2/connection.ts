@@ -5,6 +5,7 @@ import {
   DEFAULT_WINDOW_BYTES,
   Flag,
   type Frame,
+  FRAME_HEADER_BYTES,
   frameHeader,
   FrameReader,
   FrameType,
@@ -27,6 +28,8 @@ export interface ConnectionHandler extends OutboxHooks, Admission {
   /** The peer's first SETTINGS have arrived. */
   settled(): void;
   pinged(): void;
+  /** Whether the ACK of this PING may wait for other frames. */
+  mayPostponeAck?(payload: Uint8Array): boolean;
   /** The last open stream has been closed. */
   emptied(): void;
   /** The highest id of a peer's stream that was processed, for our GOAWAY. */
@@ -193,7 +196,10 @@ export class Http2Connection implements StreamHost {
     if (payload.length !== PING_BYTES)
       throw http2Error(Http2ErrorCode.FrameSizeError, 'the payload of a PING is not 8 bytes long');
     if ((flags & Flag.Ack) !== 0) return this.#pings.shift()?.();
-    this.outbox.add(Buffer.concat([frameHeader(FrameType.Ping, Flag.Ack, 0, PING_BYTES), payload]));
+    const ack = frameHeader(FrameType.Ping, Flag.Ack, 0, PING_BYTES, PING_BYTES);
+    ack.set(payload, FRAME_HEADER_BYTES);
+    if (this.#side.mayPostponeAck?.(payload) === true) this.outbox.addToNextWrite(ack);
+    else this.outbox.add(ack);
     this.#side.pinged();
   }
 

@@ -1,3 +1,4 @@
+import { equalBytes } from '../../base/index.ts';
 import { http2Error, Http2ErrorCode } from './errors.ts';
 import { decodeHuffman } from './huffman.ts';
 import { ENTRY_OVERHEAD_BYTES, STATIC_TABLE, STATIC_TABLE_ENTRIES, TABLE_BYTES } from './static-table.ts';
@@ -29,21 +30,31 @@ export class HpackDecoder {
   #maxTableBytes = TABLE_BYTES;
   #block: Buffer = Buffer.alloc(0);
   #offset = 0;
+  /** The last block, if it had only numbers of entries: the same bytes mean the same again. */
+  #last: { readonly block: Uint8Array; readonly headers: ReceivedHeaders } | undefined;
 
-  /** @throws Error if the block is malformed or too large; later blocks cannot be decoded then */
+  /**
+   * @returns the same object as before for a block that is repeated
+   * @throws Error if the block is malformed or too large; later blocks cannot be decoded then
+   */
   decode(block: Buffer): ReceivedHeaders {
+    if (this.#last !== undefined && equalBytes(block, this.#last.block)) return this.#last.headers;
     this.#block = block;
     this.#offset = 0;
     const headers: Record<string, string | number> = Object.create(null);
     let bytes = 0;
+    let numbers = 0;
     while (this.#offset < block.length) {
       // Most fields are one byte from the second request on: the number of an entry.
       const index = (block[this.#offset] ?? 0) - 0x81;
       let entry: Entry | undefined;
       if (index >= STATIC_TABLE_ENTRIES && index !== LONG_INDEX) entry = this.#table[index - STATIC_TABLE_ENTRIES];
       else if (index >= 0 && index < STATIC_TABLE_ENTRIES) entry = STATIC_TABLE[index];
-      if (entry !== undefined) this.#offset += 1;
-      else entry = this.#field(bytes === 0);
+      if (entry === undefined) entry = this.#field(bytes === 0);
+      else {
+        this.#offset += 1;
+        numbers += 1;
+      }
       if (entry === undefined) continue;
       const name = entry[0]; // to take the entry apart would need an iterator, for every header
       const value = entry[1];
@@ -52,6 +63,7 @@ export class HpackDecoder {
       if (headers[name] === undefined && name !== ':status') headers[name] = value;
       else addTo(headers, entry);
     }
+    this.#last = numbers === block.length ? { block: new Uint8Array(block), headers } : undefined;
     return headers;
   }
 

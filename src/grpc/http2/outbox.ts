@@ -11,6 +11,9 @@ import { writeJoined } from './write-joined.ts';
 const BATCH_BYTES = 256 * 1024;
 /** What a stream may add before it is the turn of the next one, so that a short answer is sent between long ones. */
 const TURN_BYTES = 32 * 1024;
+/** The limits of `addToNextWrite`. */
+const POSTPONE_MS = 25;
+const MUCH_BYTES = 16 * 1024;
 
 /**
  * Sends all frames of a connection: control frames, and the data of its streams as far as the flow-control windows
@@ -26,6 +29,9 @@ export class Outbox {
   #bytes = 0;
   /** Streams that have something to send. */
   readonly #ready = new Set<Stream>();
+  #lastWriteBytes = 0;
+  #postponed: Uint8Array | undefined;
+  #postponeTimer: NodeJS.Timeout | undefined;
   #isOpen = false;
   #isScheduled = false;
   #isLateInTurn = false;
@@ -49,6 +55,7 @@ export class Outbox {
 
   close(): void {
     this.#isOpen = false;
+    clearTimeout(this.#postponeTimer);
   }
 
   /** The number of frames that have not been written to the transport. */
@@ -59,6 +66,23 @@ export class Outbox {
   add(...frames: readonly Uint8Array[]): void {
     for (const frame of frames) this.#push(frame);
     this.schedule();
+  }
+
+  /** Sends a frame behind the next frames, or after a short time. While much is being sent, it does not wait. */
+  addToNextWrite(frame: Uint8Array): void {
+    if (this.#postponed !== undefined || this.#lastWriteBytes >= MUCH_BYTES) return this.add(frame);
+    this.#postponed = frame;
+    this.#postponeTimer ??= setTimeout(() => {
+      this.#postponeTimer = undefined;
+      if (this.#takePostponed()) this.schedule();
+    }, POSTPONE_MS).unref();
+  }
+
+  #takePostponed(): boolean {
+    if (this.#postponed === undefined) return false;
+    this.#push(this.#postponed);
+    this.#postponed = undefined;
+    return true;
   }
 
   wake(stream: Stream): void {
@@ -106,6 +130,8 @@ export class Outbox {
   }
 
   #write(): void {
+    this.#takePostponed();
+    this.#lastWriteBytes = this.#bytes;
     const wasFull = this.#bytes >= BATCH_BYTES;
     const isAccepted = writeJoined(this.#transport, this.#frames, this.#bytes);
     this.#frames = [];

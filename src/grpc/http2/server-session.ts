@@ -1,3 +1,4 @@
+import { equalBytes } from '../../base/index.ts';
 import type { Transport } from '../transport.ts';
 import { http2Error, Http2ErrorCode } from './errors.ts';
 import { FrameType, goAwayFrame, numbersFrame, PREFACE, Setting } from './frames.ts';
@@ -27,6 +28,11 @@ export interface ServerSessionOptions {
 const LAST_STREAM_ID = 2 ** 31 - 1;
 /** The debug data of the GOAWAY, the same as in grpc-go. */
 const GRACEFUL_STOP = 'graceful_stop';
+/**
+ * The PING with which grpc-go estimates bandwidth. It sends one for any DATA frame unless one is unanswered, so ACKs that
+ * were sent at once would double the writes of both sides.
+ */
+const BANDWIDTH_PING = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);
 
 /** The server's side of an HTTP/2 connection. */
 export class ServerSession {
@@ -37,6 +43,8 @@ export class ServerSession {
   /** How many bytes of the client's preface have arrived. */
   #prefaceBytes = 0;
   #lastId = 0;
+  /** The headers of the last valid request. */
+  #checked: ReceivedHeaders | undefined;
   /** The first GOAWAY has been sent. The client may still open streams until it receives it. */
   #isWarned = false;
   /** The second GOAWAY, with the last stream id, has been sent. Later streams are ignored. */
@@ -135,7 +143,9 @@ export class ServerSession {
   #refusalOf(headers: ReceivedHeaders): number | undefined {
     const { maxConcurrentStreams = Number.POSITIVE_INFINITY } = this.#options;
     if (this.#link.streams.size >= maxConcurrentStreams) return Http2ErrorCode.RefusedStream;
-    return isRequest(headers) ? undefined : Http2ErrorCode.ProtocolError;
+    if (headers !== this.#checked && !isRequest(headers)) return Http2ErrorCode.ProtocolError;
+    this.#checked = headers;
+    return undefined;
   }
 
   /** The response is complete. If the client is still sending, it gets RST_STREAM with NO_ERROR, as Go's servers do. */
@@ -166,6 +176,7 @@ export class ServerSession {
       },
       goAway: () => {}, // a client closes the connection itself after its GOAWAY
       settled: () => {},
+      mayPostponeAck: (payload) => equalBytes(payload, BANDWIDTH_PING),
       pinged: () => this.#listener.pinged(),
       emptied: () => {
         if (this.#isRetiring && !this.isDestroyed) this.#leave();

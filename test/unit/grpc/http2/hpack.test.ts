@@ -127,3 +127,16 @@ describe('what the encoder writes', () => {
     expect(again.toString('latin1')).toContain('tests');
   });
 });
+
+it('a repeated block is decoded anew only after the table has changed', () => {
+  const decoder = new HpackDecoder();
+  decoder.decode(bytes('40 0161 0131'));
+  const block = bytes('be');
+  const first = decoder.decode(block);
+  expect(decoder.decode(block)).toBe(first);
+  decoder.decode(bytes('40 0161 0132'));
+  expect([first['a'], decoder.decode(block)['a']]).toEqual(['1', '2']);
+  // The reader uses the memory of a block again.
+  block[0] = 0xbf;
+  expect(decoder.decode(block)['a']).toBe('1');
+});

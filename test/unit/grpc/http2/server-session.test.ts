@@ -228,3 +228,23 @@ it('a connection that has broken before it is served is forgotten', async () => 
   server.accept(far, { address: 'gone' });
   await until(() => server.load.connections === before);
 });
+
+describe("grpc-go's PING for bandwidth", () => {
+  const payload = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
+  const ping = rawFrame(Type.ping, 0, 0, payload);
+
+  it('is acknowledged behind the next frames', async () => {
+    const { client } = await connected();
+    client.send(ping, rawFrame(Type.ping, 0, 0, Buffer.alloc(8)));
+    await until(() => client.of(Type.ping).length === 2);
+    expect(client.of(Type.ping).map((each) => each.payload)).toEqual([Buffer.alloc(8), payload]);
+  });
+
+  it.each([1, 3])('is acknowledged if nothing else is sent: %i at once', async (count) => {
+    const { client } = await connected();
+    await until(() => client.of(Type.settings).length === 2);
+    client.send(...Array.from({ length: count }, () => ping));
+    await until(() => client.of(Type.ping).length === count);
+    expect(client.of(Type.ping).at(-1)).toMatchObject({ flags: ACK, payload });
+  });
+});
