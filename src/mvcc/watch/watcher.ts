@@ -28,7 +28,8 @@ export class Watcher {
   readonly wantsPrevious: boolean;
   readonly wantsFragments: boolean;
   readonly wantsProgress: boolean;
-  readonly #filters: ReadonlySet<number>;
+  readonly #wantsPuts: boolean;
+  readonly #wantsDeletes: boolean;
   /** The first revision whose events were not sent yet. */
   nextRevision: bigint;
   /** Whether no response was sent since the last progress notification. */
@@ -47,12 +48,12 @@ export class Watcher {
     this.wantsFragments = request.fragment;
     this.wantsProgress = request.progress_notify;
     this.isProgressDue = request.progress_notify;
-    this.#filters = new Set(request.filters);
+    this.#wantsPuts = !request.filters.includes(WatchCreateRequest_FilterType.NOPUT);
+    this.#wantsDeletes = !request.filters.includes(WatchCreateRequest_FilterType.NODELETE);
   }
 
   wants(isDelete: boolean): boolean {
-    const { NODELETE, NOPUT } = WatchCreateRequest_FilterType;
-    return this.#filters.size === 0 || !this.#filters.has(isDelete ? NODELETE : NOPUT);
+    return isDelete ? this.#wantsDeletes : this.#wantsPuts;
   }
 
   /** Whether the range cannot contain any key. */
