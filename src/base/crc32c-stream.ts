@@ -80,11 +80,12 @@ export class Crc32cStream {
    */
   #unfolded(): Uint8Array {
     const bytes = this.#memory.slice(0, FOLD_HISTORY);
-    for (let at = FOLD_HISTORY - 1; at >= 0; at--) {
-      for (const distance of FOLD_DISTANCES) {
-        const from = at - distance * FOLD_WORD;
-        if (from >= 0) bytes[at] = (bytes[at] ?? 0) ^ (bytes[from] ?? 0);
-      }
+    // Four bytes at a time, because this runs once, before it is compiled.
+    const halves = new Int32Array(bytes.buffer);
+    const folded = halves.slice();
+    for (const distance of FOLD_DISTANCES) {
+      const back = (distance * FOLD_WORD) / halves.BYTES_PER_ELEMENT;
+      for (let at = back; at < halves.length; at++) halves[at] = (halves[at] ?? 0) ^ (folded[at - back] ?? 0);
     }
     return bytes;
   }
