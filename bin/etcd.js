@@ -4,7 +4,6 @@
 const { existsSync, readFileSync, writeFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
 const path = require('node:path');
-const { setFlagsFromString } = require('node:v8');
 const { Script } = require('node:vm');
 
 // The build runs what it has made before it puts it in place.
@@ -16,7 +15,7 @@ const cache = path.join(dist, 'etcd.cache');
 if (existsSync(filename)) {
   const source = `(function(exports,require,module,__filename,__dirname){${readFileSync(filename, 'utf8')}\n})`;
   const script = new Script(source, { filename, ...(existsSync(cache) && { cachedData: readFileSync(cache) }) });
-  if (keep !== undefined) process.once('SIGTERM', () => keepCache(script));
+  if (keep !== undefined) keepCache(script);
   const module = { exports: {} };
   script.runInThisContext()(module.exports, createRequire(filename), module, filename, dist);
 } else {
@@ -24,9 +23,9 @@ if (existsSync(filename)) {
   process.exit(1);
 }
 
-/** For the build alone. The cache contains every function that was called until now. */
+/** For the build alone. The cache contains every function that was called until SIGTERM. */
 function keepCache(script) {
-  // V8 refuses a cache that was made with other flags, and the server starts with --no-opt.
-  setFlagsFromString('--opt');
-  writeFileSync(cache, script.createCachedData());
+  // V8 refuses a cache that was made with other flags, and the server changes some.
+  require('node:v8').setFlagsFromString = () => {};
+  process.once('SIGTERM', () => writeFileSync(cache, script.createCachedData()));
 }

@@ -25,6 +25,8 @@ interface Branch {
   series: Series | undefined;
 }
 
+const DESCRIBED: Readonly<Record<string, Described>> = CATALOGUE;
+
 const newBranch = (): Branch => ({ next: new Map(), series: undefined });
 
 /**
@@ -79,7 +81,7 @@ export class Metrics {
   }
 
   #begin(name: string, values: readonly string[]): Series {
-    const described: Described | undefined = Object.entries<Described>(CATALOGUE).find(([each]) => each === name)?.[1];
+    const described = DESCRIBED[name];
     const labels = Object.fromEntries((described?.labels ?? []).map((label, at) => [label, values[at] ?? '']));
     const histogram = described?.bounds && new Histogram(described.bounds);
     const series = { labels, value: 0, histogram };

@@ -1,6 +1,6 @@
 /**
  * Variables with which the runtime starts, unless the user has set them: tools/standalone/start.c adds them to the
- * environment of a client (not of the server). They save work that pays only in a process that lives for long.
+ * environment of a client. They save work that pays only in a process that lives for long.
  */
 export const RUNTIME_VARIABLES: Readonly<Record<string, string>> = {
   // No garbage collection while the first answer is awaited. Allocation still causes one.
@@ -16,4 +16,15 @@ export const RUNTIME_VARIABLES: Readonly<Record<string, string>> = {
   BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: '1000000',
   // No compiler, for commands that start.c knows to be short. It is the last.
   BUN_JSC_useJIT: '0',
+};
+
+/** The same for the server. */
+export const SERVER_VARIABLES: Readonly<Record<string, string>> = {
+  // The last compiler is for the few functions that run all the time. For all that a request passes it would take as much
+  // CPU time as the first 20,000 requests, and make later ones little faster.
+  BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: '10000000',
+  // No thread that prepares memory for the heap.
+  BUN_JSC_useWarmUpMarkedBlocks: '0',
+  // The heap grows by half between two full collections, not to three times its size.
+  BUN_JSC_heapGrowthMaxIncrease: '0.5',
 };

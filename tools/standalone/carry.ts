@@ -3,7 +3,7 @@
  * three segments after those of Bun: the entry code (start.c), its data, and the libraries.
  */
 import { readFileSync } from 'node:fs';
-import { RUNTIME_VARIABLES } from '../../src/standalone/variables.ts';
+import { RUNTIME_VARIABLES, SERVER_VARIABLES } from '../../src/standalone/variables.ts';
 import {
   addressOf,
   freeAddress,
@@ -27,7 +27,8 @@ const ENTRY = 0;
 const OPEN_LIBRARY = 32;
 const OPEN_FILE = 48;
 const MAX_FILES = 16;
-const VARIABLES = 6;
+/** Of a client, and of the server. */
+const VARIABLES = 6 + 3;
 
 /** The functions with which the runtime and the C library open files. */
 const OPENING = ['open64', 'openat64', '__open64_nocancel'];
@@ -72,7 +73,9 @@ export function carrying(executable: Elf, libraries: readonly Library[], small?:
     end += roundUp(bytes.length, 16);
     return address;
   };
-  const variables = Object.entries(RUNTIME_VARIABLES).map(([name, value]) => place(Buffer.from(`${name}=${value}\0`)));
+  const variables = [...Object.entries(RUNTIME_VARIABLES), ...Object.entries(SERVER_VARIABLES)].map(([name, value]) =>
+    place(Buffer.from(`${name}=${value}\0`)),
+  );
   if (variables.length !== VARIABLES) throw new Error(`start.c adds ${VARIABLES} variables, not ${variables.length}`);
   const table = files.flatMap(({ name, bytes }) => [place(Buffer.from(`${name}\0`)), place(bytes), bytes.length]);
   const headers = addressOf(executable, executable.headersOffset);

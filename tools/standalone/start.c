@@ -207,12 +207,11 @@ static int may_be_small(const char *const *environment) {
  * the stack is aligned. No place may stay empty: where a variable does not apply, another is repeated, and where the user
  * has set one, it is repeated as it is. Returns the new top of the stack.
  */
-static word *add_variables(word *stack, int is_one_key) {
+static word *add_variables(word *stack, const char *const *ours, int count) {
   const char *const *environment = (const void *)(stack + 1 + stack[0] + 1);
-  int count = is_one_key ? VARIABLES : VARIABLES - 1;
   const char *variables[PLACES];
   for (int index = 0; index < PLACES; index++)
-    variables[index] = given(environment, settings.variables[index < count ? index : 0]);
+    variables[index] = given(environment, ours[index < count ? index : 0]);
   word *from = stack, *to = stack - PLACES;
   while (from < (word *)environment || *from) *to++ = *from++;
   for (int index = 0; index < PLACES; index++) *to++ = (word)variables[index];
@@ -251,7 +250,9 @@ __attribute__((used)) struct start begin(word *stack) {
       describe(told_by_kernel(stack), &settings.small, 0);
       return (struct start){settings.small.entry, stack};
     }
-    stack = add_variables(stack, size == ONE_KEY);
+    stack = add_variables(stack, settings.variables, size == ONE_KEY ? VARIABLES : VARIABLES - 1);
+  } else {
+    stack = add_variables(stack, settings.server_variables, SERVER_VARIABLES);
   }
   word *told = told_by_kernel(stack);
 

@@ -4,7 +4,7 @@
 
 typedef unsigned long word;
 
-enum { PAGE = 4096, MAX_FILES = 16, VARIABLES = 6, ENOENT = 2, EINVAL = 22 };
+enum { PAGE = 4096, MAX_FILES = 16, VARIABLES = 6, SERVER_VARIABLES = 3, ENOENT = 2, EINVAL = 22 };
 
 struct file {
   const char *name;
@@ -24,6 +24,7 @@ struct settings {
   struct program runtime; /* Bun, as it would have begun */
   const char *loader;     /* the path it asks for */
   const char *variables[VARIABLES]; /* NAME=VALUE, for the runtime; the last is for short commands */
+  const char *server_variables[SERVER_VARIABLES];
   struct program small; /* for short commands; its entry is 0 if there is none */
   word file_count;
   struct file files[MAX_FILES];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RUNTIME_VARIABLES } from '../../../src/standalone/variables.ts';
+import { RUNTIME_VARIABLES, SERVER_VARIABLES } from '../../../src/standalone/variables.ts';
 import { carrying, startCode } from '../../../tools/standalone/carry.ts';
 import { interpreterOf, readElf, type Elf } from '../../../tools/standalone/elf.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/standalone/made-up-elf.ts';
@@ -38,7 +38,9 @@ describe('a program that carries its libraries', () => {
     return whole.bytes.subarray(offset + address - start);
   };
   const textAt = (address: number): string => at(address).toString('latin1', 0, at(address).indexOf(0));
-  const variables = Object.entries(RUNTIME_VARIABLES).map(([name, value]) => `${name}=${value}`);
+  const variables = [...Object.entries(RUNTIME_VARIABLES), ...Object.entries(SERVER_VARIABLES)].map(
+    ([name, value]) => `${name}=${value}`,
+  );
   const words = Array.from({ length: 4 + variables.length + 3 + 1 + 9 }, (_, index) =>
     Number(whole.bytes.readBigUInt64LE((settings?.offset ?? 0) + index * 8)),
   );
