@@ -104,7 +104,7 @@ const at = (endpoint: string, ...words: readonly string[]): string[] => [
 async function largeRange({ report, tools, endpoint, client }: Scene): Promise<void> {
   const value = Buffer.alloc(VALUE_BYTES, 'v');
   await fill(client, KEYS, (index) => ({ key: bytes(`range/${String(index).padStart(8, '0')}`), value }));
-  for (const format of ['simple', 'json']) {
+  for (const format of ['simple', 'json', 'protobuf', 'fields']) {
     report.section(`etcdctl get --prefix of ${KEYS} keys, -w ${format}`, {
       goal: `${AS_GO}, at most 1.5 of its memory`,
       summary: format === 'simple' ? 'readme' : 'page',
@@ -126,7 +126,7 @@ async function largeRange({ report, tools, endpoint, client }: Scene): Promise<v
         unit: 'us',
         sizes,
         each,
-        isOnChart: true,
+        isOnChart: format === 'simple' || format === 'json',
       });
     }
   }

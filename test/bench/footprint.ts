@@ -7,17 +7,17 @@ import { watch } from '../../src/wire/services/watch.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import type { OwnCluster } from '../support/own-cluster.ts';
 import { allServers } from './contenders.ts';
-import { cpuMsOf, median, residentBytesOf } from './measure.ts';
+import { cpuMsOf, residentBytesOf } from './measure.ts';
 import { onServers } from './process.ts';
 import type { Point, Report } from './report.ts';
 
 const TURNS = 2;
 const SHORT_TURNS = 5;
-const KEYS = 200_000;
+const KEYS = 500_000;
+const WATCHERS = 100_000;
+const LEASES = 100_000;
 const KEYS_PER_TXN = 100;
-const WATCHERS = 20_000;
-const LEASES = 30_000;
-const IN_FLIGHT = 50;
+const IN_FLIGHT = 200;
 /** Until what a server had to do after the last request is done. */
 const SETTLE_MS = 1000;
 
@@ -25,37 +25,30 @@ const SETTLE_MS = 1000;
 export async function footprintBench(report: Report, release: EtcdRelease): Promise<void> {
   report.section('A server that lives for a second', { goal: "twice etcd's CPU time", summary: 'page' });
   const servers = allServers([release]);
-  const short = new Map([...servers].map(([name]) => [name, [] as Point[]]));
-  for (let turn = 0; turn < SHORT_TURNS; turn += 1) {
-    for (const [name, command] of servers)
-      short.get(name)?.push({ value: await onServers(1, command, cpuMsAfterASecond) });
-  }
-  report.figure('CPU time, with one put', 'ms', short);
-
-  report.section('Memory of a server', { summary: 'page' });
-  const labels = ['almost empty', ...growths.map(({ label }) => label)];
-  /** By label and server, in MiB. */
-  const figures = labels.map((label) => ({
-    label,
-    turns: new Map([...servers].map(([name]) => [name, [] as Point[]])),
-  }));
-  for (let turn = 0; turn < TURNS; turn += 1) {
-    for (const [name, command] of servers) {
-      const sizes = await onServers(1, command, sizesOf);
-      for (const [index, { turns }] of figures.entries()) turns.get(name)?.push({ value: sizes[index] ?? Number.NaN });
+  const inTurns = async (turns: number, work: (cluster: OwnCluster) => Promise<number>) => {
+    const points = new Map([...servers].map(([name]) => [name, [] as Point[]]));
+    for (let turn = 0; turn < turns; turn += 1) {
+      for (const [name, command] of servers)
+        points.get(name)?.push({ value: await onServers({ size: 1 }, command, work) });
     }
+    return points;
+  };
+  report.figure('CPU time, with one put', 'ms', await inTurns(SHORT_TURNS, cpuMsAfterASecond));
+
+  report.section('Memory of a server', { goal: "100 MiB when empty; etcd's growth", summary: 'page' });
+  report.figure('almost empty', 'MiB', await inTurns(TURNS, settledMib));
+  for (const { label, work } of growths) {
+    const grown = async (cluster: OwnCluster): Promise<number> => {
+      const channel = cluster.channel(cluster.places[0]!);
+      const emptyMib = await settledMib(cluster);
+      await work(channel);
+      const grownMib = await settledMib(cluster);
+      channel.close();
+      return grownMib - emptyMib;
+    };
+    report.figure(label, 'MiB', await inTurns(TURNS, grown));
   }
-  for (const { label, turns } of figures) report.figure(label, 'MiB', turns);
-  for (const [index, { what, count }] of growths.entries()) {
-    const added = [...servers.keys()].map((name) => {
-      const [before = 0, after = 0] = figures
-        .slice(index, index + 2)
-        .map(({ turns }) => median((turns.get(name) ?? []).map(({ value }) => value)));
-      return `${name} ${Math.round(((after - before) * 2 ** 20) / count)} bytes`;
-    });
-    report.note(`Each ${what} adds: ${added.join('; ')}.`);
-  }
-  report.note(`Resident memory, a second after the last request; values have 100 bytes.`);
+  report.note('Resident memory of a new server, a second after the last request; values have 100 bytes.');
 }
 
 /** NaN where CPU time is not known. */
@@ -64,27 +57,11 @@ async function cpuMsAfterASecond(cluster: OwnCluster): Promise<number> {
   return cpuMsOf(cluster.process(cluster.places[0]!).pid) ?? Number.NaN;
 }
 
-async function sizesOf(cluster: OwnCluster): Promise<number[]> {
-  const channel = cluster.channel(cluster.places[0]!);
-  const sizes = [await settledMib(cluster)];
-  for (const { work } of growths) {
-    await work(channel);
-    sizes.push(await settledMib(cluster));
-  }
-  channel.close();
-  return sizes;
-}
-
-/** One after the other; all stay until the server ends. */
-const growths: readonly {
-  readonly label: string;
-  readonly what: string;
-  readonly count: number;
-  readonly work: (channel: Channel) => Promise<void>;
-}[] = [
-  { label: `with ${KEYS} keys`, what: 'key', count: KEYS, work: putKeys },
-  { label: `and ${WATCHERS} watchers`, what: 'watcher', count: WATCHERS, work: openWatchers },
-  { label: `and ${LEASES} leases`, what: 'lease', count: LEASES, work: grantLeases },
+/** Each on a server of its own: memory that one has left free would hide what the next one needs. */
+const growths = [
+  { label: `growth by ${KEYS} keys`, work: putKeys },
+  { label: `growth by ${WATCHERS} watchers`, work: openWatchers },
+  { label: `growth by ${LEASES} leases`, work: grantLeases },
 ];
 
 /** NaN where memory is not known. */
@@ -109,10 +86,12 @@ async function openWatchers(channel: Channel): Promise<void> {
   const call = channel.open(watch.watch);
   // To leave a loop over the call would end it.
   const responses = call[Symbol.asyncIterator]();
-  for (let index = 0; index < WATCHERS; index += 1) {
-    await call.write({ create_request: { key: Buffer.from(`/registry/pods/${index}`) } });
-    const { done } = await responses.next();
-    if (done) throw new Error(`the watch ended: ${JSON.stringify(await call.status)}`);
+  for (let first = 0; first < WATCHERS; first += IN_FLIGHT) {
+    const keys = Array.from({ length: IN_FLIGHT }, (_, index) => Buffer.from(`/registry/pods/${first + index}`));
+    for (const key of keys) await call.write({ create_request: { key } });
+    for (const _ of keys) {
+      if ((await responses.next()).done) throw new Error(`the watch ended: ${JSON.stringify(await call.status)}`);
+    }
   }
 }
 

@@ -1,10 +1,9 @@
 /** Load for servers, from clients that are not written here where they are installed: those cost less than ours. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { existsSync } from 'node:fs';
 import { Deadline } from '../../src/base/index.ts';
 import { Channel } from '../../src/grpc/index.ts';
 import { PutRequest, RangeRequest } from '../../src/wire/gen/rpc/kv.ts';
@@ -19,6 +18,8 @@ const run = promisify(execFile);
 export interface Load {
   readonly count: number;
   readonly inFlight: number;
+  /** Set if the server has TLS. */
+  readonly caFile?: string | undefined;
 }
 
 /** A program that sends one kind of request; `range` reads `[key, end)`, or one key. */
@@ -50,8 +51,13 @@ function lookup(env: NodeJS.ProcessEnv, variable: string, name: string): string[
 }
 
 function etcdBenchmark(file: string): LoadClient {
-  const start = async (endpoint: string, { count, inFlight }: Load, words: readonly string[]): Promise<void> => {
+  const start = async (
+    endpoint: string,
+    { count, inFlight, caFile }: Load,
+    words: readonly string[],
+  ): Promise<void> => {
     const flags = [`--endpoints=${endpoint}`, `--conns=${CONNECTIONS}`, `--clients=${inFlight}`, `--total=${count}`];
+    if (caFile !== undefined) flags.push(`--cacert=${caFile}`);
     const { stdout } = await run(file, [...words, ...flags], { maxBuffer: 2 ** 26 });
     if (!stdout.includes('Requests/sec') || stdout.includes('Error distribution'))
       throw new Error(`${file} ${words.join(' ')}: ${stdout}`);
@@ -77,7 +83,7 @@ function h2load(file: string): LoadClient {
       const headers = ['content-type: application/grpc', 'te: trailers'].flatMap((header) => ['-H', header]);
       const connections = Math.min(CONNECTIONS, inFlight);
       const amount = [`-n${count}`, `-c${connections}`, `-m${Math.ceil(inFlight / connections)}`];
-      const url = `http://${endpoint}/etcdserverpb.KV/${method}`;
+      const url = `${load.caFile === undefined ? 'http' : 'https'}://${endpoint}/etcdserverpb.KV/${method}`;
       const { stdout } = await run(file, [...amount, ...headers, '-d', body, url], { maxBuffer: 2 ** 26 });
       if (!stdout.includes(` ${count} succeeded, 0 failed`)) throw new Error(`${file} ${url}: ${stdout}`);
     } finally {
@@ -100,11 +106,15 @@ const own: LoadClient = {
 
 async function calls(
   endpoint: string,
-  { count, inFlight }: Load,
+  { count, inFlight, caFile }: Load,
   call: (channel: Channel, index: number, how: { readonly deadline: Deadline }) => Promise<unknown>,
 ): Promise<void> {
   const [host = '', port] = endpoint.split(':');
-  const channels = Array.from({ length: CONNECTIONS }, () => new Channel({ kind: 'tcp', host, port: Number(port) }));
+  const trust = caFile === undefined ? {} : { tls: { ca: readFileSync(caFile) } };
+  const channels = Array.from(
+    { length: CONNECTIONS },
+    () => new Channel({ kind: 'tcp', host, port: Number(port) }, trust),
+  );
   const how = { deadline: Deadline.after(300_000) };
   let begun = 0;
   const worker = async (_: unknown, index: number): Promise<void> => {

@@ -1,7 +1,8 @@
 /** The machine of a run: its name, and what else it did meanwhile. */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
-import { arch, cpus, platform, totalmem } from 'node:os';
+import { arch, availableParallelism, cpus, platform, totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 import type { EtcdRelease } from '../support/binaries.ts';
 import type { Build } from './results.ts';
 
@@ -56,6 +57,16 @@ export class Quiet {
         : [`The machine was busy; before these parts others used so much of its processors: ${parts.join(', ')}.`]),
       ...(stolen > MOST_STOLEN ? [`The host gave ${percent(stolen)} of the processors' time to other machines.`] : []),
     ];
+  }
+}
+
+/** Keeps every processor occupied during the work. */
+export async function whileBusy(work: () => Promise<void>): Promise<void> {
+  const threads = Array.from({ length: availableParallelism() }, () => new Worker('for (;;);', { eval: true }));
+  try {
+    await work();
+  } finally {
+    await Promise.all(threads.map((thread) => thread.terminate()));
   }
 }
 

@@ -22,6 +22,7 @@ import { processBench } from './process.ts';
 import { Report } from './report.ts';
 import type { Results } from './results.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
+import { watchDelayBench } from './watch-delay.ts';
 
 /** Measures beside the newest release, or all that are compared with. */
 type Part = (report: Report, release: EtcdRelease, releases: readonly EtcdRelease[]) => Promise<void> | void;
@@ -33,6 +34,7 @@ const parts: Readonly<Record<string, Part>> = {
   objects: objectsBench,
   offline: offlineBench,
   server: processBench,
+  delay: watchDelayBench,
   first: firstPutsBench,
   footprint: footprintBench,
   kubernetes: kubernetesBench,

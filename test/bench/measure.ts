@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A command that is measured. */
@@ -91,7 +91,17 @@ const MS_PER_TICK = 10;
 /** CPU time of a running process until now, all its threads counted; undefined where there is no /proc. */
 export function cpuMsOf(pid: number | undefined): number | undefined {
   const fields = procFile(pid, 'stat').split(') ')[1]?.split(' ');
-  return fields && (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK;
+  // The first is rounded down, and the second lacks the threads that have ended.
+  return fields && Math.max((Number(fields[11]) + Number(fields[12])) * MS_PER_TICK, threadsMs(pid));
+}
+
+function threadsMs(pid: number | undefined): number {
+  try {
+    const times = readdirSync(`/proc/${pid}/task`).map((id) => procFile(pid, `task/${id}/schedstat`).split(' ')[0]);
+    return times.reduce((sum, nanoseconds) => sum + Number(nanoseconds) / 1e6, 0);
+  } catch {
+    return 0;
+  }
 }
 
 /** The sum of several processes. */

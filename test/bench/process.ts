@@ -1,7 +1,7 @@
 import { Deadline } from '../../src/base/index.ts';
 import { kv } from '../../src/wire/services/kv.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
-import { OwnCluster } from '../support/own-cluster.ts';
+import { OwnCluster, type OwnClusterOptions } from '../support/own-cluster.ts';
 import { allServers, type Command } from './contenders.ts';
 import { findLoadClients, type Load } from './load.ts';
 import { cpuMsOfAll } from './measure.ts';
@@ -23,7 +23,7 @@ interface Step {
   /** Before it, and not counted. */
   readonly prepare?: (cluster: OwnCluster) => Promise<void>;
   readonly count: number;
-  readonly send: (endpoint: string, count: number) => Promise<void>;
+  readonly send: (endpoint: string, share: Omit<Load, 'inFlight'>) => Promise<void>;
 }
 
 /** The server as processes beside the real one, each with its log on this disk, written with fsync. */
@@ -32,21 +32,29 @@ export async function processBench(
   release: EtcdRelease,
   releases: readonly EtcdRelease[],
 ): Promise<void> {
-  await compare(report, 1, allServers(releases));
-  const servers = [...allServers([release])];
-  // A cluster of each takes long: one of ours is enough.
-  await compare(report, 3, new Map(servers.slice(0, 2)));
+  await compare(report, { size: 1 }, allServers(releases));
+  // These take long: one of ours is enough.
+  const pair = new Map([...allServers([release])].slice(0, 2));
+  await compare(report, { size: 3 }, pair);
+  await compare(report, { size: 1, hasTls: true }, pair);
+  await compare(report, { size: 3, hasTls: true }, pair);
 }
 
-async function compare(report: Report, size: 1 | 3, servers: ReadonlyMap<string, Command>): Promise<void> {
-  report.section(`Server, ${size === 1 ? 'one member' : 'three members'}`, { summary: size === 1 ? 'readme' : 'page' });
+async function compare(
+  report: Report,
+  layout: OwnClusterOptions,
+  servers: ReadonlyMap<string, Command>,
+): Promise<void> {
+  const { size, hasTls } = layout;
+  const members = size === 1 ? 'one member' : 'three members';
+  report.section(`Server, ${members}${hasTls ? ', TLS' : ''}`, { summary: size === 1 && !hasTls ? 'readme' : 'page' });
   const steps = stepsFor(size);
   const points = new Map(
     steps.map(({ label }) => [label, new Map([...servers.keys()].map((name) => [name, [] as Point[]]))]),
   );
-  for (let turn = 0; turn < (size === 1 ? TURNS : TURNS - 1); turn += 1) {
+  for (let turn = 0; turn < TURNS; turn += 1) {
     for (const [name, command] of servers) {
-      await onServers(size, command, async (cluster) => {
+      await onServers(layout, command, async (cluster) => {
         for (const step of steps)
           points
             .get(step.label)
@@ -63,11 +71,11 @@ async function compare(report: Report, size: 1 | 3, servers: ReadonlyMap<string,
   report.note('CPU time is that of all members, for each request.');
 }
 
-function stepsFor(size: 1 | 3): readonly Step[] {
+function stepsFor(size: number): readonly Step[] {
   const { puts, ranges } = findLoadClients();
-  const load = (count: number, inFlight = Math.ceil(IN_FLIGHT / size)): Load => ({ count, inFlight });
-  const put = (endpoint: string, count: number): Promise<void> => puts.put(endpoint, load(count));
-  const get = (endpoint: string, count: number): Promise<void> => ranges.range(endpoint, load(count), 'key');
+  const inFlight = Math.ceil(IN_FLIGHT / size);
+  const put: Step['send'] = (endpoint, share) => puts.put(endpoint, { ...share, inFlight });
+  const get: Step['send'] = (endpoint, share) => ranges.range(endpoint, { ...share, inFlight }, 'key');
   const warmUp = (send: Step['send']) => (cluster: OwnCluster) => spread(cluster, FIRST, send);
   const small: readonly Step[] = [
     { label: `first ${FIRST} puts`, unit: '/s', count: FIRST, send: put },
@@ -81,7 +89,7 @@ function stepsFor(size: 1 | 3): readonly Step[] {
     bytes: LARGE.keys * LARGE.valueBytes,
     count: LARGE.ranges,
     prepare: fillLarge,
-    send: (endpoint, count) => ranges.range(endpoint, load(count, LARGE.inFlight), 'large/', 'large0'),
+    send: readLarge,
   };
   return [...small, large];
 }
@@ -102,10 +110,13 @@ async function measure(cluster: OwnCluster, { prepare, count, send, bytes }: Ste
 /** Over all members at once. */
 async function spread(cluster: OwnCluster, count: number, send: Step['send']): Promise<void> {
   const each = Math.ceil(count / cluster.endpoints.length);
-  await Promise.all(cluster.endpoints.map((endpoint) => send(endpoint, each)));
+  await Promise.all(cluster.endpoints.map((endpoint) => send(endpoint, { count: each, caFile: cluster.caFile })));
 }
 
-async function fillLarge(cluster: OwnCluster): Promise<void> {
+export const readLarge: Step['send'] = (endpoint, share) =>
+  findLoadClients().ranges.range(endpoint, { ...share, inFlight: LARGE.inFlight }, 'large/', 'large0');
+
+export async function fillLarge(cluster: OwnCluster): Promise<void> {
   const channel = cluster.channel(cluster.places[0]!);
   const value = Buffer.alloc(LARGE.valueBytes, 'v');
   for (let index = 0; index < LARGE.keys; index += 1)
@@ -115,11 +126,11 @@ async function fillLarge(cluster: OwnCluster): Promise<void> {
 
 /** New ones, whose data goes with them. */
 export async function onServers<T>(
-  size: number,
+  layout: OwnClusterOptions,
   command: Command,
   work: (cluster: OwnCluster) => Promise<T>,
 ): Promise<T> {
-  const cluster = await OwnCluster.plan({ size });
+  const cluster = await OwnCluster.plan(layout);
   try {
     for (const place of cluster.places) cluster.start(place, {}, command);
     await cluster.ready();

@@ -1,6 +1,7 @@
 import type { EtcdRelease } from '../support/binaries.ts';
 import { type EtcdCluster, startCluster } from '../support/etcd-server.ts';
 import { allTools, AS_GO, nodeTool } from './contenders.ts';
+import { whileBusy } from './machine.ts';
 import { inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';
 import type { Section } from './results.ts';
@@ -49,7 +50,10 @@ export async function standaloneBench(
       await compare(`etcdctl get${how}`, [...flags, 'get', 'foo'], {
         summary: transport === 'plain' ? 'readme' : 'page',
       });
-      await compare(`etcdctl endpoint health${how}`, [...flags, 'endpoint', 'health']);
+      await whileBusy(() => compare(`etcdctl get${how}, all processors busy`, [...flags, 'get', 'foo']));
+      await compare(`etcdctl put${how}`, [...flags, 'put', 'foo', 'bar']);
+      await compare(`etcdctl del${how}`, [...flags, 'del', 'foo']);
+      await compare(`etcdctl endpoint health${how}`, [...flags, 'endpoint', 'health'], { summary: 'page' });
     });
   }
 }

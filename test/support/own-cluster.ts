@@ -1,10 +1,11 @@
 /** Members of one cluster, each our server as a process, that come and go with their data. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Channel, type ChannelOptions } from '../../src/grpc/index.ts';
 import { type Ended, OwnEtcd } from './own-etcd.ts';
+import { issueAuthority, writePair } from './pki.ts';
 import { lastingPorts } from './ports.ts';
 
 export interface Place {
@@ -17,12 +18,17 @@ export interface OwnClusterOptions {
   readonly size: number;
   /** Beside those that make it a cluster. */
   readonly flags?: readonly string[];
+  /** Clients and members connect with TLS. Only members show a certificate. */
+  readonly hasTls?: boolean;
 }
 
 const READY_MS = 120_000;
 
 export class OwnCluster {
   readonly places: readonly Place[];
+  /** With TLS, what clients trust. */
+  caFile: string | undefined;
+  #tlsFlags: readonly string[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), 'own-cluster-'));
   readonly #options: OwnClusterOptions;
   readonly #running = new Map<string, OwnEtcd>();
@@ -38,7 +44,24 @@ export class OwnCluster {
 
   /** Nothing runs yet. */
   static async plan(options: OwnClusterOptions): Promise<OwnCluster> {
-    return new OwnCluster(options, await lastingPorts(2 * options.size));
+    const cluster = new OwnCluster(options, await lastingPorts(2 * options.size));
+    if (options.hasTls) await cluster.#issueCertificates();
+    return cluster;
+  }
+
+  async #issueCertificates(): Promise<void> {
+    const authority = await issueAuthority('cluster');
+    const pair = await authority.issue({ commonName: 'member', hosts: ['127.0.0.1'] });
+    const { cert, key } = await writePair(this.#folder, 'member', pair);
+    this.caFile = (await writePair(this.#folder, 'ca', authority)).cert;
+    this.#tlsFlags = [
+      ...['', 'peer-'].flatMap((side) => [`--${side}cert-file=${cert}`, `--${side}key-file=${key}`]),
+      `--peer-trusted-ca-file=${this.caFile}`,
+    ];
+  }
+
+  get #scheme(): string {
+    return this.#options.hasTls ? 'https' : 'http';
   }
 
   static async started(options: OwnClusterOptions): Promise<OwnCluster> {
@@ -71,8 +94,8 @@ export class OwnCluster {
     const { name, peer } = place;
     const flags = [
       `--name=${name}`,
-      `--initial-advertise-peer-urls=http://127.0.0.1:${peer}`,
-      `--initial-cluster=${this.places.map((each) => `${each.name}=http://127.0.0.1:${each.peer}`).join(',')}`,
+      `--initial-advertise-peer-urls=${this.#scheme}://127.0.0.1:${peer}`,
+      `--initial-cluster=${this.places.map((each) => `${each.name}=${this.#scheme}://127.0.0.1:${each.peer}`).join(',')}`,
     ];
     this.#run(place, flags, env, command);
   }
@@ -93,9 +116,10 @@ export class OwnCluster {
     const flags = [
       ...own,
       `--data-dir=${this.dataDir(place)}`,
-      `--listen-client-urls=http://127.0.0.1:${client}`,
-      `--advertise-client-urls=http://127.0.0.1:${client}`,
-      `--listen-peer-urls=http://127.0.0.1:${peer}`,
+      `--listen-client-urls=${this.#scheme}://127.0.0.1:${client}`,
+      `--advertise-client-urls=${this.#scheme}://127.0.0.1:${client}`,
+      `--listen-peer-urls=${this.#scheme}://127.0.0.1:${peer}`,
+      ...this.#tlsFlags,
       ...(this.#options.flags ?? []),
     ];
     this.#running.set(place.name, new OwnEtcd(flags, env, command));
@@ -122,7 +146,8 @@ export class OwnCluster {
 
   /** A connection of its own to one member; whoever asks closes it. */
   channel({ client }: Place, options: ChannelOptions = {}): Channel {
-    return new Channel({ kind: 'tcp', host: '127.0.0.1', port: client }, options);
+    const trust = this.caFile === undefined ? {} : { tls: { ca: readFileSync(this.caFile) } };
+    return new Channel({ kind: 'tcp', host: '127.0.0.1', port: client }, { ...trust, ...options });
   }
 
   /** Kills what runs and removes the data. */
