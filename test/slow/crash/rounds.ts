@@ -72,6 +72,7 @@ class Crashes {
   readonly #faults: string[] = [];
   readonly #writers: Writers;
   readonly #watchers: Watchers;
+  #compacted = 0n;
   readonly #figures: Figures = {
     kills: 0,
     blackouts: 0,
@@ -155,9 +156,16 @@ class Crashes {
 
   async #compact(): Promise<void> {
     const revision = this.#watchers.seenByAll - KEPT_REVISIONS;
-    if (revision < 1n) return;
+    // No write may have succeeded since the last one.
+    if (revision <= this.#compacted) return;
+    this.#compacted = revision;
     const { channel, until } = this.#asking(this.#random.pick(this.#cluster.places));
-    await until(() => channel.unary(kv.compact, { revision, physical: true }, within())).catch(() => undefined);
+    await until(() =>
+      channel.unary(kv.compact, { revision, physical: true }, within()).catch((error: unknown) => {
+        // An attempt that failed may have been applied all the same.
+        if (!String(error).includes('has been compacted')) throw error;
+      }),
+    );
     this.#figures.compactions += 1;
     channel.close();
   }
