@@ -31,7 +31,7 @@ export const memberCases: readonly Case[] = [
     { simple: { versions: WITHOUT_LEARNER_WORDS } },
   ),
   {
-    line: 'etcdctl member add new --peer-urls=$NEW_PEER,http://10.0.0.5:2380',
+    line: 'etcdctl member add new --peer-urls=$NEW_PEER,http://127.0.0.5:2380',
     setup: EARLY,
     sameSecond: true,
     on: 'three',
@@ -45,7 +45,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member add x --peer-urls=abc', covers: ['B-059', 'row 42'], after: LIST },
   { line: 'etcdctl member add x --peer-urls=unix://m1:1', covers: ['B-059'], after: LIST },
   {
-    line: 'etcdctl member add new --learner --peer-urls=http://10.0.0.5:2380',
+    line: 'etcdctl member add new --learner --peer-urls=http://127.0.0.5:2380',
     setup: `${LEARNER}; ${EARLY}`,
     sameSecond: true,
     covers: ['B-060'],
@@ -58,7 +58,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member remove zz', covers: ['B-061'] },
 
   ...inEveryFormat(101, {
-    line: 'etcdctl member update $ID --peer-urls=http://10.0.0.9:2380',
+    line: 'etcdctl member update $ID --peer-urls=http://127.0.0.9:2380',
     setup: LEARNER,
     sameSecond: true,
     after: LIST,
@@ -67,7 +67,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member update zz', covers: ['B-062'] },
   { line: 'etcdctl member update 1234', covers: ['B-062', 'B-063'] },
   { line: 'etcdctl member update 1234 --peer-urls=abc', covers: ['B-063'] },
-  { line: 'etcdctl member update 1234 --peer-urls=http://10.0.0.9:2380', covers: ['B-063'] },
+  { line: 'etcdctl member update 1234 --peer-urls=http://127.0.0.9:2380', covers: ['B-063'] },
 
   ...inEveryFormat(
     106,

@@ -23,7 +23,7 @@ export const runbookCases: readonly Case[] = [
   },
   {
     on: 'three',
-    line: 'etcdctl member add member4 --peer-urls=http://10.0.0.4:2380',
+    line: 'etcdctl member add member4 --peer-urls=http://127.0.0.4:2380',
     setup: 'until [ "$(date +%1N)" -lt 4 ]; do sleep 0.03; done',
     sameSecond: true,
     covers,

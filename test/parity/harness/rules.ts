@@ -170,5 +170,5 @@ function addresses(text: string, { endpoints }: Surroundings): string {
 
 /** The URL that a case gives to a member it adds; see NEW_PEER in world.ts. */
 function newPeers(text: string): string {
-  return text.replace(/http:\/\/10\.0\.0\.4:\d+/g, '<peer>');
+  return text.replace(/http:\/\/127\.0\.0\.4:\d+/g, '<peer>');
 }

@@ -205,7 +205,7 @@ export class World {
       ETCD: this.cluster.options.release.etcd,
       CLUSTER: this.cluster.directory,
       // An id is made of a member's URL and the second of its adding; one that was removed never comes back.
-      NEW_PEER: `http://10.0.0.4:${20_000 + this.#number}`,
+      NEW_PEER: `http://127.0.0.4:${20_000 + this.#number}`,
       ...addressVariables(this.cluster),
     };
   }

@@ -113,7 +113,7 @@ describe('always', () => {
   });
 
   it('names the URL of an added member', () => {
-    expect(apply('http://10.0.0.4:20017')).toBe('<peer>');
+    expect(apply('http://127.0.0.4:20017')).toBe('<peer>');
   });
 
   it('leaves other text alone', () => {
