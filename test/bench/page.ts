@@ -38,17 +38,23 @@ chart and the figures in the README; \`npm run bench -- page\` writes them again
 
 const REASONS = `## Where ours costs more
 
+Shares of CPU time are from \`perf record\`, on the same machine.
+
 - **A server in its first seconds**, and so members that live no longer: an engine interprets JavaScript until it has
-  compiled it, which begins anew in each process. By Node's profiler, half of the CPU time of the first 1000 puts goes
-  to our code before that, and a quarter to the kernel, for sockets and the log, as with etcd. To compile earlier costs
-  more than it saves. From the start of the processes, the ratio depends on etcd's first election, which takes 0.4 to
-  1.5 s.
+  compiled it, which begins anew in each process. Of the first 1000 puts on three members, compiler threads take a third
+  or more in the standalone file, and the kernel a sixth. On Node, none of our functions has 2 %. Other thresholds for the
+  compilers, or waiting for larger batches, change the time by a tenth at most: it needs an engine that keeps compiled
+  code between processes. From the start of the processes, the ratio depends on etcd's first election, which takes 0.2 to
+  2.5 s.
+- **Reads of a server**: its heap grows only by half between two full collections, which saves memory and costs CPU time.
+  The standalone server has [a variable for that](standalone.md#the-server).
+- **Memory of a server on Node 24**: V8 keeps much room for new objects. \`node --max-semi-space-size=16\` limits it, for
+  more CPU time.
 - **Commands on Node**: Node itself takes longer to start than Go's whole command. The standalone executable has
   [another runtime](standalone.md#short-commands) for short ones.
-- **Work of a tenth of a second on Node**, such as a small snapshot or a short watch: up to half of the CPU time is
-  that of V8's compiler, which has not paid when the command ends.
-- **Memory of a server that grows**: the engine collects garbage when its heap has grown by a share, and returns memory
-  to the kernel later. What a few thousand watchers or leases add is mostly that, and comes in steps.
+- **Work of a tenth of a second**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
+  the compiler, which has not paid when the command ends. Without the optimising compiler it takes longer still.
+- **\`snapshot save\` beside a copy**: the server runs on the same processors, and both sides compute a SHA-256.
 `;
 
 /** The whole page. */

@@ -45,7 +45,7 @@ export class AppendWindow {
   }
 
   /**
-   * Whether new entries could not be sent now. Proposals then wait, and the leader writes them to its log in one batch, too.
+   * Whether new entries could not be sent now. Proposals then wait, and the leader writes them to its log in one batch.
    * They wait until the next tick at most, so that requests fail as in etcd if the quorum is lost.
    */
   isFull(commit: bigint): boolean {
