@@ -54,7 +54,8 @@ Shares of CPU time are from \`perf record\`, on the same machine.
   [another runtime](standalone.md#short-commands) for short ones.
 - **Work of a tenth of a second**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
   the compiler, which has not paid when the command ends. Without the optimising compiler it takes longer still.
-- **\`snapshot save\` beside a copy**: the server runs on the same processors, and both sides compute a SHA-256.
+- **\`snapshot save\` beside a copy**: half of the time is the server's stream, as for a client that discards it. The file
+  is synced once, at the end, so the time of the disk is added to that. Three fifths of our CPU time are the kernel's.
 `;
 
 /** The whole page. */
