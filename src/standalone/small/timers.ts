@@ -42,10 +42,17 @@ class Timer {
 
 const timers = new Set<Timer>();
 
-/** Runs what is due, and returns the time in milliseconds until the next timer, or -1. */
+/** Runs what is due, and returns the time in milliseconds until the next call, or -1 if there is no timer. */
 export function tick(): number {
   const nowMs = host.now();
-  for (const timer of timers) if (timer.dueMs <= nowMs) timer.fire();
+  let hasFired = false;
+  for (const timer of timers) {
+    if (timer.dueMs > nowMs) continue;
+    timer.fire();
+    hasFired = true;
+  }
+  // The promises that they have resolved go on after this call, and may set timers.
+  if (hasFired) return 0;
   let nextMs = Number.POSITIVE_INFINITY;
   for (const { dueMs } of timers) nextMs = Math.min(nextMs, dueMs);
   if (nextMs === Number.POSITIVE_INFINITY) return -1;
