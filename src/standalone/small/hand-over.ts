@@ -1,11 +1,11 @@
 /** Connections on which the server may have read requests. */
 const used = new Set<object>();
 let hasPrinted = false;
-let onlyReads = (): boolean => false;
+let onlyReads = false;
 
-/** @param answer whether the requests of this command change nothing; asked only when it matters */
-export function askWhetherOnlyReads(answer: () => boolean): void {
-  onlyReads = answer;
+/** The requests of this command change nothing. */
+export function noteOnlyReads(): void {
+  onlyReads = true;
 }
 
 export function notePrinted(): void {
@@ -25,7 +25,7 @@ export function noteUnread(connection: object): void {
 export const hasSent = (): boolean => used.size > 0;
 
 /** Whether the complete program may do the command again from the start. */
-export const canHandOver = (): boolean => !hasPrinted && (used.size === 0 || onlyReads());
+export const canHandOver = (): boolean => !hasPrinted && (used.size === 0 || onlyReads);
 
 /**
  * Leaves the command to the complete program if this one cannot do it.

@@ -4,41 +4,16 @@
  */
 import './globals.ts';
 import { etcdctlTree } from '../../cli/commands/tree.ts';
-import type { CommandNode } from '../../cli/command-node.ts';
+import { canAsk } from '../../cli/confirm.ts';
 import { ExitCode } from '../../cli/exit-codes.ts';
-import { type FlagSpecs, splitCommand } from '../../cli/flags/index.ts';
 import { main } from '../../cli/main.ts';
-import { askWhetherOnlyReads, canHandOver, handOver } from './hand-over.ts';
+import { kindOf } from './commands.ts';
+import { canHandOver, handOver, noteOnlyReads } from './hand-over.ts';
 import { smallIo } from './io.ts';
 import { helpFor, isEtcdutl } from './help.ts';
 import { onSocket } from './receivers.ts';
 import { rehearse } from './rehearse.ts';
 import { tick } from './timers.ts';
-
-/** Commands that change nothing. */
-const reading = new Set([
-  'get',
-  'version',
-  'endpoint health',
-  'endpoint status',
-  'endpoint hashkv',
-  'member list',
-  'lease list',
-  'lease timetolive',
-  'alarm list',
-  'auth status',
-  'user list',
-  'user get',
-  'role list',
-  'role get',
-]);
-
-const flagsOf = (node: CommandNode): FlagSpecs => ({ ...etcdctlTree.persistentFlags, ...node.persistentFlags });
-
-function onlyReads(words: readonly string[]): boolean {
-  const [, ...path] = splitCommand(etcdctlTree, words, flagsOf).path;
-  return reading.has(path.map(({ name }) => name).join(' '));
-}
 
 host.tick = tick;
 host.onSocket = onSocket;
@@ -54,7 +29,9 @@ host.run = () => {
   if (isEtcdutl(path)) handOver('a command of etcdutl');
   // Not valid UTF-8.
   if (words.some((word) => word.includes('\uFFFD'))) handOver('bytes on the command line');
-  askWhetherOnlyReads(() => onlyReads(words));
+  const kind = kindOf(words, () => canAsk(io));
+  if (kind === 'other') handOver('a command that may wait or ask');
+  if (kind === 'reading') noteOnlyReads();
   void main(etcdctlTree, words, io).then((exitCode) => host.exit(exitCode));
 };
 host.ready = rehearse();

@@ -16,7 +16,7 @@ it('repeats requests only if they change nothing', () => {
   state.noteSent({});
   expect([state.canHandOver(), state.hasSent()]).toEqual([false, true]);
   expect(() => state.handOver('a reason')).toThrow('not available in the small runtime: a reason');
-  state.askWhetherOnlyReads(() => true);
+  state.noteOnlyReads();
   expect(state.canHandOver()).toBe(true);
 });
 
@@ -31,7 +31,7 @@ it('repeats requests that the server has not read', () => {
 });
 
 it('repeats nothing that was printed', () => {
-  state.askWhetherOnlyReads(() => true);
+  state.noteOnlyReads();
   state.notePrinted();
   expect(state.canHandOver()).toBe(false);
 });
