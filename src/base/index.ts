@@ -17,6 +17,7 @@ export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } 
 export { crc32c, crc32cRange } from './crc32c.ts';
 export { Crc32cStream } from './crc32c-stream.ts';
 export { Deadline } from './deadline.ts';
+export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 export {
   discardTree,

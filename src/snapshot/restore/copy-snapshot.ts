@@ -1,4 +1,5 @@
 import {
+  EarlySync,
   equalBytes,
   type File,
   FileError,
@@ -12,9 +13,6 @@ import { refusePackedFile, refusePackedStream } from '../source/packed.ts';
 import { untilAborted } from '../until-aborted.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
-
-/** Start a flush after this many bytes, so that the disk does not have to write everything at the end. */
-const FLUSH_BYTES = 16 * CHUNK_BYTES;
 
 /** A snapshot: the path of a file, or a stream of its bytes. */
 export type SnapshotSource = string | AsyncIterable<Uint8Array>;
@@ -119,39 +117,29 @@ async function* readChunks(file: File): AsyncGenerator<Uint8Array> {
 /** Appends to a file in the background, one write at a time, and starts flushes early. */
 class Writer {
   readonly #file: File;
+  readonly #sync: EarlySync;
   #position = 0;
-  #flushedTo = 0;
   #writing: Promise<void> | undefined;
-  #flushing: Promise<void> | undefined;
-  /** The first error of a flush. A later successful flush does not recover the data that was lost. */
-  #failure: unknown;
 
   constructor(file: File) {
     this.#file = file;
+    this.#sync = new EarlySync(file);
   }
 
   /** Waits for the previous write and starts the next one. The chunk must not change until that has finished. */
   async write(chunk: Uint8Array): Promise<void> {
     await this.#writing;
-    if (this.#failure) throw this.#failure;
-    this.#flushEarly();
+    this.#sync.grown(this.#position);
     this.#writing = writeFullyAsync(this.#file, chunk, this.#position);
     this.#writing.catch(() => undefined); // reported to the next caller that awaits it
     this.#position += chunk.length;
   }
 
   async settle(): Promise<void> {
-    await this.#flushing;
-    await this.#writing;
-    if (this.#failure) throw this.#failure;
-  }
-
-  #flushEarly(): void {
-    if (this.#flushing || this.#position - this.#flushedTo < FLUSH_BYTES) return;
-    this.#flushedTo = this.#position;
-    this.#flushing = this.#file
-      .fdatasyncAsync()
-      .catch((error: unknown) => (this.#failure ??= error))
-      .then(() => (this.#flushing = undefined));
+    try {
+      await this.#writing;
+    } finally {
+      await this.#sync.settle();
+    }
   }
 }

@@ -1,4 +1,4 @@
-import { type File, FileError, nodeFiles, writeFully } from '../../../base/index.ts';
+import { EarlySync, type File, FileError, nodeFiles, writeFully } from '../../../base/index.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 
@@ -13,6 +13,7 @@ export class PartFile {
   readonly #path: string;
   readonly #partPath: string;
   readonly #buffer = Buffer.allocUnsafe(bufferBytes);
+  readonly #sync: EarlySync;
   #buffered = 0;
   #written = 0;
   #file: File | undefined;
@@ -22,6 +23,7 @@ export class PartFile {
     this.#path = path;
     this.#partPath = partPath;
     this.#file = file;
+    this.#sync = new EarlySync(file);
   }
 
   /** @throws {CliError} exit code 5 with etcdctl's message */
@@ -50,14 +52,15 @@ export class PartFile {
     this.#buffered += bytes.length;
   }
 
-  commit(): void {
-    this.finish();
+  async commit(): Promise<void> {
+    await this.finish();
     this.rename(this.#path);
   }
 
   /** Completes `<name>.part` and returns its path, so that it can be checked before `rename`. */
-  finish(): string {
+  async finish(): Promise<string> {
     this.#flush();
+    await this.#sync.settle();
     this.#open().fsync();
     this.#close();
     return this.#partPath;
@@ -75,9 +78,10 @@ export class PartFile {
     }
   }
 
-  discard(): void {
+  async discard(): Promise<void> {
     if (this.#isGone) return;
     this.#isGone = true;
+    await this.#sync.settle().catch(() => undefined); // the data is not needed
     this.#close();
     nodeFiles.removeTree(this.#partPath);
   }
@@ -100,6 +104,7 @@ export class PartFile {
   #writeOut(bytes: Uint8Array): void {
     try {
       writeFully(this.#open(), bytes, this.#written);
+      this.#sync.grown(this.#written + bytes.length);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       throw new Error(`could not write snapshot: ${error.message}`, { cause: error });

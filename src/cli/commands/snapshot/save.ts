@@ -30,7 +30,7 @@ async function run(context: Context, { path, backup }: Options): Promise<number>
   const interrupted = context.io.interrupts();
   try {
     const version = await download(context, endpoint, target, interrupted);
-    target.commit();
+    await target.commit();
     if (toStdout) return ExitCode.Success;
     const serverText = version === '' ? '' : `Server version ${version}\n`;
     const facts = { path, ...(version !== '' && { server_version: version }) };
@@ -40,7 +40,7 @@ async function run(context: Context, { path, backup }: Options): Promise<number>
     if (interrupted.aborted) return interruptExitCode(interrupted);
     throw asSaveFailure(error);
   } finally {
-    target.discard();
+    await target.discard();
   }
 }
 

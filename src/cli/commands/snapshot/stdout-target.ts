@@ -9,8 +9,8 @@ export interface SnapshotTarget {
   readonly size: number;
   write(bytes: Uint8Array): void;
   /** @throws if the snapshot is incomplete or cannot be stored */
-  commit(): void;
-  discard(): void;
+  commit(): Promise<void> | void;
+  discard(): Promise<void> | void;
 }
 
 /**

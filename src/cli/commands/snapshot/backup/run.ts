@@ -62,13 +62,13 @@ async function save(
       signal,
     );
     const { size } = part;
-    const { revision, liveKeys } = await verified(part.finish(), signal);
+    const { revision, liveKeys } = await verified(await part.finish(), signal);
     const path = join(directory, backupName({ clusterId, savedAt, revision }));
     part.rename(path);
     nodeFiles.syncDirectory(directory);
     return { path, size, sha256: sha256.digest('hex'), revision, keys: liveKeys, removed: [], clusterId };
   } finally {
-    part.discard();
+    await part.discard();
   }
 }
 
