@@ -1,5 +1,10 @@
 import { isPrint } from './go-print.ts';
-import { forEachRune, isRune, replacementRune, utf8Encode } from './utf8.ts';
+import { isRune, replacementRune, runeAt, runeLength, utf8DecodeValid, utf8Encode } from './utf8.ts';
+
+const BACKSLASH = 0x5c;
+const HEX_DIGITS = '0123456789abcdef';
+/** The most bytes that a literal has for one byte: `\xNN`. */
+const MOST_PER_BYTE = 4;
 
 const named: ReadonlyMap<number, string> = new Map([
   [0x07, '\\a'],
@@ -18,11 +23,32 @@ const named: ReadonlyMap<number, string> = new Map([
 export function quote(value: Uint8Array | string): string {
   if (typeof value === 'string' && /^[ !#-[\]-~]*$/.test(value)) return `"${value}"`;
   const bytes = typeof value === 'string' ? utf8Encode(value) : value;
-  let text = '"';
-  forEachRune(bytes, (rune, at) => {
-    text += rune < 0 ? `\\x${hex(bytes[at] ?? 0, 2)}` : escapeRune(rune, '"');
-  });
-  return `${text}"`;
+  // Not a string for each character: values such as Kubernetes' objects are long, and full of escapes.
+  const to = Buffer.allocUnsafe(bytes.length * MOST_PER_BYTE);
+  let end = 0;
+  for (let at = 0; at < bytes.length; ) {
+    const rune = runeAt(bytes, at);
+    const next = at + runeLength(rune);
+    if (rune < 0 || (rune < 0x20 && !named.has(rune))) end = writeHexEscape(to, end, bytes[at] ?? 0);
+    else if (rune === 0x22 || rune === BACKSLASH || !isPrint(rune)) end = writeAscii(to, end, escapeRune(rune, '"'));
+    else for (; at < next; at += 1) to[end++] = bytes[at] ?? 0;
+    at = next;
+  }
+  return `"${utf8DecodeValid(to.subarray(0, end))}"`;
+}
+
+/** Both return the position after what they have written. */
+function writeHexEscape(to: Uint8Array, at: number, byte: number): number {
+  to[at] = BACKSLASH;
+  to[at + 1] = 0x78; // x
+  to[at + 2] = HEX_DIGITS.charCodeAt(byte >> 4);
+  to[at + 3] = HEX_DIGITS.charCodeAt(byte & 15);
+  return at + 4;
+}
+
+function writeAscii(to: Uint8Array, at: number, text: string): number {
+  for (let index = 0; index < text.length; index += 1) to[at + index] = text.charCodeAt(index);
+  return at + text.length;
 }
 
 /** Go's %q for a rune: returns a single-quoted character literal. An invalid code point becomes U+FFFD. */

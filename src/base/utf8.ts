@@ -42,7 +42,7 @@ export function utf8DecodeValid(bytes: Uint8Array): string {
 }
 
 /** The length of a code point in UTF-8; 1 for -1, which stands for an invalid byte. */
-function runeLength(rune: number): number {
+export function runeLength(rune: number): number {
   if (rune < 0x80) return 1;
   if (rune < 0x800) return 2;
   return rune < 0x10000 ? 3 : 4;

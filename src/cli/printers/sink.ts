@@ -45,7 +45,7 @@ export class Sink {
    * @param most less than a chunk of 64 KiB
    * @param write returns the end of what it has written
    */
-  fill(most: number, write: (bytes: Uint8Array, start: number) => number): void {
+  fill(most: number, write: (bytes: Buffer, start: number) => number): void {
     if (this.#text !== '') this.#encodeText();
     this.#used = write(this.#reserve(most), this.#used);
   }

@@ -12,7 +12,9 @@ const PADDING = 0x3d;
 const QUOTE = 0x22;
 export const COMMA = 0x2c;
 const [OPEN, CLOSE] = [0x7b, 0x7d] as const;
-/** For longer values, the time that a call of the runtime's own encoder takes does not matter. */
+/** For more bytes, a call of the runtime's own encoder pays. */
+const FEW_BYTES = 192;
+/** For longer pairs, the time that a string for each field takes does not matter. */
 export const SHORT_BYTES = 1024;
 /** The names, punctuation and numbers of a key-value pair. */
 export const MOST_AROUND = 200;
@@ -54,7 +56,7 @@ export function writeRange(sink: Sink, response: RangeResponse): void {
 }
 
 /** Each returns the position after what it has written; zero values are left out, each other field ends with a comma. */
-function writeKeyValue(bytes: Uint8Array, start: number, kv: KeyValue): number {
+function writeKeyValue(bytes: Buffer, start: number, kv: KeyValue): number {
   bytes[start] = OPEN;
   let at = start + 1;
   at = writeBytes(bytes, at, NAMES.key, kv.key);
@@ -67,7 +69,7 @@ function writeKeyValue(bytes: Uint8Array, start: number, kv: KeyValue): number {
 }
 
 /** As `writeKeyValue`, from what `pair` has read. Returns `start` if a number is too large to be written without a bigint. */
-export function writePair(bytes: Uint8Array, start: number, pair: KeyValueReader): number {
+export function writePair(bytes: Buffer, start: number, pair: KeyValueReader): number {
   const [created, modified, version] = [pair.small(2), pair.small(3), pair.small(4)];
   if (created < 0 || modified < 0 || version < 0) return start;
   bytes[start] = OPEN;
@@ -81,7 +83,7 @@ export function writePair(bytes: Uint8Array, start: number, pair: KeyValueReader
   return close(bytes, start, at);
 }
 
-function close(bytes: Uint8Array, start: number, end: number): number {
+function close(bytes: Buffer, start: number, end: number): number {
   // The brace takes the place of the last comma.
   const at = end > start + 1 ? end - 1 : end;
   bytes[at] = CLOSE;
@@ -89,7 +91,7 @@ function close(bytes: Uint8Array, start: number, end: number): number {
 }
 
 function writeBytes(
-  bytes: Uint8Array,
+  bytes: Buffer,
   start: number,
   label: Uint8Array,
   from: Uint8Array,
@@ -99,6 +101,15 @@ function writeBytes(
   if (first === end) return start;
   let at = copyBytes(bytes, start, label);
   bytes[at++] = QUOTE;
+  if (end - first <= FEW_BYTES) at = writeBase64(bytes, at, from, first, end);
+  else at += bytes.write(Buffer.from(from.buffer, from.byteOffset + first, end - first).toString('base64'), at);
+  bytes[at] = QUOTE;
+  bytes[at + 1] = COMMA;
+  return at + 2;
+}
+
+function writeBase64(bytes: Buffer, start: number, from: Uint8Array, first: number, end: number): number {
+  let at = start;
   const whole = end - ((end - first) % 3);
   for (let index = first; index < whole; index += 3) {
     const group = ((from[index] ?? 0) << 16) | ((from[index + 1] ?? 0) << 8) | (from[index + 2] ?? 0);
@@ -116,12 +127,10 @@ function writeBytes(
     bytes[at + 3] = PADDING;
     at += 4;
   }
-  bytes[at] = QUOTE;
-  bytes[at + 1] = COMMA;
-  return at + 2;
+  return at;
 }
 
-function writeNumber(bytes: Uint8Array, start: number, label: Uint8Array, value: bigint | number): number {
+function writeNumber(bytes: Buffer, start: number, label: Uint8Array, value: bigint | number): number {
   const small = Number(value);
   if (small === 0) return start;
   let at = copyBytes(bytes, start, label);

@@ -14,7 +14,7 @@ export function packedJson({ out }: Pick<PrinterOptions, 'out'>): RangePrinter {
   let before = '{';
   let hasKeys = false;
   let isWritten = false;
-  const write = (to: Uint8Array, start: number): number => {
+  const write = (to: Buffer, start: number): number => {
     to[start] = COMMA;
     const from = hasKeys ? start + 1 : start;
     const end = writePair(to, from, pair);

@@ -19,13 +19,14 @@ const number = fc.oneof(
   fc.bigInt({ min: 0n, max: 10n ** 7n }),
 );
 const short = fc.uint8Array({ maxLength: 40 });
+const medium = fc.uint8Array({ minLength: 188, maxLength: 200 });
 const long = fc.integer({ min: 500, max: 70_000 }).map((length) => new Uint8Array(length).fill(length));
 const keyValue = fc.record({
   key: short,
   create_revision: number,
   mod_revision: number,
   version: number,
-  value: fc.oneof({ weight: 9, arbitrary: short }, { weight: 1, arbitrary: long }),
+  value: fc.oneof({ weight: 9, arbitrary: short }, { weight: 1, arbitrary: medium }, { weight: 1, arbitrary: long }),
   lease: number,
 });
 const response: fc.Arbitrary<RangeResponse> = fc.record({
