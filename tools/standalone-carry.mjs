@@ -1,12 +1,11 @@
-// Runs in Bun, started by tools/standalone.mjs: removes foreign languages from a finished
-// file for linux-x64, and puts the C library of this machine into it. Argument: the path of
-// the file. Prints what it did. If this machine has no suitable C library, the file has none,
-// with a message. An executable in another form than that of the current Bun is an error.
+// Runs in Bun, started by tools/standalone.mjs: puts the C library of this machine into a
+// finished file for linux-x64. Argument: the path of the file. Prints what it did. If this
+// machine has no suitable C library, the file has none, with a message. An executable in
+// another form than that of the current Bun is an error.
 import { chmodSync, closeSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import process from 'node:process';
 import { carrying } from './standalone/carry.ts';
 import { interpreterOf, readElf } from './standalone/elf.ts';
-import { removeLocales } from './standalone/locales.ts';
 import { librariesFor, UnfitLibrary } from './standalone/libraries.ts';
 
 const pieceBytes = 1024 * 1024;
@@ -14,14 +13,12 @@ const pieceBytes = 1024 * 1024;
 const [path, program, image] = process.argv.slice(2);
 const small = program && { elf: readElf(readFileSync(program), program), image: readFileSync(image) };
 const executable = readElf(readFileSync(path), path);
-removeLocales(executable.bytes);
 try {
   const { version, files } = librariesFor(executable, interpreterOf(executable).path);
   replace(path, carrying(executable, files, small));
   console.log(`glibc ${version} inside`);
 } catch (error) {
   if (!(error instanceof UnfitLibrary)) throw error;
-  replace(path, executable.bytes);
   console.log(`no C library inside, because ${error.message}`);
 }
 

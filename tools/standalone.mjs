@@ -1,7 +1,7 @@
 // Builds the standalone files: etcdctl, etcdutl and etcd as one executable under
 // three names, which needs neither Node.js nor npm. The arguments are targets
 // (`linux-arm64-musl`, or `all`); the default is that of this machine. With `--pack`, each
-// is also packed for download.
+// is also packed for download. With `--bytecode`, none is compiled to machine code.
 //
 // The executable is that of Bun, in the version of tools/package-lock.json. npm
 // installs the one for this machine. Those for other machines come from npm's
@@ -31,10 +31,14 @@ const packages = {
 /** The target whose file contains a C library: see tools/standalone/carry.ts. */
 const carryingTarget = 'linux-x64';
 
+/** The target that is compiled to machine code. Bun's compiler is experimental, and the tests run on this one. */
+const compiledTarget = 'linux-x64';
+
 const otherNames = ['etcdutl', 'etcd'];
 const own = ownTarget();
 const isPacked = process.argv.includes('--pack');
-const asked = process.argv.slice(2).filter((word) => word !== '--pack');
+const wantsBytecode = process.argv.includes('--bytecode');
+const asked = process.argv.slice(2).filter((word) => word !== '--pack' && word !== '--bytecode');
 for (const target of asked.includes('all') ? Object.keys(packages) : asked.length > 0 ? asked : [own]) {
   if (!(target in packages)) fail(`there is no target ${target}; there are ${Object.keys(packages).join(', ')}, all`);
   buildFor(target);
@@ -46,12 +50,15 @@ function ownTarget() {
 }
 
 function buildFor(target) {
-  const directory = `${root}dist/standalone${target === own ? '' : `/${target}`}`;
+  const isUsual = target === own && !wantsBytecode;
+  const directory = `${root}dist/standalone${isUsual ? '' : `/${target}`}`;
+  // Bun makes machine code only for the system on which it runs.
+  const form = isUsual && target === compiledTarget ? 'machine code' : 'bytecode';
   // The file contains the name of the output file, so this must always be the same.
   const partial = `${directory}/partial-${process.pid}`;
   mkdirSync(partial, { recursive: true });
   const part = `${partial}/etcdctl`;
-  const args = ['tools/standalone-compile.mjs', part, `bun-${target}`, executableFor(target)];
+  const args = ['tools/standalone-compile.mjs', part, `bun-${target}`, executableFor(target), form];
   execFileSync(executableFor(own), args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
   const inside = target === carryingTarget ? carry(part, smallRuntime(partial)) : 'no C library inside';
   for (const tool of otherNames) linkSync(part, `${partial}/${tool}`);
@@ -59,7 +66,7 @@ function buildFor(target) {
   for (const tool of ['etcdctl', ...otherNames]) renameSync(`${partial}/${tool}`, `${directory}/${tool}`);
   rmSync(partial, { recursive: true });
   console.log(
-    `${directory.slice(root.length)}/{etcdctl,etcdutl,etcd}: ${target}, ${megabytes(`${directory}/etcdctl`)}, Bun ${version}, ${inside}`,
+    `${directory.slice(root.length)}/{etcdctl,etcdutl,etcd}: ${target}, ${megabytes(`${directory}/etcdctl`)}, Bun ${version}, ${form}, ${inside}`,
   );
   if (!isPacked) return;
   const archive = `${directory}/etcdctl-${target}.tar.xz`;

@@ -42,6 +42,9 @@ interface FoldExports {
 
 declare const WebAssembly: WebAssemblyApi | undefined;
 
+/** `foldModule()` in base64, inserted by the standalone build, whose compiler only finds a module in this form. */
+declare const __FOLD_MODULE__: string | undefined;
+
 let compiled: object | undefined;
 
 /**
@@ -51,7 +54,9 @@ let compiled: object | undefined;
 export function foldKernel(): FoldKernel | undefined {
   if (typeof WebAssembly === 'undefined') return undefined;
   try {
-    compiled ??= new WebAssembly.Module(moduleBytes());
+    compiled ??= new WebAssembly.Module(
+      typeof __FOLD_MODULE__ === 'string' ? Buffer.from(atob(__FOLD_MODULE__), 'latin1') : foldModule(),
+    );
     const { memory, fold } = new WebAssembly.Instance(compiled).exports;
     return { memory: new Uint8Array(memory.buffer), fold };
   } catch (error) {
@@ -79,7 +84,7 @@ const Op = {
 } as const;
 
 /** (module (memory (export "memory") 1) (func (export "fold") (param $length i32) (local $at i32) …)) */
-function moduleBytes(): Uint8Array<ArrayBuffer> {
+export function foldModule(): Uint8Array<ArrayBuffer> {
   const body = [1, 1, I32, ...foldBody()];
   return Uint8Array.from([
     ...MAGIC,

@@ -1,6 +1,7 @@
 /**
  * Variables with which the runtime starts, unless the user has set them: tools/standalone/start.c adds them to the
- * environment of a client. They save work that pays only in a process that lives for long.
+ * environment of a client. They save work that pays only in a process that lives for long. Those about
+ * compilers only affect an executable with bytecode.
  */
 export const RUNTIME_VARIABLES: Readonly<Record<string, string>> = {
   // No garbage collection while the first answer is awaited. Allocation still causes one.

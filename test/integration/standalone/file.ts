@@ -16,8 +16,14 @@ export function builtFile(tool: Name = 'etcdctl'): string {
   return path;
 }
 
+/** Builds the file with bytecode, as other targets have it, and returns its directory. */
+export function buildWithBytecode(): string {
+  const said = execFileSync(process.execPath, ['tools/standalone.mjs', '--bytecode'], { cwd: root, encoding: 'utf8' });
+  return `${root}${/^dist\/standalone\/[\w-]+/m.exec(said)?.[0]}`;
+}
+
 /** The same tool as Node runs it. */
-export const onNode = (tool: Tool): string => `${root}bin/${tool}.js`;
+export const onNode = (tool: Name): string => `${root}bin/${tool}.js`;
 
 /** Why the file has no small runtime here, if so. */
 export function whyNoSmallRuntime(): string | undefined {

@@ -2,7 +2,7 @@
  * How much a short command of the standalone executable does: counts, because they are the same on every machine. The
  * bounds are a little over what is needed now. Look for what is loaded too early before you raise one.
  *
- * Executables for other machines than linux-x64 have no small runtime, so what Bun does for such a command counts, too.
+ * Executables for other machines than linux-x64 have bytecode and no small runtime, so what Bun does there counts, too.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../../support/one-key-server.ts';
 import { run } from '../../support/run.ts';
-import { builtFile, whyNoSmallRuntime } from './file.ts';
+import { buildWithBytecode, builtFile, whyNoSmallRuntime } from './file.ts';
 
 const isTraced = process.platform === 'linux' && spawnSync('strace', ['-f', 'true']).status === 0;
 if (!isTraced)
@@ -21,12 +21,14 @@ if (!isTraced)
 /** The runtime prints 60,000 lines one by one. */
 const LIMIT_MS = 120_000;
 
-describe('get in the complete program', () => {
+describe('get in the complete program with bytecode', () => {
   const directory = mkdtempSync(join(tmpdir(), 'work-'));
   let server: OneKeyServer;
+  let file: string;
   beforeAll(async () => {
+    file = join(buildWithBytecode(), 'etcdctl');
     server = await startOneKeyServer();
-  });
+  }, LIMIT_MS);
   afterAll(() => {
     server.close();
     rmSync(directory, { recursive: true });
@@ -35,7 +37,7 @@ describe('get in the complete program', () => {
   /** What is printed on stderr goes to a file, because the runtime writes it in very small pieces. */
   const get = async (env: Readonly<Record<string, string>>, ...before: readonly string[]): Promise<string> => {
     const report = join(directory, 'report');
-    const argv = [...before, builtFile(), 'get', 'foo', '--endpoints', server.endpoint];
+    const argv = [...before, file, 'get', 'foo', '--endpoints', server.endpoint];
     const { exitCode } = await run({
       argv: ['sh', '-c', 'exec "$@" > "$0" 2>&1', report, ...argv],
       env: { PATH: process.env.PATH, ETCDCTL_RUNTIME: 'complete', ...env },
