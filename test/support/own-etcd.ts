@@ -1,10 +1,13 @@
 /** Our own server as a process, started by flags as etcd is. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { serverSubject } from './subject.ts';
 import { until } from './until.ts';
 
-const binary = fileURLToPath(new URL('../../bin/etcd.js', import.meta.url));
+const binary = serverSubject();
+export const ownCommand: readonly [string, ...string[]] = binary.endsWith('.js')
+  ? [process.execPath, binary]
+  : [binary];
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -21,11 +24,7 @@ export class OwnEtcd {
   #log = '';
 
   /** @param command what runs in place of Node and bin/etcd.js */
-  constructor(
-    flags: readonly string[],
-    env: Readonly<Record<string, string>> = {},
-    command: readonly [string, ...string[]] = [process.execPath, binary],
-  ) {
+  constructor(flags: readonly string[], env: Readonly<Record<string, string>> = {}, command = ownCommand) {
     const [file, ...words] = command;
     this.#child = spawn(file, [...words, ...flags], {
       env: { PATH: process.env.PATH, ...env },

@@ -7,6 +7,12 @@ import { fileURLToPath } from 'node:url';
 
 export type Tool = 'etcdctl' | 'etcdutl';
 
+/** The server. ETCD_UNDER_TEST names another build of it, such as the standalone file. */
+export function serverSubject(): string {
+  const named = process.env.ETCD_UNDER_TEST ?? '';
+  return named === '' ? fileURLToPath(new URL('../../bin/etcd.js', import.meta.url)) : resolve(named);
+}
+
 /** An absolute path that can be executed as it is. */
 export function subject(tool: Tool): string {
   const named = process.env.ETCDCTL_UNDER_TEST ?? '';

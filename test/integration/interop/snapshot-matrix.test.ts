@@ -5,7 +5,6 @@
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DIRECTORY_VARIABLES, type EtcdRelease, findReleases, SERIES } from '../../support/binaries.ts';
 import { EtcdMember } from '../../support/etcd-member.ts';
@@ -13,11 +12,12 @@ import { startCluster } from '../../support/etcd-server.ts';
 import { base64, Gateway } from '../../support/gateway.ts';
 import { freePorts } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
+import { serverSubject } from '../../support/subject.ts';
 import { byOurs, byTheirs } from './restored-cluster.ts';
 import { saveSnapshot, tool } from './source-cluster.ts';
 
 const TIMEOUT_MS = 180_000;
-const OURS = fileURLToPath(new URL('../../../bin/etcd.js', import.meta.url));
+const OURS = serverSubject();
 const releases = findReleases(process.env, SERIES);
 for (const series of SERIES) {
   if (releases.some((release) => release.series === series)) continue;

@@ -2,7 +2,7 @@
  * What users of etcdctl ask for most, each shown once with command lines as they are typed. The numbers order them by
  * how often they are asked for.
  */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findReleases } from '../../support/binaries.ts';
 import type { Step } from '../../support/steps.ts';
 import type { CommonCluster } from '../common/harness/cluster.ts';
@@ -238,7 +238,9 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     expect(await ok('etcdctl move-leader m2 && etcdctl move-leader m1')).toMatch(
       /^Leadership transferred.*\nLeadership transferred.*\n$/,
     );
-    const added = await ok('etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:9');
+    // Members refuse a change in their first five seconds.
+    const add = 'etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:9';
+    const added = await vi.waitFor(() => ok(add), { timeout: 10_000, interval: 500 });
     expect(added).toContain('ETCD_NAME="m4"');
     expect((await fails('etcdctl member promote http://127.0.0.1:9 --wait=1s')).err).toContain('was never started');
     await ok('etcdctl member remove http://127.0.0.1:9');

@@ -12,7 +12,7 @@ import { watch } from '../../../src/wire/services/watch.ts';
 import { OwnCluster } from '../../support/own-cluster.ts';
 import { OwnEtcd } from '../../support/own-etcd.ts';
 import { freePorts, portOf } from '../../support/ports.ts';
-import { builtFile } from '../standalone/file.ts';
+import { builtFile, onNode } from '../standalone/file.ts';
 
 const builds: readonly (readonly [string, readonly [string, ...string[]] | undefined])[] = [
   ['Node', undefined],
@@ -50,7 +50,11 @@ const flagsOf = (dataDir: string, { client, peer }: Ports): string[] => [
   `--initial-cluster=a=${url(peer)}`,
 ];
 
-function start(flags: readonly string[], env = {}, command?: readonly [string, ...string[]]): OwnEtcd {
+function start(
+  flags: readonly string[],
+  env = {},
+  command: readonly [string, ...string[]] = [process.execPath, onNode('etcd')],
+): OwnEtcd {
   const etcd = new OwnEtcd(flags, env, command);
   cleanups.push(() => etcd.stop('SIGKILL'));
   return etcd;

@@ -1,14 +1,14 @@
 import { mkdir } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type EtcdRelease, findReleases } from '../../support/binaries.ts';
 import { startCluster } from '../../support/etcd-server.ts';
+import { serverSubject } from '../../support/subject.ts';
 import { BEGINNING, GOES_ON, longCommands, type Outcome, Running, save } from './commands.ts';
 import { type End, ends } from './ends.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
 import { Scene } from './scene.ts';
 
-const OWN_ETCD = fileURLToPath(new URL('../../../bin/etcd.js', import.meta.url));
+const OWN_ETCD = serverSubject();
 const SNAPSHOT = 'snapshot save';
 const commands = [...longCommands.map(({ name }) => name), SNAPSHOT];
 

@@ -7,10 +7,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { SERVER_VERSION } from '../../../src/member/versions.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
+import { serverSubject } from '../../support/subject.ts';
 import type { View } from './view.ts';
 
 const OTHER_SERVER = process.env.ETCD_PARITY_SERVER;
-const OWN_SERVER = fileURLToPath(new URL('../../support/own-etcd.sh', import.meta.url));
+const OWN_SERVER = process.env.ETCD_UNDER_TEST
+  ? serverSubject()
+  : fileURLToPath(new URL('../../support/own-etcd.sh', import.meta.url));
 
 export const hasOtherServer = OTHER_SERVER !== undefined;
 

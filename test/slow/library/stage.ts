@@ -3,16 +3,16 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { findReleases } from '../../support/binaries.ts';
 import { EtcdMember } from '../../support/etcd-member.ts';
 import { Gateway } from '../../support/gateway.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { Link } from '../../support/link.ts';
+import { serverSubject } from '../../support/subject.ts';
 
 /** Real etcd, and ours, which takes the same flags. */
 export const servers: readonly { readonly name: string; readonly binary: string }[] = [
-  { name: 'the server of this project', binary: fileURLToPath(new URL('../../../bin/etcd.js', import.meta.url)) },
+  { name: 'the server of this project', binary: serverSubject() },
   ...findReleases(process.env, ['3.5', '3.7']).map(({ version, etcd }) => ({ name: `etcd ${version}`, binary: etcd })),
 ];
 

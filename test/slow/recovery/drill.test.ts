@@ -1,18 +1,17 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { findReleases, lastOrEach } from '../../support/binaries.ts';
 import { type Host, Hosts } from '../../support/hosts.ts';
 import { lastingPorts } from '../../support/ports.ts';
+import { ownCommand } from '../../support/own-etcd.ts';
 
-const own = fileURLToPath(new URL('../../../bin/etcd.js', import.meta.url));
 const servers: readonly (readonly [string, readonly [string, ...string[]]])[] = [
   ...findReleases()
     .filter(({ series }) => series === '3.5')
     .map(({ version, etcd }) => [`etcd ${version}`, [etcd]] as const),
-  ['our server', [process.execPath, own]],
+  ['our server', ownCommand],
 ];
 
 let hosts: Hosts | undefined;
