@@ -9,11 +9,12 @@ import type { Point, Report } from './report.ts';
 const PUTS = 1_000;
 /** Each puts one key after the other, as the clients of etcd's robustness tests do. */
 const CLIENTS = 8;
-const ROUNDS = 7;
+/** Many, because the time of etcd's first election is random. */
+const ROUNDS = 15;
 const TIMEOUT_MS = 60_000;
 const VALUE = Buffer.alloc(100, 'v');
 
-/** What a new cluster does before its servers' code is compiled. */
+/** What a new cluster does in its first second. */
 export async function firstPutsBench(report: Report, release: EtcdRelease): Promise<void> {
   const servers = allServers([release]);
   for (const size of [1, 3]) {
