@@ -7,6 +7,7 @@
 export const PT_LOAD = 1;
 const PT_DYNAMIC = 2;
 const PT_INTERP = 3;
+const PT_GNU_STACK = 0x6474e551;
 export const PF_X = 1;
 export const PF_W = 2;
 export const PF_R = 4;
@@ -18,6 +19,8 @@ const ET_EXEC = 2;
 const EM_X86_64 = 62;
 export const HEADER_BYTES = 56;
 export const PAGE = 4096;
+/** Kernels such as Linux 6.1 do not execute a file whose program headers exceed a page. */
+const MAX_HEADERS = Math.floor(PAGE / HEADER_BYTES);
 
 export interface ProgramHeader {
   readonly type: number;
@@ -115,7 +118,8 @@ export const roundUp = (size: number, unit = PAGE): number => Math.ceil(size / u
 /**
  * Returns the executable with the added segments and the new entry point, and without a loader. The program headers
  * move to the end of the file. The old ones stay where they are, because the loaded program still refers to them.
- * @throws Error if it is not linked for fixed addresses
+ * The new ones are only those that the kernel needs.
+ * @throws Error if it is not linked for fixed addresses, or has too many segments
  */
 export function withSegments(elf: Elf, segments: readonly Segment[], entry: number): Buffer {
   if (elf.bytes.readUInt16LE(16) !== ET_EXEC) throw new Error('the executable has no addresses of its own');
@@ -130,9 +134,11 @@ export function withSegments(elf: Elf, segments: readonly Segment[], entry: numb
   append(elf.bytes);
   const kept = elf.headers.flatMap(({ type }, index) => {
     const at = elf.headersOffset + index * HEADER_BYTES;
-    return type === PT_INTERP ? [] : [elf.bytes.subarray(at, at + HEADER_BYTES)];
+    return type === PT_LOAD || type === PT_GNU_STACK ? [elf.bytes.subarray(at, at + HEADER_BYTES)] : [];
   });
   const added = segments.map((segment) => loadHeader(segment, append(segment.bytes)));
+  const count = kept.length + added.length;
+  if (count > MAX_HEADERS) throw new Error(`older kernels load ${MAX_HEADERS} program headers, not ${count}`);
   const headers = Buffer.concat([...kept, ...added]);
   const headersOffset = append(headers);
   const whole = Buffer.concat(parts, headersOffset + headers.length);

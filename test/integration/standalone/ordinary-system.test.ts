@@ -2,6 +2,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
+import { HEADER_BYTES, offsetOf, readElf } from '../../../tools/standalone/elf.ts';
 import { run } from '../../support/run.ts';
 import { builtFile } from './file.ts';
 
@@ -33,7 +34,9 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
     const { stdout } = await run({ argv: [builtFile(), 'options'], env: { LD_SHOW_AUXV: '1' } });
     const told = (name: string): number => Number(new RegExp(`^AT_${name}: +(.*)$`, 'm').exec(stdout.toString())?.[1]);
     const file = readFileSync(builtFile());
-    expect(told('PHNUM')).toBeLessThan(file.readUInt16LE(56));
+    // Bun's own headers, of which the first is about the table itself (PT_PHDR).
+    const first = offsetOf(readElf(file, 'etcdctl'), told('PHDR'));
+    expect([file.readUInt32LE(first), file.readUInt32LE(first + 32)]).toEqual([6, told('PHNUM') * HEADER_BYTES]);
     expect(told('BASE')).toBeGreaterThan(0);
     // Bun's own, and not that of the file's code, which is behind it.
     expect(told('ENTRY')).toBeLessThan(Number(file.readBigUInt64LE(24)));

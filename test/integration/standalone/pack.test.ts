@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, expect, it } from 'vitest';
 import { run } from '../../support/run.ts';
@@ -11,7 +11,7 @@ import { builtFile } from './file.ts';
 const missing = ['xz', 'curl', 'tar'].filter((tool) => spawnSync(tool, ['--version']).error !== undefined);
 if (missing.length > 0) console.log(`*** SKIPPED: the packed executable: ${missing.join(' and ')} not installed ***`);
 
-/** For compressing 123 MB on a busy machine. */
+/** For compressing the file on a busy machine. */
 const LIMIT_MS = 300_000;
 
 const directory = mkdtempSync(join(tmpdir(), 'pack-'));
@@ -23,7 +23,10 @@ it.skipIf(missing.length > 0)(
     const bin = join(directory, 'bin');
     mkdirSync(bin);
     const archive = join(directory, 'etcdctl-linux-x64.tar.xz');
-    const args = ['tools/standalone-pack.mjs', dirname(builtFile()), archive, '0'];
+    // Other tests make hard links to the file meanwhile, which tar takes for a change.
+    const copy = mkdtempSync(join(directory, 'copy-'));
+    await run({ argv: ['cp', '-a', builtFile(), builtFile('etcdutl'), builtFile('etcd'), copy] });
+    const args = ['tools/standalone-pack.mjs', copy, archive, '0'];
     expect(await run({ argv: [process.execPath, ...args], timeoutMs: LIMIT_MS })).toMatchObject({ exitCode: 0 });
     const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/install.md', 'utf8')) ?? [];
     const here = line.replace('https://HOST', `file://${directory}`).replace('/usr/local/bin', bin);

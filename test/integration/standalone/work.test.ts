@@ -69,7 +69,7 @@ describe('get in the complete program with bytecode', () => {
       console.log(`${functions.length} functions; ${modules.join(', ')}`);
       expect(functions.length).toBeGreaterThan(100);
       expect(functions.length).toBeLessThanOrEqual(725);
-      // Others take up to a tenth of the command's time: load them where they are first used (tools/standalone-compile.mjs).
+      // Others take up to a tenth of the command's time: load them where they are first used (tools/standalone/late-modules.mjs).
       expect(modules.toSorted()).toEqual(['node:events', 'node:fs']);
     },
     LIMIT_MS,

@@ -91,7 +91,17 @@ describe('segments that are added', () => {
     expect(elf.entry).toBe(0x100_0001);
     expect(interpreterOf(elf)).toBeUndefined();
     expect(elf.headers.filter(({ type }) => type === 1)).toHaveLength(4 + added.length);
-    expect(neededBy(elf)).toEqual(program.needed);
+  });
+
+  it('may fill one page with their headers, and no more', () => {
+    const withMore = (length: number) =>
+      withSegments(
+        executable(),
+        Array.from({ length }, () => code),
+        0,
+      );
+    expect(readElf(withMore(69), 'whole').headers).toHaveLength(73);
+    expect(() => withMore(70)).toThrow('older kernels load 73 program headers, not 74');
   });
 
   it('are refused by what has no addresses of its own', () => {
