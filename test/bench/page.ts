@@ -40,22 +40,19 @@ const REASONS = `## Where ours costs more
 
 Shares of CPU time are from \`perf record\`, on the same machine.
 
-- **A server in its first seconds**, and so members that live no longer: an engine interprets JavaScript until it has
-  compiled it, which begins anew in each process. Of the first 1000 puts on three members, compiler threads take a third
-  or more in the standalone file, and the kernel a sixth. On Node, none of our functions has 2 %. Other thresholds for the
-  compilers, or waiting for larger batches, change the time by a tenth at most: it needs an engine that keeps compiled
-  code between processes. From the start of the processes, the ratio depends on etcd's first election, which takes 0.2 to
-  2.5 s.
-- **Reads of a server**: its heap grows only by half between two full collections, which saves memory and costs CPU time.
-  The standalone server has [a variable for that](standalone.md#the-server).
+- **A server on Node in its first seconds**, and so members that live no longer: V8 interprets JavaScript until it has
+  compiled it, which begins anew in each process. Of the first 1000 puts, none of our functions has 2 %. Other thresholds
+  for the compilers, or waiting for larger batches, change the time by a tenth at most. The standalone file for linux-x64
+  is [compiled when it is built](standalone.md#machine-code-or-bytecode). From the start of the processes, the ratio
+  depends on etcd's first election, which takes 0.2 to 2.5 s.
+- **Large reads of a server on Node**: its heap grows only by half between two full collections, which saves memory and costs CPU time.
 - **Memory of a server on Node 24**: V8 keeps much room for new objects. \`node --max-semi-space-size=16\` limits it, for
   more CPU time.
 - **Commands on Node**: Node itself takes longer to start than Go's whole command. The standalone executable has
   [another runtime](standalone.md#short-commands) for short ones.
-- **Work of a tenth of a second**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
+- **Work of a tenth of a second on Node**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
   the compiler, which has not paid when the command ends. Without the optimising compiler it takes longer still.
-- **\`snapshot save\` beside a copy**: half of the time is the server's stream, as for a client that discards it. The file
-  is synced once, at the end, so the time of the disk is added to that. Three fifths of our CPU time are the kernel's.
+- **\`snapshot save\` beside a copy**: the copy does not wait for a server's stream, and does not read from a socket.
 `;
 
 /** The whole page. */
