@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-/** A folder of test/ is a project, so a new test file belongs to one by its place: see docs/testing.md. */
+/** A folder of test/ is a project, so a new test file belongs to one by its place: see docs/internals/testing.md. */
 const OTHERS = ['unit', 'parity', 'slow'];
 
 /** Unit tests share the modules of a worker: most of their time would go into loading them anew for each file. */

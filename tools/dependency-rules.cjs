@@ -1,5 +1,5 @@
 // Which module of src/ may import which, and who may use which package: rules for dependency-cruiser.
-// docs/architecture.md and docs/dependencies.md have them as tables.
+// docs/internals/architecture.md and docs/internals/dependencies.md have them as tables.
 
 /** What a module may import beside itself and `base`. */
 const mayUse = {
@@ -8,7 +8,8 @@ const mayUse = {
   wire: [],
   grpc: [],
   client: ['grpc', 'wire'],
-  cli: ['client', 'wire', 'snapshot', 'grpc', 'embed', 'kubernetes'],
+  cli: ['client', 'wire', 'snapshot', 'grpc', 'embed', 'kubernetes', 'operations'],
+  operations: ['client', 'grpc', 'kubernetes', 'snapshot', 'wire'],
   kubernetes: [],
   library: ['client', 'grpc', 'wire'],
   bbolt: [],
@@ -46,6 +47,7 @@ const otherEntries = [
   // What `get` and other short commands do not need.
   '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|tls|concurrency/index|inspect/index)\\.ts$',
+  '^src/operations/[^/]+/index\\.ts$',
   '^src/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index has types and enum values. Codecs, JSON and errors are loaded by those who use them.

@@ -23,6 +23,8 @@ export interface Command<Specs extends FlagSpecs, Options> {
   readonly usage: string;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
   readonly long?: string;
+  /** Complete command lines for the help text and the man page, e.g. `etcdctl get --prefix /app/`. */
+  readonly examples?: readonly string[];
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];
@@ -37,7 +39,7 @@ export interface Command<Specs extends FlagSpecs, Options> {
    * Whether the command changes the cluster: keys, members, users or settings. On a terminal it then
    * says which context it uses, and a protected context wants to be confirmed.
    */
-  readonly changes?: boolean | ((options: Options) => boolean);
+  readonly mutatesCluster?: boolean | ((options: Options) => boolean);
   /** `ETCDCTL_*` variables that the command itself reads. */
   readonly variables?: readonly string[];
   /** Completion candidates for the positional arguments; `contexts` for the names of the user's contexts. */

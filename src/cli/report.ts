@@ -33,6 +33,10 @@ async function asCliError(error: unknown): Promise<CliError> {
   if (error instanceof ClientError) {
     return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });
   }
+  const { OperationError } = await import('../operations/index.ts');
+  if (error instanceof OperationError) {
+    return new CliError(ExitCode.Error, error.message, { details: error.details, cause: error });
+  }
   const { offlineHints } = await import('./offline-hints.ts');
   return new CliError(ExitCode.Error, messageOf(error), {
     details: offlineHints(error),

@@ -43,13 +43,13 @@ Shares of CPU time are from \`perf record\`, on the same machine.
 - **A server on Node in its first seconds**, and so members that live no longer: V8 interprets JavaScript until it has
   compiled it, which begins anew in each process. Of the first 1000 puts, none of our functions has 2 %. Other thresholds
   for the compilers, or waiting for larger batches, change the time by a tenth at most. The standalone file for linux-x64
-  is [compiled when it is built](standalone.md#machine-code-or-bytecode). From the start of the processes, the ratio
+  is [compiled when it is built](internals/standalone.md#machine-code-or-bytecode). From the start of the processes, the ratio
   depends on etcd's first election, which takes 0.2 to 2.5 s.
 - **Large reads of a server on Node**: its heap grows only by half between two full collections, which saves memory and costs CPU time.
 - **Memory of a server on Node 24**: V8 keeps much room for new objects. \`node --max-semi-space-size=16\` limits it, for
   more CPU time.
 - **Commands on Node**: Node itself takes longer to start than Go's whole command. The standalone executable has
-  [another runtime](standalone.md#short-commands) for short ones.
+  [another runtime](internals/standalone.md#short-commands) for short ones.
 - **Work of a tenth of a second on Node**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
   the compiler, which has not paid when the command ends. Without the optimising compiler it takes longer still.
 - **\`snapshot save\` beside a copy**: the copy does not wait for a server's stream, and does not read from a socket.

@@ -4,7 +4,12 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...readdirSync('docs').map((name) => join('docs', name))]
+const pages = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'CHANGELOG.md',
+  ...readdirSync('docs', { recursive: true, encoding: 'utf8' }).map((name) => join('docs', name)),
+]
   .filter((path) => path.endsWith('.md'))
   .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
 const textOf = (path: string): string => pages.find((page) => page.path === path)?.text ?? '';
@@ -43,7 +48,7 @@ it('README.md links to every page', () => {
   );
 });
 
-it('docs/architecture.md has the modules and what each may import', () => {
+it('docs/internals/architecture.md has the modules and what each may import', () => {
   interface Rule {
     readonly name: string;
     readonly to: { readonly pathNot?: string };
@@ -65,12 +70,12 @@ it('docs/architecture.md has the modules and what each may import', () => {
           }`,
         ];
   });
-  const rows = [...textOf('docs/architecture.md').matchAll(/^\| `(\w+)` \| .* \| ([\w, ]+) \|$/gm)];
+  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `(\w+)` \| .* \| ([\w, ]+) \|$/gm)];
   expect(rows.map(([, module, others]) => `${module}: ${others}`).sort()).toEqual(rules.sort());
   expect(rows.map(([, module = '']) => module).sort()).toEqual(readdirSync('src').sort());
 });
 
-it('docs/testing.md has every variable that tests read', () => {
+it('docs/internals/testing.md has every variable that tests read', () => {
   const sources = readdirSync('test', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
   const read = sources.flatMap((name) =>
     [...readFileSync(join('test', name), 'utf8').matchAll(/process\.env(?:\.|\[')([A-Z_\d]+)/g)].map(
@@ -78,7 +83,7 @@ it('docs/testing.md has every variable that tests read', () => {
     ),
   );
   const others = ['PATH', 'NODE_EXTRA_CA_CERTS'];
-  const documented = textOf('docs/testing.md');
+  const documented = textOf('docs/internals/testing.md');
   const missing = new Set(read.filter((name = '') => !others.includes(name) && !documented.includes(`\`${name}\``)));
   expect([...missing]).toEqual([]);
 });

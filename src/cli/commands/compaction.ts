@@ -44,7 +44,7 @@ async function run(context: Context, { revision, keep, physical }: Options): Pro
 export const command = defineCommand({
   usage: '[options] [<revision>]',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['outcome'],
   options,
   run,

@@ -53,6 +53,6 @@ export const command = defineCommand({
     waitBetweenMs: waitBetween,
     isDryRun: dryRun,
   }),
-  changes: ({ dataDir, isDryRun }) => dataDir === '' && !isDryRun,
+  mutatesCluster: ({ dataDir, isDryRun }) => dataDir === '' && !isDryRun,
   run,
 });

@@ -82,7 +82,7 @@ async function run(context: Context, options: Options): Promise<void> {
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
   flags: { ...delFlags, dryRun: bool(false, 'print how many keys would be deleted, and with --prev-kv which') },
-  changes: ({ dryRun }) => !dryRun,
+  mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['del'],
   options: (flags, { args }): Options => ({ ...delOptions(flags, args), dryRun: flags.dryRun }),
   run,

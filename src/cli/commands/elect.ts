@@ -69,7 +69,7 @@ export const command = defineCommand({
     if (proposal !== undefined && listen) throw badArgs('proposal given but -l is set');
     return { name, proposal };
   },
-  changes: ({ proposal }) => proposal !== undefined,
+  mutatesCluster: ({ proposal }) => proposal !== undefined,
   run: (context, { name, proposal }) =>
     proposal === undefined ? listen(context, name) : campaign(context, name, proposal),
 });

@@ -140,7 +140,7 @@ anything is written, and no change that somebody else makes meanwhile is lost.`,
     dryRun: bool(false, 'print how many keys are new (+), differ (~) and are equal (=), and write nothing'),
     resume: bool(false, 'go on with an import that was interrupted: leave out keys that are equal'),
   },
-  changes: ({ dryRun }) => !dryRun,
+  mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['imported'],
   options: (flags, { args, given }): Options => {
     const [path = '-', ...more] = args;

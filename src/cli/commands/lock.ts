@@ -88,7 +88,7 @@ function failureOf({ code, signal, startError }: ChildExit): CliError | undefine
 export const command = defineCommand({
   usage: '<lockname> [exec-command arg1 arg2 ...]',
   flags,
-  changes: true,
+  mutatesCluster: true,
   waits: true,
   prints: ({ exec }) => (exec.length > 0 ? [] : ['get']),
   options: ({ ttl }, { args: [name, ...exec] }): Options => {

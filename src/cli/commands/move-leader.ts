@@ -54,7 +54,7 @@ async function statusOf(
 export const command = defineCommand({
   usage: '<transferee: ID, name or peer URL>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['moveLeader'],
   options: (_flags, invocation) => only(invocation, 'move-leader command needs 1 argument'),
   run: async (context, text) => {

@@ -94,7 +94,7 @@ async function refuseBroken(value: Uint8Array): Promise<void> {
 export const command = defineCommand({
   usage: '[options] <key> <value> (<value> can also be given from stdin)',
   flags: putFlags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['put'],
   options: (flags, { args }) => putOptions(flags, args),
   run,

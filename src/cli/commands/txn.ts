@@ -54,7 +54,7 @@ async function run(context: Context, interactive: boolean): Promise<void> {
 export const command = defineCommand({
   usage: '[options]',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['txn'],
   options: ({ interactive }, invocation) => {
     exactly(0, invocation, 'txn command does not accept argument');

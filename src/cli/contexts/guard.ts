@@ -14,7 +14,8 @@ export async function runInContext(
   command: AnyCommand,
   options: unknown,
 ): Promise<number | void> {
-  const changes = typeof command.changes === 'function' ? command.changes(options) : command.changes;
+  const changes =
+    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster;
   if (changes === true) await announceChange(context, stored);
   try {
     return await command.run(context, options);

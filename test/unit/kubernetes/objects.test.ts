@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { formatJson, type JsonObject, type JsonValue, parseJson } from '../../../src/base/index.ts';
 import { type DecodedValue, decoderFor } from '../../../src/kubernetes/index.ts';
 
-/** The objects of k8s.io/api's testdata, which are not part of this project: see docs/testing.md. */
+/** The objects of k8s.io/api's testdata, which are not part of this project: see docs/internals/testing.md. */
 const theirs = process.env['KUBERNETES_TESTDATA'];
 
 async function decode(value: Uint8Array): Promise<DecodedValue> {

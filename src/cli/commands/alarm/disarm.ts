@@ -5,7 +5,7 @@ import { exactly } from '../arguments.ts';
 export const command = defineCommand({
   usage: '',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['alarm'],
   options: (_flags, invocation) => exactly(0, invocation, 'alarm disarm command accepts no arguments'),
   run: async (context) => {

@@ -42,7 +42,7 @@ other, and disarm the alarm. Watches that begin at a compacted revision end.`,
     exactly(0, invocation, 'alarm resolve command accepts no arguments');
     return { isDryRun: dryRun, keep, maxUsage };
   },
-  changes: ({ isDryRun }) => !isDryRun,
+  mutatesCluster: ({ isDryRun }) => !isDryRun,
   run: async (context, options) => {
     const { Resolution } = await import('../../cluster/alarms/index.ts');
     const resolution = new Resolution(context, await clusterMembers(context), {

@@ -4,7 +4,7 @@ import { exactly } from '../arguments.ts';
 export const command = defineCommand({
   usage: '',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['outcome'],
   options: (_flags, invocation) => exactly(0, invocation, 'auth disable command does not accept any arguments'),
   run: async (context) => {

@@ -27,7 +27,7 @@ async function addRootRole(auth: AuthApi, bounds: CallBounds): Promise<void> {
 export const command = defineCommand({
   usage: '',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['outcome'],
   options: (_flags, invocation) => exactly(0, invocation, 'auth enable command does not accept any arguments'),
   run: async (context) => {

@@ -71,7 +71,7 @@ export const command = defineCommand({
   usage: '[options]',
   long: 'Measure the memory that a workload takes on the server of the first endpoint.',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['outcome'],
   options: (flags): Options => ({ model: modelOf(flags.load), flags }),
   run,

@@ -47,7 +47,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
 export const command = defineCommand({
   usage: '[options]',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['outcome'],
   options: (flags): Options => ({ model: modelOf(flags.load), flags }),
   run,

@@ -4,7 +4,7 @@ import { defineCommand } from '../../command.ts';
 export const command = defineCommand({
   usage: '',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['downgradeCancel'],
   options: () => undefined,
   run: async (context) => {

@@ -5,7 +5,7 @@ import { targetVersion } from './target-version.ts';
 export const command = defineCommand({
   usage: '<TARGET_VERSION>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['downgradeEnable'],
   options: (_flags, invocation) => targetVersion(invocation),
   run: async (context, version) => {

@@ -15,7 +15,7 @@ function ttlSeconds(text: string): bigint {
 export const command = defineCommand({
   usage: '<ttl>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['leaseGrant'],
   options: (_flags, invocation) => ttlSeconds(only(invocation, 'lease grant command needs TTL argument')),
   run: async (context, TTL) => {

@@ -5,7 +5,7 @@ import { wrapped } from './failures.ts';
 export const command = defineCommand({
   usage: '<leaseID>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['leaseRevoke'],
   options: (_flags, invocation) => leaseIdArgument(only(invocation, 'lease revoke command needs 1 argument')),
   run: async (context, ID) => {

@@ -19,7 +19,7 @@ function memberName(args: readonly string[]): string {
 export const command = defineCommand({
   usage: '<memberName> [options]',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['memberAdd'],
   options: (values, { args }) => ({
     name: memberName(args),

@@ -7,7 +7,7 @@ import { memberIdArgument, only } from '../arguments.ts';
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL> [options]',
   flags: { wait: duration('0s', 'how long to try until the learner has caught up (0s: once)') },
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['memberPromote'],
   options: ({ wait }, invocation) => ({ text: only(invocation, 'member ID is not provided'), waitMs: wait }),
   run: async (context, { text, waitMs }) => {

@@ -18,7 +18,7 @@ async function confirmRemoval(context: Context, { member, members }: FoundMember
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['memberRemove'],
   options: (_flags, invocation) => only(invocation, 'member ID is not provided'),
   run: async (context, text) => {

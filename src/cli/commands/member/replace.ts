@@ -67,7 +67,7 @@ export const command = defineCommand({
 Start the new etcd with the settings that the command prints. A member that is down is removed first;
 one that is running is removed last, when the new member has been promoted.`,
   flags,
-  changes: ({ isDryRun }) => !isDryRun,
+  mutatesCluster: ({ isDryRun }) => !isDryRun,
   prints: () => ['line', 'replacement'],
   options: (values, invocation): Options => ({
     text: only(invocation, 'member ID is not provided'),

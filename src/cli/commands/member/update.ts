@@ -6,7 +6,7 @@ import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL> [options]',
   flags: { peerUrls: peerUrlsFlag },
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['memberUpdate'],
   options: (flags, invocation) => ({
     text: only(invocation, 'member ID is not provided'),

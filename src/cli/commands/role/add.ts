@@ -4,7 +4,7 @@ import { only } from '../arguments.ts';
 export const command = defineCommand({
   usage: '<role name>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['roleAdd'],
   options: (_flags, invocation) => only(invocation, 'role add command requires role name as its argument'),
   run: async (context, name) => {

@@ -14,7 +14,7 @@ function permissionType(text: string): Permission_Type {
 export const command = defineCommand({
   usage: '[options] <role name> <permission type> <key> [endkey]',
   flags: permissionFlags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['roleGrantPermission'],
   options: (flags, { args }) => {
     const [name, type, key, end] = args;

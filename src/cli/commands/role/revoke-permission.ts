@@ -6,7 +6,7 @@ import { permissionFlags, permissionRange } from './permission-range.ts';
 export const command = defineCommand({
   usage: '[options] <role name> <key> [endkey]',
   flags: permissionFlags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['roleRevokePermission'],
   options: (flags, { args }) => {
     const [role, key, end] = args;

@@ -52,7 +52,7 @@ async function passwordText(context: Context, { name, password }: Options): Prom
 export const command = defineCommand({
   usage: '[options] <user name or user:password>',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['userAdd'],
   options: (values, invocation) =>
     options(values, only(invocation, 'user add command requires user name as its argument')),

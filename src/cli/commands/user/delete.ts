@@ -4,7 +4,7 @@ import { only } from '../arguments.ts';
 export const command = defineCommand({
   usage: '<user name>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['userDelete'],
   options: (_flags, invocation) => only(invocation, 'user delete command requires user name as its argument'),
   run: async (context, name) => {

@@ -10,7 +10,7 @@ const flags = {
 export const command = defineCommand({
   usage: '[options] <user name>',
   flags,
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['userChangePassword'],
   options: ({ interactive }, invocation) => ({
     interactive,

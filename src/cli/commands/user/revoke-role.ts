@@ -4,7 +4,7 @@ import { exactly } from '../arguments.ts';
 export const command = defineCommand({
   usage: '<user name> <role name>',
   flags: {},
-  changes: true,
+  mutatesCluster: true,
   prints: () => ['userRevokeRole'],
   options: (_flags, invocation) => {
     const [name = '', role = ''] = exactly(

@@ -69,7 +69,7 @@ it('every command that does not sound like reading says whether it changes the c
   const silent: string[] = [];
   const visit = async (node: CommandNode, path: string): Promise<void> => {
     const command = await node.load?.();
-    if (command !== undefined && command.offline !== true && command.changes === undefined) silent.push(path);
+    if (command !== undefined && command.offline !== true && command.mutatesCluster === undefined) silent.push(path);
     for (const child of node.children ?? []) await visit(child, `${path} ${child.name}`.trim());
   };
   await visit(etcdctlTree, '');

@@ -1,4 +1,4 @@
-//! The runtime of short commands (docs/standalone.md). The standalone executable carries this program together with the
+//! The runtime of short commands (docs/internals/standalone.md). The standalone executable carries this program together with the
 //! image of its memory, and tools/standalone/start.c jumps here. Without an image it makes one:
 //! `small-runtime program.js image`.
 
