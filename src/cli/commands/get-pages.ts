@@ -12,7 +12,7 @@ import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../wire/ind
 import { type PackedRange, packedRange } from '../../wire/packed-range.ts';
 import type { Context } from '../context.ts';
 import type { GetPrintOptions } from '../printers/index.ts';
-import { type RangePrinter, rangePrinterFor } from '../printers/packed/index.ts';
+import { type RangePrinter, rangePrinterFor } from '../printers/range/index.ts';
 import type { PrintRange } from './values/print.ts';
 
 export interface RangeOutput {

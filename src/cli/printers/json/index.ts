@@ -4,7 +4,7 @@ import type { Printer, PrinterOptions } from '../printer.ts';
 import { type Shape, shapePrinter } from '../shapes/index.ts';
 import { printTo } from '../sink.ts';
 import { writeJson } from './encode.ts';
-import { writeRange } from './range.ts';
+import { writeRange } from '../range/json-keys.ts';
 
 export function jsonPrinter(options: PrinterOptions): Partial<Printer> {
   const print = printTo(options.out);

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { writeJson } from '../../../../src/cli/printers/json/encode.ts';
-import { writeRange } from '../../../../src/cli/printers/json/range.ts';
+import { writeRange } from '../../../../src/cli/printers/range/json-keys.ts';
 import { Sink } from '../../../../src/cli/printers/sink.ts';
 import type { RangeResponse } from '../../../../src/wire/index.ts';
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openFormat } from '../../../../src/cli/printers/index.ts';
-import { rangePrinterFor } from '../../../../src/cli/printers/packed/index.ts';
+import { rangePrinterFor } from '../../../../src/cli/printers/range/index.ts';
 import type { KeyValue } from '../../../../src/wire/index.ts';
 import { packedRange } from '../../../../src/wire/packed-range.ts';
 

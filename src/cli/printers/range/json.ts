@@ -1,12 +1,12 @@
 import { KeyValueReader } from '../../../wire/key-value-reader.ts';
 import { writeJson } from '../json/encode.ts';
-import * as range from '../json/range.ts';
+import * as range from './json-keys.ts';
 import type { PrinterOptions } from '../printer.ts';
 import { Sink } from '../sink.ts';
 import type { RangePrinter } from './range-printer.ts';
 
 // In a bundle, an imported function is looked up at each call.
-const { COMMA, MOST_AROUND, SHORT_BYTES, writePair } = range;
+const { COMMA, MAX_OVERHEAD_BYTES, SHORT_BYTES, writePair } = range;
 
 export function packedJson({ out }: Pick<PrinterOptions, 'out'>): RangePrinter {
   const sink = new Sink(out);
@@ -34,7 +34,7 @@ export function packedJson({ out }: Pick<PrinterOptions, 'out'>): RangePrinter {
         if (!hasKeys) sink.text(`${before}"kvs":[`);
         isWritten = false;
         if (pair.keyEnd - pair.keyStart + pair.valueEnd - pair.valueStart <= SHORT_BYTES)
-          sink.fill(MOST_AROUND + 2 * SHORT_BYTES, write);
+          sink.fill(MAX_OVERHEAD_BYTES + 2 * SHORT_BYTES, write);
         if (!isWritten) {
           if (hasKeys) sink.text(',');
           writeJson(sink, pair.keyValue());

@@ -1,8 +1,8 @@
 import type { KeyValue, RangeResponse } from '../../../wire/index.ts';
 import type { KeyValueReader } from '../../../wire/key-value-reader.ts';
-import * as packedBytes from '../packed/bytes.ts';
+import * as packedBytes from './bytes.ts';
 import type { Sink } from '../sink.ts';
-import { writeJson } from './encode.ts';
+import { writeJson } from '../json/encode.ts';
 
 // In a bundle, an imported function is looked up at each call.
 const { copyBytes, writeDecimal } = packedBytes;
@@ -17,7 +17,7 @@ const FEW_BYTES = 192;
 /** For longer pairs, the time that a string for each field takes does not matter. */
 export const SHORT_BYTES = 1024;
 /** The names, punctuation and numbers of a key-value pair. */
-export const MOST_AROUND = 200;
+export const MAX_OVERHEAD_BYTES = 200;
 
 const name = (text: string): Uint8Array => Buffer.from(`"${text}":`);
 const NAMES = {
@@ -45,7 +45,7 @@ export function writeRange(sink: Sink, response: RangeResponse): void {
       if (index > 0) sink.text(',');
       writeJson(sink, kv);
     } else {
-      sink.fill(MOST_AROUND + 2 * SHORT_BYTES, (bytes, start) => {
+      sink.fill(MAX_OVERHEAD_BYTES + 2 * SHORT_BYTES, (bytes, start) => {
         if (index === 0) return writeKeyValue(bytes, start, kv);
         bytes[start] = COMMA;
         return writeKeyValue(bytes, start + 1, kv);

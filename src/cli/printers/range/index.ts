@@ -1,5 +1,5 @@
 /**
- * packed/: prints a range in parts, as it arrives, and without an object for each key. The output is that of `Printer.get`
+ * range/: prints a range in parts, as it arrives, and without an object for each key. The output is that of `Printer.get`
  * for the whole range.
  */
 import type { GetPrintOptions, PrinterOptions } from '../printer.ts';
