@@ -1,0 +1,144 @@
+import { formatId } from '../../base/member-ids.ts';
+import { ClientError } from '../../client/index.ts';
+import type { ResponseHeader, StatusResponse } from '../../wire/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { OperationError } from '../errors.ts';
+import { requestFailure } from './failures.ts';
+import { type Probe, probeEndpoint } from './probe.ts';
+import { sleep } from './sleep.ts';
+
+/** The member to read a backup or an export from. */
+export interface SourceMember {
+  readonly endpoint: string;
+  /** Whether it has applied all that was committed before the call. If not, no member that answers has. */
+  readonly isCurrent: boolean;
+  /** Cluster ID, member ID, term and revision. Undefined if the user may read neither the status nor `key`. */
+  readonly header: ResponseHeader | undefined;
+  /** Undefined if the user may not read it. */
+  readonly status: StatusResponse | undefined;
+  /** What the user has to be told. Never empty if `isCurrent` is false. */
+  readonly warnings: readonly string[];
+}
+
+interface SourceOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** A key that the user may read, so that revisions can be compared without the role root. */
+  readonly key?: Uint8Array | undefined;
+  /** Whether the other members are tried if no configured endpoint is current. Default: true. */
+  readonly discover?: boolean;
+}
+
+/** How long the other endpoints may take once one is known to be current. */
+const GRACE_MS = 1000;
+
+/**
+ * Picks a member that is proved to be current, a follower if possible, to keep the load off the leader. If there is
+ * none, picks the one with the highest revision.
+ * @throws ClientError if no endpoint answers
+ * @throws OperationError `mixed-clusters` if it is not clear which cluster the endpoints mean
+ */
+export async function pickCurrentMember(access: ClusterAccess, options: SourceOptions = {}): Promise<SourceMember> {
+  const results = await probeAll(access, access.endpoints, options);
+  const answers = results.filter(isProbe);
+  const probes = ofOneCluster(answers);
+  const [newest] = probes.toSorted(byRevision);
+  if (newest === undefined) throw noAnswer(results.filter((result) => result instanceof ClientError));
+  const warnings = answers
+    .filter((probe) => !probes.includes(probe))
+    .map(({ endpoint }) => `${endpoint} belongs to another cluster and is not used`);
+  let current = probes.filter(isCurrent);
+  if (current.length === 0 && options.discover !== false) {
+    current = await discoverCurrent(access, newest, options);
+    if (current.length > 0) warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
+  }
+  const picked = (await firstComplete(access, current, options, warnings)) ?? newest;
+  const { endpoint, header, status, doubt } = picked;
+  if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
+  return { endpoint, isCurrent: isCurrent(picked), header, status, warnings };
+}
+
+const isProbe = (result: Probe | ClientError | undefined): result is Probe =>
+  result !== undefined && !(result instanceof ClientError);
+const isCurrent = ({ doubt }: Probe): boolean => doubt === undefined;
+const revisionOf = ({ header }: Probe): bigint => header?.revision ?? 0n;
+const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;
+const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) - revisionOf(a));
+const leads = ({ status, header }: Probe): number => Number(status?.leader === header?.member_id);
+
+/** An endpoint that is down does not delay the others. Its result is then undefined. */
+async function probeAll(
+  access: ClusterAccess,
+  endpoints: readonly string[],
+  options: SourceOptions,
+): Promise<(Probe | ClientError | undefined)[]> {
+  const done = new AbortController();
+  const signal = options.signal ? AbortSignal.any([options.signal, done.signal]) : done.signal;
+  const pending = endpoints.map((endpoint) => probeEndpoint(access, endpoint, { ...options, signal }));
+  const grace = new Promise<undefined>((resolve, reject) => {
+    const start = async (result: Probe | ClientError): Promise<void> => {
+      if (!isProbe(result) || !isCurrent(result)) return;
+      await sleep(GRACE_MS, signal);
+      resolve(undefined);
+    };
+    for (const probe of pending) probe.then(start, reject);
+  });
+  try {
+    return await Promise.all(pending.map((probe) => Promise.race([probe, grace])));
+  } finally {
+    done.abort();
+  }
+}
+
+/** A member that was started without its data can form a cluster of its own. The majority of the endpoints decides. */
+function ofOneCluster(probes: readonly Probe[]): readonly Probe[] {
+  const known = probes.filter(({ header }) => header !== undefined);
+  if (known.length === 0) return probes;
+  const groups = known.map((probe) => known.filter((other) => clusterOf(other) === clusterOf(probe)));
+  const majority = groups.find((group) => group.length > known.length / 2);
+  if (majority !== undefined) return probes.filter((probe) => majority.includes(probe) || !known.includes(probe));
+  throw new OperationError('mixed-clusters', 'the endpoints belong to different clusters', {
+    details: known.map((probe) => `${probe.endpoint}: cluster ${formatId(clusterOf(probe))}`),
+  });
+}
+
+async function discoverCurrent(access: ClusterAccess, known: Probe, options: SourceOptions): Promise<Probe[]> {
+  const { cluster } = known.client;
+  const list = await cluster.memberList({ linearizable: false }, access.freshBounds()).catch(requestFailure);
+  if (list instanceof ClientError) return [];
+  const urls = list.members.filter(({ ID }) => ID !== list.header?.member_id).flatMap(({ clientURLs }) => clientURLs);
+  const untried = urls.filter((url) => !access.endpoints.includes(url));
+  const probes = (await probeAll(access, untried, options)).filter(isProbe);
+  return probes.filter((probe) => isCurrent(probe) && clusterOf(probe) === list.header?.cluster_id);
+}
+
+/**
+ * A member that has lost data still serves linearizable reads. It shows by returning a lower revision than another
+ * member returned earlier.
+ */
+async function firstComplete(
+  access: ClusterAccess,
+  current: readonly Probe[],
+  options: SourceOptions,
+  warnings: string[],
+): Promise<Probe | undefined> {
+  const [highest = 0n] = current.toSorted(byRevision).map(revisionOf);
+  const complete: Probe[] = [];
+  for (const first of current) {
+    const probe = revisionOf(first) === highest ? first : await probeEndpoint(access, first.endpoint, options);
+    if (!isProbe(probe) || !isCurrent(probe)) continue;
+    if (revisionOf(probe) >= highest) complete.push(probe);
+    else {
+      warnings.push(
+        `the data of the members differ: ${probe.endpoint} is at revision ${revisionOf(probe)}, not ${highest}, and is not used`,
+      );
+    }
+  }
+  return complete.toSorted((a, b) => leads(a) - leads(b))[0];
+}
+
+function noAnswer(errors: readonly ClientError[]): ClientError {
+  const [first = new ClientError('construction', 'etcdclient: no available endpoints')] = errors;
+  const { kind, message, code, obstacle } = first;
+  const explanations = errors.flatMap((error) => error.explanations);
+  return new ClientError(kind, message, { ...(code !== undefined && { code }), explanations, obstacle, cause: first });
+}

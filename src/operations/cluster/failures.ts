@@ -1,0 +1,15 @@
+import { ClientError } from '../../client/index.ts';
+
+/** Whether a call failed because the cluster has no leader or did not agree in time, not because of the request. */
+export const lacksQuorum = ({ message }: ClientError): boolean =>
+  /^(context deadline exceeded|etcdserver: (no leader|request timed out|leader changed))/.test(message);
+
+/** Whether the server is running but refuses this user. Before 3.6, the Maintenance service has the prefix `auth:`. */
+export const isDenied = ({ message }: ClientError): boolean =>
+  /(etcdserver|auth): (permission denied|user name is empty|authentication failed|invalid auth token)/.test(message);
+
+/** Returns the failure of a request or a login as a value. Invalid settings and all other errors are thrown again. */
+export function requestFailure(error: unknown): ClientError {
+  if (error instanceof ClientError && error.kind !== 'config') return error;
+  throw error;
+}

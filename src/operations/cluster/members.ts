@@ -1,0 +1,54 @@
+import { formatId } from '../../base/member-ids.ts';
+import type { CallBounds } from '../../client/index.ts';
+import type { Member } from '../../wire/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { lacksQuorum, requestFailure } from './failures.ts';
+import { sleep } from './sleep.ts';
+
+/** The members as the cluster knows them. */
+export interface MemberDirectory {
+  readonly clusterId: bigint;
+  readonly members: readonly Member[];
+  /** False: no quorum confirmed the list in time, so it is what one member knows. */
+  readonly isConfirmed: boolean;
+}
+
+/** An election takes less than this. */
+export const ELECTION_MS = 2000;
+
+/** The name of a member; its ID if it was never started. */
+export const memberName = ({ ID, name }: Pick<Member, 'ID' | 'name'>): string => name || formatId(ID);
+
+/**
+ * Lists the members with a linearizable read. If there is no quorum, returns the list of one member.
+ * @throws ClientError if no endpoint answers, or the request is refused
+ */
+export async function listMembers(
+  access: ClusterAccess,
+  freshBounds: () => CallBounds = () => access.freshBounds(),
+): Promise<MemberDirectory> {
+  const { cluster, maintenance } = await access.client();
+  const done = new AbortController();
+  const { signal } = done;
+  const ask = async (linearizable: boolean): Promise<MemberDirectory> => {
+    const { header, members } = await cluster.memberList({ linearizable }, { ...freshBounds(), signal });
+    return { clusterId: header?.cluster_id ?? 0n, members, isConfirmed: linearizable };
+  };
+  const confirmed = ask(true).catch((error: unknown) => {
+    if (!lacksQuorum(requestFailure(error))) throw error;
+    // Without any endpoint the second request fails too. The first error has the better explanations.
+    return ask(false).catch(() => Promise.reject(error));
+  });
+  /** Does not wait for the deadline if the member says that there is no leader. */
+  const withoutLeader = async (): Promise<MemberDirectory> => {
+    await sleep(ELECTION_MS, signal);
+    signal.throwIfAborted();
+    const { leader } = await maintenance.status({ ...freshBounds(), signal });
+    return leader === 0n ? ask(false) : confirmed;
+  };
+  try {
+    return await Promise.race([confirmed, withoutLeader().catch(() => confirmed)]);
+  } finally {
+    done.abort();
+  }
+}
