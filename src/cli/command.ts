@@ -18,7 +18,7 @@ export interface Invocation {
  * the cluster and may throw a CliError. `run` receives the validated options, and a context for
  * everything else.
  */
-export interface Command<Specs extends FlagSpecs, Options> {
+interface CommandBase<Specs extends FlagSpecs, Options> {
   /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
   readonly usage: string;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
@@ -28,18 +28,8 @@ export interface Command<Specs extends FlagSpecs, Options> {
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];
-  /**
-   * The command does not contact a cluster. Of the global flags and ETCDCTL_* variables it uses
-   * only the output format, and only if it prints responses; and the flag `--yes`.
-   */
-  readonly offline?: boolean;
   /** The command has no deadline. It retries while the server is unreachable, and reports the reason on stderr. */
   readonly waits?: boolean | ((options: Options, settings: Settings) => boolean);
-  /**
-   * Whether the command changes the cluster: keys, members, users or settings. On a terminal it then
-   * says which context it uses, and a protected context wants to be confirmed.
-   */
-  readonly mutatesCluster?: boolean | ((options: Options) => boolean);
   /** `ETCDCTL_*` variables that the command itself reads. */
   readonly variables?: readonly string[];
   /** Completion candidates for the positional arguments; `contexts` for the names of the user's contexts. */
@@ -48,6 +38,27 @@ export interface Command<Specs extends FlagSpecs, Options> {
   /** Returns the exit code; undefined means 0. */
   run(context: Context, options: Options): Promise<number | void>;
 }
+
+/** The cluster that a command changes: none, the one of its connection, or the one at other endpoints. */
+export type Mutation = boolean | { readonly endpoints: readonly string[] };
+
+interface OnlineCommand<Options> {
+  readonly offline?: false;
+  /** Which cluster's keys, members, users or settings the command changes. A protected context requires confirmation. */
+  readonly mutatesCluster: boolean | ((options: Options) => Mutation);
+}
+
+interface OfflineCommand {
+  /**
+   * The command does not contact a cluster. Of the global flags and ETCDCTL_* variables it uses
+   * only the output format, and only if it prints responses; and the flag `--yes`.
+   */
+  readonly offline: true;
+  readonly mutatesCluster?: never;
+}
+
+export type Command<Specs extends FlagSpecs, Options> = CommandBase<Specs, Options> &
+  (OnlineCommand<Options> | OfflineCommand);
 
 /** A command whose option type only the command itself knows. */
 export type AnyCommand = Command<FlagSpecs, unknown>;

@@ -55,6 +55,7 @@ function checkOf(text: string): CheckName {
 
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
+  mutatesCluster: false,
   long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.
 
 Exit codes: 0 no failure, 1 a failure, 2 no member could be asked.`,

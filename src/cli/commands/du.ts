@@ -27,6 +27,7 @@ async function run(context: Context, request: UsageOptions): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  mutatesCluster: false,
   long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
 namespace or kind of Kubernetes' objects. The keys are read from a follower in small pages, all at one revision.
 Without a prefix, the levels that all keys share are skipped.`,

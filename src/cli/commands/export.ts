@@ -97,6 +97,7 @@ function leaseTtls(context: Context, { lease }: Client, isPast: boolean): (id: b
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  mutatesCluster: false,
   long: `Write the keys below a prefix, or all, to stdout as JSON Lines, all of one revision. import reads them.
 Keys with a lease have its time to live. With --decode, the file is for reading only.`,
   flags: {

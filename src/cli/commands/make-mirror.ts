@@ -147,5 +147,6 @@ export const command = defineCommand({
       rename: replacePrefix(keyBytes(flags.prefix), keyBytes(destPrefix)),
     };
   },
+  mutatesCluster: ({ destination }) => ({ endpoints: [destination] }),
   run,
 });

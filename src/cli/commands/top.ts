@@ -38,6 +38,7 @@ async function run(context: Context, { prefix, by, limit }: Options): Promise<vo
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  mutatesCluster: false,
   long: `Show the keys under a prefix that are largest, or were changed most often. The keys are read from a follower in small
 pages, all at one revision.`,
   flags,

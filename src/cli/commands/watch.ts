@@ -35,6 +35,7 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
 
 export const command = defineCommand({
   usage: '[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
+  mutatesCluster: false,
   flags,
   waits: true,
   variables: ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'],

@@ -1,4 +1,4 @@
-import { hexEscape, quote, utf8DecodeStrict } from '../../base/index.ts';
+import { hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
 import type { KeyChange, LiveKey, StoredKeyValue } from '../../snapshot/index.ts';
 import type { KeyValue } from '../../wire/index.ts';
 
@@ -25,14 +25,9 @@ export function changeKind({ before, after }: KeyChange): ChangeKind {
 
 export const changedKey = ({ before, after }: KeyChange): Uint8Array => (after ?? before)?.key ?? new Uint8Array(0);
 
-/** Characters that a terminal obeys instead of showing them: control characters, and those that turn the direction. */
-export const unprintable = /[^\P{Cc}\n]|[\u2028-\u202e\u2066-\u2069\ufeff]/u;
-
 /** Formats a key as one line of text. Quotes it only if it has control characters or is not valid UTF-8. */
 export function keyText(key: Uint8Array, isHex: boolean): string {
-  if (isHex) return hexEscape(key);
-  const text = utf8DecodeStrict(key);
-  return text === undefined || text.includes('\n') || unprintable.test(text) ? quote(key) : text;
+  return isHex ? hexEscape(key) : printable(key);
 }
 
 /** Formats a value like a key, but keeps its lines. */

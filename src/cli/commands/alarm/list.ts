@@ -3,6 +3,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '',
+  mutatesCluster: false,
   flags: {},
   prints: () => ['alarm'],
   options: (_flags, invocation) => exactly(0, invocation, 'alarm list command accepts no arguments'),

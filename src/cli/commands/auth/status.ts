@@ -3,6 +3,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '',
+  mutatesCluster: false,
   flags: {},
   prints: () => ['authStatus'],
   options: (_flags, invocation) => exactly(0, invocation, 'auth status command does not accept any arguments'),

@@ -4,6 +4,7 @@ import { targetVersion } from './target-version.ts';
 
 export const command = defineCommand({
   usage: '<TARGET_VERSION>',
+  mutatesCluster: false,
   flags: {},
   prints: () => ['downgradeValidate'],
   options: (_flags, invocation) => targetVersion(invocation),

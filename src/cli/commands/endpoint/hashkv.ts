@@ -39,6 +39,7 @@ async function run(context: Context, { wholeCluster, revision }: Options): Promi
 
 export const command = defineCommand({
   usage: '[options]',
+  mutatesCluster: false,
   flags,
   prints: () => ['endpointHashKv'],
   options: ({ cluster, rev }): Options => ({ wholeCluster: cluster, revision: rev }),

@@ -85,6 +85,7 @@ async function checkQuorum(
 
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
+  mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],
   options: ({ cluster, wait, quorum, exitCodes }) => ({

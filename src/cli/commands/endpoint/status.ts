@@ -64,6 +64,7 @@ function columnOf(text: string): StatusColumn {
 
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
+  mutatesCluster: false,
   flags,
   prints: ({ columns }) => [columns.length === 0 ? 'endpointStatus' : 'endpointColumns'],
   options: ({ cluster, columns }) => ({ wholeCluster: cluster, columns: columns.map(columnOf) }),

@@ -26,6 +26,7 @@ async function run(context: Context, { id, once }: Options): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] <leaseID>',
+  mutatesCluster: false,
   flags,
   waits: true,
   prints: () => ['leaseKeepAlive'],

@@ -9,6 +9,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options] <leaseID>',
+  mutatesCluster: false,
   flags,
   prints: () => ['leaseTimeToLive'],
   options: ({ keys }, invocation) => ({

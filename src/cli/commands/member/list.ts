@@ -8,6 +8,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options]',
+  mutatesCluster: false,
   flags,
   prints: () => ['memberList'],
   options: ({ consistency }) => ({ linearizable: !isSerializable(consistency) }),

@@ -3,6 +3,7 @@ import { only } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
+  mutatesCluster: false,
   flags: {},
   prints: () => ['roleGet'],
   options: (_flags, invocation) => only(invocation, 'role get command requires role name as its argument'),

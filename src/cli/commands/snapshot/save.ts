@@ -63,6 +63,7 @@ function backupOptions(values: FlagValues<typeof flags>, given: ReadonlySet<stri
 
 export const command = defineCommand({
   usage: '[options] <filename>',
+  mutatesCluster: false,
   long: `Save a snapshot of one member to a file, or with - to stdout, where its hash is verified on the way.
 With --dir it gets a name of its own, is verified, and only then may replace older ones.`,
   flags,

@@ -8,6 +8,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options] <user name>',
+  mutatesCluster: false,
   flags,
   options: ({ detail }, invocation) => ({
     detail,

@@ -1,6 +1,5 @@
 import Table from 'cli-table3';
-import { quote } from '../../../base/index.ts';
-import { unprintable } from '../stored.ts';
+import { quote, unprintable } from '../../../base/index.ts';
 import { type Block, type ColumnWidths, fit, type Placed } from './fit.ts';
 import { displayWidth } from './width.ts';
 import { wrap } from './wrap.ts';

@@ -1,0 +1,14 @@
+import { quote } from './go-quote.ts';
+import { utf8DecodeStrict } from './utf8.ts';
+
+/** Characters that a terminal interprets: control characters except the newline, and those that set the text direction. */
+export const unprintable = /[^\P{Cc}\n]|[\u2028-\u202e\u2066-\u2069\ufeff]/u;
+
+/**
+ * Formats a key or a name as one line that is safe on a terminal. Ordinary text is unchanged; text with
+ * control characters or invalid UTF-8 is quoted like Go's %q. A second call changes nothing.
+ */
+export function printable(name: string | Uint8Array): string {
+  const text = typeof name === 'string' ? name : utf8DecodeStrict(name);
+  return text === undefined || text.includes('\n') || unprintable.test(text) ? quote(name) : text;
+}
