@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 
 /** A folder of test/ is a project, so a new test file belongs to one by its place: see docs/internals/testing.md. */
-const OTHERS = ['unit', 'parity', 'slow'];
+const OTHERS = ['unit', 'parity', 'slow', 'matrix'];
 
 /** Unit tests share the modules of a worker: most of their time would go into loading them anew for each file. */
 const SHARES_MODULES = ['unit'];
@@ -19,6 +19,8 @@ const project = (name: string, include: string, exclude: string[] = []) => ({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     pool: 'forks' as const,
+    // The cells of the matrix mostly wait for elections and timeouts.
+    ...(name === 'matrix' && { maxConcurrency: 12 }),
     isolate: !SHARES_MODULES.includes(name),
   },
 });
@@ -27,7 +29,7 @@ export default defineConfig({
   test: {
     projects: [
       ...OTHERS.map((name) => project(name, `test/${name}/**/*.test.ts`)),
-      // And whatever lies outside of the four folders: no test is left out.
+      // And whatever lies outside of these folders: no test is left out.
       project(
         'integration',
         'test/**/*.test.ts',

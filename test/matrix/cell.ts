@@ -1,0 +1,146 @@
+/** Runs commands in a state, and checks from outside: each ends, nothing is lost, and exit code 0 is true. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { type Result, runInProcess, runProcess, stepVariables } from './execute.ts';
+import type { Job, Row, Rows } from './row.ts';
+import { embedded, type StartServers } from './servers.ts';
+import { type State, type StateName, states } from './states.ts';
+import { APP_USER, type Keys, ROOT } from './store.ts';
+import { World } from './world.ts';
+
+/** Most failing cells wait for a timeout, so it is short. A command that has to succeed may need the long one. */
+const SHORT_TIMEOUT_MS = 1000;
+const LONG_TIMEOUT_MS = 8000;
+const CELL_TIMEOUT_MS = 600_000;
+const FEW_KEYS = 30;
+/** More than a page, a transaction and a pipe hold. */
+const MANY_KEYS = 1100;
+const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
+
+type NamedRow = Row & { readonly name: string };
+type Prepared = NamedRow & Job & { readonly line: string };
+
+async function inWorld<T>(
+  rows: readonly NamedRow[],
+  state: State,
+  start: StartServers,
+  use: (world: World, jobs: Prepared[]) => Promise<T>,
+): Promise<T> {
+  const world = new World(start, state.servers);
+  try {
+    const isLarge = state.run !== undefined && rows.some(({ changes }) => changes === undefined || changes === 'keys');
+    await world.open(isLarge ? MANY_KEYS : FEW_KEYS, state.needsPastSnapshot ?? false);
+    const jobs: Prepared[] = [];
+    for (const row of rows) {
+      const job = await row.prepare(world);
+      jobs.push({ ...row, ...job, line: `${row.name} ${job.args ?? ''}`.trimEnd() });
+    }
+    await state.enter?.(world);
+    return await use(world, jobs);
+  } finally {
+    await world.close();
+  }
+}
+
+/** The steps of each command on a healthy cluster. */
+const stepCounts = new Map<string, Promise<number>>();
+
+function countSteps(rows: readonly NamedRow[]): Promise<number[]> {
+  const missing = rows.filter(({ name }) => !stepCounts.has(name));
+  if (missing.length > 0) {
+    const counted = inWorld(missing, states['twice at once'], embedded, async (world, jobs) => {
+      const counts = [];
+      for (const { line } of jobs) {
+        await runProcess(line, { ...world.env, ...stepVariables(world.path('steps')) });
+        counts.push(Number(readFileSync(world.path('steps'), 'utf8')));
+      }
+      return counts;
+    });
+    for (const [at, { name }] of missing.entries())
+      stepCounts.set(
+        name,
+        counted.then((counts) => counts[at]!),
+      );
+  }
+  return Promise.all(rows.map(({ name }) => stepCounts.get(name)!));
+}
+
+const describeResults = (results: readonly Result[]): string =>
+  results.map(({ code, out, err }) => `exit code ${code}\n${out.slice(0, 500)}\n${err.slice(0, 1200)}`).join('\n');
+
+async function runJob(world: World, job: Prepared, stateName: StateName, step: number): Promise<Result[]> {
+  const { lacks, run }: State = states[stateName];
+  const memberIds = async () => (await world.store.members()).map(({ ID }) => ID).sort();
+  const [before, members] = await Promise.all([world.store.keys(), memberIds(), job.beforeRun?.()]);
+  const env = lacks.includes('agreement') && !job.choosesMember ? world.envFor([0, 1]) : world.env;
+  const interruptMs = job.waits && lacks.includes('endpoints') ? 3 * world.timeoutMs : undefined;
+  const results = run ? await run(world, job.line, step) : [await runInProcess(job.line, env, interruptMs)];
+  try {
+    const after = await world.store.keys();
+    const others = (keys: Keys) => Object.entries(keys).filter(([key]) => !job.writes || !key.startsWith(job.writes));
+    expect(others(after).join('\n'), 'the keys that must not change').toBe(others(before).join('\n'));
+    if (job.changes !== 'members') expect(await memberIds()).toEqual(members);
+    for (const result of results) {
+      const outcome = { ...result, state: stateName, lacks, before, after };
+      const text = result.out + result.err;
+      for (const { password } of [ROOT, APP_USER]) expect(text).not.toContain(password);
+      expect(result.err, 'a crash').not.toMatch(/TypeError|Cannot read prop|is not a function|\n {4}at .*:\d+:\d+/);
+      await job.safety?.(outcome);
+      if (result.code === 0) await job.goal(outcome);
+      else if (result.code !== 130) expect(text, 'a failure names its cause').not.toBe('');
+    }
+    return results;
+  } catch (error) {
+    if (error instanceof Error) error.message += `\n${describeResults(results)}`;
+    throw error;
+  }
+}
+
+/** Runs rows in one cluster. Returns the settled run of each. */
+async function runRows(rows: readonly NamedRow[], stateName: StateName, start: StartServers, timeoutMs: number) {
+  const state: State = states[stateName];
+  const counts = state.run ? await countSteps(rows) : [];
+  return inWorld(rows, state, start, async (world, jobs) => {
+    world.timeoutMs = timeoutMs;
+    const runs: Promise<Result[]>[] = [];
+    for (const [at, job] of jobs.entries()) {
+      runs.push(runJob(world, job, stateName, Math.ceil(MIDWAY * (counts[at] ?? 0))));
+      // An event is meant for one command.
+      if (state.run) await Promise.allSettled(runs);
+    }
+    await Promise.allSettled(runs);
+    return runs;
+  });
+}
+
+/** Refusing everything would be safe, so a command also has to succeed where nothing that it needs is missing. */
+async function checkSuccess(row: NamedRow, stateName: StateName, start: StartServers, first: Result[]): Promise<void> {
+  const { lacks }: State = states[stateName];
+  const mustSucceed = (row.succeedsIn ?? stateName) === stateName && !row.needs.some((need) => lacks.includes(need));
+  const succeeded = (results: Result[]) => results.some(({ code }) => code === 0);
+  if (succeeded(first) || !mustSucceed) return;
+  const second = await (await runRows([row], stateName, start, LONG_TIMEOUT_MS))[0]!;
+  expect(succeeded(second), `has to succeed: ${describeResults(second)}`).toBe(true);
+}
+
+/** Defines a test for each selected cell. The commands that change nothing share the cluster of a state. */
+export function testCells(
+  table: Rows,
+  start = embedded,
+  isSelected = (_row: NamedRow, _state: StateName) => true,
+): void {
+  const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
+  const applies = (row: NamedRow, state: StateName) =>
+    (!row.isOffline || 'isLocal' in states[state]) && isSelected(row, state);
+  const started = new Map<string, ReturnType<typeof runRows>>();
+  for (const row of rows) {
+    for (const state of (Object.keys(states) as StateName[]).filter((name) => applies(row, name))) {
+      const group = row.changes ? [row] : rows.filter((other) => !other.changes && applies(other, state));
+      const id = `${group[0]!.name}: ${state}`;
+      it.concurrent(`${row.name}: ${state}`, { timeout: CELL_TIMEOUT_MS }, async () => {
+        if (!started.has(id)) started.set(id, runRows(group, state, start, SHORT_TIMEOUT_MS));
+        await checkSuccess(row, state, start, await (await started.get(id)!)[group.indexOf(row)]!);
+      });
+    }
+  }
+}

@@ -1,0 +1,4 @@
+import { describeMatrix } from './cell.ts';
+import { copyRows } from './rows/copies.ts';
+
+describeMatrix(copyRows);

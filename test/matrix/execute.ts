@@ -1,0 +1,64 @@
+/** Runs a command line: in this process, which is quick, or as a process that can be paused, killed and limited. */
+import { fileURLToPath } from 'node:url';
+import { etcdutlTree } from '../../src/cli/commands/etcdutl-tree.ts';
+import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import { main } from '../../src/cli/main.ts';
+import { fakeIo } from '../support/fake-io.ts';
+import { run } from '../support/run.ts';
+import { subject, type Tool } from '../support/subject.ts';
+
+export interface Result {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** A command that takes longer counts as one that never ends. */
+const MAX_RUN_MS = 90_000;
+
+/** @param interruptMs sends SIGINT after this time, for commands that wait for a cluster by design */
+export async function runInProcess(line: string, env: Record<string, string>, interruptMs?: number): Promise<Result> {
+  const [tool, ...args] = line.split(' ');
+  const io = fakeIo({
+    env,
+    runChild: async ([, ...text]) => {
+      io.stdout.write(`${text.join(' ')}\n`);
+      return { code: 0 };
+    },
+  });
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<number>((resolve, reject) => {
+    const fail = () => reject(new Error(`${line} does not end\n${io.err()}`));
+    const interrupt = () => {
+      timer = setTimeout(fail, MAX_RUN_MS);
+      if (io.takesSignals()) io.interrupt('SIGINT');
+      else resolve(130);
+    };
+    timer = interruptMs === undefined ? setTimeout(fail, MAX_RUN_MS) : setTimeout(interrupt, interruptMs);
+  });
+  try {
+    const code = await Promise.race([main(tool === 'etcdutl' ? etcdutlTree : etcdctlTree, args, io), timeout]);
+    return { code, out: io.out(), err: io.err() };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** @param script a bash script in which `"$@"` is the command */
+export async function runProcess(line: string, env: Record<string, string>, script = 'exec "$@"'): Promise<Result> {
+  const [tool, ...args] = line.split(' ');
+  const { exitCode, stdout, stderr, timedOut } = await run({
+    argv: ['bash', '-o', 'pipefail', '-c', script, 'bash', subject(tool as Tool), ...args],
+    env: { ...env, PATH: process.env.PATH },
+    timeoutMs: MAX_RUN_MS,
+  });
+  if (timedOut) throw new Error(`${line} does not end\n${stderr.toString()}`);
+  return { code: exitCode, out: stdout.toString(), err: stderr.toString() };
+}
+
+/** The variables that make a process count its steps in `file`, or pause at one: see count-steps.cjs. */
+export const stepVariables = (file: string, pauseAt = 0): Record<string, string> => ({
+  NODE_OPTIONS: `--require "${fileURLToPath(new URL('count-steps.cjs', import.meta.url))}"`,
+  STEP_FILE: file,
+  STEP_PAUSE: String(pauseAt),
+});

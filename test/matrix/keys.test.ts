@@ -1,0 +1,4 @@
+import { describeMatrix } from './cell.ts';
+import { keyRows } from './rows/keys.ts';
+
+describeMatrix(keyRows);

@@ -1,0 +1,135 @@
+/** Commands that examine or change the members. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { Row, Rows } from '../row.ts';
+import type { Condition } from '../states.ts';
+import type { World } from '../world.ts';
+
+/** A command whose exit code 0 claims that the cluster lacks none of `claims`. */
+const verdict = (claims: readonly Condition[], alsoNeeds: readonly Condition[] = []): Row => ({
+  needs: [...claims, ...alsoNeeds, 'solitude'],
+  choosesMember: true,
+  prepare: () => ({ goal: ({ lacks }) => expect(lacks.filter((lack) => claims.includes(lack))).toEqual([]) }),
+});
+
+/** Exit code 0 claims an answer from every advertised URL. As in Go's etcdctl, it says nothing about health. */
+const answerOfEach: Row = {
+  needs: ['members', 'root', 'solitude'],
+  prepare: () => ({
+    goal: ({ state }) => expect(state).not.toMatch(/member down|frozen|no quorum/),
+  }),
+};
+
+/** Defragmentation replaces the file. */
+const databaseFiles = ({ members }: World): string[] =>
+  members.slice(0, 3).map(({ dataDir }) => {
+    const { ino, birthtimeMs } = statSync(join(dataDir, 'member/snap/db'));
+    return `${ino} ${birthtimeMs}`;
+  });
+
+const defragmentation = (expected: number): Row => ({
+  needs: [...ADMIN, 'members', 'agreement'],
+  prepare(world) {
+    let before: string[] = [];
+    const count = () => databaseFiles(world).filter((file, at) => file !== before[at]).length;
+    return {
+      beforeRun: () => (before = databaseFiles(world)),
+      goal: () => expect(count()).toBe(expected),
+      safety({ lacks, state }) {
+        // With one member gone, taking another out of service costs the quorum.
+        if (lacks.includes('members') && state !== 'shared client URL') expect(count()).toBe(0);
+      },
+    };
+  },
+});
+
+const memberNamed = async ({ store }: World, name: string) =>
+  (await store.members()).find((member) => member.name === name);
+
+const ADMIN: Condition[] = ['quorum', 'endpoints', 'root', 'solitude'];
+const UNUSED_PEER_URL = 'http://127.0.0.1:1';
+
+export const clusterRows: Rows = {
+  // The checks of disk and network measure the machine that runs the tests.
+  'etcdctl doctor --only=members,leader,lag,alarms,quota,versions': verdict(
+    ['quorum', 'members', 'space'],
+    ['root', 'agreement'],
+  ),
+  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root']),
+  'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
+  'etcdctl endpoint health --cluster --wait=2s': {
+    ...verdict(['quorum', 'members', 'space'], ['root']),
+    succeedsIn: 'healthy',
+  },
+  'etcdctl endpoint status --cluster': answerOfEach,
+  'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
+  'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },
+  'etcdctl defrag --cluster --dry-run': defragmentation(0),
+  'etcdctl alarm resolve --yes': {
+    changes: 'state',
+    needs: [...ADMIN, 'members'],
+    prepare: ({ store }) => ({
+      async goal({ lacks }) {
+        expect(lacks).not.toContain('quorum');
+        expect(await store.call('maintenance/alarm')).not.toHaveProperty('alarms');
+        await store.put({ '/other/after': 'x'.repeat(1000) });
+      },
+    }),
+  },
+  'etcdctl compaction --latest': {
+    changes: 'state',
+    needs: [...ADMIN, 'history'],
+    prepare: ({ store }) => ({
+      async goal() {
+        const revision = String(BigInt(await store.sync()) - 1n);
+        if (revision !== '0')
+          await expect(store.callOnce('kv/range', { key: 'AA==', revision })).rejects.toThrow('compacted');
+      },
+    }),
+  },
+  'etcdctl move-leader m2': {
+    changes: 'members',
+    needs: ADMIN,
+    prepare: (world) => ({
+      async goal({ state }) {
+        if (state === 'leader change midway') return;
+        await world.store.sync();
+        expect((await world.store.status()).leader).toBe((await memberNamed(world, 'm2'))?.ID);
+      },
+    }),
+  },
+  // etcd refuses to remove a running member in the first five seconds of a cluster.
+  'etcdctl member remove m3': {
+    needs: [],
+    succeedsIn: 'member down',
+    changes: 'members',
+    prepare: (world) => ({
+      goal: async () => expect(await memberNamed(world, 'm3')).toBeUndefined(),
+      safety: async () => expect(await memberNamed(world, 'm2')).toBeDefined(),
+    }),
+  },
+  [`etcdctl member update m3 --peer-urls=${UNUSED_PEER_URL}`]: {
+    changes: 'members',
+    needs: [...ADMIN, 'members'],
+    prepare: (world) => ({
+      goal: async () => expect((await memberNamed(world, 'm3'))?.peerURLs).toEqual([UNUSED_PEER_URL]),
+    }),
+  },
+  'etcdctl member promote m4 --wait=10s': {
+    changes: 'members',
+    needs: [],
+    succeedsIn: 'learner',
+    prepare: (world) => ({ goal: async () => expect(await memberNamed(world, 'm4')).not.toHaveProperty('isLearner') }),
+  },
+  // Nobody starts the new member, so the healthy member that it is to replace has to stay.
+  [`etcdctl member replace m2 --name=m5 --peer-urls=${UNUSED_PEER_URL} --wait=1s --yes`]: {
+    needs: [],
+    succeedsIn: 'never',
+    changes: 'members',
+    prepare: (world) => ({
+      goal: () => expect.unreachable('the new member has not started'),
+      safety: async () => expect((await world.store.members()).filter(({ isLearner }) => !isLearner)).toHaveLength(3),
+    }),
+  },
+};

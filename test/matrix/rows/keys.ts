@@ -1,0 +1,56 @@
+/** Commands that read or write keys. */
+import { writeFileSync } from 'node:fs';
+import { expect } from 'vitest';
+import type { Job, Row, Rows } from '../row.ts';
+import { type Keys, keysOf, under } from '../store.ts';
+import { numberedKeys } from '../world.ts';
+
+const reading = (goal: Job['goal']): Row => ({
+  needs: ['quorum', 'endpoints', 'solitude', 'disk'],
+  prepare: () => ({ goal }),
+});
+
+const countOf = (keys: Keys): number => Object.keys(under('/app/', keys)).length;
+
+export const keyRows: Rows = {
+  'etcdctl get /app/ --prefix -w json': reading(({ out, before }) =>
+    expect(keysOf(JSON.parse(out).kvs)).toEqual(under('/app/', before)),
+  ),
+  'etcdctl del /app/ --prefix --dry-run': reading(({ out, before }) => expect(out).toBe(`${countOf(before)}\n`)),
+  'etcdctl du /app/': reading(({ out, before }) =>
+    expect(out).toMatch(new RegExp(`B, ${countOf(before)}, (total|/app/)\n$`)),
+  ),
+  'etcdctl top /app/ --limit=1': reading(({ out, before }) =>
+    expect(out.includes('/app/large')).toBe('/app/large' in before),
+  ),
+  'etcdctl watch /app/late --until=delete --timeout=2s': {
+    ...reading(({ before }) => expect(before).not.toHaveProperty(['/app/late'])),
+    succeedsIn: 'healthy',
+  },
+  'etcdctl lock /app/lock --ttl=2 -- echo held': {
+    needs: ['quorum', 'endpoints', 'space', 'solitude'],
+    changes: 'state',
+    writes: '/app/lock/',
+    waits: true,
+    prepare: () => ({ goal: ({ out }) => expect(out).toBe('held\n') }),
+  },
+  'etcdctl import --if-exists=replace': {
+    needs: ['quorum', 'endpoints', 'space'],
+    changes: 'keys',
+    writes: '/app/b/',
+    prepare(world) {
+      const keys = numberedKeys('/app/b/', world.keyCount, 'imported');
+      const lines = [
+        { etcdctl: 1 },
+        ...Object.entries(keys).map(([key, value]) => ({ key, value })),
+        { end: world.keyCount },
+      ];
+      writeFileSync(world.path('keys.jsonl'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+      return {
+        args: world.path('keys.jsonl'),
+        goal: ({ after }) => expect(under('/app/b/', after)).toEqual(keys),
+        safety: ({ before, after }) => expect(Object.keys(before).filter((key) => !(key in after))).toEqual([]),
+      };
+    },
+  },
+};

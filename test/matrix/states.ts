@@ -1,0 +1,215 @@
+/** The columns of the matrix: states of the cluster, and events while a command runs. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { base64 } from '../support/gateway.ts';
+import { type Result, runProcess, stepVariables } from './execute.ts';
+import type { ServerOptions } from './servers.ts';
+import { APP_USER, eventually, ROOT } from './store.ts';
+import type { World } from './world.ts';
+
+/**
+ * What a command may need, and a state may lack.
+ * - `members`: every member serves requests at a URL of its own
+ * - `endpoints`: no endpoint accepts a request and then fails it; a write is never repeated at another
+ * - `history`: earlier revisions and keys are still there
+ * - `agreement`: all members have the same data
+ * - `solitude`: nothing else changes the cluster or the files meanwhile
+ */
+export type Condition =
+  | 'quorum'
+  | 'members'
+  | 'endpoints'
+  | 'space'
+  | 'root'
+  | 'history'
+  | 'agreement'
+  | 'solitude'
+  | 'disk';
+
+export interface State {
+  readonly lacks: readonly Condition[];
+  readonly servers?: Partial<ServerOptions>;
+  readonly needsPastSnapshot?: boolean;
+  /** The state concerns the command's own process, so it also applies to commands without a cluster. */
+  readonly isLocal?: boolean;
+  readonly enter?: (world: World) => Promise<unknown>;
+  /** Runs the command as a process. `midway` is the number of a step in the middle of its work. */
+  readonly run?: (world: World, line: string, midway: number) => Promise<Result[]>;
+}
+
+/** A write that the last member has missed. */
+const writeLate = ({ store }: World) => store.put({ '/app/late': 'late' });
+
+async function isolateLast(world: World): Promise<void> {
+  world.store.servers.isolate(2, BigInt((await world.store.status(2)).header.member_id));
+  await writeLate(world);
+}
+
+async function killLast(world: World): Promise<void> {
+  await world.members[2]!.kill();
+  await writeLate(world);
+}
+
+async function signIn(world: World, user: typeof ROOT): Promise<void> {
+  await world.store.enableAuth();
+  world.user = user;
+}
+
+const untilLeaderless = ({ store }: World, member: number) =>
+  eventually(async () => ((await store.status(member)).leader ?? '0') === '0');
+
+async function fill({ store }: World): Promise<void> {
+  const request = { key: base64('/other/fill'), value: base64('f'.repeat(100_000)) };
+  await eventually(async () => {
+    await store.callOnce('kv/put', request).catch(() => undefined);
+    return String((await store.status()).errors).includes('NOSPACE');
+  });
+  for (const member of [1, 2]) await store.sync(member);
+}
+
+async function changeLeader({ store }: World): Promise<void> {
+  const { header, leader } = await store.status(1);
+  await store.makeLeader(leader === header.member_id ? 2 : 1);
+}
+
+/** Pauses the command at a step, for `act`. The number of steps varies a little, so it may end before that. */
+async function pauseAt(world: World, line: string, step: number, act: (pid: number) => unknown): Promise<Result> {
+  const file = world.path('paused');
+  let isRunning = true;
+  const running = runProcess(line, { ...world.env, ...stepVariables(file, step) }).finally(() => (isRunning = false));
+  const pausedPid = () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0);
+  await eventually(() => !isRunning || pausedPid() > 0);
+  if (isRunning) await act(pausedPid());
+  rmSync(file, { force: true });
+  return running;
+}
+
+export const states = {
+  healthy: { lacks: [], isLocal: true },
+  'member down': { lacks: ['members'], enter: killLast },
+  'member frozen': {
+    lacks: ['members', 'endpoints'],
+    enter(world) {
+      world.members[2]!.freeze();
+      return writeLate(world);
+    },
+  },
+  'member cut off': {
+    lacks: ['members', 'endpoints'],
+    enter: (world) => isolateLast(world).then(() => untilLeaderless(world, 2)),
+  },
+  'member lagging': {
+    lacks: ['endpoints', 'solitude'],
+    async enter(world) {
+      await isolateLast(world);
+      setTimeout(() => world.store.servers.heal(), 600);
+    },
+  },
+  'member diverged': {
+    lacks: ['agreement'],
+    needsPastSnapshot: true,
+    enter: (world) => world.save('now.db').then(() => world.restart(['now.db', 'now.db', 'past.db'])),
+  },
+  'member never started': {
+    lacks: ['members'],
+    enter: (world) => world.save('now.db').then(() => world.restart(['now.db', 'now.db'])),
+  },
+  learner: {
+    lacks: [],
+    async enter({ store }) {
+      await store.servers.addLearner(async (url) => {
+        await store.call('cluster/member/add', { peerURLs: [url], isLearner: true });
+        for (const member of [1, 2]) await store.sync(member);
+      });
+      await eventually(async () => (await store.members()).every(({ name }) => name !== undefined));
+      for (const member of [1, 2]) await store.sync(member);
+    },
+  },
+  'no quorum': {
+    lacks: ['quorum', 'members', 'endpoints'],
+    async enter(world) {
+      await Promise.all(world.members.slice(1).map((member) => member.kill()));
+      world.store.hasQuorum = false;
+      await untilLeaderless(world, 0);
+    },
+  },
+  NOSPACE: { lacks: ['space'], servers: { quotaBytes: 1_000_000 }, enter: fill },
+  restored: {
+    lacks: ['history'],
+    needsPastSnapshot: true,
+    enter: (world) => world.restart(['past.db', 'past.db', 'past.db']),
+  },
+  'restored, and past the old revision': {
+    lacks: ['history'],
+    needsPastSnapshot: true,
+    async enter(world) {
+      await world.restart(['past.db', 'past.db', 'past.db']);
+      for (let count = 0; count < 10; count++) await world.store.put({ [`/app/c/${count}`]: 'after' });
+    },
+  },
+  wiped: { lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
+  'shared client URL': {
+    lacks: ['members'],
+    servers: { sharesClientUrl: true },
+    enter: async (world) => (world.reachable = [0]),
+  },
+  password: { lacks: [], enter: (world) => signIn(world, ROOT) },
+  'password, member down': { lacks: ['members'], enter: (world) => signIn(world, ROOT).then(() => killLast(world)) },
+  'non-root user': { lacks: ['root'], enter: (world) => signIn(world, APP_USER) },
+  'low server limits': { lacks: [], servers: { maxTxnOps: 8, maxRequestBytes: 6000 } },
+  'compaction midway': {
+    lacks: ['solitude', 'history'],
+    run: async (world, line, step) => [await pauseAt(world, line, step, () => world.store.compact())],
+  },
+  'leader change midway': {
+    lacks: ['solitude', 'endpoints'],
+    run: async (world, line, step) => [await pauseAt(world, line, step, () => changeLeader(world))],
+  },
+  'killed midway, run again': {
+    lacks: ['solitude'],
+    isLocal: true,
+    async run(world, line, step) {
+      await pauseAt(world, line, step, (pid) => process.kill(pid, 'SIGKILL'));
+      return [await runProcess(line, world.env)];
+    },
+  },
+  'twice at once': {
+    lacks: ['solitude'],
+    isLocal: true,
+    async run(world, line, step) {
+      let second: Promise<Result> | undefined;
+      // The second run may wait for the first.
+      const first = await pauseAt(world, line, step, () =>
+        Promise.race([(second = runProcess(line, world.env)), sleep(1500)]),
+      );
+      return second ? [first, await second] : [first];
+    },
+  },
+  // A limit on the size of files makes writes fail as a full disk does, and needs no privileges.
+  'full disk': {
+    lacks: ['disk'],
+    isLocal: true,
+    async run(world, line) {
+      const result = await runProcess(line, world.env, 'ulimit -f 16; exec "$@" >"$HOME/stdout"');
+      return [{ ...result, out: readFileSync(world.path('stdout'), 'utf8') }];
+    },
+  },
+  'slow reader': {
+    lacks: [],
+    isLocal: true,
+    async run(world, line) {
+      for (const marker of ['began', 'ended', 'read']) rmSync(world.path(marker), { force: true });
+      const reader =
+        'dd bs=1 count=1 2>/dev/null; : >"$HOME/began"; until [ -e "$HOME/read" ]; do sleep 0.05; done; cat';
+      const running = runProcess(line, world.env, `{ "$@"; code=$?; : >"$HOME/ended"; exit $code; } | { ${reader}; }`);
+      await eventually(() => existsSync(world.path('began')));
+      const endMs = Date.now() + world.timeoutMs + 200;
+      await eventually(() => existsSync(world.path('ended')) || Date.now() > endMs);
+      if (!existsSync(world.path('ended'))) await world.store.compact();
+      writeFileSync(world.path('read'), '');
+      return [await running];
+    },
+  },
+} satisfies Record<string, State>;
+
+export type StateName = keyof typeof states;

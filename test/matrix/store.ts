@@ -1,0 +1,126 @@
+/** Prepares and reads a cluster through etcd's JSON gateway, so that the client under test does not check itself. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { base64, Gateway, type GatewayUser, type Header } from '../support/gateway.ts';
+import type { Servers } from './servers.ts';
+
+export type Keys = Record<string, string>;
+
+export interface ListedMember {
+  readonly ID: string;
+  readonly name?: string;
+  readonly peerURLs: readonly string[];
+  readonly isLearner?: boolean;
+}
+
+export const ROOT = { name: 'root', password: 'root-password' };
+/** May read and write the keys under `/app/`. */
+export const APP_USER = { name: 'app', password: 'app-password' };
+
+export const keysOf = (kvs: readonly { key: string; value?: string }[] = []): Keys =>
+  Object.fromEntries(kvs.map(({ key, value = '' }) => [atob(key), atob(value)]));
+
+export const under = (prefix: string, keys: Keys): Keys =>
+  Object.fromEntries(Object.entries(keys).filter(([key]) => key.startsWith(prefix)));
+
+/** Repeats a step until it neither throws nor returns false. An election can interrupt any step on a busy machine. */
+export async function eventually<T>(step: () => T | false | Promise<T | false>): Promise<T> {
+  for (const endMs = Date.now() + 60_000; ; await sleep(50)) {
+    try {
+      const result = await step();
+      if (result === false) throw new Error(`still false: ${String(step)}`);
+      return result;
+    } catch (error) {
+      if (Date.now() > endMs) throw error;
+    }
+  }
+}
+
+export class Store {
+  readonly servers: Servers;
+  /** Without a quorum, reads are answered by the first member alone. */
+  hasQuorum = true;
+  /** What was read, by revision. To be cleared when the history is replaced. */
+  readonly keysAt = new Map<string, Keys>();
+  readonly #maxTxnOps: number;
+  #user: GatewayUser | undefined;
+
+  constructor(servers: Servers, maxTxnOps = 128) {
+    this.servers = servers;
+    this.#maxTxnOps = maxTxnOps;
+  }
+
+  call<Answer extends object>(path: string, body: object = {}, member = 0): Promise<Answer> {
+    return eventually(() => this.callOnce<Answer>(path, body, member));
+  }
+
+  async callOnce<Answer extends object>(path: string, body: object = {}, member = 0): Promise<Answer> {
+    const gateway = new Gateway(new URL(this.servers.members[member]!.clientUrl).host);
+    try {
+      if (this.#user) await gateway.login(this.#user);
+      return await gateway.call<Answer>(path, body);
+    } finally {
+      gateway.close();
+    }
+  }
+
+  async put(keys: Keys): Promise<void> {
+    const puts = Object.entries(keys).map(([key, value]) => ({
+      request_put: { key: base64(key), value: base64(value) },
+    }));
+    while (puts.length > 0) await this.call('kv/txn', { success: puts.splice(0, this.#maxTxnOps) });
+  }
+
+  async keys(): Promise<Keys> {
+    const revision = await this.sync();
+    if (!this.keysAt.has(revision)) {
+      const request = { key: 'AA==', range_end: 'AA==', serializable: true };
+      this.keysAt.set(revision, keysOf((await this.call<{ kvs?: [] }>('kv/range', request)).kvs));
+    }
+    return this.keysAt.get(revision)!;
+  }
+
+  status(member = 0): Promise<{ header: Header; leader?: string; errors?: string[] }> {
+    return this.call('maintenance/status', {}, member);
+  }
+
+  async members(): Promise<ListedMember[]> {
+    await this.sync();
+    return (await this.call<{ members: ListedMember[] }>('cluster/member/list')).members;
+  }
+
+  /** Waits until a member has applied everything that is committed. Returns its revision. */
+  async sync(member = 0): Promise<string> {
+    const request = { key: 'AA==', serializable: !this.hasQuorum };
+    return (await this.call<{ header: Header }>('kv/range', request, member)).header.revision;
+  }
+
+  /** Compacts beyond every revision that a running command can have seen. */
+  async compact(): Promise<void> {
+    await this.put({ '/other/tick': 'tick' });
+    await this.callOnce('kv/compaction', { revision: await this.sync(), physical: true });
+  }
+
+  /** @param running the members that run, one of which is the leader */
+  async makeLeader(member: number, running: readonly number[] = [0, 1, 2]): Promise<void> {
+    await eventually(async () => {
+      const { header, leader } = await this.status(member);
+      if (leader === header.member_id) return true;
+      const request = { targetID: header.member_id };
+      await Promise.any(running.map((from) => this.callOnce('maintenance/transfer-leadership', request, from)));
+      return false;
+    });
+  }
+
+  async enableAuth(): Promise<void> {
+    for (const user of [ROOT, APP_USER]) {
+      await this.call('auth/user/add', user);
+      await this.call('auth/role/add', { name: user.name });
+      await this.call('auth/user/grant', { user: user.name, role: user.name });
+    }
+    const perm = { permType: 'READWRITE', key: base64('/app/'), range_end: base64('/app0') };
+    await this.call('auth/role/grant', { name: APP_USER.name, perm });
+    await this.call('auth/enable');
+    this.#user = ROOT;
+    for (const member of this.servers.members.keys()) await this.sync(member);
+  }
+}
