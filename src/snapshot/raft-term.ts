@@ -9,3 +9,9 @@ export function raftTerm(database: Database): bigint {
   const bytes = database.bucket(META_BUCKET)?.get(META.term);
   return (bytes && decodeUint64(bytes)) ?? 0n;
 }
+
+/** Returns the index of the last log entry that was applied to a database. @throws BboltError */
+export function consistentIndex(database: Database): bigint {
+  const bytes = database.bucket(META_BUCKET)?.get(META.consistentIndex);
+  return (bytes && decodeUint64(bytes)) ?? 0n;
+}

@@ -17,7 +17,7 @@ import type { ContextEntry } from '../contexts/entry.ts';
 import type { DoctorReport } from '../doctor/report.ts';
 import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
 import type { ImportReport } from './import-report.ts';
-import type { KeptSnapshot, SavedSnapshot } from './saved-snapshot.ts';
+import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';
 import type { StatusColumn } from './status-columns.ts';
 import type { Usage } from './usage.ts';
 

@@ -1,29 +1,6 @@
 import { formatSize } from '../../base/index.ts';
+import type { KeptSnapshot } from '../../operations/backup/index.ts';
 import type { Rows } from './rows.ts';
-
-/** What `snapshot save --dir` did. */
-export interface SavedSnapshot {
-  readonly path: string;
-  readonly size: number;
-  /** Of the whole file, in hexadecimal. */
-  readonly sha256: string;
-  readonly revision: bigint;
-  readonly keys: number;
-  /** The paths of the older snapshots that were removed. */
-  readonly removed: readonly string[];
-}
-
-/** A snapshot in a directory of them. */
-export interface KeptSnapshot {
-  readonly path: string;
-  readonly clusterId: string;
-  readonly savedAt: Date;
-  readonly ageMs: number;
-  readonly size: number;
-  readonly revision: bigint;
-  /** Why the file cannot be restored; empty if it is sound. */
-  readonly problem: string;
-}
 
 export const keptRows = (list: readonly KeptSnapshot[]): Rows => ({
   head: ['AGE', 'SIZE', 'REVISION', 'STATE', 'FILE'],

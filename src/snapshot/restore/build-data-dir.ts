@@ -35,10 +35,12 @@ export interface DataDirOptions {
 export interface Identity {
   readonly name: string;
   readonly membership: Membership;
+  /** The amount to add to the latest revision. */
+  readonly bumpRevision: bigint;
 }
 
 /** Chooses the new cluster by the content of the snapshot. */
-export type Identify<Result extends Identity> = (copy: Database, contentHash: Uint8Array) => Result;
+export type Identify<Result extends Identity> = (copy: Database, contentHash: Uint8Array, revision: bigint) => Result;
 
 interface Built<Result extends Identity> {
   readonly identity: Result;
@@ -51,6 +53,7 @@ export async function buildDataDir<Result extends Identity>(
   staging: Staging,
   options: DataDirOptions,
   identify: Identify<Result>,
+  lock?: () => void,
 ): Promise<Built<Result>> {
   const { log = () => undefined, signal } = options;
   const fields = {
@@ -63,7 +66,7 @@ export async function buildDataDir<Result extends Identity>(
   log({ level: 'info', message: 'restoring snapshot', fields });
   let built: Built<Result>;
   try {
-    staging.begin();
+    staging.begin(lock);
     built = await build(staging, { ...options, log }, identify);
     signal?.throwIfAborted();
     staging.commit();
@@ -104,13 +107,13 @@ async function build<Result extends Identity>(
     // Without a checked digest, the file may be a copy that was made during a write.
     if (skipHashCheck) await checkPages(copy, signal);
     const revision = inspect(copy, sourceName(options));
-    const identity = identify(copy, contentHash);
+    const identity = identify(copy, contentHash, revision);
     const { name, membership } = identity;
     const local = membership.members.find((member) => member.name === name);
     const point = await writeInitialLog(files, paths, membership, local?.id ?? 0n);
     update(database, (root) => {
       trimMembers(root, log);
-      if (options.bumpRevision) bumpRevision(root, revision, options.bumpRevision, log);
+      if (identity.bumpRevision) bumpRevision(root, revision, identity.bumpRevision, log);
       addMembers(root, membership, log);
       setConsistentIndex(root, point);
     });

@@ -4,8 +4,8 @@ import { type FileLock, tryLockFile } from '../../base/file-lock.ts';
 
 /** What replacing a data directory needs of this machine, beside its files. Tests replace it. */
 export interface Machine {
-  /** Takes the lock of a database. Returns undefined if another process holds it. */
-  lock(database: string): FileLock | undefined;
+  /** Takes the lock of a database or a directory. Returns undefined if another process holds it. */
+  lock(path: string): FileLock | undefined;
   /** The number of bytes that can still be written below a directory, which need not exist yet. */
   freeBytes(directory: string): number;
   /** The owner of a directory; undefined if it does not exist, or this process may not give files to others. */
@@ -20,7 +20,7 @@ export interface Owner {
 }
 
 export const thisMachine: Machine = {
-  lock: (database) => tryLockFile(database, 'exclusive'),
+  lock: (path) => tryLockFile(path, 'exclusive'),
 
   freeBytes(directory) {
     let at = resolve(directory);

@@ -1,16 +1,25 @@
+import { resolve } from 'node:path';
 import type { FileLock } from '../../base/file-lock.ts';
 import { type FileSystem, formatSize, nodeFiles, quote } from '../../base/index.ts';
 import { compareText } from '../../base/peer-urls.ts';
-import { BboltError, openDatabase } from '../../bbolt/index.ts';
-import type { MemberRecord } from '../../schema/index.ts';
+import { BboltError, type Database, openDatabase } from '../../bbolt/index.ts';
+import { type DataDirPaths, dataDirPaths, type MemberRecord } from '../../schema/index.ts';
 import { SEGMENT_BYTES } from '../../wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { initialMembership } from '../membership.ts';
 import { refusePackedFile } from '../source/packed.ts';
 import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
 import { type Machine, thisMachine } from './machine.ts';
+import {
+  checkDirectories,
+  movedRevision,
+  type OldRevision,
+  REVISION_STEP,
+  readRevision,
+  safeBump,
+} from './old-member.ts';
 import { chooseMembers, restoreToken } from './snapshot-members.ts';
-import { type MovedAside, Staging } from './staging.ts';
+import { concurrentRestore, type MovedAside, Staging } from './staging.ts';
 
 export interface MemberRestoreOptions extends DataDirOptions {
   /** The member to restore, by its name in the snapshot. */
@@ -19,6 +28,8 @@ export interface MemberRestoreOptions extends DataDirOptions {
   readonly peers?: readonly string[];
   /** Move a member that is in the way aside. */
   readonly replace?: boolean;
+  /** Raise the revision above all that the old member has served, in place of `bumpRevision`. */
+  readonly autoBump?: boolean;
   readonly now?: Date;
   readonly machine?: Machine;
 }
@@ -34,7 +45,10 @@ export interface RestoredMember {
   /** The latest revision in the snapshot, and that of the restored member. */
   readonly revision: bigint;
   readonly revisionNow: bigint;
+  /** The revision of the member that was replaced; undefined if there was none, or it could not be read. */
+  readonly oldRevision: bigint | undefined;
   readonly movedAside: MovedAside;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -43,23 +57,36 @@ export interface RestoredMember {
  * @throws SnapshotError, TextError (an invalid URL), FileError, the signal's reason
  */
 export async function restoreMember(options: MemberRestoreOptions): Promise<RestoredMember> {
-  const { files = nodeFiles, name, peers = [], bumpRevision = 0n, machine = thisMachine } = options;
+  const { files = nodeFiles, name, peers = [], autoBump = false, machine = thisMachine } = options;
   if (typeof options.source === 'string') await checkName(files, options.source, peers, name);
   const dataDir = options.dataDir || `${name}.etcd`;
-  const suffix = options.replace === true ? `.old-${timeText(options.now ?? new Date())}` : undefined;
-  const staging = new Staging(files, dataDir, options.walDir || undefined, suffix);
-  const lock = suffix === undefined ? undefined : lockMember(files, staging, machine);
+  const walDir = options.walDir || undefined;
+  const suffix = options.replace
+    ? unusedSuffix(files, dataDirPaths(dataDir, walDir), options.now ?? new Date())
+    : undefined;
+  const staging = new Staging(files, dataDir, walDir, suffix);
+  const locks = [lockMember(files, staging, machine)];
+  const lockDirectory = (): void => {
+    const lock = machine.lock(dataDir);
+    if (lock === undefined) throw concurrentRestore(dataDir);
+    locks.push(lock);
+  };
   try {
+    const warnings = checkDirectories(files, dataDir, walDir);
     checkRoom(files, options, dataDir, machine);
     const owner = machine.ownerOf(dataDir);
-    const { identity, revision } = await buildDataDir(staging, options, (copy, contentHash) => {
+    const old = readRevision(files, staging.target.database);
+    const seen = old ?? movedRevision(files, staging.target);
+    const identify = (copy: Database, contentHash: Uint8Array, revision: bigint) => {
       const { voters, learners } = chooseMembers(copy, peers, name);
+      const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
       const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
-      return { name, membership, learners };
-    });
+      return { name, membership, learners, bumpRevision };
+    };
+    const { identity, revision } = await buildDataDir(staging, options, identify, lockDirectory);
     const { movedAside, target } = staging;
     if (owner !== undefined) machine.giveTo(owner, [target.memberDir, target.walDir, ...Object.values(movedAside)]);
-    const { membership, learners } = identity;
+    const { membership, learners, bumpRevision } = identity;
     return {
       name,
       clusterId: membership.clusterId,
@@ -67,11 +94,38 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       learners,
       revision,
       revisionNow: revision + bumpRevision,
+      oldRevision: old?.revision,
       movedAside,
+      warnings: [
+        ...warnings,
+        ...revisionWarnings(revision, bumpRevision, seen, autoBump && membership.members.length > 1),
+      ],
     };
   } finally {
-    lock?.release();
+    for (const lock of locks) lock?.release();
   }
+}
+
+/** @param mustAgree whether other hosts compute the amount from their own old members */
+function revisionWarnings(revision: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): string[] {
+  if (old === undefined) return [];
+  if (!old.isUnused && revision + bump < old.revision) {
+    return [
+      `the revision goes back from ${old.revision} to ${revision + bump}: restart all clients that watch, ` +
+        `or restore with --bump-revision=${safeBump(revision, old)} on every host`,
+    ];
+  }
+  if (!mustAgree || bump === REVISION_STEP) return [];
+  return [
+    `the old member had reached revision ${old.revision}: restore every other host with --bump-revision=${bump}, also those that are done`,
+  ];
+}
+
+/** Returns `.old-<time>`, with a later time if an earlier restore has used this one. */
+function unusedSuffix(files: FileSystem, paths: DataDirPaths, time: Date): string {
+  const suffix = `.old-${timeText(time)}`;
+  const isUsed = [paths.dataDir, paths.memberDir, paths.walDir].some((path) => files.stat(resolve(path) + suffix));
+  return isUsed ? unusedSuffix(files, paths, new Date(time.getTime() + 1000)) : suffix;
 }
 
 /** `20261217T193000Z` */

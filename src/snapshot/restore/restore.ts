@@ -31,5 +31,5 @@ export async function restore(options: RestoreOptions): Promise<void> {
   await checkBootstrap(name, advertised, cluster, options.resolver ?? systemResolver(log, signal));
   const membership = initialMembership(cluster, options.initialClusterToken);
   const staging = new Staging(files, options.dataDir || `${name}.etcd`, options.walDir || undefined);
-  await buildDataDir(staging, { ...options, files, log }, () => ({ name, membership }));
+  await buildDataDir(staging, { ...options, files, log }, () => ({ name, membership, bumpRevision }));
 }

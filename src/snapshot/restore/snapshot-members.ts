@@ -21,6 +21,12 @@ export interface ChosenMembers {
 export function chooseMembers(database: Database, changes: readonly string[], name: string): ChosenMembers {
   const records = readMembers(database);
   const changed = groupByName(changes.map(splitChange));
+  const [unknown] =
+    [...changed].find(([member, texts]) => texts.length === 0 && !records.some((record) => record.name === member)) ??
+    [];
+  if (unknown !== undefined) {
+    throw new SnapshotError('argument', `--peer cannot leave out ${quote(unknown)}: the snapshot has no such member`);
+  }
   const kept = records.filter((record) => !record.isLearner && record.name !== '' && !changed.has(record.name));
   const twice = kept.find((record, i) => kept.findIndex((other) => other.name === record.name) < i);
   if (twice !== undefined) {
@@ -39,6 +45,13 @@ export function chooseMembers(database: Database, changes: readonly string[], na
     .filter((record) => record.isLearner && !voters.has(record.name))
     .map((record) => record.name);
   if (!voters.has(name)) throw unknownMember(name, voters, learners);
+  const all = [...voters.values()].flat().map(({ text }) => text);
+  const duplicate = all.find((url, i) => all.indexOf(url) < i);
+  if (duplicate !== undefined) {
+    throw new SnapshotError('argument', `the new cluster has the peer URL ${quote(duplicate)} twice`, {
+      hint: 'change a member with --peer NAME=URL, or leave it out with --peer NAME=',
+    });
+  }
   return { voters, learners };
 }
 
@@ -56,7 +69,7 @@ function groupByName(pairs: readonly (readonly [string, string])[]): Map<string,
   return groups;
 }
 
-function readMembers(database: Database): MemberRecord[] {
+export function readMembers(database: Database): MemberRecord[] {
   const records: MemberRecord[] = [];
   const cursor = database.bucket(MEMBERS_BUCKET)?.cursor();
   if (cursor === undefined) return records;

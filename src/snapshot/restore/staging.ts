@@ -6,6 +6,9 @@ import { quote } from '../../base/index.ts';
 
 const SUFFIX = '.restoring';
 
+export const concurrentRestore = (dataDir: string): SnapshotError =>
+  new SnapshotError('exists', `another restore is running in ${quote(dataDir)}`, { hint: 'wait until it has ended' });
+
 /** The new places of directories that were in the way. */
 export interface MovedAside {
   readonly dataDir?: string;
@@ -28,6 +31,8 @@ export class Staging {
   /** Renames that make room for the new files. They are undone after a failure. */
   readonly #moved: { readonly from: string; readonly to: string }[] = [];
   readonly #movedAside: { dataDir?: string; walDir?: string } = {};
+  /** Whether the temporary directories belong to this restore and not to a concurrent one. */
+  #isOwner = false;
   readonly #asideSuffix: string | undefined;
   /** Parent directories that were created. They are removed after a failure if they are empty. */
   readonly #parents: { readonly deepest: string; readonly topmost: string }[] = [];
@@ -42,13 +47,21 @@ export class Staging {
     this.#target = dataDirPaths(dataDir, walDir);
     this.#asideSuffix = asideSuffix;
     if (asideSuffix === undefined && isOccupied(files, dataDir)) {
-      throw new SnapshotError('exists', `data-dir ${quote(dataDir)} not empty or could not be read`);
+      const isLeftover = files.stat(dataDir)?.kind === 'directory' && files.stat(this.#target.memberDir + SUFFIX);
+      const hint = `another restore is running there, or was killed: then remove ${this.#target.memberDir}${SUFFIX}`;
+      throw new SnapshotError(
+        'exists',
+        `data-dir ${quote(dataDir)} not empty or could not be read`,
+        isLeftover ? { hint } : {},
+      );
     }
     if (asideSuffix === undefined && walDir && files.stat(walDir))
       throw new SnapshotError('exists', `wal-dir ${quote(walDir)} exists`);
     this.#memberDir = this.#target.memberDir + SUFFIX;
-    this.#walDir = this.#isWithinMember(this.#target.walDir) ? undefined : this.#target.walDir + SUFFIX;
-    if (this.#walDir !== undefined && files.stat(this.#walDir)) {
+    this.#walDir = isWithin(this.#target.memberDir, this.#target.walDir)
+      ? undefined
+      : resolve(this.#target.walDir) + SUFFIX;
+    if (asideSuffix === undefined && this.#walDir !== undefined && files.stat(this.#walDir)) {
       throw new SnapshotError('exists', `${quote(this.#walDir)} exists: remove it if a restore was killed there`);
     }
   }
@@ -70,10 +83,16 @@ export class Staging {
     return this.#movedAside;
   }
 
-  begin(): void {
-    // What a killed restore left here would be in the way. Nobody else is at work: the old member is locked.
-    if (this.#asideSuffix !== undefined) this.#files.removeTree(this.#memberDir);
-    this.#make(this.paths.snapDir, this.#target.dataDir);
+  /** @param lock excludes other restores from the data directory, so that the files of a killed one can be removed */
+  begin(lock?: () => void): void {
+    const { dataDir } = this.#target;
+    if (lock) {
+      this.#make(dataDir, dataDir);
+      lock();
+      this.#removeTemporary();
+    }
+    this.#isOwner = this.#make(this.paths.snapDir, dataDir);
+    if (!this.#isOwner) throw concurrentRestore(dataDir);
     if (this.#walDir) this.#make(dirname(this.#walDir), dirname(this.#walDir));
   }
 
@@ -83,7 +102,7 @@ export class Staging {
     this.#files.syncDirectory(this.paths.snapDir);
     this.#files.syncDirectory(this.#memberDir);
     if (this.#asideSuffix !== undefined) this.#makeRoom(this.#asideSuffix);
-    if (this.#walDir) this.#place(this.#walDir, walDir);
+    if (this.#walDir) this.#place(this.#walDir, resolve(walDir));
     this.#place(this.#memberDir, memberDir);
   }
 
@@ -95,7 +114,7 @@ export class Staging {
     const { dataDir, memberDir, walDir } = this.#target;
     if (this.#walDir && this.#files.stat(walDir)) {
       this.#movedAside.walDir = resolve(walDir) + suffix;
-      this.#moveAside(walDir, this.#movedAside.walDir);
+      this.#moveAside(resolve(walDir), this.#movedAside.walDir);
     }
     if (!this.#files.stat(memberDir)) return;
     const old = resolve(dataDir) + suffix;
@@ -121,11 +140,15 @@ export class Staging {
 
   /** Removes only what was created here, because a server may have been started in the same place. */
   discard(): void {
-    if (this.#walDir) this.#files.removeTree(this.#walDir);
-    this.#files.removeTree(this.#memberDir);
+    if (this.#isOwner) this.#removeTemporary();
     for (const path of this.#placed) this.#files.removeTree(path);
     for (const { from, to } of this.#moved.toReversed()) this.#files.rename(to, from);
     for (const { deepest, topmost } of this.#parents) this.#removeEmpty(deepest, topmost);
+  }
+
+  #removeTemporary(): void {
+    if (this.#walDir) this.#files.removeTree(this.#walDir);
+    this.#files.removeTree(this.#memberDir);
   }
 
   #removeEmpty(deepest: string, topmost: string): void {
@@ -142,14 +165,19 @@ export class Staging {
     this.#files.syncDirectory(dirname(to));
   }
 
-  /** @param directory inside `parent`, which is kept when the rest is removed */
-  #make(directory: string, parent: string): void {
+  /**
+   * Returns false if the directory existed.
+   * @param directory inside `parent`, which is kept when the rest is removed
+   */
+  #make(directory: string, parent: string): boolean {
     const topmost = makeDirectoriesDurably(this.#files, directory);
     if (topmost !== undefined) this.#parents.push({ deepest: resolve(parent), topmost: resolve(topmost) });
+    return topmost !== undefined;
   }
+}
 
-  #isWithinMember(path: string): boolean {
-    const way = relative(resolve(this.#target.memberDir), resolve(path));
-    return way !== '' && way !== '..' && !way.startsWith(`..${sep}`);
-  }
+/** Whether `path` is below `directory`. */
+export function isWithin(directory: string, path: string): boolean {
+  const way = relative(directory, path);
+  return way !== '' && way.split(sep)[0] !== '..';
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 export const DIGEST_BYTES = 32;
 
 /** A database consists of whole sectors, so a remainder of exactly one digest shows that the file has a digest. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 
 export const hasDigest = (size: number): boolean => size % SECTOR_BYTES === DIGEST_BYTES;
 

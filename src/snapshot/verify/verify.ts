@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../bbolt/index.ts';
-import { DIGEST_BYTES, hasDigest } from '../source/digest.ts';
+import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
 import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
 import { RecordAudit } from './record-audit.ts';
-import { KEY_BUCKET } from '../../schema/index.ts';
+import { KEY_BUCKET, META_BUCKET } from '../../schema/index.ts';
 import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
 
@@ -55,6 +55,18 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
     return { isSound, digest, ...contents };
   });
 }
+
+/** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
+export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
+  withFile(
+    files,
+    path,
+    async (file) =>
+      (await runSteps(
+        checkDigest(file, () => undefined),
+        { signal },
+      )) === 'matches',
+  );
 
 async function withFile<T>(files: FileSystem, path: string, run: (file: File) => Promise<T>): Promise<T> {
   const file = files.open(path, 'read');
@@ -106,6 +118,7 @@ class Pass {
   *run(): Generator<void, Omit<Verification, 'isSound' | 'digest'>> {
     const pages = yield* this.#checker.run(this.#visitRoot());
     this.#audit.finish();
+    if (pages.count === 0) this.#checkRestorable();
     return {
       pages: this.#database.meta.pageCount,
       records: this.#audit.records,
@@ -113,6 +126,16 @@ class Pass {
       problemCount: pages.count + this.#problems.count,
       problems: [...pages.messages, ...this.#problems.messages],
     };
+  }
+
+  /** Finds what makes a restore refuse a file whose pages are all valid. */
+  #checkRestorable(): void {
+    const size = this.#database.file.size();
+    if (size % SECTOR_BYTES !== 0 && !hasDigest(size))
+      this.#problems.add('the file is truncated or has trailing bytes');
+    for (const name of [KEY_BUCKET, META_BUCKET]) {
+      if (!this.#database.bucket(name)) this.#problems.add(`not a database of etcd: it has no bucket "${name}"`);
+    }
   }
 
   #visitRoot(): BucketVisitor {

@@ -1,11 +1,12 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type MemberRestoreOptions, type RestoredMember, restoreMember } from '../../../src/snapshot/index.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
-import { contentOf, databaseBytes, SAMPLE, withDigest } from './sample-snapshot.ts';
+import { contentOf, databaseBytes, revisionKey, SAMPLE, uint64, withDigest } from './sample-snapshot.ts';
 
 const SNAPSHOT = '/in/snap.db';
 const DATA = '/out/data';
 const DATABASE = `${DATA}/member/snap/db`;
+const LOG = `${DATA}/member/wal/1.wal`;
 const OLD = '/out/data.old-20261217T193000Z';
 
 const record = (id: number, name: string, more: object = {}) =>
@@ -102,6 +103,12 @@ describe('a member restored by its name', () => {
     ['m9', [], 'the snapshot has no member "m9"; it has m1, m2, m3'],
     ['m3', ['m3='], 'the snapshot has no member "m3"; it has m1, m2'],
     ['m4', [], 'm4 is a learner, and only voting members are restored'],
+    ['m1', ['m9='], '--peer cannot leave out "m9": the snapshot has no such member'],
+    [
+      'm1',
+      ['m2=https://10.0.0.1:2380', 'm2=https://a:1'],
+      'the new cluster has the peer URL "https://10.0.0.1:2380" twice',
+    ],
     ['m1', ['m2'], 'a changed member has the form NAME=URL or NAME=: m2'],
     ['m1', ['m2=x'], 'URL scheme must be http, https, unix, or unixs: x'],
   ])('named %s with %j is refused before anything is copied', async (name, peers, message) => {
@@ -120,7 +127,10 @@ describe('a member restored by its name', () => {
 
 describe('a member that is in the way', () => {
   const old = Uint8Array.of(1, 2, 3);
-  beforeEach(() => files.put(DATABASE, old));
+  beforeEach(() => {
+    files.put(DATABASE, old);
+    files.put(LOG, old);
+  });
 
   it('is left alone unless it is to be replaced', async () => {
     await expect(restore('m1')).rejects.toMatchObject({ fault: 'exists' });
@@ -140,6 +150,79 @@ describe('a member that is in the way', () => {
     expect(movedAside).toEqual({ dataDir: OLD, walDir: '/logs/wal.old-20261217T193000Z' });
     expect(files.list('/logs/wal.old-20261217T193000Z')).toEqual(['1.wal']);
     expect(files.list('/logs/wal')).toEqual(['0000000000000000-0000000000000000.wal']);
+  });
+
+  it.each<[Partial<MemberRestoreOptions>, string, string | undefined]>([
+    [
+      {},
+      'the member in "/out/data" has no write-ahead log there: if etcd runs with --wal-dir, its old log would undo the restore',
+      'add the --wal-dir that etcd uses; if it uses none and the log is lost, add --wal-dir /out/data/member/wal',
+    ],
+    [
+      { walDir: '/logs' },
+      'wal-dir "/logs" is not empty and contains no write-ahead log',
+      'use the directory that contains the .wal files',
+    ],
+    [{ walDir: DATA }, 'wal-dir "/out/data" would contain the database', undefined],
+    [
+      { dataDir: `${DATA}/member` },
+      '"/out/data/member" is the member directory inside a data directory',
+      'use --data-dir /out/data',
+    ],
+  ])('with a log elsewhere is not touched by %j', async (options, message, hint) => {
+    files.remove(LOG);
+    files.put('/logs/wal/1.wal', old);
+    files.put('/logs/0.tmp', old);
+    files.calls.length = 0;
+    await expect(restore('m1', { replace: true, ...options })).rejects.toMatchObject({
+      fault: 'argument',
+      message,
+      hint,
+    });
+    expect(files.calls.filter((call) => /^(write|mkdir|rename|remove)/.test(call))).toEqual([]);
+  });
+
+  it('is replaced without its log if the place of the new log is given', async () => {
+    files.remove(LOG);
+    files.put('/logs/wal/0.tmp', old);
+    expect((await restore('m1', { replace: true, walDir: `${DATA}/member/wal/` })).warnings).toEqual([]);
+    expect((await restore('m1', { replace: true, walDir: '/logs/wal/' })).warnings).toEqual([
+      'the old member had no log in "/logs/wal/": etcd must be started with exactly this --wal-dir',
+    ]);
+    expect(files.list('/logs')).toEqual(['wal', 'wal.old-20261217T193001Z']);
+    expect((await onHost('m1', { walDir: '/logs/new' })).warnings).toEqual([]);
+  });
+
+  it('is replaced durably, also after a restore that was killed', async () => {
+    for (const path of ['/logs/wal/1.wal', '/logs/wal.restoring/2.wal', `${DATA}/member.restoring/snap/db`])
+      files.put(path, old);
+    for (const path of ['/', '/out', DATA, `${DATA}/member`, '/logs']) files.syncDirectory(path);
+    const release = vi.fn();
+    await restore('m1', {
+      replace: true,
+      walDir: '/logs/wal',
+      machine: { ...machine, lock: () => ({ held: true, release }) },
+    });
+    const found = files.crash();
+    expect(found.list(DATA)).toEqual(['member']);
+    expect(found.list('/logs')).toEqual(['wal', 'wal.old-20261217T193000Z']);
+    expect(found.bytes(`${OLD}/member/snap/db`)).toEqual(old);
+    expect(contentOf(found, DATABASE)).toEqual(contentOf(files, DATABASE));
+    expect(release).toHaveBeenCalledTimes(2);
+  });
+
+  it('leaves the files of a concurrent restore alone', async () => {
+    files.put('/out/new/member.restoring/snap/db', old);
+    const busy = { ...machine, lock: () => undefined };
+    await expect(restore('m1', { dataDir: '/out/new', replace: true, machine: busy })).rejects.toMatchObject({
+      fault: 'exists',
+      message: 'another restore is running in "/out/new"',
+      hint: 'wait until it has ended',
+    });
+    await expect(restore('m1', { dataDir: '/out/new' })).rejects.toMatchObject({
+      hint: 'another restore is running there, or was killed: then remove /out/new/member.restoring',
+    });
+    expect(files.bytes('/out/new/member.restoring/snap/db')).toEqual(old);
   });
 
   it('stays in a data directory that is a mount point', async () => {
@@ -171,6 +254,7 @@ describe('a member that is in the way', () => {
       files = new MemoryFiles();
       files.put(SNAPSHOT, snapshotOf(MEMBERS));
       files.put(DATABASE, old);
+      files.put(LOG, old);
       const start = files.calls.length;
       files.fault = (operation, _path, call) => (operation !== 'remove' && call === start + at ? 'EIO' : undefined);
       const failed = await restore('m1', { replace: true }).then(
@@ -185,5 +269,65 @@ describe('a member that is in the way', () => {
       expect(files.bytes(DATABASE), `call ${at}`).toEqual(old);
     }
     expect(failures).toBeGreaterThan(30);
+  });
+});
+
+describe('the revision of a restored member', () => {
+  const auto = { replace: true, autoBump: true };
+  /** A member that has served clients up to a revision, and compacted it. */
+  function oldMember(revision: number, memberDir = `${DATA}/member`): void {
+    const meta = { consistent_index: uint64(2), scheduledCompactRev: revisionKey(revision) };
+    files.put(`${memberDir}/snap/db`, databaseBytes({ ...SAMPLE, meta, key: { [revisionKey(revision)]: '' } }));
+    files.put(`${memberDir}/wal/1.wal`, Uint8Array.of(1));
+  }
+
+  it.each([
+    [2, 1],
+    [500_000_008, 1],
+    [500_000_009, 2],
+    [1_000_000_002, 2],
+    [1_000_000_009, 2],
+    [2_000_000_500, 3],
+  ])('exceeds revision %i of the old one', async (revision, steps) => {
+    oldMember(revision);
+    const warning = `the old member had reached revision ${revision}: restore every other host with --bump-revision=${steps}000000000, also those that are done`;
+    expect(await restore('m1', auto)).toMatchObject({
+      oldRevision: BigInt(revision),
+      revisionNow: BigInt(steps * 1e9 + 9),
+      warnings: steps === 1 ? [] : [warning],
+    });
+    expect(contentOf(files, DATABASE).meta?.scheduledCompactRev).toBe(revisionKey(steps * 1e9 + 9));
+  });
+
+  it('is the same on a host that lagged, repeats the command, or is given the amount', async () => {
+    oldMember(1_000_000_500);
+    oldMember(1_000_000_020, '/out/m2/member');
+    const { clusterId } = await restore('m1', auto);
+    expect(await restore('m1', auto)).toMatchObject({ clusterId });
+    expect(await restore('m2', { ...auto, dataDir: '/out/m2' })).toMatchObject({ clusterId });
+    expect(await onHost('m3', { bumpRevision: 2_000_000_000n })).toMatchObject({ clusterId });
+  });
+
+  it.each([`${OLD}/member`, `${DATA}/member.old-2`])(
+    'exceeds that of %s, which a killed restore moved aside',
+    async (path) => {
+      oldMember(1_000_000_500, path);
+      oldMember(5, `${DATA}/member.old-1`);
+      expect(await restore('m1', { ...auto, peers: ['m2=', 'm3='] })).toMatchObject({
+        revisionNow: 2_000_000_009n,
+        oldRevision: undefined,
+        warnings: [],
+      });
+    },
+  );
+
+  it('goes back only on request, with a warning', async () => {
+    oldMember(20);
+    expect((await restore('m1', { replace: true, bumpRevision: 10n })).warnings).toEqual([
+      'the revision goes back from 20 to 19: restart all clients that watch, or restore with --bump-revision=1000000000 on every host',
+    ]);
+    expect((await restore('m1', auto)).revisionNow).toBe(1_000_000_009n);
+    oldMember(20);
+    expect((await restore('m1', { replace: true, bumpRevision: 11n })).warnings).toEqual([]);
   });
 });

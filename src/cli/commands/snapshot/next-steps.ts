@@ -1,5 +1,6 @@
-import { shellQuote } from '../../../base/index.ts';
-import type { RestoredMember } from '../../../snapshot/index.ts';
+import { printable } from '../../../base/index.ts';
+import { REVISION_STEP, type RestoredMember } from '../../../snapshot/index.ts';
+import { shellWord } from '../../shell-word.ts';
 
 /** The arguments that have to be the same on every host. */
 export interface Repeated {
@@ -9,33 +10,47 @@ export interface Repeated {
   readonly peers: readonly string[];
   readonly replace: boolean;
   readonly skipHashCheck: boolean;
-  readonly bumpRevision: bigint;
-  readonly isBumpGiven: boolean;
+  readonly autoBump: boolean;
 }
 
 /** Tells what is left to do after one member has been restored: the same on the other hosts, then start them all. */
 export function nextSteps(tool: string, restored: RestoredMember, repeated: Repeated): string[] {
   const { name, members, learners, movedAside } = restored;
+  const bump = restored.revisionNow - restored.revision;
   const others = members.filter((member) => member.name !== name);
   const moved = Object.values(movedAside).map((path) => `the old data is in ${path}`);
   const start = others.length === 0 ? 'etcd' : `etcd on all ${members.length}`;
   return [
     ...moved,
     ...(learners.length > 0
-      ? [`left out: ${learners.join(', ')} (learners: add them anew when the cluster runs)`]
+      ? [`left out: ${learners.map(printable).join(', ')} (learners: add them anew when the cluster runs)`]
       : []),
     ...(others.length > 0
-      ? [`the same file has to be restored on ${others.map((member) => member.name).join(' and ')}:`]
+      ? [`the same file has to be restored on ${others.map((member) => printable(member.name)).join(' and ')}:`]
       : []),
     ...others.map(
-      (member) => `  ${commandLine(tool, member.name, repeated)}    # on ${hostOf(member.peerUrls[0] ?? '')}`,
+      (member) =>
+        `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(hostOf(member.peerUrls[0] ?? ''))}`,
     ),
+    ...(restored.oldRevision === undefined ? unchecked(repeated, bump) : []),
     `then start ${start}; etcdctl endpoint health --cluster --wait=2m`,
   ];
 }
 
-function commandLine(tool: string, name: string, repeated: Repeated): string {
-  const { path, dataDir, walDir, peers, replace, skipHashCheck, bumpRevision, isBumpGiven } = repeated;
+/** What only the old member could have shown. */
+const unchecked = ({ walDir, autoBump }: Repeated, bump: bigint): string[] => [
+  ...(walDir === ''
+    ? ['if etcd runs with --wal-dir, restore again with that flag: its old log would undo the restore']
+    : []),
+  ...(autoBump
+    ? [
+        `if the cluster was restored before, since this snapshot was taken, use --bump-revision=${bump + REVISION_STEP} or more on every host`,
+      ]
+    : []),
+];
+
+function commandLine(tool: string, name: string, repeated: Repeated, bump: bigint): string {
+  const { path, dataDir, walDir, peers, replace, skipHashCheck, autoBump } = repeated;
   const words = [
     tool,
     'snapshot',
@@ -48,9 +63,9 @@ function commandLine(tool: string, name: string, repeated: Repeated): string {
     ...peers.flatMap((peer) => ['--peer', peer]),
     ...(replace ? ['--replace'] : []),
     ...(skipHashCheck ? ['--skip-hash-check'] : []),
-    ...(isBumpGiven ? [`--bump-revision=${bumpRevision}`] : []),
+    ...(autoBump && bump === REVISION_STEP ? [] : [`--bump-revision=${bump}`]),
   ];
-  return words.map(shellQuote).join(' ');
+  return words.map(shellWord).join(' ');
 }
 
 /** The host of a peer URL; the whole URL if it has none. */

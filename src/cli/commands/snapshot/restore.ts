@@ -7,7 +7,7 @@ import { badArgs } from '../../errors.ts';
 import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
 import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
-import { nextSteps, type Repeated } from './next-steps.ts';
+import type { Repeated } from './next-steps.ts';
 import { orInterrupted, snapshotSource } from './source.ts';
 
 const flags = {
@@ -19,7 +19,10 @@ const flags = {
   name: string('default', 'name of this member'),
   skipHashCheck: bool(false, 'accept a file without its hash, such as a database copied from a data directory'),
   initialMemoryMapSize: uint64(0n, 'ignored: nothing is mapped into memory here'),
-  bumpRevision: uint64(0n, 'how much to raise the latest revision by (default with --as: 1000000000)'),
+  bumpRevision: uint64(
+    0n,
+    'how much to raise the latest revision by (default with --as: 1000000000, or a multiple that exceeds the old member)',
+  ),
   markCompacted: bool(false, 'mark the latest revision as compacted (needed with --bump-revision; default with --as)'),
   as: string('', 'restore this member of the cluster that the snapshot was taken from, with the same members'),
   peer: stringSlice(
@@ -33,9 +36,6 @@ type Values = FlagValues<typeof flags>;
 
 /** The flags whose values `--as` takes from the snapshot. */
 const taken = ['name', 'initialCluster', 'initialClusterToken', 'initialAdvertisePeerUrls'] as const;
-
-/** More than a busy cluster writes between the snapshot and its loss: 1,000 writes a second for 11 days. */
-const MEMBER_BUMP = 1_000_000_000n;
 
 interface Options {
   readonly path: string;
@@ -56,9 +56,15 @@ function options(values: Values, invocation: Invocation): Options {
   if (given.has('as')) {
     const { as: name, peer: peers, replace } = values;
     checkMember(values, given);
-    const bumpRevision = given.has('bumpRevision') ? values.bumpRevision : MEMBER_BUMP;
-    const how = { ...common, name, peers, replace, bumpRevision, markCompacted: bumpRevision > 0n };
-    return { path, member: { how, repeated: { path, ...how, isBumpGiven: given.has('bumpRevision') } } };
+    const how = {
+      ...common,
+      name,
+      peers,
+      replace,
+      bumpRevision: values.bumpRevision,
+      autoBump: !given.has('bumpRevision'),
+    };
+    return { path, member: { how, repeated: { path, ...how } } };
   }
   const lonely = (['peer', 'replace'] as const).find((name) => given.has(name));
   if (lonely !== undefined) throw badArgs(`--${lonely} needs --as`);
@@ -90,7 +96,8 @@ function checkMember({ as: name, peer, bumpRevision, markCompacted }: Values, gi
 }
 
 /** Restores from a file, or from stdin if the path is `-`. An interrupted restore removes its files. */
-async function run(tool: string, { io, print }: Context, { path, member, cluster }: Options): Promise<void> {
+async function run(tool: string, context: Context, { path, member, cluster }: Options): Promise<void> {
+  const { io, print } = context;
   const { restore, restoreMember } = await import('../../../snapshot/index.ts');
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
@@ -110,7 +117,10 @@ async function run(tool: string, { io, print }: Context, { path, member, cluster
     } finally {
       bar.clear();
     }
-    if (restored && member) print.snapshotRestore(restored, nextSteps(tool, restored, member.repeated));
+    if (!restored || !member) return;
+    const { nextSteps } = await import('./next-steps.ts');
+    print.snapshotRestore(restored, nextSteps(tool, restored, member.repeated));
+    for (const warning of restored.warnings) context.note(`Warning: ${warning}`);
   });
 }
 
@@ -128,6 +138,10 @@ export const restoreCommand = (tool: string): AnyCommand =>
 After the loss of a cluster, --as restores one of its members. Run it on every host, with the same file:
   ${tool} snapshot restore now.db --as m1 --data-dir /var/lib/etcd --replace
 The names and peer URLs of the members come from the snapshot. See also: ${tool} help recovery`,
+    examples: [
+      `${tool} snapshot restore backup.db --data-dir /var/lib/etcd-new`,
+      `${tool} snapshot restore backup.db --as m1 --data-dir /var/lib/etcd --wal-dir /wal/etcd --replace`,
+    ],
     flags,
     offline: true,
     prints: ({ member }) => (member ? ['snapshotRestore'] : []),

@@ -1,18 +1,22 @@
+import { formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
+import { ClientError } from '../../../client/index.ts';
+import { BackupError, type BackupOptions, download, PartFile, saveBackup } from '../../../operations/backup/index.ts';
+import { pickCurrentMember } from '../../../operations/cluster/index.ts';
+import { OperationError } from '../../../operations/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
 import { type FlagValues, string, uint } from '../../flags/index.ts';
+import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
-import type { BackupOptions } from './backup/options.ts';
-import { asSaveFailure, download, sourceEndpoint } from './download.ts';
-import { PartFile } from './part-file.ts';
 
 const flags = {
   dir: string('', 'save to a new file in this directory, and verify it'),
-  keepLast: uint(0, 'with --dir: remove older snapshots of the cluster, but keep this many'),
-  keepDaily: uint(0, 'with --dir: remove older snapshots, but keep the last one of this many days'),
-  keepWeekly: uint(0, 'with --dir: remove older snapshots, but keep the last one of this many weeks'),
+  keepLast: uint(0, 'with --dir: keep the newest N snapshots, and remove those that no rule keeps'),
+  keepDaily: uint(0, 'with --dir: keep one snapshot per day for N days'),
+  keepWeekly: uint(0, 'with --dir: keep one snapshot per week for N weeks'),
   minFree: string('', 'with --dir: save only if the disk has room left for this many more snapshots (2x)'),
 } as const;
 
@@ -23,25 +27,80 @@ interface Options {
 }
 
 async function run(context: Context, { path, backup }: Options): Promise<number> {
-  if (backup !== undefined) return (await import('./backup/run.ts')).backUp(context, backup);
-  const endpoint = await sourceEndpoint(context).catch((error: unknown) => Promise.reject(asSaveFailure(error)));
-  const toStdout = path === '-';
-  const target = toStdout ? (await import('./stdout-target.ts')).stdoutTarget(context.io) : PartFile.create(path);
-  const interrupted = context.io.interrupts();
+  const signal = context.io.interrupts();
   try {
-    const version = await download(context, endpoint, target, interrupted);
+    await (backup === undefined ? saveToFile(context, path, signal) : saveToDirectory(context, backup, signal));
+    return ExitCode.Success;
+  } catch (error) {
+    if (signal.aborted) return interruptExitCode(signal);
+    throw asSaveFailure(error);
+  }
+}
+
+async function saveToDirectory(context: Context, options: BackupOptions, signal: AbortSignal): Promise<void> {
+  const bar = progressBar(context.io, 'snapshot', formatSize);
+  const access = clusterAccess(context);
+  const saved = await saveBackup(
+    {
+      access,
+      files: nodeFiles,
+      clock: systemClock,
+      signal,
+      timeoutMs: context.settings.hasExplicitTimeout ? access.requestTimeoutMs : undefined,
+      onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
+    },
+    options,
+  ).finally(() => bar.clear());
+  reportSource(context, saved);
+  context.print.snapshotSaved(saved);
+}
+
+async function saveToFile(context: Context, path: string, signal: AbortSignal): Promise<void> {
+  const toStdout = path === '-';
+  const target = toStdout
+    ? (await import('./stdout-target.ts')).stdoutTarget(context.io)
+    : PartFile.create(nodeFiles, path);
+  const bar = progressBar(context.io, 'snapshot', formatSize);
+  try {
+    const client = await context.connect({ endpoints: [await sourceEndpoint(context, signal)] });
+    const version = await download(client, target, { ...context.explicitBounds, signal }, ({ doneBytes, totalBytes }) =>
+      bar.update(doneBytes, totalBytes),
+    ).finally(() => bar.clear());
     await target.commit();
-    if (toStdout) return ExitCode.Success;
+    if (toStdout) return;
     const serverText = version === '' ? '' : `Server version ${version}\n`;
     const facts = { path, ...(version !== '' && { server_version: version }) };
     context.print.outcome(`Snapshot saved at ${path}\n${serverText}`, facts);
-    return ExitCode.Success;
-  } catch (error) {
-    if (interrupted.aborted) return interruptExitCode(interrupted);
-    throw asSaveFailure(error);
   } finally {
     await target.discard();
   }
+}
+
+/** A single endpoint is used in any state, as by Go's etcdctl: recovery depends on that. */
+async function sourceEndpoint(context: Context, signal: AbortSignal): Promise<string> {
+  const [first, ...others] = context.settings.client.endpoints;
+  if (first === undefined) throw new Error('snapshot must be requested to one selected node, not multiple []');
+  if (others.length === 0) return first;
+  const source = await pickCurrentMember(clusterAccess(context), { signal });
+  reportSource(context, source);
+  return source.endpoint;
+}
+
+function reportSource(
+  context: Context,
+  { endpoint, warnings }: { endpoint: string; warnings: readonly string[] },
+): void {
+  for (const warning of warnings) context.note(`Warning: ${warning}`);
+  if (context.settings.client.endpoints.join() !== endpoint) context.inform(`The snapshot is taken from ${endpoint}`);
+}
+
+/** A failed save has exit code 5, as in Go's etcdctl. Invalid settings and a failed rotation keep their own codes. */
+function asSaveFailure(error: unknown): Error {
+  if (error instanceof CliError) return error;
+  if (error instanceof ClientError && error.kind === 'config') return error;
+  if (error instanceof BackupError && error.reason === 'not-rotated') return error;
+  const details = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
+  return new CliError(ExitCode.Interrupted, messageOf(error), { details, cause: error });
 }
 
 function backupOptions(values: FlagValues<typeof flags>, given: ReadonlySet<string>): BackupOptions | undefined {
@@ -65,7 +124,13 @@ export const command = defineCommand({
   usage: '[options] <filename>',
   mutatesCluster: false,
   long: `Save a snapshot of one member to a file, or with - to stdout, where its hash is verified on the way.
-With --dir it gets a name of its own, is verified, and only then may replace older ones.`,
+With --dir it is taken from a current member, verified, and named by cluster, time and revision. Only then are older
+snapshots removed, and never those from before the cluster was restored or emptied.`,
+  examples: [
+    'etcdctl snapshot save backup.db',
+    'etcdctl snapshot save --dir /backup --keep-last 24 --keep-daily 7',
+    'etcdctl snapshot save - | gzip >backup.db.gz',
+  ],
   flags,
   waits: (_options, { hasExplicitTimeout }) => !hasExplicitTimeout,
   prints: ({ backup }) => [backup === undefined ? 'outcome' : 'snapshotSaved'],

@@ -1,17 +1,8 @@
 import { equalBytes } from '../../../base/index.ts';
+import type { SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../snapshot/source/digest.ts';
 import { badArgs } from '../../errors.ts';
 import type { Io } from '../../io.ts';
-
-/** The destination of a snapshot download. After `commit`, `discard` does nothing. */
-export interface SnapshotTarget {
-  /** Bytes written so far. */
-  readonly size: number;
-  write(bytes: Uint8Array): void;
-  /** @throws if the snapshot is incomplete or cannot be stored */
-  commit(): Promise<void> | void;
-  discard(): Promise<void> | void;
-}
 
 /**
  * Writes a snapshot to stdout. The output cannot be read again, so the digest is computed while
@@ -22,9 +13,6 @@ export function stdoutTarget({ stdout }: Pick<Io, 'stdout'>): SnapshotTarget {
   if (stdout.isTty) throw badArgs('- writes a snapshot to stdout, which is a terminal: send it to a file or a pipe');
   const digest = new TrailingDigest();
   return {
-    get size() {
-      return digest.size;
-    },
     write: (bytes) => {
       digest.update(bytes);
       stdout.write(bytes);

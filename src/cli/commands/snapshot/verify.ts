@@ -1,4 +1,4 @@
-import { formatSize } from '../../../base/index.ts';
+import { formatSize, nodeFiles, shellQuote } from '../../../base/index.ts';
 import type { Verification } from '../../../snapshot/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -23,6 +23,11 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
     }
   });
   context.print.snapshotVerify(result);
+  if (nodeFiles.stat(options.path)?.kind === 'directory') {
+    context.note(
+      `Only the database was checked, not the write-ahead log or the .snap files. To check all: etcdutl inspect ${shellQuote(options.path)}`,
+    );
+  }
   if (!result.isSound) throw damaged(options.path, result);
 }
 
@@ -37,7 +42,9 @@ function damaged(path: string, { digest, problemCount }: Verification): CliError
 export const command = defineCommand({
   usage: '<filename|data-dir>',
   long: `Check a snapshot or database for damage: its hash, every page, every key, value and lease.
-The exit code is 1 if there is any. It reads a file, the database of a data directory, or with - a snapshot from stdin.`,
+The exit code is 1 if there is any. It reads a file, the database of a data directory, or with - a snapshot from stdin.
+It does not read the write-ahead log: etcdutl inspect does.`,
+  examples: ['etcdutl snapshot verify backup.db'],
   flags: lockFlags,
   offline: true,
   prints: () => ['snapshotVerify'],

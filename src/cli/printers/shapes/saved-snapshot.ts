@@ -1,7 +1,16 @@
-import type { KeptSnapshot, SavedSnapshot } from '../saved-snapshot.ts';
+import type { KeptSnapshot, SavedSnapshot } from '../../../operations/backup/index.ts';
 import { given, type Shape, Struct } from './struct.ts';
 
-export const savedShape = ({ path, size, sha256, revision, keys, removed }: SavedSnapshot): Shape =>
+export const savedShape = ({
+  path,
+  size,
+  sha256,
+  revision,
+  keys,
+  removed,
+  isCurrent,
+  warnings,
+}: SavedSnapshot): Shape =>
   new Struct([
     ['path', path],
     ['size', size],
@@ -9,6 +18,8 @@ export const savedShape = ({ path, size, sha256, revision, keys, removed }: Save
     ['revision', revision],
     ['keys', keys],
     ['removed', removed],
+    ['current', isCurrent],
+    ['warnings', warnings],
   ]);
 
 export const keptShape = (list: readonly KeptSnapshot[]): Shape =>
@@ -16,10 +27,11 @@ export const keptShape = (list: readonly KeptSnapshot[]): Shape =>
     [
       'snapshots',
       list.map(
-        ({ path, clusterId, savedAt, size, revision, problem }) =>
+        ({ path, clusterId, history, savedAt, size, revision, problem }) =>
           new Struct([
             ['path', path],
             ['cluster_id', clusterId],
+            ['history', history],
             ['saved_at', savedAt.toISOString()],
             ['size', size],
             ['revision', revision],

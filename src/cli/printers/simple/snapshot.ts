@@ -1,4 +1,4 @@
-import { formatSize, hexEscape } from '../../../base/index.ts';
+import { formatSize, hexEscape, printable } from '../../../base/index.ts';
 import type { RestoredMember, Verification } from '../../../snapshot/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import type { Rows } from '../rows.ts';
@@ -46,9 +46,9 @@ export function snapshotPrinter({ out, hex }: PrinterOptions): Pick<Printer, Met
 }
 
 function restoredText({ name, members, revision, revisionNow }: RestoredMember): string {
-  const names = members.map((member) => member.name).join(', ');
+  const names = members.map((member) => printable(member.name)).join(', ');
   const now = revisionNow === revision ? '' : ` (now ${revisionNow})`;
-  return `restored ${name} of ${names} from revision ${revision}${now}`;
+  return `restored ${printable(name)} of ${names} from revision ${revision}${now}`;
 }
 
 const digestTexts = { matches: 'digest matches', differs: 'digest differs', absent: 'no digest' } as const;

@@ -116,13 +116,14 @@ describe('snapshot save to a file', () => {
     expect(readdirSync(dir)).toEqual([]);
   });
 
-  it('saves of several members the follower that has applied most, and says so on a terminal', async () => {
+  it('saves of several members a current follower, and says so on a terminal', async () => {
     const blobs = stream([{ blob: whole, remaining_bytes: 0n, version: '3.6.1' }]);
-    const state = (id: bigint, raftAppliedIndex: bigint) =>
+    const state = (id: bigint, isCurrent: boolean) =>
       fakeClient({
-        maintenance: { status: { header: { member_id: id }, leader: 1n, raftAppliedIndex }, snapshot: blobs },
+        kv: { range: isCurrent ? {} : new ClientError('rpc', 'etcdserver: request timed out') },
+        maintenance: { status: { header: { member_id: id }, leader: 1n }, snapshot: blobs },
       });
-    const clients = { 'a:1': state(1n, 9n), 'b:1': state(2n, 7n), 'c:1': state(3n, 8n) };
+    const clients = { 'a:1': state(1n, true), 'b:1': state(2n, false), 'c:1': state(3n, true) };
     const argv = ['snapshot', 'save', join(dir, 's.db'), `--endpoints=${Object.keys(clients).join(',')}`];
     for (const tty of [true, false]) {
       const run = await runCli(argv, ({ endpoints: [one = ''] }) => Reflect.get(clients, one), { tty });

@@ -1,18 +1,25 @@
 import type { BackupFile } from './files.ts';
-import type { Retention } from './options.ts';
 
-const dayMs = 86_400_000;
+/** How many snapshots to keep. If all are 0, none is removed. */
+export interface Retention {
+  readonly last: number;
+  readonly daily: number;
+  readonly weekly: number;
+}
 
-const dayOf = ({ savedAt }: BackupFile): number => Math.floor(savedAt.getTime() / dayMs);
+export const hasRules = ({ last, daily, weekly }: Retention): boolean => Math.max(last, daily, weekly) > 0;
+
+const DAY_MS = 86_400_000;
+
+const dayOf = ({ savedAt }: BackupFile): number => Math.floor(savedAt.getTime() / DAY_MS);
 /** Weeks begin on Monday, and the first day of the epoch was a Thursday. */
 const weekOf = (file: BackupFile): number => Math.floor((dayOf(file) + 3) / 7);
 
 /**
  * Returns the snapshots to remove: those that no rule keeps. The newest one is always kept.
- * @param files sound snapshots of one cluster, the newest first
+ * @param files valid snapshots of one history, the newest first
  */
 export function outdated(files: readonly BackupFile[], { last, daily, weekly }: Retention): readonly BackupFile[] {
-  if (last + daily + weekly === 0) return [];
   const kept = new Set([
     ...files.slice(0, Math.max(1, last)),
     ...newestOfEach(files, dayOf).slice(0, daily),

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { nodeFiles } from '../../../../../src/base/index.ts';
-import { PartFile } from '../../../../../src/cli/commands/snapshot/part-file.ts';
+import { nodeFiles } from '../../../../src/base/index.ts';
+import { PartFile } from '../../../../src/operations/backup/index.ts';
+import { MemoryFiles } from '../../../support/memory-files.ts';
 
 const LARGE = Buffer.alloc(16 * 1024 * 1024);
 
@@ -16,9 +17,7 @@ function syncing() {
   const file = nodeFiles.open(`${path}.part`, 'replace');
   const syncs: { resolve(): void; reject(error: Error): void }[] = [];
   file.fdatasyncAsync = () => new Promise((resolve, reject) => void syncs.push({ resolve, reject }));
-  const open = vi.spyOn(nodeFiles, 'open').mockReturnValue(file);
-  const part = PartFile.create(path);
-  open.mockRestore();
+  const part = PartFile.create({ ...nodeFiles, open: () => file }, path);
   part.write(LARGE);
   return { part, path, syncs, close: vi.spyOn(file, 'close'), names: () => readdirSync(directory) };
 }
@@ -53,4 +52,36 @@ it('is not closed during a sync', async () => {
   syncs[0]?.resolve();
   await discarded;
   expect([close.mock.calls.length, names()]).toEqual([1, []]);
+});
+
+it('is durable after commit, for writes of any size', async () => {
+  const files = new MemoryFiles();
+  files.put('/db.part', Buffer.alloc(999_999));
+  const part = PartFile.create(files, '/db');
+  const chunks = [1, 131_071, 1, 131_072, 100_000, 100_000, 200_000, 5].map((size, i) => Buffer.alloc(size, i));
+  for (const chunk of chunks) part.write(chunk);
+  expect(part.size).toBe(Buffer.concat(chunks).length);
+  await part.commit();
+  expect(Buffer.concat(chunks).equals(files.crash().bytes('/db'))).toBe(true);
+  files.put('/db.part', Buffer.from('of the next run'));
+  await part.discard();
+  expect(files.list('/')).toEqual(['db', 'db.part']);
+});
+
+it.each([
+  ['EACCES', true],
+  ['EINVAL', true],
+  ['ENOTSUP', true],
+  ['EIO', false],
+])('after %s from the sync of the directory, succeeds: %s', async (code, succeeds) => {
+  const files = new MemoryFiles();
+  files.fault = (operation, path) => (operation === 'sync' && path === '/' ? code : undefined);
+  expect(
+    await PartFile.create(files, '/db')
+      .commit()
+      .then(
+        () => true,
+        () => false,
+      ),
+  ).toBe(succeeds);
 });

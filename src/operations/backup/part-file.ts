@@ -1,39 +1,39 @@
-import { EarlySync, type File, FileError, nodeFiles, writeFully } from '../../../base/index.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { dirname } from 'node:path';
+import { EarlySync, type File, FileError, type FileSystem, messageOf, writeFully } from '../../base/index.ts';
 
 /** Small enough for the CPU cache: with 1 MiB, writing took three times as much system time. */
-const bufferBytes = 128 * 1024;
+const BUFFER_BYTES = 128 * 1024;
 
 /**
  * A file that only its owner can access, and that appears under its name only when it is complete:
  * the data is written to `<name>.part`, synced and renamed. After `commit`, `discard` does nothing.
  */
 export class PartFile {
+  readonly #files: FileSystem;
   readonly #path: string;
   readonly #partPath: string;
-  readonly #buffer = Buffer.allocUnsafe(bufferBytes);
+  readonly #buffer = Buffer.allocUnsafe(BUFFER_BYTES);
   readonly #sync: EarlySync;
   #buffered = 0;
   #written = 0;
   #file: File | undefined;
   #isGone = false;
 
-  private constructor(path: string, partPath: string, file: File) {
+  private constructor(files: FileSystem, path: string, partPath: string, file: File) {
+    this.#files = files;
     this.#path = path;
     this.#partPath = partPath;
     this.#file = file;
     this.#sync = new EarlySync(file);
   }
 
-  /** @throws {CliError} exit code 5 with etcdctl's message */
-  static create(path: string): PartFile {
+  /** @throws Error with etcdctl's message */
+  static create(files: FileSystem, path: string): PartFile {
     const partPath = `${path}.part`;
     try {
-      return new PartFile(path, partPath, nodeFiles.open(partPath, 'replace'));
+      return new PartFile(files, path, partPath, files.open(partPath, 'replace'));
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      throw new CliError(ExitCode.Interrupted, `could not open ${partPath} (${error.message})`, { cause: error });
+      throw new Error(`could not open ${partPath} (${messageOf(error)})`, { cause: error });
     }
   }
 
@@ -43,8 +43,8 @@ export class PartFile {
   }
 
   write(bytes: Uint8Array): void {
-    if (this.#buffered + bytes.length > bufferBytes) this.#flush();
-    if (bytes.length >= bufferBytes) {
+    if (this.#buffered + bytes.length > BUFFER_BYTES) this.#flush();
+    if (bytes.length >= BUFFER_BYTES) {
       this.#writeOut(bytes);
       return;
     }
@@ -55,6 +55,12 @@ export class PartFile {
   async commit(): Promise<void> {
     await this.finish();
     this.rename(this.#path);
+    try {
+      this.#files.syncDirectory(dirname(this.#path));
+    } catch (error) {
+      // Go's etcdctl also saves to write-only directories, and to file systems that cannot sync a directory.
+      if (!(error instanceof FileError && ['EACCES', 'EINVAL', 'ENOTSUP'].includes(error.code))) throw error;
+    }
   }
 
   /** Completes `<name>.part` and returns its path, so that it can be checked before `rename`. */
@@ -69,12 +75,10 @@ export class PartFile {
   /** Gives the finished file its name. */
   rename(path: string): void {
     try {
-      nodeFiles.rename(this.#partPath, path);
+      this.#files.rename(this.#partPath, path);
       this.#isGone = true;
     } catch (error) {
-      nodeFiles.removeTree(this.#partPath);
-      if (!(error instanceof FileError)) throw error;
-      throw new Error(`could not rename ${this.#partPath} to ${path} (${error.message})`, { cause: error });
+      throw new Error(`could not rename ${this.#partPath} to ${path} (${messageOf(error)})`, { cause: error });
     }
   }
 
@@ -83,7 +87,7 @@ export class PartFile {
     this.#isGone = true;
     await this.#sync.settle().catch(() => undefined); // the data is not needed
     this.#close();
-    nodeFiles.removeTree(this.#partPath);
+    this.#files.removeTree(this.#partPath);
   }
 
   #open(): File {
@@ -106,8 +110,7 @@ export class PartFile {
       writeFully(this.#open(), bytes, this.#written);
       this.#sync.grown(this.#written + bytes.length);
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      throw new Error(`could not write snapshot: ${error.message}`, { cause: error });
+      throw new Error(`could not write snapshot: ${messageOf(error)}`, { cause: error });
     }
     this.#written += bytes.length;
   }

@@ -1,0 +1,16 @@
+import { statfsSync, statSync } from 'node:fs';
+
+/** What a backup has to know about its disk beyond `FileSystem`. */
+export interface Disk {
+  freeBytes(directory: string): number;
+  /** The time of the last write in milliseconds since 1970; undefined if the file does not exist. */
+  modifiedMs(path: string): number | undefined;
+}
+
+export const localDisk: Disk = {
+  freeBytes(directory) {
+    const { bavail, bsize } = statfsSync(directory);
+    return bavail * bsize;
+  },
+  modifiedMs: (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs,
+};

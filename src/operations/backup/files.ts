@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import type { FileSystem } from '../../base/index.ts';
+
+/** A snapshot that `snapshot save --dir` has saved, as its name describes it. */
+export interface BackupFile {
+  readonly path: string;
+  /** In hexadecimal. */
+  readonly clusterId: string;
+  /** Numbers the histories of this cluster ID in the directory, from 1. */
+  readonly history: number;
+  readonly savedAt: Date;
+  readonly revision: bigint;
+}
+
+type Description = Omit<BackupFile, 'path'>;
+
+/** `20261218T173159Z` */
+const timeText = (time: Date): string => time.toISOString().replaceAll(/[-:]|\.\d+/g, '');
+
+export const backupName = ({ clusterId, history, savedAt, revision }: Description): string =>
+  `etcd-${clusterId}-${timeText(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}.db`;
+
+const namePattern = /^etcd-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-h(\d{1,9}))?-r(\d{1,19})\.db$/;
+
+/** Returns the backups in a directory, the most recently saved first. Ignores other files. @throws FileError */
+export function backupsIn(files: FileSystem, directory: string): BackupFile[] {
+  return files
+    .list(directory)
+    .flatMap((name) => {
+      const description = parseName(name);
+      return description === undefined ? [] : [{ path: join(directory, name), ...description }];
+    })
+    .toSorted((a, b) => b.savedAt.getTime() - a.savedAt.getTime() || b.history - a.history || byRevision(a, b));
+}
+
+function parseName(name: string): Description | undefined {
+  const [, clusterId = '', year, month, day, hour, minute, second, history = 1, revision = 0] =
+    namePattern.exec(name) ?? [];
+  const savedAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
+  if (Number.isNaN(savedAt.getTime())) return undefined;
+  return { clusterId, history: Number(history), savedAt, revision: BigInt(revision) };
+}
+
+/** The highest revision first. This is the order within one history, even if the host's clock went back. */
+export const byRevision = (a: BackupFile, b: BackupFile): number => Number(b.revision - a.revision);

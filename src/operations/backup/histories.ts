@@ -1,0 +1,94 @@
+import { FileError, type FileSystem } from '../../base/index.ts';
+import { canFollow, type Database, hasValidDigest, type Lineage, lineage, withDatabase } from '../../snapshot/index.ts';
+import { type BackupFile, byRevision } from './files.ts';
+
+/**
+ * The backups of one cluster ID, grouped by history. A new snapshot is compared with the latest backup of each history,
+ * and the result goes into its file name, because later compactions remove the evidence.
+ */
+export class Histories {
+  readonly #files: FileSystem;
+  readonly #backups: readonly BackupFile[];
+  readonly #signal: AbortSignal | undefined;
+  readonly #intact = new Map<BackupFile, boolean>();
+
+  constructor(files: FileSystem, backups: readonly BackupFile[], signal: AbortSignal | undefined) {
+    this.#files = files;
+    this.#backups = backups.toSorted(byRevision);
+    this.#signal = signal;
+  }
+
+  /** Returns the backups of a history, the newest first. */
+  backupsOf(history: number): BackupFile[] {
+    return this.#backups.filter((file) => file.history === history);
+  }
+
+  /**
+   * Returns the number of the history that a snapshot continues, or an unused number.
+   * @param mayBeAhead whether a backup can be newer than the snapshot
+   */
+  async find(path: string, mayBeAhead: (file: BackupFile) => boolean): Promise<number> {
+    const numbers = [...new Set(this.#backups.map(({ history }) => history))].toSorted((a, b) => b - a);
+    let possible: number | undefined;
+    for (const history of numbers) {
+      const result = await this.#compareWith(this.backupsOf(history), path, mayBeAhead);
+      if (result === 'same') return history;
+      if (result === 'possible') possible ??= history;
+    }
+    return possible ?? (numbers[0] ?? 0) + 1;
+  }
+
+  /** Whether a backup can be read and matches its digest. Its content was verified when it was saved. */
+  async isIntact(file: BackupFile): Promise<boolean> {
+    const isIntact =
+      this.#intact.get(file) ??
+      (await hasValidDigest(this.#files, file.path, this.#signal).catch((error: unknown) => {
+        if (error instanceof FileError) return false;
+        throw error;
+      }));
+    this.#intact.set(file, isIntact);
+    return isIntact;
+  }
+
+  async #compareWith(
+    backups: readonly BackupFile[],
+    path: string,
+    mayBeAhead: (file: BackupFile) => boolean,
+  ): Promise<Lineage> {
+    for (const [index, latest] of backups.entries()) {
+      const result = await this.#compare(latest.path, path, async (backup, snapshot) => {
+        const forward = await lineage(backup, snapshot, this.#signal);
+        return forward === 'other' && mayBeAhead(latest) ? lineage(snapshot, backup, this.#signal) : forward;
+      });
+      if (!(await this.isIntact(latest))) continue;
+      return result !== undefined && (await this.#isChain(latest, backups.slice(index + 1))) ? result : 'other';
+    }
+    return 'other';
+  }
+
+  /** Names alone prove nothing: files get copied, and those of format 1 have no history number. */
+  async #isChain(latest: BackupFile, earlier: readonly BackupFile[]): Promise<boolean> {
+    let next = latest;
+    for (const file of earlier) {
+      const isTie = file.revision === next.revision;
+      const fits = await this.#compare(file.path, next.path, (a, b) => canFollow(a, b) || (isTie && canFollow(b, a)));
+      if (fits) next = file;
+      else if (await this.isIntact(file)) return false;
+    }
+    return true;
+  }
+
+  /** Returns undefined if a file cannot be read. A damaged old backup must not prevent a new one. */
+  async #compare<T>(
+    one: string,
+    other: string,
+    compare: (a: Database, b: Database) => T | Promise<T>,
+  ): Promise<T | undefined> {
+    try {
+      return await withDatabase(this.#files, one, (a) => withDatabase(this.#files, other, (b) => compare(a, b)));
+    } catch {
+      this.#signal?.throwIfAborted();
+      return undefined;
+    }
+  }
+}

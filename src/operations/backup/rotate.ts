@@ -1,0 +1,54 @@
+import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { BackupError } from './errors.ts';
+import type { BackupFile } from './files.ts';
+import type { Histories } from './histories.ts';
+import { outdated, type Retention } from './retention.ts';
+
+export interface Rotation {
+  /** The paths of the older snapshots that were removed. */
+  readonly removed: readonly string[];
+  /** What the user has to be told. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Removes the outdated backups of the history of `saved`. A damaged backup stays, and does not count as kept.
+ * @param earlier the backups that existed before the snapshot was taken, the most recent first. Later ones belong to
+ * a concurrent run, and two runs must not remove each other's.
+ */
+export async function rotate(
+  files: FileSystem,
+  histories: Histories,
+  { saved, earlier, keep }: { saved: BackupFile; earlier: readonly BackupFile[]; keep: Retention },
+): Promise<Rotation> {
+  const warnings = otherHistoryWarnings(earlier.filter(({ history }) => history !== saved.history));
+  const paths = new Set(earlier.map(({ path }) => path));
+  const intact: BackupFile[] = [];
+  for (const file of histories.backupsOf(saved.history).filter(({ path }) => paths.has(path))) {
+    if (await histories.isIntact(file)) intact.push(file);
+    else if (files.stat(file.path))
+      warnings.push(`${file.path} is damaged or unreadable: it stays, and does not count as a backup`);
+  }
+  const removed = outdated([saved, ...intact], keep).map(({ path }) => path);
+  for (const path of removed) {
+    try {
+      files.remove(path);
+    } catch (error) {
+      if (error instanceof FileError && error.code === 'ENOENT') continue; // another run was faster
+      throw new BackupError('not-rotated', `${saved.path} was saved, but ${path} cannot be removed`, {
+        details: [messageOf(error)],
+        cause: error,
+      });
+    }
+  }
+  return { removed, warnings };
+}
+
+function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): string[] {
+  if (latest === undefined) return [];
+  const which = more.length === 0 ? latest.path : `${latest.path} and ${more.length} older`;
+  return [
+    `backups of another history are kept (${which}): the cluster was restored or emptied, or shares its ID with another. ` +
+      'Move or delete them when you no longer need them',
+  ];
+}

@@ -1,0 +1,79 @@
+import { basename } from 'node:path';
+import { ClientError } from '../../../../src/client/index.ts';
+import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
+import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
+import { MemoryFiles } from '../../../support/memory-files.ts';
+import { History } from '../../snapshot/history.ts';
+import { uint64, withDigest } from '../../snapshot/sample-snapshot.ts';
+
+/** A snapshot after changes such as `a=1 b=2 -a compact`. `a=1=7` has lease 7. */
+export function snapshotAfter(changes: string, { otherEntries = 10, term = 2 } = {}): Uint8Array {
+  const history = new History();
+  history.dropsTombstones = true;
+  for (const change of changes.split(' ').filter(Boolean)) {
+    const [key = '', value, lease = 0] = change.replace('-', '').split('=');
+    if (key === 'compact') history.compact(history.revision, value === undefined ? undefined : Number(value));
+    else history.commit([[key, value, BigInt(lease)]]);
+  }
+  const meta = { consistent_index: uint64(Number(history.revision) + otherEntries), term: uint64(term) };
+  const lease = { [uint64(7).toString('latin1')]: Uint8Array.of(8, 7, 16, 60) };
+  return withDigest(history.write('/db', { meta, lease }).bytes('/db'));
+}
+
+export const flipped = (bytes: Uint8Array, at = bytes.length - 1): Uint8Array => bytes.with(at, bytes[at]! ^ 1);
+
+type Dependencies = Parameters<typeof saveBackup>[0];
+
+/** A backup directory in memory, and a member that sends any snapshot. */
+export class BackupBench {
+  readonly files = new MemoryFiles();
+  clusterId = 0xabcn;
+  nowMs = Date.UTC(2027, 0, 1);
+  isCurrent = true;
+  client: FakeClient = fakeClient();
+  /** Runs once, in the middle of the next download. */
+  midway: (() => unknown) | undefined;
+
+  constructor() {
+    this.files.makeDirectories('/b');
+    this.files.syncDirectory('/');
+  }
+
+  save(snapshot: string | Uint8Array, last = 0, more: Partial<Dependencies & BackupOptions> = {}) {
+    const header = { cluster_id: this.clusterId };
+    const client = fakeClient({
+      kv: { range: this.isCurrent ? { header } : new ClientError('rpc', 'context deadline exceeded') },
+      cluster: { memberList: {} },
+      maintenance: {
+        status: { header, dbSize: 1000n },
+        snapshot: stream(this.#send(typeof snapshot === 'string' ? snapshotAfter(snapshot) : snapshot)),
+      },
+    });
+    this.client = client;
+    const wallMs = (this.nowMs += 60_000);
+    const access: Dependencies['access'] = {
+      endpoints: ['127.0.0.1:1'],
+      requestTimeoutMs: 1000,
+      client: async () => fakeClient(),
+      connect: async ({ endpoints }) => (endpoints?.join() === '127.0.0.1:1' ? client : fakeClient()),
+      freshBounds: () => ({}),
+    };
+    return saveBackup(
+      { access, files: this.files, clock: { wallMs: () => wallMs }, ...more },
+      { directory: '/b', minFree: undefined, keep: { last, daily: 0, weekly: 0 }, ...more },
+    );
+  }
+
+  /** The files of the directory, without cluster and time: `r2`, `h2-r5`. */
+  names(files = this.files): string[] {
+    return files.list('/b').map((name) => basename(name, '.db').replace(/^etcd-.*Z-/, ''));
+  }
+
+  async *#send(bytes: Uint8Array) {
+    yield { blob: bytes.subarray(0, 100), remaining_bytes: BigInt(bytes.length - 100) };
+    const { midway } = this;
+    this.midway = undefined;
+    await midway?.();
+    yield { blob: bytes.subarray(100) };
+  }
+}

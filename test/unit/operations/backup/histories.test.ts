@@ -1,0 +1,141 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { BackupBench, flipped, snapshotAfter } from './bench.ts';
+
+let bench: BackupBench;
+beforeEach(() => {
+  bench = new BackupBench();
+});
+
+it.each([
+  ['no change', 'a=1', 'a=1'],
+  ['a compaction of all shared records', 'a=1', 'a=1 a=2 compact'],
+  ['a compacted deletion', 'a=1 b=1 b=2', 'a=1 b=1 b=2 -b compact'],
+  ['a compaction that is still running', 'a=1 a=2 compact', 'a=1 a=2 compact=0'],
+  ['its first key', '', 'a=1'],
+  ['the expiry of all keys', 'a=1=7', 'a=1=7 -a compact'],
+])('rotates after %s', async (_what, before, after) => {
+  const old = await bench.save(before);
+  const saved = await bench.save(after, 1);
+  expect(saved).toMatchObject({ removed: [old.path], warnings: [] });
+  expect(saved.revision).toBeGreaterThanOrEqual(old.revision);
+});
+
+it.each([
+  ['a lower revision', 'a=1 b=1', snapshotAfter('a=1')],
+  ['a new log', 'a=1', snapshotAfter('a=1 b=1 c=1', { otherEntries: 9 })],
+  ['a lower term', 'a=1', snapshotAfter('a=1', { term: 1 })],
+  ['an earlier compaction', 'a=1 compact', snapshotAfter('a=1')],
+  ['another record at the same revision', 'a=1 b=1', snapshotAfter('a=1 b=2 c=1')],
+  ['a record that the backup lacks', 'a=1 b=1 b=2 compact', snapshotAfter('a=1 b=1 c=1 -c compact')],
+  ['a key that the backup lacks', 'a=1 b=1', snapshotAfter('a=1 c=1 c=2 compact')],
+  ['no keys after a wipe', 'a=1', snapshotAfter('')],
+  ['all keys deleted', 'a=1', snapshotAfter('a=1 -a')],
+  ['only new keys', 'a=1', snapshotAfter('x=1 -x a=1 compact')],
+])('keeps the backups if the cluster has %s', async (_what, before, after) => {
+  const old = await bench.save(before);
+  const first = await bench.save(after, 1);
+  expect(first).toMatchObject({ path: expect.stringContaining('Z-h2-r'), removed: [] });
+  expect(first.warnings).toEqual([
+    `backups of another history are kept (${old.path}): the cluster was restored or emptied, or shares its ID with another. Move or delete them when you no longer need them`,
+  ]);
+  expect((await bench.save(after, 1)).removed).toEqual([first.path]);
+});
+
+it('remembers another history after a compaction has removed the evidence', async () => {
+  for (const changes of ['a=1 a=2 a=3', 'a=1 a=x', 'a=1 a=x a=y a=z compact']) await bench.save(changes, 1);
+  expect(bench.names()).toEqual(['r4', 'h2-r5']);
+});
+
+it('rotates clusters with one ID separately', async () => {
+  for (const changes of ['a=1', 'b=1', '', 'a=1 a=2', 'b=1 b=2', '']) await bench.save(changes, 1);
+  expect(bench.names()).toEqual(['r3', 'h2-r3', 'h3-r0']);
+});
+
+it('ignores the backups of another cluster ID', async () => {
+  await bench.save('a=1');
+  bench.clusterId = 0xdefn;
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ removed: [], warnings: [] });
+});
+
+it('keeps the newest backups if the clock goes back', async () => {
+  for (const changes of ['a=1', 'a=1 a=2', 'a=1 a=2 a=3']) {
+    bench.nowMs -= 3_600_000;
+    await bench.save(changes, 2);
+  }
+  expect(bench.names()).toEqual(['r4', 'r3']);
+  bench.nowMs -= 3_600_000;
+  await bench.save(snapshotAfter('a=1 a=2 a=3', { otherEntries: 11 }));
+  bench.nowMs -= 3_600_000;
+  const { path } = await bench.save(snapshotAfter('a=1 a=2 a=3', { otherEntries: 12 }), 1);
+  expect(bench.files.list('/b')).toEqual([path.slice(3)]);
+});
+
+it.each([
+  ['a changed bit', flipped],
+  ['no content', () => new Uint8Array(0)],
+])('does not count a backup with %s', async (_what, damage) => {
+  await bench.save('a=1');
+  await bench.save('a=1 a=2');
+  const { path } = await bench.save('a=1 a=2 a=3');
+  bench.files.put(path, damage(bench.files.bytes(path)));
+  const { warnings } = await bench.save('a=1 a=2 a=3 a=4', 2);
+  expect(warnings).toEqual([`${path} is damaged or unreadable: it stays, and does not count as a backup`]);
+  expect(bench.names()).toEqual(['r3', 'r4', 'r5']);
+  await bench.save('a=1 a=2 a=3 a=4 a=5', 2);
+  expect(bench.names()).toEqual(['r4', 'r5', 'r6']);
+});
+
+it('keeps backups that it may not read', async () => {
+  const old = await bench.save('a=1');
+  await bench.save('a=1 a=2');
+  bench.files.fault = (operation, path) => (operation === 'open' && path === old.path ? 'EACCES' : undefined);
+  await bench.save('a=1 a=2 a=3', 1);
+  expect(bench.names()).toEqual(['r2', 'r4']);
+});
+
+it('removes nothing for a member that is not current', async () => {
+  await bench.save('a=1 a=2');
+  bench.isCurrent = false;
+  expect(await bench.save('a=1', 1)).toMatchObject({
+    isCurrent: false,
+    removed: [],
+    warnings: [expect.stringContaining('may lack recent writes'), 'no older snapshot was removed'],
+  });
+  expect(bench.names()).toEqual(['r3', 'r2']);
+});
+
+it.each(['a=1 a=2 a=3', 'a=1'])('keeps the backup of a concurrent run after %s', async (changes) => {
+  await bench.save('a=1');
+  bench.midway = () => bench.save(changes, 1);
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ removed: [], warnings: [] });
+  expect(bench.names()).toEqual(['r3', changes === 'a=1' ? 'r2' : 'r4']);
+});
+
+it('does not rotate files of two histories that have the same number', async () => {
+  await bench.save('a=1 a=2 a=3');
+  bench.files.put('/b/etcd-abc-20200101T000000Z-r3.db', snapshotAfter('a=1 b=1'));
+  await bench.save('a=1 a=2 a=3 a=4', 1);
+  expect(bench.names()).toEqual(['r3', 'r4', 'h2-r5']);
+});
+
+describe('a directory of format 1, from etcd 3.5', () => {
+  const read = (path: string) => readFileSync(new URL(`testdata/${path}`, import.meta.url));
+  beforeEach(() => {
+    for (const name of readdirSync(new URL('testdata/format-1', import.meta.url))) {
+      bench.files.put(`/b/${name}`, read(`format-1/${name}`));
+      bench.clusterId = BigInt(`0x${name.split('-')[1]}`);
+    }
+  });
+
+  it('is rotated while the cluster continues', async () => {
+    await bench.save(read('continued.db'), 2);
+    expect(bench.names()).toEqual(['r7', 'r8']);
+  });
+
+  it('is kept after a restore that has passed and compacted its revisions', async () => {
+    const { warnings } = await bench.save(read('restored.db'), 2);
+    expect(warnings).toEqual([expect.stringContaining('-r7.db and 2 older)')]);
+    expect(bench.names()).toEqual(['r3', 'r5', 'r7', 'h2-r10']);
+  });
+});

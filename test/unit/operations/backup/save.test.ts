@@ -1,0 +1,177 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { Deadline } from '../../../../src/base/index.ts';
+import { localDisk } from '../../../../src/operations/backup/disk.ts';
+import { listBackups } from '../../../../src/operations/backup/index.ts';
+import { databaseBytes, withDigest } from '../../snapshot/sample-snapshot.ts';
+import { BackupBench, flipped, snapshotAfter } from './bench.ts';
+
+let bench: BackupBench;
+beforeEach(() => {
+  bench = new BackupBench();
+});
+const bytes = snapshotAfter('a=1 b=2');
+
+it('saves a snapshot that survives a power failure', async () => {
+  const onProgress = vi.fn();
+  const { signal } = new AbortController();
+  const saved = await bench.save(bytes, 0, { onProgress, signal, timeoutMs: 9000 });
+  expect(saved).toEqual({
+    path: '/b/etcd-abc-20270101T000100Z-r3.db',
+    size: bytes.length,
+    sha256: createHash('sha256').update(bytes).digest('hex'),
+    revision: 3n,
+    keys: 2,
+    endpoint: '127.0.0.1:1',
+    isCurrent: true,
+    removed: [],
+    warnings: [],
+  });
+  expect(Buffer.compare(bench.files.crash().bytes(saved.path), bytes)).toBe(0);
+  expect(onProgress.mock.calls).toEqual(
+    [100, bytes.length].map((doneBytes) => [{ doneBytes, totalBytes: bytes.length }]),
+  );
+  expect(bench.client.requests('maintenance.snapshot')).toEqual([{ signal, deadline: expect.any(Deadline) }]);
+});
+
+it('removes old backups only when the new one is durable', async () => {
+  const first = await bench.save('a=1');
+  const durable: string[][] = [];
+  bench.files.fault = (operation) => void (operation === 'remove' && durable.push(bench.names(bench.files.crash())));
+  expect(await bench.save(bytes, 1)).toMatchObject({ removed: [first.path], warnings: [] });
+  expect(durable).toEqual([['r2', 'r3']]);
+  expect(bench.names()).toEqual(['r3']);
+  expect(bench.client.requests('maintenance.snapshot')).toEqual([{}]);
+});
+
+it.each([
+  ['a wrong digest', flipped(bytes), 'its digest differs'],
+  ['no key bucket', withDigest(databaseBytes({ meta: {} })), 'not a database of etcd: it has no bucket "key"'],
+  ['no database', withDigest(new Uint8Array(4096)), expect.stringContaining('invalid database')],
+])('refuses a snapshot with %s', async (_what, damaged, problem) => {
+  await bench.save('a=1');
+  await expect(bench.save(damaged, 1)).rejects.toMatchObject({
+    reason: 'corrupt',
+    message: 'the snapshot is damaged, and was not kept',
+    details: [problem, 'no older snapshot was removed'],
+  });
+  expect(bench.names()).toEqual(['r2']);
+});
+
+it('refuses a snapshot without a digest', async () => {
+  await expect(bench.save(bytes.subarray(0, -32))).rejects.toThrow(
+    `sha256 checksum not found [bytes: ${bytes.length - 32}]`,
+  );
+  expect(bench.names()).toEqual([]);
+});
+
+it.each([
+  ['open', 'could not open /b/'],
+  ['write', 'could not write snapshot: '],
+  ['sync', 'sync /b/'],
+  ['read', 'read /b/'],
+  ['rename', 'could not rename /b/'],
+])('changes nothing if %s fails', async (failing, message) => {
+  await bench.save('a=1');
+  bench.files.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
+  await expect(bench.save(bytes, 1)).rejects.toThrow(message);
+  expect(bench.names()).toEqual(['r2']);
+});
+
+it.each(['.part', '-r2.db'])('changes nothing if it is interrupted while it reads %s', async (suffix) => {
+  await bench.save('a=1');
+  const controller = new AbortController();
+  bench.files.fault = (operation, path) =>
+    void (operation === 'read' && path.endsWith(suffix) && controller.abort(new Error('stop')));
+  await expect(bench.save(bytes, 1, { signal: controller.signal })).rejects.toThrow('stop');
+  expect(bench.names()).toEqual(['r2']);
+});
+
+it('reports a backup that cannot be removed, unless it is gone', async () => {
+  const { path } = await bench.save('a=1');
+  bench.files.fault = (operation) => (operation === 'remove' ? 'EACCES' : undefined);
+  await expect(bench.save(bytes, 1)).rejects.toMatchObject({
+    reason: 'not-rotated',
+    message: `/b/etcd-abc-20270101T000200Z-r3.db was saved, but ${path} cannot be removed`,
+    details: [`remove ${path}: permission denied`],
+  });
+  bench.files.fault = (operation) => (operation === 'remove' ? 'ENOENT' : undefined);
+  expect((await bench.save(bytes, 1)).removed).toHaveLength(2);
+});
+
+it.each(['/missing', '/file'])('refuses the directory %s', async (directory) => {
+  bench.files.put('/file', bytes);
+  await expect(bench.save(bytes, 0, { directory })).rejects.toMatchObject({
+    reason: 'no-directory',
+    message: `there is no directory ${directory}: nothing was saved`,
+    details: ['hint: check that its disk is mounted, or create it'],
+  });
+  expect(bench.client.calls).toEqual([]);
+});
+
+it('saves only if the requested space remains', async () => {
+  const save = (free: number) => bench.save(bytes, 0, { minFree: 2, disk: { ...localDisk, freeBytes: () => free } });
+  await expect(save(2900)).rejects.toMatchObject({
+    reason: 'no-space',
+    message: '/b has too little space: nothing was saved',
+    details: ['1.9 kB would be left after a snapshot of 1.0 kB, and --min-free=2x asks for 2.0 kB'],
+  });
+  await save(3000);
+  expect(bench.names()).toEqual(['r3']);
+});
+
+it('removes its abandoned partial files, even if the disk is full', async () => {
+  const dayMs = 86_400_000;
+  const ages: Record<string, number> = {
+    'etcd-abc-11.db.part': dayMs + 1,
+    'etcd-abc-2.db.part': dayMs,
+    'etcd-abc-3.db.part.x': 2 * dayMs,
+    'etcd-def-4.db.part': 2 * dayMs,
+  };
+  for (const name of Object.keys(ages)) bench.files.put(`/b/${name}`, bytes);
+  const disk = { freeBytes: () => 0, modifiedMs: (path: string) => bench.nowMs - ages[path.slice(3)]! };
+  await expect(bench.save(bytes, 0, { disk, minFree: 1 })).rejects.toThrow('too little space');
+  expect(bench.names()).toEqual(Object.keys(ages).slice(1));
+});
+
+it('reads times and free space from the real disk', () => {
+  expect(localDisk.modifiedMs(process.execPath)).toBe(statSync(process.execPath).mtimeMs);
+  expect(localDisk.modifiedMs('no-such-file')).toBeUndefined();
+  expect(localDisk.freeBytes('.') % 512).toBe(0);
+});
+
+it('does not overwrite a backup of the same second and revision', async () => {
+  await bench.save(bytes);
+  bench.nowMs -= 60_000;
+  expect((await bench.save(bytes)).path).toBe('/b/etcd-abc-20270101T000101Z-r3.db');
+});
+
+it('lists backups by time, with their problems', async () => {
+  const { files } = bench;
+  const contents = [bytes, flipped(bytes), bytes.subarray(0, -32), new Uint8Array(0), bytes, bytes];
+  contents.forEach((content, i) => files.put(`/b/etcd-abc-19700101T00000${9 - i}Z-h12-r${i}.db`, content));
+  for (const other of [
+    'etcd-abc-20261318T000000Z-r1.db',
+    'etcd-abc-20261218T000000Z-r1.db.gz',
+    'my-etcd-abc-20261218T000000Z-r1.db',
+  ])
+    files.put(`/b/${other}`, bytes);
+  files.fault = (operation, path) => {
+    if (operation === 'open' && path.endsWith('r5.db')) files.remove(path);
+    return operation === 'open' && path.endsWith('r4.db') ? 'EACCES' : undefined;
+  };
+  const clock = { wallMs: () => 10_000 };
+  const list = await listBackups({ files, clock }, '/b');
+  expect(list[0]).toMatchObject({ clusterId: 'abc', history: 12, revision: 0n, ageMs: 1000, size: bytes.length });
+  expect(list.map(({ problem }) => problem)).toEqual([
+    '',
+    'damaged',
+    'damaged: it has no digest',
+    'damaged: invalid database: the file is empty',
+    expect.stringMatching(/^unreadable: .*permission denied$/),
+  ]);
+  await expect(listBackups({ files, clock, signal: AbortSignal.abort(new Error('stop')) }, '/b')).rejects.toThrow(
+    'stop',
+  );
+});
