@@ -55,7 +55,7 @@ export async function lockFile(
 export function tryLockFile(path: string, kind: LockKind): FileLock | undefined {
   const fd = openForLock(path);
   const { status, error } = spawnSync('flock', [kind === 'shared' ? '-s' : '-x', '-n', '3'], {
-    stdio: ['ignore', 'ignore', 'ignore', fd],
+    stdio: ['pipe', 'pipe', 'pipe', fd], // `ignore` would need /dev/null
   });
   if (!error && status === 0) {
     if (isStillThere(fd, path)) return { held: true, release: () => fs.closeSync(fd) };

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { getSystemErrorMap } from 'node:util';
+import { builtins } from './builtins.ts';
 import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from './files.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
@@ -25,7 +25,7 @@ const GO_REASONS: Record<string, string> = {
 export function fileError(operation: string, path: string, cause: unknown): FileError {
   if (!(cause instanceof Error) || !isSystemError(cause)) throw cause;
   const { code, errno, message } = cause;
-  const reason = GO_REASONS[code] ?? getSystemErrorMap().get(errno)?.[1] ?? message;
+  const reason = GO_REASONS[code] ?? builtins.util.getSystemErrorMap().get(errno)?.[1] ?? message;
   return new FileError(operation, path, code, reason, { cause });
 }
 

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { builtins } from './builtins.ts';
 import { type FileSystem, readFully, writeFully } from './files.ts';
 import { utf8Decode, utf8Encode } from './utf8.ts';
 
@@ -23,7 +23,7 @@ export function readBytes(files: FileSystem, path: string): Uint8Array {
  * content if it fails. Only its owner can read it. @throws FileError
  */
 export function replacePrivateText(files: FileSystem, path: string, text: string): void {
-  const partial = `${path}.${randomUUID()}`;
+  const partial = `${path}.${builtins.crypto.randomUUID()}`;
   try {
     writePrivateText(files, partial, text);
     files.rename(partial, path);

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
+import { existsSync } from 'node:fs';
+import { constants, devNull } from 'node:os';
 import process from 'node:process';
 import type { ChildExit, ChildOptions } from './io.ts';
 
@@ -11,10 +12,11 @@ export function childExit(command: readonly string[], options: ChildOptions): Pr
   const [file = '', ...args] = command;
   return new Promise((resolve) => {
     const child = spawn(file, args, {
-      stdio: [options.stdin ?? 'ignore', 'inherit', 'inherit'],
+      stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
       env: { ...process.env, ...options.env },
       ...(options.signal && { signal: options.signal }),
     });
+    child.stdin?.end();
     child.on('error', (error: NodeJS.ErrnoException) => resolve({ code: -1, startError: startErrorText(file, error) }));
     const terminate = (): void => void child.kill('SIGTERM');
     options.terminate?.addEventListener('abort', terminate);
@@ -27,6 +29,9 @@ export function childExit(command: readonly string[], options: ChildOptions): Pr
     });
   });
 }
+
+/** `ignore` opens /dev/null, which an empty root does not have. */
+const emptyInput = (): 'ignore' | 'pipe' => (existsSync(devNull) ? 'ignore' : 'pipe');
 
 /** Go's error texts: a name without a slash is looked up on PATH, a path is started directly. */
 function startErrorText(file: string, error: NodeJS.ErrnoException): string {

@@ -1,7 +1,6 @@
 import { fstatSync, writeSync } from 'node:fs';
 import process from 'node:process';
-import { isatty } from 'node:tty';
-import { fileError } from '../base/index.ts';
+import { builtins, fileError } from '../base/index.ts';
 import { interruptExitCodes } from './exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from './io.ts';
 
@@ -34,7 +33,7 @@ export function processIo(): Io {
  */
 function isTerminal(descriptor: 0 | 1 | 2): boolean {
   try {
-    return fstatSync(descriptor).isCharacterDevice() && isatty(descriptor);
+    return fstatSync(descriptor).isCharacterDevice() && builtins.tty.isatty(descriptor);
   } catch {
     return false; // the descriptor is closed
   }

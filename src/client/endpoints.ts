@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net';
+import { builtins } from '../base/index.ts';
 import type { Address } from '../grpc/index.ts';
 
 /** An endpoint as configured, with its parsed address. */
@@ -78,7 +78,7 @@ const isHostLike = (file: string): boolean => /^[\w.:-]+$/.test(file);
 
 function parseHostPort(text: string, secure: boolean | undefined): Parsed | { problem: string } {
   const [host, port] = splitHostPort(text);
-  if (/[\s[\]]/.test(host) || (host.includes(':') && !isIPv6(host)))
+  if (/[\s[\]]/.test(host) || (host.includes(':') && !builtins.net.isIPv6(host)))
     return { problem: 'not an address of the form host:port' };
   const number = port === '' ? DEFAULT_PORT : Number(port);
   if (!/^\d*$/.test(port) || number < 1 || number > 65_535) return { problem: `${port} is not a port (1 to 65535)` };
@@ -92,7 +92,7 @@ function splitHostPort(text: string): [host: string, port: string] {
   if (bracketed) return [(bracketed[1] ?? '').replace('%25', '%'), bracketed[2] ?? ''];
   // Call isIPv6 only for text with two or more colons: its first call compiles a large regular expression, which takes
   // milliseconds.
-  if (text.indexOf(':') !== text.lastIndexOf(':') && isIPv6(text)) return [text, ''];
+  if (text.indexOf(':') !== text.lastIndexOf(':') && builtins.net.isIPv6(text)) return [text, ''];
   const colon = text.lastIndexOf(':');
   return colon < 0 ? [text, ''] : [text.slice(0, colon), text.slice(colon + 1)];
 }

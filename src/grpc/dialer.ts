@@ -1,5 +1,6 @@
-import net, { type NetConnectOpts, type Socket } from 'node:net';
-import tls, { type SecureContext } from 'node:tls';
+import type { NetConnectOpts, Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
+import { builtins } from '../base/index.ts';
 import { isIpAddress } from './address.ts';
 import { connectToHost } from './connect-any.ts';
 import { LateSocket } from './late-socket.ts';
@@ -87,7 +88,7 @@ export class Dialer {
   #connectByName(host: string, port: number): ClientSocket {
     const connect = (ip: string): Socket => {
       const target = { host: ip, port };
-      return this.#tls === undefined ? this.#connectPlain(target) : net.connect({ ...target, noDelay: true });
+      return this.#tls === undefined ? this.#connectPlain(target) : builtins.net.connect({ ...target, noDelay: true });
     };
     return new LateSocket(this.#tls !== undefined, async (late, signal) =>
       this.#secure(await connectToHost(host, connect, signal, () => late.emit('lookup'))),
@@ -104,15 +105,15 @@ export class Dialer {
     target: { socket: Socket } | { path: string } | { host: string; port: number },
   ): ClientSocket {
     this.#context ??= createContext(options);
-    return tls.connect({ ...target, ...connectionOptions(this.address, options, this.#context) });
+    return builtins.tls.connect({ ...target, ...connectionOptions(this.address, options, this.#context) });
   }
 
   #connectPlain(target: NetConnectOpts): Socket {
     const plain = { ...target, noDelay: true };
-    if (!this.readsInPlace) return net.connect(plain);
+    if (!this.readsInPlace) return builtins.net.connect(plain);
     const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
     const take = (length: number, bytes: Uint8Array): boolean => socket.emit('data', bytes.subarray(0, length));
-    const socket = net.connect({ ...plain, onread: { buffer, callback: take } });
+    const socket = builtins.net.connect({ ...plain, onread: { buffer, callback: take } });
     return socket;
   }
 }

@@ -1,4 +1,5 @@
-import tls, { type ConnectionOptions, type PeerCertificate, type SecureContext } from 'node:tls';
+import type { ConnectionOptions, PeerCertificate, SecureContext } from 'node:tls';
+import { builtins } from '../base/index.ts';
 import { isIpAddress } from './address.ts';
 import { checkCertificate } from './server-certificate.ts';
 import { readSystemAuthorities } from './system-authorities.ts';
@@ -13,7 +14,7 @@ const PEM_BEGIN = '-----BEGIN';
 export function createContext(options: TlsOptions): SecureContext {
   const { cert, key } = options;
   const authorities = authoritiesOf(options);
-  return tls.createSecureContext({
+  return builtins.tls.createSecureContext({
     minVersion: 'TLSv1.2',
     // `ca` may contain only an intermediate CA or the server's own certificate.
     allowPartialTrustChain: true,
@@ -41,7 +42,7 @@ export function connectionOptions(address: Address, options: TlsOptions, context
     servername: isIpAddress(name) ? '' : name,
     rejectUnauthorized: options.skipVerify !== true,
     checkServerIdentity: (_host: string, certificate: PeerCertificate) =>
-      checkCertificate(name, certificate, options.ca) ?? tls.checkServerIdentity(name, certificate),
+      checkCertificate(name, certificate, options.ca) ?? builtins.tls.checkServerIdentity(name, certificate),
   };
 }
 

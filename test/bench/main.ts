@@ -43,7 +43,7 @@ const parts: Readonly<Record<string, Part>> = {
   memory: inMemoryBench,
 };
 
-const KEPT = fileURLToPath(new URL('testdata/results.json', import.meta.url));
+const KEPT = fileURLToPath(new URL('../../test/bench/testdata/results.json', import.meta.url));
 
 /** The newest release, and the one that Debian has: it is built in another way, which decides how fast it starts. */
 function comparedReleases(): [EtcdRelease, ...EtcdRelease[]] {

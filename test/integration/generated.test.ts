@@ -17,7 +17,7 @@ describe('generated codecs', () => {
   it('are what the .proto files give', () => {
     const scratch = mkdtempSync(join(tmpdir(), 'codecs-'));
     try {
-      execFileSync(process.execPath, ['tools/generate.mjs', scratch], { cwd: root });
+      execFileSync(process.execPath, ['--import=tsx', 'tools/generate/main.ts', scratch], { cwd: root });
       expect(generated(scratch)).toEqual(generated(join(root, 'src/wire/gen')));
     } finally {
       rmSync(scratch, { recursive: true, force: true });

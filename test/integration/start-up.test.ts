@@ -1,4 +1,4 @@
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -57,12 +57,6 @@ describe('at start', () => {
       argv: [process.execPath, '--require', hook, join(directory, 'bin', 'etcd.js'), '--version'],
     });
     expect({ exitCode, err: stderr.toString() }).toEqual({ exitCode: 0, err: 'rejected: false' });
-  });
-
-  it('V8 finds plain fields in place of the private names of the source', async () => {
-    const script = await readFile(join(directory, 'dist', 'etcd.cjs'), 'utf8');
-    // One package has some, too.
-    expect(script.match(/\.#\w+/g)?.length ?? 0).toBeLessThan(10);
   });
 
   it('anything else is loaded from the other script', async () => {

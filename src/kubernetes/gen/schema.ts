@@ -1,4 +1,4 @@
-// Made by tools/kubernetes/make-schema.go from k8s.io/api v0.37.2 (Apache-2.0, see NOTICE). Not to be edited.
+// Made by tools/generate/kubernetes/make-schema.go from k8s.io/api v0.37.2 (Apache-2.0, see NOTICE). Not to be edited.
 /* oxlint-disable max-lines */
 
 /** The Kubernetes release whose kinds and fields are in the table. */

@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
-import { HEADER_BYTES, offsetOf, readElf } from '../../../tools/standalone/elf.ts';
+import { HEADER_BYTES, offsetOf, readElf } from '../../../tools/standalone/loader/elf.ts';
 import { run } from '../../support/run.ts';
 import { builtFile } from './file.ts';
 

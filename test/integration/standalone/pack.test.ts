@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import process from 'node:process';
 import { afterAll, expect, it } from 'vitest';
+import { pack } from '../../../tools/standalone/pack.ts';
 import { run } from '../../support/run.ts';
 import { builtFile } from './file.ts';
 
@@ -26,8 +26,7 @@ it.skipIf(missing.length > 0)(
     // Other tests make hard links to the file meanwhile, which tar takes for a change.
     const copy = mkdtempSync(join(directory, 'copy-'));
     await run({ argv: ['cp', '-a', builtFile(), builtFile('etcdutl'), builtFile('etcd'), copy] });
-    const args = ['tools/standalone-pack.mjs', copy, archive, '0'];
-    expect(await run({ argv: [process.execPath, ...args], timeoutMs: LIMIT_MS })).toMatchObject({ exitCode: 0 });
+    pack(copy, archive, undefined, 0);
     const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/install.md', 'utf8')) ?? [];
     const here = line.replace('https://HOST', `file://${directory}`).replace('/usr/local/bin', bin);
     const installed = await run({ argv: ['sh', '-c', here], timeoutMs: LIMIT_MS });

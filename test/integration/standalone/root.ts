@@ -14,8 +14,6 @@ interface RunInside {
   readonly before?: string;
   /** As the shell has it, such as `<&-`. */
   readonly redirection?: string;
-  /** The value of ETCDCTL_RUNTIME, the only variable. */
-  readonly runtime?: 'small' | 'complete';
 }
 
 /** Root in a namespace of its own, which takes no rights that a user has not. */
@@ -51,12 +49,11 @@ export class Root {
     return (await readdir(this.directory, { recursive: true })).sort();
   }
 
-  /** The command line that runs a program of the root without any environment but `runtime`. */
+  /** The command line that runs a program of the root without any environment. */
   command(words: readonly string[], options: RunInside = {}): [string, ...string[]] {
-    const { before = 'true', redirection = '', proc = false, runtime } = options;
+    const { before = 'true', redirection = '', proc = false } = options;
     const mount = proc ? 'mkdir -p "$root/proc" && mount -t proc proc "$root/proc"' : 'true';
-    const variable = runtime === undefined ? '' : `ETCDCTL_RUNTIME=${runtime}`;
-    const inside = `exec env -i ${variable} "$(command -v chroot)" "$root" "$@"`;
+    const inside = `exec env -i "$(command -v chroot)" "$root" "$@"`;
     const script = `root=$1; shift; ${mount} && ${before} && ${inside} ${redirection}`;
     return [...NAMESPACE, ...(proc ? OF_PROCESSES : []), 'sh', '-c', script, 'sh', this.directory, ...words];
   }

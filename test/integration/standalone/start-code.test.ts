@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { startCode } from '../../../tools/standalone/carry.ts';
+import { startCode } from '../../../tools/standalone/loader/add-loader.ts';
 
-const tools = fileURLToPath(new URL('../../../tools/standalone/', import.meta.url));
+const tools = fileURLToPath(new URL('../../../tools/standalone/loader/', import.meta.url));
 const kept = readFileSync(`${tools}start.hex`, 'latin1');
 const major = /^gcc (\d+)/.exec(kept)?.[1];
 
@@ -24,7 +24,9 @@ it('fits in a page', () => {
 it.skipIf(why !== undefined)('is what gcc makes of start.c', () => {
   const directory = mkdtempSync(join(tmpdir(), 'start-code-'));
   const output = join(directory, 'start.hex');
-  const { status, stderr } = spawnSync(process.execPath, [`${tools}compile-start.mjs`, output], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, ['--import=tsx', `${tools}compile-start.ts`, output], {
+    encoding: 'utf8',
+  });
   expect([status, stderr]).toEqual([0, '']);
   const compiled = readFileSync(output, 'latin1');
   rmSync(directory, { recursive: true });

@@ -2,7 +2,7 @@
  * How much a short command of the standalone executable does: counts, because they are the same on every machine. The
  * bounds are a little over what is needed now. Look for what is loaded too early before you raise one.
  *
- * Executables for other machines than linux-x64 have bytecode and no small runtime, so what Bun does there counts, too.
+ * The engine reports these counts only for bytecode. The executable with machine code loads the same modules.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../../support/one-key-server.ts';
 import { run } from '../../support/run.ts';
-import { buildWithBytecode, builtFile, whyNoSmallRuntime } from './file.ts';
+import { buildWithBytecode } from './file.ts';
 
 const isTraced = process.platform === 'linux' && spawnSync('strace', ['-f', 'true']).status === 0;
 if (!isTraced)
@@ -21,7 +21,7 @@ if (!isTraced)
 /** The runtime prints 60,000 lines one by one. */
 const LIMIT_MS = 120_000;
 
-describe('get in the complete program with bytecode', () => {
+describe('get with bytecode', () => {
   const directory = mkdtempSync(join(tmpdir(), 'work-'));
   let server: OneKeyServer;
   let file: string;
@@ -40,7 +40,7 @@ describe('get in the complete program with bytecode', () => {
     const argv = [...before, file, 'get', 'foo', '--endpoints', server.endpoint];
     const { exitCode } = await run({
       argv: ['sh', '-c', 'exec "$@" > "$0" 2>&1', report, ...argv],
-      env: { PATH: process.env.PATH, ETCDCTL_RUNTIME: 'complete', ...env },
+      env: { PATH: process.env.PATH, ...env },
       timeoutMs: LIMIT_MS,
     });
     const text = readFileSync(report, 'latin1');
@@ -69,7 +69,7 @@ describe('get in the complete program with bytecode', () => {
       console.log(`${functions.length} functions; ${modules.join(', ')}`);
       expect(functions.length).toBeGreaterThan(100);
       expect(functions.length).toBeLessThanOrEqual(725);
-      // Others take up to a tenth of the command's time: load them where they are first used (tools/standalone/late-modules.mjs).
+      // Others take up to a tenth of the command's time: load them where they are first used (src/base/builtins.ts).
       expect(modules.toSorted()).toEqual(['node:events', 'node:fs']);
     },
     LIMIT_MS,
@@ -91,17 +91,4 @@ describe('get in the complete program with bytecode', () => {
     expect(calls.length).toBeLessThanOrEqual(310);
     expect(opened.length).toBeLessThanOrEqual(25);
   });
-});
-
-const why = isTraced ? whyNoSmallRuntime() : 'strace cannot run';
-if (why !== undefined) console.log(`*** SKIPPED: the system calls of the small runtime are counted: ${why} ***`);
-
-it.skipIf(why !== undefined)('help makes few system calls and opens no file', async () => {
-  const { exitCode, stderr } = await run({ argv: ['strace', '-f', builtFile(), '--help'] });
-  const calls = [...stderr.toString().matchAll(/^(\w+)\(/gm)].map(([, name]) => name);
-  console.log(`${calls.length} system calls`);
-  expect(exitCode).toBe(0);
-  expect(calls).toContain('write');
-  expect(calls.filter((name) => name?.startsWith('open') || name?.startsWith('clone'))).toEqual([]);
-  expect(calls.length).toBeLessThanOrEqual(25);
 });

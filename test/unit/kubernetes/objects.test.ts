@@ -30,7 +30,7 @@ const objectOf = (value: JsonValue | undefined): JsonObject =>
 
 const textOf = (value: JsonValue | undefined): string => (typeof value === 'string' ? value : '');
 
-/** One of each kind, in which every field of every type is set once: tools/kubernetes/make-objects.go writes them. */
+/** One of each kind, in which every field of every type is set once: tools/generate/kubernetes/make-objects.go writes them. */
 const objects = readFileSync(new URL('testdata/objects.jsonl', import.meta.url), 'utf8')
   .trim()
   .split('\n')

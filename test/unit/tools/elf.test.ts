@@ -7,7 +7,7 @@ import {
   readElf,
   roundUp,
   withSegments,
-} from '../../../tools/standalone/elf.ts';
+} from '../../../tools/standalone/loader/elf.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/standalone/made-up-elf.ts';
 
 const code = { flags: 5, address: 0x20_0000, bytes: Buffer.from('code') };

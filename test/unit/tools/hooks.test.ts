@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readElf } from '../../../tools/standalone/elf.ts';
-import { withHook } from '../../../tools/standalone/hooks.ts';
-import { UnfitLibrary } from '../../../tools/standalone/libraries.ts';
+import { readElf } from '../../../tools/standalone/loader/elf.ts';
+import { withHook } from '../../../tools/standalone/loader/hooks.ts';
+import { UnfitLibrary } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN } from '../../integration/standalone/made-up-elf.ts';
 
 const HOOK = 0x0800_0020;
@@ -63,68 +63,5 @@ describe('a library is unfit', () => {
   it('for a hook that is too far up', () => {
     const library = readElf(elfFile({ type: ET_DYN, segments: [] }), 'libx.so');
     expect(() => withHook(library, 2 ** 31, 'libx.so')).toThrow('0x80000000 is too far up to be called');
-  });
-});
-
-describe('in functions that are named', () => {
-  const PUSH = '6801010000';
-  /** Leads to what is called there, at the beginning of the code. */
-  const call = (at: number): string => {
-    const code = Buffer.alloc(5, 0xe8);
-    code.writeInt32LE(-(at + 5), 1);
-    return code.toString('hex');
-  };
-  const ADDRESS = 0x10_0000;
-  const library = (code: Buffer, functions: Record<string, { address: number; size: number }>) =>
-    readElf(elfFile({ type: ET_DYN, segments: [{ flags: 5, address: ADDRESS, bytes: code }], functions }), 'libx.so');
-  const first = Buffer.from(`${MOV}0f05`, 'hex');
-
-  it('the others stay as they are', () => {
-    const elf = library(Buffer.concat([first, first, first]), { a: { address: ADDRESS + 7, size: 7 } });
-    const result = withHook(elf, HOOK, 'libx.so', ['a']);
-    expect(result.toString('hex', 4096, 4096 + 21)).toBe(`${MOV}0f05${CALL}ffd0${MOV}0f05`);
-  });
-
-  it('a call of the function for system calls asks the hook first', () => {
-    const moves = '4531c048c7c79cffffff';
-    const code = Buffer.from(`${PUSH}${moves}${call(15)}5a59`, 'hex');
-    const result = withHook(library(code, { a: { address: ADDRESS, size: code.length } }), HOOK, 'libx.so', ['a']);
-    const detour = 4096 + code.length;
-    // The call of before, which leads behind the code of before.
-    expect(result.toString('hex', 4096, 4096 + 15)).toBe(`${PUSH}${moves}`);
-    expect(result.readInt32LE(4096 + 16)).toBe(code.length - 20);
-    expect(result.toString('hex', 4096 + 20, detour)).toBe('5a59');
-    // mov %rcx,%r10; mov $hook,%eax; call *%rax; test %rax,%rax; js; ret; and a jump to what was called.
-    expect(result.toString('hex', detour, detour + 17)).toBe(`4989ca${CALL}ffd04885c07801c3e9`);
-    expect(result.readInt32LE(detour + 17)).toBe(-(code.length + 21));
-    const [header] = readElf(result, 'result').headers;
-    expect([header?.fileSize, header?.memorySize]).toEqual([code.length + 21, code.length + 21]);
-  });
-
-  it('two calls have a detour each', () => {
-    const code = Buffer.from(`${PUSH}${call(5)}${PUSH}${call(15)}`, 'hex');
-    const result = withHook(library(code, { a: { address: ADDRESS, size: 20 } }), HOOK, 'libx.so', ['a']);
-    expect([result.readInt32LE(4096 + 6), result.readInt32LE(4096 + 16)]).toEqual([20 - 10, 20 + 21 - 20]);
-    expect(readElf(result, 'result').headers[0]?.fileSize).toBe(20 + 42);
-  });
-
-  it.each<[string, Buffer, string]>([
-    ['is not there', Buffer.concat([first, first]), 'libx.so has no function b'],
-    ['opens nothing', Buffer.from(before, 'hex'), 'a of libx.so has no openat of a form that is known'],
-    [
-      'opens in another way',
-      Buffer.from(`${PUSH}89c0ffd0`, 'hex'),
-      'a of libx.so has an openat of another form at 0x1000',
-    ],
-    [
-      'has no room behind it',
-      Buffer.concat([Buffer.from(`${PUSH}${call(5)}`, 'hex'), Buffer.alloc(4070)]),
-      'a of libx.so has an openat of another form at 0x1000',
-    ],
-  ])('a library is unfit if one %s', (_what, code, message) => {
-    const elf = library(code, { a: { address: ADDRESS, size: Math.min(code.length, 10) } });
-    const make = (): unknown => withHook(elf, HOOK, 'libx.so', ['a', 'b']);
-    expect(make).toThrow(UnfitLibrary);
-    expect(make).toThrow(message);
   });
 });

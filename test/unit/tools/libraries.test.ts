@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readElf } from '../../../tools/standalone/elf.ts';
-import { librariesFor, UnfitLibrary } from '../../../tools/standalone/libraries.ts';
+import { readElf } from '../../../tools/standalone/loader/elf.ts';
+import { librariesFor, UnfitLibrary } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/standalone/made-up-elf.ts';
 
 let directory: string;

@@ -1,0 +1,22 @@
+/**
+ * Modules of Node.js that take milliseconds to load, for synchronous code that every command imports but few run. Each
+ * is loaded on first use. Node.js before 20.16 has no `getBuiltinModule`, but the bundles have `require`. The names are
+ * literals because Bun's compiler removes the modules that a program does not name.
+ */
+export const builtins = {
+  get crypto(): typeof import('node:crypto') {
+    return process.getBuiltinModule?.('node:crypto') ?? require('node:crypto');
+  },
+  get net(): typeof import('node:net') {
+    return process.getBuiltinModule?.('node:net') ?? require('node:net');
+  },
+  get tls(): typeof import('node:tls') {
+    return process.getBuiltinModule?.('node:tls') ?? require('node:tls');
+  },
+  get tty(): typeof import('node:tty') {
+    return process.getBuiltinModule?.('node:tty') ?? require('node:tty');
+  },
+  get util(): typeof import('node:util') {
+    return process.getBuiltinModule?.('node:util') ?? require('node:util');
+  },
+};

@@ -1,0 +1,11 @@
+/**
+ * Selects the tool by the name under which the executable was started. Only a name that starts with `etcd` and mentions
+ * no client starts the server, which creates a data directory and opens ports. `is_server` in
+ * tools/standalone/loader/start.c has the same rule.
+ */
+export function toolOf(path: string): 'etcdctl' | 'etcdutl' | 'etcd' {
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  if (name.startsWith('etcdctl')) return 'etcdctl';
+  if (/etcd.*utl/i.test(name)) return 'etcdutl';
+  return name.startsWith('etcd') && !/ctl|cli/i.test(name) ? 'etcd' : 'etcdctl';
+}

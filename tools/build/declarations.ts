@@ -1,0 +1,48 @@
+// Writes the declarations of the library: those of its entry points and of every file that they import.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import ts from 'typescript';
+import { root } from '../project.ts';
+
+/** @param outdir gets the same layout as src/ */
+export function writeDeclarations(entryPoints: readonly string[], outdir: string): void {
+  // The loop also visits the paths that are added while it runs.
+  const paths = new Set(entryPoints);
+  for (const path of paths) {
+    const text = mapRelativeImports(declarationsOf(path), (specifier) => {
+      paths.add(resolve(dirname(path), specifier));
+      return withExtension(specifier, '.cjs');
+    });
+    const out = join(outdir, withExtension(relative(`${root}src`, path), '.d.cts'));
+    mkdirSync(dirname(out), { recursive: true });
+    writeFileSync(out, text);
+  }
+}
+
+const withExtension = (path: string, extension: string): string => path.slice(0, -'.ts'.length) + extension;
+
+/** Needs only the file itself, because every export has an explicit type. */
+function declarationsOf(path: string): ts.SourceFile {
+  const { outputText, diagnostics } = ts.transpileDeclaration(readFileSync(path, 'utf8'), {
+    fileName: path,
+    reportDiagnostics: true,
+    compilerOptions: { isolatedDeclarations: true, declaration: true, target: ts.ScriptTarget.ES2023 },
+  });
+  const [problem] = diagnostics ?? [];
+  if (problem) throw new Error(`${path}: ${ts.flattenDiagnosticMessageText(problem.messageText, '\n')}`);
+  return ts.createSourceFile(withExtension(path, '.d.ts'), outputText, ts.ScriptTarget.ES2023, true);
+}
+
+function mapRelativeImports(file: ts.SourceFile, map: (specifier: string) => string): string {
+  const visit = (node: ts.Node): ts.Node =>
+    isModuleSpecifier(node) && node.text.startsWith('.')
+      ? ts.factory.createStringLiteral(map(node.text), true)
+      : ts.visitEachChild(node, visit, undefined);
+  return ts.createPrinter().printFile(ts.visitEachChild(file, visit, undefined));
+}
+
+const isModuleSpecifier = (node: ts.Node): node is ts.StringLiteral =>
+  ts.isStringLiteral(node) &&
+  (ts.isImportDeclaration(node.parent) ||
+    ts.isExportDeclaration(node.parent) ||
+    ts.isImportTypeNode(node.parent.parent));

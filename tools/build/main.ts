@@ -1,0 +1,37 @@
+// `npm run build`: bundles the library, the server and the command-line tools into dist/.
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import process from 'node:process';
+import { root } from '../project.ts';
+import { bundle, bundledFiles, COMMON_JS } from './bundle.ts';
+import { buildCommandLines, cacheLongCommands } from './command-lines.ts';
+import { buildLibrary } from './library.ts';
+import { writeLicenses } from './licenses.ts';
+import { cacheServer } from './server-cache.ts';
+
+// The files in dist/ may be running, so the directory is replaced only when the new one is complete.
+const dist = `${root}dist`;
+const partial = `${root}dist.tmp-${process.pid}`;
+const previous = `${root}dist.old-${process.pid}`;
+mkdirSync(partial);
+process.on('exit', () => {
+  for (const path of [partial, previous]) rmSync(path, { recursive: true, force: true });
+});
+
+await buildLibrary(partial);
+await bundle({
+  ...COMMON_JS,
+  outdir: partial,
+  entryPoints: {
+    'check-thread': 'src/cli/commands/check/thread.ts', // check perf runs it in threads
+    sandbox: 'src/embed/sandbox/index.ts',
+    etcd: 'src/process/etcd.ts',
+  },
+});
+await buildCommandLines(partial);
+await cacheServer(partial, (endpoint, folder) => cacheLongCommands(partial, endpoint, folder));
+writeLicenses(bundledFiles, `${partial}/LICENSES.txt`);
+
+if (existsSync(dist)) renameSync(dist, previous);
+renameSync(partial, dist);
+// The standalone executables have their own build.
+if (existsSync(`${previous}/standalone`)) renameSync(`${previous}/standalone`, `${dist}/standalone`);

@@ -1,0 +1,32 @@
+import ts from 'typescript';
+
+const IMPORTS = `import { BinaryReader } from "../../binary-reader.ts";
+import { BinaryWriter } from "../../binary-writer.ts";`;
+const EMPTY_ARRAY = 'new Uint8Array(0)';
+
+/**
+ * Makes two changes to ts-proto's output for which it has no option. The codecs use our reader and writer of the wire
+ * format. And messages share one empty byte array: creating two for each key of a large range takes as long as the rest
+ * of the decoding.
+ */
+export function adaptCodec(source: string): string {
+  const file = ts.createSourceFile('codec.ts', source, ts.ScriptTarget.ES2023, true);
+  const edits: { start: number; end: number; text: string }[] = [];
+  const replace = (node: ts.Node, text: string): void =>
+    void edits.push({ start: node.getStart(), end: node.end, text });
+  const visit = (node: ts.Node): void => {
+    if (ts.isNewExpression(node) && node.getText() === EMPTY_ARRAY) replace(node, 'NO_BYTES');
+    else node.forEachChild(visit);
+  };
+  visit(file);
+  if (edits.length > 0) {
+    const start = file.statements.find((statement) => !ts.isImportDeclaration(statement))!.getStart();
+    edits.push({ start, end: start, text: `const NO_BYTES = ${EMPTY_ARRAY};\n\n` });
+  }
+  for (const statement of file.statements.filter(ts.isImportDeclaration)) {
+    if (statement.moduleSpecifier.getText() === '"@bufbuild/protobuf/wire"') replace(statement, IMPORTS);
+  }
+  return edits
+    .toSorted((a, b) => b.start - a.start)
+    .reduce((result, { start, end, text }) => result.slice(0, start) + text + result.slice(end), source);
+}

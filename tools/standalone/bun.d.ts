@@ -1,0 +1,35 @@
+/** The part of Bun's bundler API that compile.ts uses. Bun's own declarations conflict with those of Node.js 20. */
+declare module 'bun' {
+  export interface BunPlugin {
+    readonly name: string;
+    setup(bundler: {
+      onResolve(
+        options: { filter: RegExp },
+        resolve: (request: { path: string; importer: string }) => { path: string } | undefined,
+      ): void;
+    }): void;
+  }
+
+  export function build(options: {
+    root: string;
+    entrypoints: string[];
+    target: 'bun';
+    format: 'esm';
+    splitting: boolean;
+    minify: boolean;
+    bytecode: boolean;
+    define: Record<string, string>;
+    plugins: BunPlugin[];
+    compile: {
+      outfile: string;
+      target: string;
+      executablePath: string;
+      autoloadDotenv: boolean;
+      autoloadBunfig: boolean;
+      jitPolicy?: number;
+      aot?: boolean;
+      aotHarden?: ('bounds-checks' | 'proof-checks')[];
+      trim?: { locales: string[] };
+    };
+  }): Promise<{ success: boolean; logs: { level: string; message: string; position?: { file: string } | null }[] }>;
+}

@@ -1,0 +1,66 @@
+// Runs in Bun, started by build.ts: compiles all tools into one
+// program, and puts it into a copy of a Bun executable.
+// Arguments: outfile, target, path of the Bun executable for the target, `machine code` or `bytecode`.
+import { dirname, resolve } from 'node:path';
+import process from 'node:process';
+import { build, type BunPlugin } from 'bun';
+import { foldModule } from '../../src/base/crc32c-kernel.ts';
+import { root, version } from '../project.ts';
+
+const [outfile = '', target = '', executablePath = '', form] = process.argv.slice(2);
+const isBytecode = form === 'bytecode';
+
+/** Connections use Bun's API. Datagrams, which Node.js cannot send to unix sockets, use the C library. */
+const ALIASES = new Map([
+  [`${root}src/grpc/dialer.ts`, `${root}src/standalone/dialer.ts`],
+  [`${root}src/process/service/send.ts`, `${root}src/standalone/send.ts`],
+]);
+
+const aliases: BunPlugin = {
+  name: 'aliases',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ path, importer }) => {
+      const alias = ALIASES.get(resolve(dirname(importer), path));
+      // An alias may import the module that it replaces.
+      return alias === undefined || alias === importer ? undefined : { path: alias };
+    });
+  },
+};
+
+const result = await build({
+  root,
+  entrypoints: [`${root}src/standalone/main.ts`, `${root}src/cli/commands/check/thread.ts`],
+  target: 'bun',
+  format: 'esm',
+  splitting: true,
+  minify: true,
+  bytecode: isBytecode,
+  define: {
+    __VERSION__: JSON.stringify(version),
+    __FOLD_MODULE__: JSON.stringify(Buffer.from(foldModule()).toString('base64')),
+    // The path of the second entry point inside the file.
+    __CHECK_THREAD__: JSON.stringify('/$bunfs/root/src/cli/commands/check/thread.js'),
+  },
+  plugins: [aliases],
+  compile: {
+    outfile,
+    target,
+    executablePath,
+    autoloadDotenv: false,
+    autoloadBunfig: false,
+    // Bytecode is only interpreted until the program says otherwise: see src/standalone/main.ts.
+    // Machine code checks each index, also where the compiler believes it to be right: it reads data from the network.
+    ...(isBytecode ? { jitPolicy: 1000 } : { aot: true, aotHarden: ['bounds-checks'] }),
+    // Leaves out the parts of Bun that no tool uses. It is experimental, and has only been tried on Linux.
+    ...(target.includes('linux') && { trim: { locales: ['en', 'en-US'] } }),
+  },
+});
+// A warning names code that may fail when it runs. reflect-metadata has one for a symbol of its own, which may be added.
+const problems = result.logs.filter(
+  ({ level, message, position }) =>
+    level !== 'note' &&
+    level !== 'info' &&
+    !(message.includes('TS100014') && position?.file.includes('/reflect-metadata/')),
+);
+for (const problem of problems) console.error(problem);
+if (!result.success || problems.length > 0) process.exit(1);
