@@ -1,9 +1,12 @@
 // What .ci/run asks of the results that vitest wrote as JSON.
-//   node .ci/results.mjs failed FILE      the test files in which a test failed, a line each
+//   node .ci/results.mjs failed FILE      the failed test files, a line each; none if one of them may not run again
 //   node .ci/results.mjs count FILE...    what has to be looked at, and last of all the counts; exit code 1 if anything failed
 // A file of results may have another beside it, FILE.again: of the failed files, run once more by themselves.
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, relative } from 'node:path';
+
+/** One failure of these is a bug, however rare: unit, matrix, crash, simulation and lock tests. */
+const NEVER_AGAIN = /^test\/(unit|matrix|slow\/(raft|member))\/|\b(crash|kill|sim|lock|concurrency|two-holders|guarantees)/;
 
 const read = (path) => JSON.parse(readFileSync(path, 'utf8'));
 const failedFiles = ({ testResults }) =>
@@ -64,5 +67,7 @@ function count(paths) {
 }
 
 const [task, ...paths] = process.argv.slice(2);
-if (task === 'failed') for (const file of failedFiles(read(paths[0]))) console.log(file);
-else if (!count(paths)) process.exitCode = 1;
+if (task === 'failed') {
+  const files = failedFiles(read(paths[0]));
+  if (!files.some((file) => NEVER_AGAIN.test(file))) for (const file of files) console.log(file);
+} else if (!count(paths)) process.exitCode = 1;

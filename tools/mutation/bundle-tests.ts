@@ -1,0 +1,51 @@
+// Runs in Stryker's sandbox: bundles the unit tests of the mutated code into one file for mocha. Stryker's runner for
+// vitest loads all modules again for each of the thousands of mutants; the one for mocha loads them once.
+import { readdirSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build, type Plugin, transform } from 'esbuild';
+
+const TESTS =
+  /^test\/unit\/(operations\/|cli\/contexts\/|cli\/commands\/context\/|snapshot\/(restore|bootstrap)).*\.test\.ts$/;
+const SOURCES = /^src\/(operations|snapshot\/restore|cli\/contexts)\/.*\.ts$/;
+const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
+
+const filesIn = (directory: string, pattern: RegExp): string[] =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((name) => `${directory}/${name}`)
+    .filter((path) => pattern.test(path));
+
+const forMocha: Plugin = {
+  name: 'for-mocha',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^vitest$/ }, ({ path, importer }) =>
+      importer === ADAPTER ? { path, external: true } : { path: ADAPTER },
+    );
+    // Tests find their fixtures beside their own file.
+    bundler.onLoad({ filter: /\/test\/.*\.ts$/ }, async ({ path }) => {
+      const define = {
+        'import.meta.url': JSON.stringify(pathToFileURL(path)),
+        'import.meta.dirname': JSON.stringify(resolve(path, '..')),
+      };
+      return { contents: (await transform(readFileSync(path), { loader: 'ts', define })).code };
+    });
+  },
+};
+
+const entry = [
+  `import { describe } from 'vitest';`,
+  // Loaded before the first test, so that Stryker can tell the code that runs only once.
+  ...filesIn('src', SOURCES).map((path) => `import './${path}';`),
+  ...filesIn('test/unit', TESTS).map((path) => `describe('${path}', () => void require('./${path}'));`),
+];
+
+await build({
+  stdin: { contents: entry.join('\n'), resolveDir: '.' },
+  outfile: 'mutation-tests.mjs',
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+  target: 'node20',
+  banner: { js: `const require = (await import('node:module')).createRequire(import.meta.url);` },
+  plugins: [forMocha],
+});
