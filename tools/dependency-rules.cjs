@@ -62,6 +62,8 @@ const otherEntries = [
 const packagesOf = {
   commander: ['cli'],
   chalk: ['cli'],
+  'string-width': ['cli'],
+  unbash: ['cli'],
   'cli-table3': ['cli'],
   'js-yaml': ['cli', 'embed', 'kubernetes', 'process'],
   etcd3: ['client', 'embed'],

@@ -1,5 +1,6 @@
 import type { AnyCommand, Invocation } from './command.ts';
 import type { CommandNode } from './command-node.ts';
+import { bypassedContext } from './contexts/choose.ts';
 import { readEnvironment, variableName } from './environment.ts';
 import { CliError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
@@ -17,7 +18,7 @@ import { LiveContext, type OpenClient } from './live-context.ts';
 import { Notices } from './notices.ts';
 import { defaultSettings, formatOf, type Settings } from './settings.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
-import { helpFlag, inheritedFlags, type Parsed, parseWithProgram } from './program.ts';
+import { helpFlag, inheritedFlags, type Parsed, runProgram } from './program.ts';
 import { reportError } from './report.ts';
 import { withUsageHint } from './usage-hint.ts';
 
@@ -28,8 +29,6 @@ async function answerCompletion(io: Io, tool: CommandNode, [command, ...words]: 
 }
 
 type Found = SplitCommand<CommandNode>;
-
-type Runnable = Extract<Parsed, { kind: 'run' }>;
 
 /** What each step of a run needs. */
 interface Run {
@@ -59,7 +58,9 @@ export async function main(
     path = found.path;
     const { load } = found.command;
     if (load === undefined) return await showParent(io, found);
-    const exitCode = await runLeaf({ io, notices, openClient }, found, await load());
+    const command = await load();
+    const run = { io, notices, openClient };
+    const exitCode = await runProgram(path, command, found.args, (parsed) => runLeaf(run, path, command, parsed));
     if (exitCode !== ExitCode.Success) notices.release();
     return exitCode;
   } catch (error) {
@@ -86,10 +87,9 @@ async function showParent(io: Io, { path, args: words }: Found): Promise<number>
   return ExitCode.Success;
 }
 
-async function runLeaf(run: Run, { path, args: words }: Found, command: AnyCommand): Promise<number> {
+async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyCommand, parsed: Parsed): Promise<number> {
   const { io } = run;
-  const parsed = await parseWithProgram(path, command, words);
-  if (parsed.kind === 'help') {
+  if (parsed.values['help'] === true) {
     io.stdout.write((await import('./help.ts')).helpText(path, command));
     return ExitCode.Success;
   }
@@ -99,6 +99,11 @@ async function runLeaf(run: Run, { path, args: words }: Found, command: AnyComma
   const responses = command.prints?.(options) ?? [];
   const own = {
     yes: values['yes'] === true,
+    // `context add --discover` contacts a cluster.
+    ...(invocation.given.has('commandTimeout') && { commandTimeoutMs: Number(values['commandTimeout']) }),
+    ...(invocation.given.has('dialTimeout') && {
+      client: { ...defaultSettings.client, dialTimeoutMs: Number(values['dialTimeout']) },
+    }),
     ...(responses.length > 0 && outputSettings(run, path, parsed, responses)),
   };
   const settings = { ...defaultSettings, ...own };
@@ -112,7 +117,7 @@ async function runLeaf(run: Run, { path, args: words }: Found, command: AnyComma
 function outputSettings(
   { io, notices }: Run,
   path: readonly CommandNode[],
-  { values, invocation }: Runnable,
+  { values, invocation }: Parsed,
   responses: readonly PrinterMethod[],
 ): Partial<Settings> {
   const variables = Object.entries(io.env).filter(([name]) => outputVariables.includes(name));
@@ -154,10 +159,14 @@ async function runOnline(
   const print = await createPrinter(io, settings, command.prints?.(options) ?? []);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   const context = new LiveContext(io, settings, print, openClient, waits, notices);
+  const mutation =
+    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
+  const bypassed = mutation === true && !settings.context ? bypassedContext(io, invocation.given) : undefined;
+  const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
   try {
-    if (settings.context === undefined) return (await command.run(context, options)) ?? ExitCode.Success;
-    const { runInContext } = await import('./contexts/guard.ts');
-    return (await runInContext(context, settings.context, command, options)) ?? ExitCode.Success;
+    if (!settings.context && !bypassed && typeof mutation === 'boolean') return await run();
+    const { runGuarded } = await import('./contexts/guard.ts');
+    return await runGuarded(context, { mutation, given: invocation.given, bypassed }, run);
   } finally {
     if (io.endsWithCommand !== true) context.close();
   }

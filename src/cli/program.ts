@@ -1,12 +1,13 @@
-import { Command as Commander } from 'commander';
+import { Command as Commander, Option } from 'commander';
 import type { AnyCommand, Invocation } from './command.ts';
 import type { CommandNode } from './command-node.ts';
-import { bool, type FlagSpec, type FlagSpecs, type FlagValues, type ParsedFlags, parseFlags } from './flags/index.ts';
+import { bool, flagName, type FlagSpec, type FlagSpecs, flagValue, type FlagValues, scanFlags } from './flags/index.ts';
 
-/** The result of parsing a command line: a request for help, or a command to run with its arguments. */
-export type Parsed =
-  | { readonly kind: 'help' }
-  | { readonly kind: 'run'; readonly values: FlagValues<FlagSpecs>; readonly invocation: Invocation };
+/** A parsed command line. */
+export interface Parsed {
+  readonly values: FlagValues<FlagSpecs>;
+  readonly invocation: Invocation;
+}
 
 /** The flags that the command at the end of `path` inherits from its parents and the root. */
 export const inheritedFlags = (path: readonly CommandNode[]): FlagSpecs =>
@@ -28,52 +29,45 @@ export const helpFlag = (name: string): { readonly help: FlagSpec<boolean> } => 
 });
 
 /**
- * Parses one command line with commander, but with pflag's syntax instead of commander's, because
- * scripts use it (`-wjson`, `--prefix=true`, flags in any position). The command has already been
- * looked up.
+ * Registers the selected command and its options with commander, which parses the command line and calls `action`.
+ * Other commands are not registered, so that they need not be loaded. Scripts use spellings of pflag that commander
+ * reads differently (`-w=json`, `--prefix=false`), so each flag is passed to it as `--name=value`.
  * @param path from the root to the command
- * @param words the command line without the names in `path`
+ * @param argv the command line without the names in `path`
+ * @returns the exit code from `action`
+ * @throws {FlagError}
  */
-export async function parseWithProgram(
+export async function runProgram(
   path: readonly CommandNode[],
   command: AnyCommand,
-  words: readonly string[],
-): Promise<Parsed> {
-  let outcome: Parsed = { kind: 'help' };
-  const leafName = path.at(-1)?.name ?? '';
-  const specs = { ...inheritedFlags(path), ...command.flags, ...helpFlag(leafName) };
-  const leaf = new PflagCommand(leafName, specs, (parsed) => {
-    outcome = parsed;
+  argv: readonly string[],
+  action: (parsed: Parsed) => Promise<number>,
+): Promise<number> {
+  const [tool, ...names] = path.map(({ name }) => name);
+  // Subcommands inherit these settings. Help is printed in cobra's layout by help.ts.
+  const program = new Commander(tool).helpOption(false).helpCommand(false).enablePositionalOptions().exitOverride();
+  const leaf = names.reduce((parent, name) => parent.command(name), program);
+  const specs = { ...inheritedFlags(path), ...command.flags, ...helpFlag(leaf.name()) };
+  for (const [key, spec] of Object.entries(specs)) addOption(leaf, key, spec);
+
+  const { assignments, args: operands, argsBeforeDash, stop } = scanFlags(specs, argv);
+  let exitCode = 0;
+  leaf.argument('[args...]').action(async (args: string[], values: FlagValues<FlagSpecs>) => {
+    if (stop instanceof Error) throw stop;
+    const given = new Set(assignments.map(({ flag }) => flag.key));
+    exitCode = await action({ values, invocation: { args, argsBeforeDash, given } });
   });
-  await leaf.parseAsync([...words], { from: 'user' });
-  return outcome;
+  const flags = assignments.map(({ flag, text }) => `--${flag.name}=${text}`);
+  await program.parseAsync([...names, ...flags, '--', ...operands], { from: 'user' });
+  return exitCode;
 }
 
-class PflagCommand extends Commander {
-  readonly #specs: FlagSpecs;
-  readonly #onParsed: (parsed: Parsed) => void;
-  #parsed: ParsedFlags<FlagSpecs> | undefined;
-
-  constructor(name: string, specs: FlagSpecs, onParsed: (parsed: Parsed) => void) {
-    super(name);
-    this.#specs = specs;
-    this.#onParsed = onParsed;
-    this.helpOption(false)
-      .helpCommand(false)
-      .allowUnknownOption()
-      .argument('[words...]')
-      .action(() => this.#act());
-  }
-
-  override parseOptions(argv: string[]): { operands: string[]; unknown: string[] } {
-    const parsed = parseFlags(this.#specs, argv);
-    if (parsed.kind === 'parsed' && parsed.values['help'] !== true) this.#parsed = parsed;
-    return { operands: this.#parsed === undefined ? [] : [...this.#parsed.args], unknown: [] };
-  }
-
-  #act(): void {
-    if (this.#parsed === undefined) return this.#onParsed({ kind: 'help' });
-    const { values, given, args, argsBeforeDash } = this.#parsed;
-    this.#onParsed({ kind: 'run', values, invocation: { args, argsBeforeDash, given } });
-  }
+function addOption(command: Commander, key: string, spec: FlagSpec<unknown>): void {
+  const name = flagName(key);
+  const option = new Option(`--${name} <${spec.typeName}>`, spec.usage).default(spec.default);
+  option.negate = false; // In pflag, --no-password is a flag of its own and not the opposite of --password.
+  option.argParser((text, earlier: unknown) =>
+    flagValue({ key, name, spec }, text, command.getOptionValueSource(key) === 'cli' ? earlier : undefined),
+  );
+  command.addOption(option);
 }

@@ -50,7 +50,7 @@ const graceMs = 2000;
  */
 export async function warnOfRange(context: Context, options: DelOptions): Promise<void> {
   const { stdin, stderr } = context.io;
-  if (options.unannouncedRange === undefined || !stderr.isTty) return;
+  if (options.unannouncedRange === undefined || context.settings.yes || !stderr.isTty) return;
   const [key, rangeEnd] = options.unannouncedRange;
   const isWatched = stdin.isTty;
   const advice = isWatched ? ` Please interrupt the command within next ${graceMs / 1000} seconds to cancel.` : '';
@@ -74,7 +74,8 @@ async function run(context: Context, options: Options): Promise<void> {
     context.inform('nothing was deleted (--dry-run)');
     return;
   }
-  if (!canAsk(context.io)) await warnOfRange(context, options);
+  // Scripts for Go's etcdctl also run on terminals, so only a protected context asks.
+  if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./del/confirm.ts')).confirmRange(context, request);
   context.print.del(await kv.deleteRange(request, context.freshBounds()));
 }

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { decodeSavedText } from '../../base/index.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { decodeSavedText, fileError } from '../../base/index.ts';
 import { variableName } from '../environment.ts';
-import { connectionFlags } from './connection.ts';
+import type { Io } from '../io.ts';
+import { connectionFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -17,6 +18,29 @@ export function chooseContext(env: Environment, typed: ReadonlyMap<string, unkno
   return env['ETCDCTL_CONTEXT'] ?? currentContext(env);
 }
 
+/** A selected context that a command does not use, because of other flags or variables. */
+export interface BypassedContext {
+  readonly name: string;
+  /** It is only the current context, and a variable names the endpoints, as in scripts for Go's etcdctl. */
+  readonly isScripted: boolean;
+}
+
+/** For a command line that uses no context: returns the one that the user may expect it to use. */
+export function bypassedContext({ env, stderr }: Io, given: ReadonlySet<string>): BypassedContext | undefined {
+  const named = env['ETCDCTL_CONTEXT'];
+  if (given.has('context') || named === '') return undefined;
+  if (named !== undefined) return { name: named, isScripted: false };
+  if (targetFlags.some((flag) => given.has(flag))) return undefined;
+  const isScripted = targetFlags.some((flag) => env[variableName(flag)]);
+  if (isScripted && !stderr.isTty) return undefined;
+  try {
+    const name = currentContext(env);
+    return name === '' ? undefined : { name, isScripted };
+  } catch {
+    return undefined; // A command that uses no context does not depend on this file.
+  }
+}
+
 /** Returns the folder of the configuration, or undefined if the environment names none. */
 export function configFolder({ XDG_CONFIG_HOME: config, HOME: home }: Environment): string | undefined {
   if (config?.startsWith('/')) return `${config}/etcdctl`;
@@ -27,9 +51,12 @@ export function configFolder({ XDG_CONFIG_HOME: config, HOME: home }: Environmen
 export function currentContext(env: Environment): string {
   const folder = configFolder(env);
   if (folder === undefined) return '';
+  const path = `${folder}/context`;
+  if (!existsSync(path)) return ''; // also without access to the folder
   try {
-    return decodeSavedText(readFileSync(`${folder}/context`)).trim();
-  } catch {
-    return ''; // There is no such file, or no access to the folder.
+    return decodeSavedText(readFileSync(path)).trim();
+  } catch (error) {
+    // Going on would send the command to the default endpoint.
+    throw fileError('open', path, error);
   }
 }

@@ -12,6 +12,14 @@ export const textFlags = [
   'discoverySrvName',
 ] as const;
 
+/** The flags that select a cluster. */
+export const targetFlags = ['endpoints', 'discoverySrv'] as const;
+
+export const fileFlags = ['cacert', 'cert', 'key'] as const;
+
+/** `user` may be `name:password`. */
+export const secretFlags = ['user', 'password', 'authJwtToken'] as const;
+
 export const switchFlags = ['insecureTransport', 'insecureDiscovery', 'insecureSkipTlsVerify'] as const;
 
 /** The keys of `connectionSpecs`, in the order in which a context is written and shown. */

@@ -14,6 +14,7 @@ import {
   type Connection,
   connectionFlags,
   type Draft,
+  fileFlags,
   type StoredContext,
   switchFlags,
   textFlags,
@@ -21,8 +22,6 @@ import {
 
 /** The format that this module writes: a JSON object with the names of flags as keys. */
 const formatVersion = 1;
-
-const fileFlags = ['cacert', 'cert', 'key'] as const;
 
 /** The content of a context's file, and what is odd about it. */
 export interface ReadContext {

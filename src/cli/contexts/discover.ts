@@ -15,7 +15,7 @@ export async function discoverMembers(context: Context, connection: Connection):
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has the default of each global flag
   const flags = { ...defaults, ...connection } as unknown as Parameters<typeof settingsOf>[2]['flags'];
   const { client } = await settingsOf(context.io, notices, { flags, set: new Set() });
-  const { cluster } = await context.connect(client);
+  const { cluster } = await context.connect({ ...client, dialTimeoutMs: context.settings.client.dialTimeoutMs });
   const { members } = await cluster.memberList({ linearizable: true }, context.freshBounds());
   const voters = members.filter(({ isLearner }) => !isLearner);
   return voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !loopback.test(url)) ?? clientURLs[0] ?? []);

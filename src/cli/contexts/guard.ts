@@ -1,37 +1,107 @@
+import { existsSync } from 'node:fs';
 import { ClientError } from '../../client/index.ts';
-import type { AnyCommand } from '../command.ts';
+import type { Mutation } from '../command.ts';
 import { canAsk, confirm } from '../confirm.ts';
 import type { Context } from '../context.ts';
+import { variableName } from '../environment.ts';
 import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import type { StoredContext } from './connection.ts';
-import { hostsOf } from './hosts.ts';
+import { flagName } from '../flags/index.ts';
+import { type BypassedContext, configFolder } from './choose.ts';
+import { connectionFlags, type StoredContext, targetFlags } from './connection.ts';
+import { readAnyEntry } from './entry.ts';
+import { hostsOf, includesEndpoint } from './hosts.ts';
+import { ContextStore } from './store.ts';
 
-/** Runs a command whose connection is that of a context. */
-export async function runInContext(
-  context: Context,
-  stored: StoredContext,
-  command: AnyCommand,
-  options: unknown,
-): Promise<number | void> {
-  const changes =
-    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster;
-  if (changes === true) await announceChange(context, stored);
-  try {
-    return await command.run(context, options);
-  } catch (error) {
-    throw withContextNote(error, stored.name);
-  }
+interface Guarded {
+  readonly mutation: Mutation;
+  /** The flags on the command line. */
+  readonly given: ReadonlySet<string>;
+  readonly bypassed: BypassedContext | undefined;
 }
 
 /**
- * Says on a terminal which cluster a command is about to change. For a protected context, asks for
- * its name; without a terminal, `--yes` is required.
- * @throws {CliError} exit code 1 without the consent
+ * Runs a command that concerns a context. Before a change, says if it goes to another cluster than the selected
+ * context's, and requires confirmation if it goes to a protected one.
+ * @throws {CliError} exit code 1 without confirmation
  */
-async function announceChange({ io, settings }: Context, { name, isProtected }: StoredContext): Promise<void> {
-  const where = `${name}: ${hostsOf(settings.client.endpoints)}`;
-  if (io.stderr.isTty) io.stderr.write(`${where}\n`);
+export async function runGuarded<Result>(
+  context: Context,
+  { mutation, given, bypassed }: Guarded,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  const used = context.settings.context;
+  if (typeof mutation === 'object') await guardDestination(context, mutation.endpoints);
+  else if (bypassed !== undefined) await guardBypassed(context, bypassed, given);
+  else if (mutation && used !== undefined) await guardUsed(context, used, given);
+  try {
+    return await run();
+  } catch (error) {
+    throw used === undefined ? error : withContextNote(error, used.name);
+  }
+}
+
+async function guardUsed(context: Context, used: StoredContext, given: ReadonlySet<string>): Promise<void> {
+  const { endpoints } = context.settings.client;
+  const overrides = targetFlags.filter((flag) => given.has(flag)).map((flag) => `--${flagName(flag)}`);
+  if (overrides.length > 0) {
+    warnOfRedirect(context, used, `${overrides.join(', ')} is set`);
+    if (!used.isProtected) await guardDestination(context, foreignEndpoints(used, endpoints));
+  } else if (targetFlags.every((flag) => !used.connection[flag])) warnOfRedirect(context, used, 'it has no endpoints');
+  await announceChange(context, used, endpoints);
+}
+
+async function guardBypassed(context: Context, bypassed: BypassedContext, given: ReadonlySet<string>): Promise<void> {
+  const { io, settings } = context;
+  const { name, isScripted } = bypassed;
+  const selected = storedContexts(context).find((each) => each.name === name) ?? {
+    name,
+    connection: {},
+    isProtected: false,
+  };
+  const causes = connectionFlags
+    .filter((flag) => given.has(flag) || io.env[variableName(flag)])
+    .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
+  warnOfRedirect(context, selected, `${causes.join(', ')} is set`);
+  const { endpoints } = settings.client;
+  if (!isScripted && protects(selected, endpoints)) await announceChange(context, selected, endpoints);
+}
+
+/** Endpoints that are not from a context are compared with those of all protected contexts. */
+async function guardDestination(context: Context, endpoints: readonly string[]): Promise<void> {
+  const found = storedContexts(context).find((stored) => protects(stored, endpoints));
+  if (found !== undefined) await announceChange(context, found, endpoints);
+}
+
+function storedContexts({ io }: Context): readonly StoredContext[] {
+  const folder = configFolder(io.env);
+  if (folder === undefined || !existsSync(`${folder}/contexts`)) return [];
+  const store = new ContextStore(io);
+  return store.names().map((name) => readAnyEntry(store, name));
+}
+
+const foreignEndpoints = ({ connection }: StoredContext, endpoints: readonly string[]): readonly string[] =>
+  endpoints.filter((endpoint) => !includesEndpoint(connection.endpoints ?? [], endpoint));
+
+const protects = (stored: StoredContext, endpoints: readonly string[]): boolean =>
+  stored.isProtected && foreignEndpoints(stored, endpoints).length < endpoints.length;
+
+/** Unlike most warnings, this one is also written when a script succeeds. */
+function warnOfRedirect(context: Context, stored: StoredContext, cause: string): void {
+  const foreign = foreignEndpoints(stored, context.settings.client.endpoints);
+  if (foreign.length === 0) return;
+  context.note(`Warning: writing to ${foreign.join(', ')}, which is not in the context ${stored.name}: ${cause}`);
+}
+
+/** Says on a terminal which cluster changes. A protected context requires its name, or `--yes`. */
+async function announceChange(
+  context: Context,
+  { name, isProtected }: StoredContext,
+  endpoints: readonly string[],
+): Promise<void> {
+  const { io, settings } = context;
+  const where = `${name}: ${hostsOf(endpoints)}`;
+  if (io.stderr.isTty) context.note(where);
   if (!isProtected || settings.yes) return;
   if (!canAsk(io)) {
     throw new CliError(ExitCode.Error, `the context ${name} is protected: nothing was done`, {

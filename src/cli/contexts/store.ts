@@ -1,15 +1,26 @@
 import { closeSync, fstatSync, openSync, readFileSync, type Stats } from 'node:fs';
-import { FileError, fileError, makeDirectoriesDurably, nodeFiles, replacePrivateText } from '../../base/index.ts';
+import { dirname } from 'node:path';
+import {
+  decodeSavedText,
+  FileError,
+  fileError,
+  type FileSystem,
+  readBytes,
+  makeDirectoriesDurably,
+  nodeFiles,
+  replacePrivateText,
+} from '../../base/index.ts';
 import { badArgs, CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import type { Io } from '../io.ts';
 import { configFolder, currentContext } from './choose.ts';
-import type { StoredContext } from './connection.ts';
+import type { Connection } from './connection.ts';
 import { formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
 
 type Owner = Pick<Io, 'env' | 'userId'>;
 
 const othersMayRead = 0o044;
+const LOCK_TIMEOUT_MS = 30_000;
 const suffix = '.json';
 
 /**
@@ -20,14 +31,16 @@ const suffix = '.json';
 export class ContextStore {
   readonly #io: Owner;
   readonly #folder: string;
+  readonly #files: FileSystem;
 
   /** @throws {CliError} exit code 1 if the environment names no home directory */
-  constructor(io: Owner) {
+  constructor(io: Owner, files: FileSystem = nodeFiles) {
     const folder = configFolder(io.env);
     if (folder === undefined) {
       throw new CliError(ExitCode.Error, 'there is no place for contexts: neither HOME nor XDG_CONFIG_HOME is set');
     }
     this.#io = io;
+    this.#files = files;
     this.#folder = folder;
   }
 
@@ -38,7 +51,7 @@ export class ContextStore {
   /** The names of all contexts, sorted. */
   names(): string[] {
     try {
-      const files = nodeFiles.list(`${this.#folder}/contexts`);
+      const files = this.#files.list(`${this.#folder}/contexts`);
       return files
         .filter((file) => file.endsWith(suffix))
         .map((file) => file.slice(0, -suffix.length))
@@ -50,7 +63,7 @@ export class ContextStore {
   }
 
   has(name: string): boolean {
-    return nodeFiles.stat(this.#path(name)) !== undefined;
+    return this.#files.stat(this.#path(name)) !== undefined;
   }
 
   /** @throws {CliError} exit code 1 if it does not exist, or its file must not be used */
@@ -65,21 +78,45 @@ export class ContextStore {
     return found;
   }
 
-  write(context: StoredContext): void {
-    this.#replace(this.#path(context.name), formatContext(context));
+  /** Also reads a file that cannot be used, so that replacing a damaged file keeps its protection. */
+  isProtected(name: string): boolean {
+    if (!this.has(name)) return false;
+    const text = decodeSavedText(Buffer.from(readBytes(this.#files, this.#path(name))));
+    return /"protected"\s*:(?!\s*(false|null))/.test(text);
   }
 
-  /** Makes a context the current one; an empty name makes none the current one. */
+  /**
+   * Adds or replaces a context, and returns whether it is protected.
+   * @param protect undefined keeps the protection of the context that is replaced
+   */
+  async write(name: string, connection: Connection, protect: boolean | undefined): Promise<boolean> {
+    const path = this.#path(name);
+    makeDirectoriesDurably(this.#files, dirname(path));
+    // Without the lock, another process could protect the context between the read and the write.
+    const { lockFile } = await import('../../base/file-lock.ts');
+    const lock = await lockFile(dirname(path), 'exclusive', LOCK_TIMEOUT_MS);
+    try {
+      const isProtected = protect ?? this.isProtected(name);
+      this.#replace(path, formatContext({ name, connection, isProtected }));
+      return isProtected;
+    } finally {
+      lock.release();
+    }
+  }
+
+  /** Makes an existing context the current one; an empty name makes none the current one. */
   use(name: string): void {
-    if (name === '') nodeFiles.removeTree(`${this.#folder}/context`);
-    else this.#replace(`${this.#folder}/context`, `${name}\n`);
+    const path = `${this.#folder}/context`;
+    if (name !== '') this.#replace(path, `${name}\n`);
+    else if (this.#files.stat(path) !== undefined) this.#remove(path);
   }
 
   /** Removes a context, which is then no longer the current one either. */
   remove(name: string): void {
     if (!this.has(name)) throw this.#missing(name);
-    nodeFiles.remove(this.#path(name));
-    if (this.current === name) this.use('');
+    const isCurrent = this.current === name;
+    this.#remove(this.#path(name));
+    if (isCurrent) this.use('');
   }
 
   #path(name: string): string {
@@ -117,8 +154,13 @@ export class ContextStore {
   }
 
   #replace(path: string, text: string): void {
-    makeDirectoriesDurably(nodeFiles, `${this.#folder}/contexts`);
-    replacePrivateText(nodeFiles, path, text);
+    replacePrivateText(this.#files, path, text);
+    this.#files.syncDirectory(dirname(path));
+  }
+
+  #remove(path: string): void {
+    this.#files.remove(path);
+    this.#files.syncDirectory(dirname(path));
   }
 }
 
@@ -128,6 +170,6 @@ const isName = (text: string): boolean => /^\w[\w.-]*$/.test(text);
 function checkedName(text: string): string {
   if (isName(text)) return text;
   throw badArgs(
-    `a context's name has letters, digits, "-", "_" and ".", and begins with none of the last two: not "${text}"`,
+    `invalid context name "${text}": use ASCII letters, digits, "_", "-" and ".", and do not start with "-" or "."`,
   );
 }

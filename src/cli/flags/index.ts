@@ -7,7 +7,7 @@
 export { formatCsvLine, parseCsvLine } from './csv.ts';
 export { FlagError, type FlagFault } from './errors.ts';
 export { flagName } from './names.ts';
-export { type HelpRequested, type ParsedFlags, parseFlags, type ParseOptions } from './parse.ts';
+export { flagValue, type HelpRequested, type ParsedFlags, parseFlags, type ParseOptions, scanFlags } from './parse.ts';
 export {
   bool,
   duration,

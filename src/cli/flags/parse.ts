@@ -43,15 +43,48 @@ export function parseFlags<const Specs extends FlagSpecs>(
   argv: readonly string[],
   options: ParseOptions = {},
 ): ParsedFlags<Specs> | HelpRequested {
-  const parser = new Parser(indexFlags(specs), argv);
-  const isHelp = parser.run(options.interspersed ?? true);
-  return isHelp ? { kind: 'help' } : parser.result(specs);
+  const { assignments, stop, ...positional } = scanFlags(specs, argv, options);
+  const given = new Map<string, unknown>();
+  for (const { flag, text } of assignments) given.set(flag.key, flagValue(flag, text, given.get(flag.key)));
+  if (stop === 'help') return { kind: 'help' };
+  if (stop !== undefined) throw stop;
+  return { kind: 'parsed', values: valuesOf(specs, given), given: new Set(given.keys()), ...positional };
 }
 
-class Parser {
+/**
+ * Converts the text of a flag to its value.
+ * @param earlier the value so far, if the flag is repeated
+ * @throws {FlagError}
+ */
+export function flagValue({ name, spec }: NamedFlag, text: string, earlier: unknown): unknown {
+  try {
+    const value = spec.parse(text);
+    return earlier !== undefined && spec.join ? spec.join(earlier, value) : value;
+  } catch (cause) {
+    throw FlagError.argumentInvalid(name, spec.short, text, cause);
+  }
+}
+
+interface Assignment {
+  readonly flag: NamedFlag;
+  readonly text: string;
+}
+
+/** A command line whose flags are separated from its arguments, but not yet converted. */
+interface ScannedFlags extends Pick<ParsedFlags<FlagSpecs>, 'args' | 'argsBeforeDash'> {
+  readonly assignments: readonly Assignment[];
+  /** What ended the scan early. It is not thrown, because pflag reports an invalid value before it first. */
+  readonly stop: FlagError | 'help' | undefined;
+}
+
+/** The first step of `parseFlags`: resolves pflag's spellings to pairs of flag and text. */
+export const scanFlags = (specs: FlagSpecs, argv: readonly string[], options: ParseOptions = {}): ScannedFlags =>
+  new Scanner(indexFlags(specs), argv).scan(options.interspersed ?? true);
+
+class Scanner {
   readonly #flags: FlagIndex;
   readonly #rest: string[];
-  readonly #given = new Map<string, unknown>();
+  readonly #assignments: Assignment[] = [];
   readonly #args: string[] = [];
   #argsBeforeDash: number | undefined;
 
@@ -60,8 +93,19 @@ class Parser {
     this.#rest = [...argv];
   }
 
+  scan(interspersed: boolean): ScannedFlags {
+    let stop: ScannedFlags['stop'];
+    try {
+      if (this.#run(interspersed)) stop = 'help';
+    } catch (error) {
+      if (!(error instanceof FlagError)) throw error;
+      stop = error;
+    }
+    return { assignments: this.#assignments, args: this.#args, argsBeforeDash: this.#argsBeforeDash, stop };
+  }
+
   /** Returns whether help was requested. */
-  run(interspersed: boolean): boolean {
+  #run(interspersed: boolean): boolean {
     for (let word = this.#rest.shift(); word !== undefined; word = this.#rest.shift()) {
       if (word === '--') {
         this.#argsBeforeDash = this.#args.length;
@@ -127,25 +171,8 @@ class Parser {
     return '';
   }
 
-  #set({ key, name, spec }: NamedFlag, text: string): void {
-    let value: unknown;
-    try {
-      value = spec.parse(text);
-    } catch (cause) {
-      throw FlagError.argumentInvalid(name, spec.short, text, cause);
-    }
-    const joined = this.#given.has(key) ? spec.join?.(this.#given.get(key), value) : undefined;
-    this.#given.set(key, joined ?? value);
-  }
-
-  result<Specs extends FlagSpecs>(specs: Specs): ParsedFlags<Specs> {
-    return {
-      kind: 'parsed',
-      values: valuesOf(specs, this.#given),
-      given: new Set(this.#given.keys()),
-      args: this.#args,
-      argsBeforeDash: this.#argsBeforeDash,
-    };
+  #set(flag: NamedFlag, text: string): void {
+    this.#assignments.push({ flag, text });
   }
 }
 

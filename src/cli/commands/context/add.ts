@@ -6,8 +6,9 @@ import { besideFlags, type Connection, connectionFlags, textFlags } from '../../
 import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { badArgs } from '../../errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { badArgs, CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { bool, flagName, type FlagValues, string } from '../../flags/index.ts';
 import { connectionSpecs } from '../../globals.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables, sources } from './source.ts';
 
@@ -15,7 +16,7 @@ const flags = {
   ...connectionSpecs,
   from: string('', `take the connection from here (${sources.join(', ')})`, { values: sources }),
   discover: bool(false, 'ask the cluster for the endpoints of all its members'),
-  protected: bool(false, 'let commands that change something ask for the name of the context'),
+  protected: bool(false, 'require confirmation for writes; kept on replacement unless --protected=false'),
 } as const;
 
 interface Options {
@@ -27,7 +28,8 @@ interface Options {
   /** The connection flags on the command line. */
   readonly typed: Connection;
   readonly discover: boolean;
-  readonly isProtected: boolean;
+  /** Undefined keeps the protection of an existing context. */
+  readonly protect: boolean | undefined;
 }
 
 function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
@@ -40,29 +42,32 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (text !== undefined && from !== 'alias') throw badArgs(`--from=${from} takes no text`);
   const typed = connectionFlags.filter((flag) => given.has(flag));
   const empty = textFlags.find((flag) => given.has(flag) && values[flag] === '');
-  if (empty !== undefined) throw badArgs(`empty string is passed to --${empty} option`);
+  if (empty !== undefined) throw badArgs(`empty string is passed to --${flagName(empty)} option`);
+  if (values.endpoints.length === 0) throw badArgs('empty string is passed to --endpoints option');
+  if (given.has('context')) throw badArgs('context add takes the name as an argument, not --context');
   return {
     name,
     text,
     from,
     typed: Object.fromEntries(typed.map((flag) => [flag, values[flag]])),
     discover: values.discover,
-    isProtected: values.protected,
+    protect: given.has('protected') ? values.protected : undefined,
   };
 }
 
-async function run(context: Context, { name, text, from, typed, discover, isProtected }: Options, root: string) {
+async function run(context: Context, options: Options, root: string): Promise<void> {
+  const { name, typed, discover, protect } = options;
   const { io, settings } = context;
   const store = new ContextStore(io);
-  const exists = store.has(name);
-  const given = await connectionFrom(context, from, text, typed, root);
+  if (store.has(name)) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
+  const given = await connectionFrom(context, store, options, root);
   const whole = { ...besideFlags(given, (flag) => typed[flag] !== undefined), ...typed };
   const named = (whole.endpoints ?? whole.discoverySrv) ? whole : { endpoints: flags.endpoints.default, ...whole };
   const connection = completed(named, '.', io.env['HOME'] ?? '');
   const stored = discover ? await withMembers(context, connection) : connection;
   warnOfFiles(context, connection);
-  if (exists) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
-  store.write({ name, isProtected, connection: stored });
+  const isProtected = await store.write(name, stored, protect);
+  if (isProtected && protect === undefined) context.inform(`${name} stays protected; --protected=false changes that`);
   const hosts = hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']);
   context.print.outcome(`Context ${name}: ${hosts}\n`, { context: name, hosts });
   if (store.current !== name) context.inform(`etcdctl context use ${name} makes it the current one`);
@@ -70,14 +75,14 @@ async function run(context: Context, { name, text, from, typed, discover, isProt
 
 async function connectionFrom(
   context: Context,
-  from: string,
-  text: string | undefined,
-  typed: Connection,
+  store: ContextStore,
+  { name, from, text, typed, protect }: Options,
   root: string,
 ): Promise<Connection> {
   if (from === 'alias') return connectionOfText(context, text);
   const variables = connectionOfVariables(context.io);
   const isGiven = Object.keys({ ...variables, ...typed }).length > 0;
+  if (from === '' && !isGiven && protect !== undefined && store.has(name)) return store.read(name).context.connection;
   return from === 'flags' || (from === '' && isGiven) ? variables : connectionOfNode(from, root);
 }
 
@@ -85,6 +90,7 @@ async function connectionFrom(
 async function withMembers(context: Context, connection: Connection): Promise<Connection> {
   const { discoverMembers } = await import('../../contexts/discover.ts');
   const endpoints = await discoverMembers(context, connection);
+  if (endpoints.length === 0) throw new CliError(ExitCode.Error, 'no voting member has a client URL');
   return { ...besideFlags(connection, (flag) => flag === 'endpoints'), endpoints };
 }
 
@@ -107,12 +113,13 @@ export const addCommand = (root = ''): AnyCommand =>
     usage: '<name> [alias] [flags that say how to connect]',
     long: `Add a context, or replace one: a name for the endpoints and certificates of a cluster.
 
-  etcdctl context add prod --endpoints=10.0.0.1:2379,10.0.0.2:2379 --cacert=ca.crt --cert=client.crt --key=client.key
-  etcdctl context add prod --from=kubeadm --discover
-  etcdctl context add prod 'alias etcdctl="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'
-
 Without flags and ETCDCTL_ variables it takes the certificates of the Kubernetes control plane on this
 machine. An alias is read, not run; --from=alias reads it from stdin.`,
+    examples: [
+      'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
+      'etcdctl context add prod --from=kubeadm --discover --protected',
+      `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
+    ],
     flags,
     offline: true,
     prints: () => ['outcome'],

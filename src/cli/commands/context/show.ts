@@ -3,18 +3,19 @@ import { ContextStore } from '../../contexts/store.ts';
 import { defineCommand } from '../../command.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
+import { globalFlags } from '../../globals.ts';
 import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '[name]',
   long: 'Show what a context says, by default the current one. Secrets are masked.',
-  flags: {},
+  flags: { context: globalFlags.context },
   completions: 'contexts',
   offline: true,
   prints: () => ['contextShow'],
-  options: (_flags, { args }) => {
+  options: (flags, { args }) => {
     if (args.length > 1) throw badArgs('context show takes the name of one context');
-    return args[0];
+    return args[0] ?? (flags.context || undefined);
   },
   run: async (context, typed) => {
     const store = new ContextStore(context.io);

@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, connectionFlags } from '../../contexts/connection.ts';
 import { isLayout, presentLayouts, layoutConnection } from '../../contexts/layouts.ts';
 import { readPastedText } from '../../contexts/pasted-text.ts';
 import type { Context } from '../../context.ts';
-import { readEnvironment } from '../../environment.ts';
+import { readEnvironment, variableName } from '../../environment.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { globalFlags } from '../../globals.ts';
@@ -13,7 +14,10 @@ export const sources = ['alias', 'flags', 'k3s', 'kubeadm', 'kubespray', 'opensh
 
 /** Returns the connection that the variables give. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
-  const { values } = readEnvironment(env, globalFlags, new Map());
+  const { values, fatal } = readEnvironment(env, globalFlags, new Map());
+  const invalid = connectionFlags.find((flag) => env[variableName(flag)] && !values.has(flag));
+  if (invalid !== undefined)
+    throw new CliError(ExitCode.Error, fatal ?? `${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
 
@@ -46,16 +50,29 @@ export function connectionOfNode(from: string, root: string): Connection {
 export async function connectionOfText(context: Context, text: string | undefined): Promise<Connection> {
   const { io } = context;
   const bytes = text === undefined || text === '-' ? await pasted(io) : Buffer.from(text);
-  const { connection, left } = readPastedText(bytes, io.env);
-  for (const part of left) context.note(`Not taken over: ${part}`);
+  const { connection, left, wrapper } = readPastedText(bytes, io.env);
+  if (Object.keys(connection).length === 0) {
+    throw new CliError(ExitCode.Error, 'the text says nothing about a connection of etcdctl');
+  }
+  const skipped = (part: string): void => context.note(`Not taken over: ${part}`);
+  if (wrapper !== undefined) skipped(`${wrapper}: the endpoints and files must be reachable from this machine`);
+  left.forEach(skipped);
+  const inherited = connectionFlags.filter((flag) => io.env[variableName(flag)] && connection[flag] === undefined);
+  for (const flag of inherited) skipped(`${variableName(flag)}, which is set in the environment but not in the text`);
   return connection;
 }
+
+/** An empty line that more input follows within this time is part of the pasted text. */
+const PASTE_PAUSE_MS = 300;
 
 async function pasted({ stdin, stderr }: Context['io']): Promise<Buffer> {
   if (!stdin.isTty) return Buffer.from(await readAll(stdin));
   stderr.write('Paste the alias, or a command line with its flags. An empty line ends it.\n');
   const lines = new LineReader(stdin);
   let text = '';
-  for (let line = await lines.next(); line?.trim(); line = await lines.next()) text += `${line}\n`;
+  for (let line = await lines.next(); line !== undefined; ) {
+    text += `${line}\n`;
+    line = await (line.trim() === '' ? Promise.race([lines.next(), sleep(PASTE_PAUSE_MS, undefined)]) : lines.next());
+  }
   return Buffer.from(text);
 }

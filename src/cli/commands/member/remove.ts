@@ -23,7 +23,8 @@ export const command = defineCommand({
   options: (_flags, invocation) => only(invocation, 'member ID is not provided'),
   run: async (context, text) => {
     const found = await findMember(context, text, memberIdArgument);
-    await confirmRemoval(context, found);
+    // Go's etcdctl accepts an ID without a question, and scripts for it also run on terminals.
+    if (!/^[\da-f]+$/i.test(text) || context.settings.context?.isProtected) await confirmRemoval(context, found);
     const { cluster } = await context.client();
     context.print.memberRemove(found.id, await cluster.memberRemove({ ID: found.id }, context.freshBounds()));
   },

@@ -64,6 +64,11 @@ describe('a member is named', () => {
 
 describe('member remove on a terminal', () => {
   const three = members.slice(0, 3);
+  it('does not ask about an ID', async () => {
+    const client = fakeClient({ cluster: { memberList: { members: [{ ID: 0xe5n, name: 'm' }] }, memberRemove: {} } });
+    expect(await runCli(['member', 'remove', 'e5'], client, { tty: true })).toMatchObject({ code: 0, err: '' });
+  });
+
   it.each([
     ['m1', { status: {} }, 'm1 of m1, a1, cafe is healthy. Remove it? [y/N] '],
     ['m1', { status: notReady }, 'm1 of m1, a1, cafe does not answer. Remove it? [y/N] '],

@@ -1,10 +1,24 @@
-import { describe, expect, it } from 'vitest';
+import { Readable } from 'node:stream';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/grpc/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient } from '../../../support/fake-client.ts';
+import { Home } from '../../../support/home.ts';
+
+/** Runs del on a terminal, confirms the context, and returns what follows that question. */
+async function inProtected(argv: readonly string[], client: FakeClient, answer: string) {
+  const home = new Home();
+  onTestFinished(() => home.remove());
+  home.write('prod', { endpoints: ['127.0.0.1:2379'], protected: true });
+  const io = fakeIo({ tty: true, env: home.env });
+  const lines = Readable.from([utf8('prod\n'), utf8(answer)])[Symbol.asyncIterator]();
+  const stdin = { ...io.stdin, [Symbol.asyncIterator]: () => lines };
+  const run = await runCli(['del', '--context=prod', ...argv], client, { io: { ...io, stdin } });
+  return { ...run, err: run.err.replace(/^prod: .*\n(This context.*\nType prod to go on: )?/, '') };
+}
 
 describe('put', () => {
   it.each([
@@ -86,18 +100,23 @@ describe('del', () => {
     client.verify();
   });
 
+  it.each(['--prefix', '--from-key'])('%s does not ask on a terminal', async (flag) => {
+    const client = fakeClient({ kv: { deleteRange: { deleted: 3n } } });
+    expect(await runCli(['del', '', flag], client, { tty: true })).toMatchObject({ code: 0, out: '3\n', err: '' });
+  });
+
   const ask = 'This deletes 348 keys';
   it.each([
-    [['/r/', '--prefix'], 'y\n', `${ask} under "/r/" on 127.0.0.1. Go on? [y/N] `],
-    [['a', '--from-key'], 'yes\n', `${ask} from "a" to the last key on 127.0.0.1. Go on? [y/N] `],
-    [['a', 'c'], 'y\n', `${ask} from "a" to before "c" on 127.0.0.1. Go on? [y/N] `],
-    [['', '--prefix'], '348\n', `${ask} of the whole store on 127.0.0.1.\nType 348 to go on: `],
+    [['/r/', '--prefix'], 'y\n', `${ask} under "/r/" on prod. Go on? [y/N] `],
+    [['a', '--from-key'], 'yes\n', `${ask} from "a" to the last key on prod. Go on? [y/N] `],
+    [['a', 'c'], 'y\n', `${ask} from "a" to before "c" on prod. Go on? [y/N] `],
+    [['', '--prefix'], '348\n', `${ask} of the whole store on prod.\nType 348 to go on: `],
     [['a', 'c', '--range'], '', ''],
     [['/r/', '--prefix', '--yes'], '', ''],
     [['one'], '', ''],
-  ])('asks on a terminal before a range is deleted: %j', async (argv, stdin, err) => {
+  ])('asks in a protected context before a range is deleted: %j', async (argv, stdin, err) => {
     const client = fakeClient({ kv: { range: { count: 348n }, deleteRange: { deleted: 348n } } });
-    const run = await runCli(['del', ...argv], client, { tty: true, stdin });
+    const run = await inProtected(argv, client, stdin);
     expect(run).toMatchObject({ code: 0, out: '348\n', err });
   });
 
@@ -107,7 +126,7 @@ describe('del', () => {
     [['', '--from-key'], 'y\n'],
   ])('deletes nothing without consent: %j, %j', async (argv, stdin) => {
     const client = fakeClient({ kv: { range: { count: 348n } } });
-    const run = await runCli(['del', ...argv], client, { tty: true, stdin });
+    const run = await inProtected(argv, client, stdin);
     expect(run).toMatchObject({ code: 1, out: '', err: expect.stringContaining('not confirmed: nothing was done') });
     client.verify();
   });
@@ -115,7 +134,7 @@ describe('del', () => {
   it('asks without a number if the user may not read the keys', async () => {
     const denied = new ClientError('rpc', 'etcdserver: permission denied', { code: StatusCode.PermissionDenied });
     const client = fakeClient({ kv: { range: denied, deleteRange: { deleted: 3n } } });
-    const run = await runCli(['del', 'k', '--prefix'], client, { tty: true, stdin: 'y\n' });
+    const run = await inProtected(['k', '--prefix'], client, 'y\n');
     expect(run).toMatchObject({ code: 0, err: expect.stringContaining('This deletes all keys under "k" on') });
   });
 

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../../support/fake-io.ts';
-import { Home } from '../../../../support/home.ts';
+import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
+import type { FakeIoOptions } from '../../../support/fake-io.ts';
+import { Home } from '../../../support/home.ts';
 
 let home: Home;
 beforeEach(() => {
@@ -76,7 +76,7 @@ describe('context add', () => {
     ]);
     expect(code).toBe(0);
     expect(err).toMatch(
-      /^Not taken over: docker exec etcd: this etcdctl .*\nWarning: open \/no\/ca.crt: no such file or directory\n$/,
+      /^Not taken over: docker: the endpoints .*\nWarning: open \/no\/ca.crt: no such file or directory\n$/,
     );
   });
 
@@ -117,7 +117,7 @@ describe('context add', () => {
     ],
     [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no text'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],
-    [['add', 'a/b', '--endpoints=x'], 128, expect.stringContaining('not "a/b"')],
+    [['add', 'a/b', '--endpoints=x'], 128, expect.stringContaining('invalid context name "a/b"')],
     [['ls', 'x'], 128, 'context ls takes no arguments'],
     [['use'], 128, 'context use takes the name of a context'],
     [['rm'], 128, 'context rm takes the name of a context'],

@@ -1,0 +1,80 @@
+/** Shell texts that all run etcdctl with the same connection. */
+export const pastedConnection = { endpoints: ['127.0.0.2:1', '[::1]:2'], cacert: '/p/ca', cert: '/p/c', key: '/p/k' };
+
+const urls = pastedConnection.endpoints.join(',');
+const to = `--endpoints=${urls}`;
+const tls = '--cacert=/p/ca --cert=/p/c --key=/p/k';
+const all = `${to} ${tls}`;
+const variable = `ETCDCTL_ENDPOINTS=${urls}`;
+const variables = `${variable} ETCDCTL_CACERT=/p/ca ETCDCTL_CERT=/p/c ETCDCTL_KEY=/p/k`;
+const other = 'ETCDCTL_ENDPOINTS=127.0.0.9:9';
+
+/** Each has a name, the text, and what its user types afterwards if the text does not run etcdctl itself. */
+export const pastedForms: readonly (readonly [name: string, text: string, use?: string])[] = [
+  ['a command line', `etcdctl ${all} get a`],
+  ['flags after the command', `etcdctl lease timetolive 1 --keys ${all}`],
+  ['separate values', `etcdctl ${all.replaceAll('=', ' ')}`],
+  ['continued lines', `etcdctl \\\n ${to} \\\n ${tls}`],
+  ['a continuation within a word', `etcdctl ${all.replace('/p/ca', '/p/\\\nca')}`],
+  ['--endpoints twice', `etcdctl --endpoints=127.0.0.2:1 --endpoints '[::1]:2' ${tls}`],
+  ['--cacert twice', `etcdctl --cacert=/other ${all}`],
+  ['arguments after --', `etcdctl ${all} put -- a --user=b`],
+  ['all kinds of quotes', `etcdctl "${to}" '--cacert'=/p/ca --cert=$'/p/\\x63' --key=\\/p/"k"`],
+  ['redirections', `etcdctl ${to} 2>&1 </dev/null ${tls} | cat`],
+  ['flags in a variable', `F="${all}"\netcdctl $F member list`],
+  ['separate values in a variable', `F="${tls.replaceAll('=', '\n\t')}"\netcdctl \${F} ${to}`],
+  ['an appended variable', `F=${to}; F+=" ${tls}"; etcdctl $F`],
+  ['an empty variable', `S=; $S etcdctl ${all}`],
+  ['a command in a variable', `C="etcdctl ${tls}"\n$C ${to}`],
+  ['an unused command in a variable', `C="etcdctl ${all}"`, '$C'],
+  ['a program in a variable', `C=etcdctl\n"$C" ${all}`],
+  ['an array', `A=(${to}); A+=(${tls}); etcdctl "\${A[@]}"`],
+  ['a declared array', `declare -a A=(${all}); etcdctl \${A[*]}`],
+  ['array elements', `A=(/p/ca /p/c /p/k); etcdctl ${to} --cacert=$A --cert=\${A[1]} --key="\${A[2]}"`],
+  ['defaults', `E=; K=k; etcdctl ${to} --cacert=\${E:-/p/ca} --cert=/p/c\${E-x} --key=\${N-/p}/\${K:-x}`],
+  ['an assigned default', `: \${U:=${urls}}; etcdctl --endpoints=\${U:?} ${tls}`],
+  ['an alternative value', `T=1; E=; etcdctl ${to} \${T:+${tls}} \${E:+--user=x}`],
+  ['variables before the command', `${variables} etcdctl`],
+  ['variables of another command', `ETCDCTL_USER=x true; etcdctl ${all}`],
+  ['a prefix that arguments do not see', `U=${urls}; U=x etcdctl --endpoints=$U ${tls}`],
+  ['env', `env ${variables} etcdctl`],
+  ['env -i', `export ${other}; env -i PATH=$PATH ${variables} etcdctl`],
+  ['timeout', `export ${variable}; time timeout 60 etcdctl ${tls}`],
+  ['export lines', `export ${variables}`, 'etcdctl'],
+  ['a later export', `${variable}; export ETCDCTL_ENDPOINTS; etcdctl ${tls}`],
+  ['a changed export', `export ${other}; ${variable}; etcdctl ${tls}`],
+  ['declare -x', `declare -x ${variable}; readonly F="${tls}"; etcdctl $F`],
+  ['set -a', `set -ea; ${variable}; set +a; etcdctl ${tls}`],
+  ['allexport', `set -o allexport; set -e; ${variable}; etcdctl ${tls}`],
+  ['unset', `export ETCDCTL_USER=x; unset ETCDCTL_USER; etcdctl ${all}`],
+  ['exports joined by &&', `A=1 && export B=2 && export ${variable}\netcdctl ${tls}`],
+  ['subshells', `export ${variable}; (${other}); ${other} | true; ${other} &\netcdctl ${tls}`],
+  ['a group', `{ export ${variable}; } >/dev/null; etcdctl ${tls}`],
+  ['a condition', `if command -v etcdctl; then export ${variable}; etcdctl ${tls}; fi`],
+  ['a loop', `for k in a b; do etcdctl ${all} get /$k; done`],
+  ['a command substitution', `R=$(etcdctl ${all} get a)`],
+  ['eval', `F='${tls}'; eval "export ${variable}"; eval 'etcdctl $F'`],
+  ['sh -c', `export ${variable}; sh -c 'etcdctl "$@"' sh ${tls}`],
+  ['sh -c beside an alias', `alias etcdctl="sh -c 'etcdctl ${all}'"`, 'etcdctl'],
+  ['an alias', `alias l=ls e='etcdctl ${all}'`, 'e'],
+  ['an alias that ends with etcdctl', `alias e='${variables} etcdctl'`, 'e'],
+  ['an export after the alias', `alias e='etcdctl ${tls}'\nexport ${variable}`, 'e'],
+  ['an alias and its use', `alias etcdctl='etcdctl ${tls}'\netcdctl ${to} put a 'b; c'\netcdctl ${to}`],
+  ['an alias of an alias', `alias a='etcdctl ${tls}'\nalias e='a ${to}'`, 'e'],
+  ['an alias that expands late', `U=x; alias e='etcdctl --endpoints=$U ${tls}'; U=${urls}`, 'e'],
+  ['an alias that expands early', `U=${urls}; alias e="etcdctl --endpoints=$U ${tls}"; U=x`, 'e'],
+  ['a function', `export ${variable}\netcdctl() { command etcdctl ${tls} "$@"; }; export -f etcdctl`, 'etcdctl'],
+  ['a function with a parameter', `e() { etcdctl ${all} get "$1"; }`, 'e a'],
+  ['a function and its use', `function e { local u=$1; shift; etcdctl --endpoints=$u "$@"; }\ne ${urls} ${tls}`],
+  ['a local variable', `U=${urls}; f() { local U=x; declare -g F="${tls}"; }; f; etcdctl --endpoints=$U $F`],
+  ['a function that exports', `use() { export ${variables}; }`, 'use; etcdctl'],
+  ['a here-document', `cat >rc <<END\nalias e='etcdctl ${to} \\\\\n ${tls}'\nEND`, '. ./rc\ne'],
+  [
+    'an expanded here-document',
+    `U=${urls}; cat >rc <<END\ne() { etcdctl --endpoints=$U \\\\\n ${tls} "\\$@"; }\nEND`,
+    '. ./rc\ne',
+  ],
+  ['a quoted here-document', `tee rc <<'END'\nU=${urls}\nalias e="etcdctl --endpoints=$U ${tls}"\nEND`, '. ./rc\ne'],
+  ['echo to a file', `echo "alias e='etcdctl ${all}'" >rc`, '. ./rc\ne'],
+  ['other mentions', `export ${variable}; type etcdctl; echo etcdctl --key=x; etcdctl ${tls} # --user=x`],
+];
