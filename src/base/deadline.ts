@@ -1,3 +1,6 @@
+/** The longest delay that setTimeout accepts, about 25 days. It fires immediately for longer ones. */
+export const MAX_TIMER_MS = 2_147_483_647;
+
 /** A point in time on the monotonic clock by which something must be done. */
 export class Deadline {
   static readonly never = new Deadline(Number.POSITIVE_INFINITY);

@@ -17,7 +17,7 @@ export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } from './clock.ts';
 export { crc32c, crc32cRange } from './crc32c.ts';
 export { Crc32cStream } from './crc32c-stream.ts';
-export { Deadline } from './deadline.ts';
+export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 export {

@@ -1,4 +1,5 @@
 import type { Deadline } from '../base/index.ts';
+import type { Method } from '../grpc/index.ts';
 import type { ClientError } from './errors.ts';
 import type * as pb from '../wire/index.ts';
 import type { Init } from '../wire/index.ts';
@@ -115,8 +116,28 @@ export interface WatchUpdate {
   /** The text that etcd's Go client uses, e.g. `etcdserver: mvcc: required revision has been compacted`. */
   readonly cancelReason: string;
   readonly isProgressNotify: boolean;
+  /** Set when `endOnRestore` ended the watch. */
+  readonly isRestored?: boolean;
   /** Set when a failed call ended the watch: the error, with its explanations. */
   readonly error?: ClientError;
+}
+
+export interface WatchOptions extends CallBounds {
+  /** Yield the response that confirms the creation of the watch. */
+  readonly yieldCreated?: boolean;
+  /** Yield that response each time the watch resumes, for a caller who then reads the keys again. */
+  readonly yieldResumed?: boolean;
+  /**
+   * End with an update that has `isRestored` if the watch resumes in a cluster that was restored or wiped. By default the
+   * client warns, and the watch waits for its revision as in Go's client.
+   */
+  readonly endOnRestore?: boolean;
+  /** The header of the read that the watch continues, to detect a restore between the two. */
+  readonly readAt?: pb.ResponseHeader | undefined;
+  /** Throw ClientError if there is no update by then. With this option, the caller must end the watch by its signal. */
+  readonly firstUpdateBy?: Deadline;
+  /** Called when the server has created the watch on a stream, and when that stream has ended. */
+  readonly onConnection?: (isConnected: boolean) => void;
 }
 
 export interface WatchApi {
@@ -125,7 +146,7 @@ export interface WatchApi {
    * revision after the last delivered one, so no event is skipped, repeated or reordered. The response that confirms
    * the creation of the watch is yielded only if `yieldCreated` is set.
    */
-  watch(spec: WatchSpec, bounds?: CallBounds & { readonly yieldCreated?: boolean }): AsyncIterable<WatchUpdate>;
+  watch(spec: WatchSpec, options?: WatchOptions): AsyncIterable<WatchUpdate>;
   /** Requests a progress notification. Every open watch of this client yields it. */
   requestProgress(): void;
 }
@@ -140,6 +161,10 @@ export interface Client {
   readonly auth: AuthApi;
   /** The endpoints as configured (or as found by discovery). */
   readonly endpoints: readonly string[];
+  /** Calls any unary method. @throws ClientError */
+  unary<Res>(method: Method<unknown, Res>, request: unknown, bounds: CallBounds): Promise<Res>;
+  /** The current auth token; empty if there is none. */
+  authToken(): string;
   /** Cancels every call and closes all connections, so that the process can exit. */
   close(): void;
 }

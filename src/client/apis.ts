@@ -1,25 +1,12 @@
-import type { LeaseKeepAliveResponse, RangeRequest, RangeStreamResponse } from '../wire/index.ts';
+import type { RangeRequest, RangeStreamResponse } from '../wire/index.ts';
 import type { Init } from '../wire/index.ts';
-import type {
-  CallBounds,
-  Client,
-  KeepAliveBounds,
-  KvApi,
-  LeaseApi,
-  MaintenanceApi,
-  WatchApi,
-  WatchSpec,
-  WatchUpdate,
-} from './api.ts';
+import type { CallBounds, Client, KvApi, LeaseApi, MaintenanceApi, WatchApi } from './api.ts';
 import { Callable, type Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
 import { etcd3Clients, type Etcd3Clients, etcd3Streams } from './etcd3-clients.ts';
 import { StreamRetryPolicy } from './stream-retry-policy.ts';
 import { readStream } from './server-stream.ts';
-import type { WatchOptions } from './watch/index.ts';
-
-/** With this metadata, the server cancels the stream when its member loses the leader. */
-const NEEDS_LEADER = { hasleader: 'true' };
+import type { LastingStreams, StreamSettings } from './lasting-streams.ts';
 
 /** The dependencies of the API objects. */
 interface Parts {
@@ -27,15 +14,22 @@ interface Parts {
   readonly callable: Callable;
   readonly fail: Fail;
   readonly etcd3: Etcd3Clients;
+  readonly streams: () => Promise<LastingStreams>;
 }
 
 export function makeApis(
   caller: Caller,
   fail: Fail,
+  settings: StreamSettings = {},
 ): Pick<Client, 'kv' | 'lease' | 'watch' | 'cluster' | 'maintenance' | 'auth'> {
   const callable = new Callable(caller, fail);
   const etcd3 = etcd3Clients(callable);
-  const parts = { caller, callable, fail, etcd3 };
+  let loading: Promise<LastingStreams> | undefined;
+  const streams = (): Promise<LastingStreams> =>
+    (loading ??= import('./lasting-streams.ts').then(
+      (module) => new module.LastingStreams(caller, callable, fail, settings),
+    ));
+  const parts = { caller, callable, fail, etcd3, streams };
   return {
     kv: kvApi(parts),
     lease: leaseApi(parts),
@@ -79,57 +73,30 @@ function maintenanceApi({ caller, callable, fail, etcd3 }: Parts): MaintenanceAp
   };
 }
 
-function leaseApi({ caller, callable, fail, etcd3 }: Parts): LeaseApi {
-  const source = (isLasting: boolean, metadata = {}) => ({
-    open: (bounds: CallBounds) => etcd3Streams.keepAlive(callable.forStream(bounds, metadata)),
-    recovery: new StreamRetryPolicy(caller, isLasting),
-    fail,
-  });
-  async function* keepAlive(
-    id: bigint,
-    bounds: KeepAliveBounds = {},
-  ): AsyncGenerator<LeaseKeepAliveResponse, undefined, undefined> {
-    const module = await import('./lease-keepalive.ts');
-    yield* module.keepAlive(id, source(true, NEEDS_LEADER), bounds);
-  }
+function leaseApi({ caller, callable, fail, etcd3, streams }: Parts): LeaseApi {
+  const open = (limits: CallBounds) => etcd3Streams.keepAlive(callable.forStream(limits));
   return {
     ...etcd3.lease,
-    keepAlive,
+    async *keepAlive(id, bounds = {}) {
+      yield* (await streams()).keepAlive(id, bounds);
+    },
     keepAliveOnce: async (id, bounds = {}) => {
-      const module = await import('./lease-keepalive-once.ts');
-      return module.keepAliveOnce(id, source(false), bounds);
+      const { keepAliveOnce } = await import('./lease-keepalive-once.ts');
+      const responded = caller.expectResponse(caller.currentNode, bounds.deadline?.remainingMs());
+      return keepAliveOnce(id, { open, recovery: new StreamRetryPolicy(caller, false), fail }, bounds).finally(
+        responded,
+      );
     },
   };
 }
 
-function watchApi({ caller, callable, fail }: Parts): WatchApi {
-  const open = new Set<{ requestProgress(): void }>();
-  async function* watch(
-    spec: WatchSpec,
-    options: WatchOptions = {},
-  ): AsyncGenerator<WatchUpdate, undefined, undefined> {
-    const { Watcher } = await import('./watch/index.ts');
-    const source = {
-      open: (bounds: CallBounds) => etcd3Streams.watch(callable.forStream(bounds, NEEDS_LEADER)),
-      recovery: new StreamRetryPolicy(caller, true),
-      fail,
-    };
-    const watcher = new Watcher(spec, source, options);
-    open.add(watcher);
-    try {
-      for await (const update of watcher.updates()) {
-        // The caller closed the client, so the watch ends without a cancellation update.
-        if (caller.isClosed) return;
-        yield update;
-      }
-    } finally {
-      open.delete(watcher);
-    }
-  }
+function watchApi({ streams }: Parts): WatchApi {
+  let loaded: LastingStreams | undefined;
   return {
-    watch,
-    requestProgress: () => {
-      for (const watcher of open) watcher.requestProgress();
+    async *watch(spec, options = {}) {
+      loaded = await streams();
+      yield* loaded.watch(spec, options);
     },
+    requestProgress: () => loaded?.requestProgress(),
   };
 }

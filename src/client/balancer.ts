@@ -95,6 +95,12 @@ export class Balancer {
     if (this.next === node) this.#turn = (this.#turn + 1) % this.nodes.length;
   }
 
+  /** Gives up the connection of `node`, and continues with `replacement`. */
+  replace(node: Node, replacement: Node): void {
+    this.#turn = this.nodes.indexOf(replacement);
+    node.link.retire();
+  }
+
   /** Reports that endpoints are connected but do not serve requests. */
   stalled(): void {
     this.#listener.roundFailed?.();

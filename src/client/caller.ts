@@ -1,18 +1,33 @@
+import { Deadline } from '../base/index.ts';
 import { type Call, GrpcError, type Metadata, type Method } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Balancer } from './balancer.ts';
 import type { Node } from './node.ts';
 import { jittered, pause } from './pause.ts';
-import { Attempts, isEndpointFault, isOldAuthRevision, isRepeatable, isStaleToken, lacksAgreement } from './retry.ts';
+import {
+  Attempts,
+  clientClosed,
+  isEndpointFault,
+  isOldAuthRevision,
+  isRepeatable,
+  isStaleToken,
+  lacksAgreement,
+} from './retry.ts';
 import type { Token } from './token.ts';
 
 /** etcd servers count requests by this client API version. */
 const API_VERSION = { 'client-api-version': '3.7' };
 /** A new token cannot fix a failed Authenticate call, so it never triggers a token renewal. */
 const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
+/** The server always checks the token of this call. */
+const RANGE = '/etcdserverpb.KV/Range';
 const ROUND_WAIT_MS = 25;
-/** Limits the retries of calls without a token: users or roles may change again before each next attempt. */
+/** Limits the retries after auth errors: users or roles may change again before each next attempt. */
 const MAX_AUTH_RETRIES = 5;
+/** A response is overdue after a quarter of the time that it may take, within these limits. */
+const MIN_OVERDUE_MS = 50;
+const MAX_OVERDUE_MS = 1000;
+const MAX_TOKEN_WAIT_MS = 10_000;
 
 /**
  * Makes calls to the endpoints that the balancer chooses. Adds the auth token and decides after a failure whether,
@@ -22,6 +37,9 @@ export class Caller {
   readonly #balancer: Balancer;
   readonly #token: Token;
   readonly #debug: (text: string) => void;
+  readonly #probed = new Set<Node>();
+  /** The simple token that was in use when a connection was lost, until a server accepts it again. */
+  #unconfirmedToken: string | undefined;
 
   constructor(balancer: Balancer, token: Token, debug: (text: string) => void) {
     this.#balancer = balancer;
@@ -31,21 +49,35 @@ export class Caller {
 
   async unary<Req, Res>(method: Method<Req, Res>, request: Req, bounds: CallBounds): Promise<Res> {
     const attempts = new Attempts(method.path, bounds);
+    const isSignIn = method.path === AUTHENTICATE;
+    const repeatable = isRepeatable(method.path);
     let renewals = 0;
     for (let attempt = 0; ; attempt++) {
       const node =
-        attempt === 0 && this.#mayGoAhead(method.path) ? this.#balancer.next : await this.#balancer.ready(bounds);
+        attempt === 0 && repeatable && this.#mayGoAhead()
+          ? this.#balancer.next
+          : await (isSignIn ? this.#balancer.ready(bounds) : this.ready(bounds));
+      if (this.isClosed) throw clientClosed();
+      const { token } = this;
+      // The server would reject Authenticate because of an expired token.
+      const metadata = isSignIn ? API_VERSION : this.metadata();
+      const responded = this.expectResponse(node, bounds.deadline?.remainingMs());
       try {
-        const response = await node.link.unary(method, request, { ...bounds, metadata: this.metadata() });
+        const response = await node.link.unary(method, request, { ...bounds, metadata, isRepeatable: repeatable });
+        responded();
         node.failure = undefined;
+        if (method.path === RANGE) this.#unconfirmedToken = undefined;
         return response;
       } catch (error) {
+        responded();
         if (!(error instanceof GrpcError)) throw error;
         this.#debug(`${method.path} at ${node.endpoint.text}, attempt ${attempt}: ${error.message}`);
-        if (method.path !== AUTHENTICATE && (await this.renewToken(error, renewals, bounds))) {
+        if (!isSignIn && (await this.renewToken(error, renewals, bounds, token))) {
           renewals += 1;
           continue;
         }
+        // The new token may expire too while the call waits for a member.
+        renewals = 0;
         this.failed(node, error);
         if (this.isClosed || !attempts.mayGoOnAfter(error, this.endpointCount)) throw error;
         // The server took seconds to answer this, and a call without a deadline may go on for minutes.
@@ -58,12 +90,37 @@ export class Caller {
 
   /** Returns a connected endpoint to open a stream on. @throws GrpcError when the bounds end first */
   ready(bounds: CallBounds): Promise<Node> {
-    return this.#balancer.ready(bounds);
+    return this.#isTokenUnconfirmed() ? this.#readyWithNewToken(bounds) : this.#balancer.ready(bounds);
+  }
+
+  /**
+   * Checks the connection whenever a response is overdue, and moves reads, watches and lease renewals to one that works.
+   * @returns the function to call when the wait has ended
+   */
+  expectResponse(node: Node, withinMs = Number.POSITIVE_INFINITY): () => void {
+    const overdueMs = Math.min(Math.max(Math.round(withinMs / 4), MIN_OVERDUE_MS), MAX_OVERDUE_MS);
+    const timer = setInterval(() => void this.#probe(node, overdueMs / 2), overdueMs).unref();
+    return () => clearInterval(timer);
+  }
+
+  get currentNode(): Node {
+    return this.#balancer.next;
+  }
+
+  get token(): string {
+    return this.#token.value;
+  }
+
+  get hasUser(): boolean {
+    return this.#token.isRenewable;
   }
 
   /** Opens a stream on a connected endpoint. The caller handles its errors and decides whether to retry. */
   open<Req, Res>(node: Node, method: Method<Req, Res>, bounds: CallBounds, metadata: Metadata): Call<Req, Res> {
-    return node.link.open(method, { ...bounds, metadata: { ...this.metadata(), ...metadata } });
+    if (this.isClosed) throw clientClosed();
+    // The bidirectional streams, Watch and LeaseKeepAlive, can continue on another connection.
+    const options = { ...bounds, metadata: { ...this.metadata(), ...metadata }, isRepeatable: method.requestStream };
+    return node.link.open(method, options);
   }
 
   /** Reports a failed call or stream. If the endpoint caused the failure, the next call uses another endpoint. */
@@ -85,17 +142,18 @@ export class Caller {
   }
 
   /**
-   * Renews the token if the error says that it is no longer valid, at most once per call.
+   * Renews the token if the error says that it is no longer valid.
+   * @param rejected the token that was sent, which another call may have replaced already
    * @returns whether to retry the call; the server has processed nothing of it
    * @throws GrpcError when the renewal fails
    */
-  async renewToken(error: GrpcError, renewals: number, bounds: CallBounds): Promise<boolean> {
+  async renewToken(error: GrpcError, renewals: number, bounds: CallBounds, rejected = this.token): Promise<boolean> {
     const token = this.#token;
     if (!token.isRenewable)
       return token.value === '' && isOldAuthRevision(error.details) && renewals < MAX_AUTH_RETRIES;
     const isStale = isStaleToken(error.details) || error.details === 'etcdserver: user name is empty';
-    if (!isStale || renewals > 0) return false;
-    await token.renew(bounds);
+    if (!isStale || renewals >= MAX_AUTH_RETRIES) return false;
+    if (token.value === rejected) await token.renew(bounds);
     return true;
   }
 
@@ -108,7 +166,37 @@ export class Caller {
    * With a single endpoint there is nothing to choose, so a repeatable request is sent without waiting for the
    * connection to be established.
    */
-  #mayGoAhead(path: string): boolean {
-    return !this.isClosed && this.#balancer.nodes.length === 1 && isRepeatable(path);
+  #mayGoAhead(): boolean {
+    return !this.isClosed && this.#balancer.nodes.length === 1 && !this.#isTokenUnconfirmed();
+  }
+
+  #isTokenUnconfirmed(): boolean {
+    if (!this.#balancer.next.isConnected && this.#token.hasLogIndex) this.#unconfirmedToken = this.token;
+    return this.#unconfirmedToken === this.token;
+  }
+
+  /**
+   * A restored cluster does not reject an old simple token: it blocks the call until its log reaches the token's index.
+   * So the user signs in again after a lost connection. That needs a quorum; without one, the old token is tried.
+   */
+  async #readyWithNewToken(bounds: CallBounds): Promise<Node> {
+    await this.#balancer.ready(bounds);
+    const waitMs = Math.min((bounds.deadline ?? Deadline.never).remainingMs() / 2, MAX_TOKEN_WAIT_MS);
+    if (this.#isTokenUnconfirmed()) {
+      await this.#token.renew({ ...bounds, deadline: Deadline.after(waitMs) }).catch(() => undefined);
+    }
+    return this.#balancer.ready(bounds);
+  }
+
+  async #probe(node: Node, graceMs: number): Promise<void> {
+    if (this.#probed.has(node) || !node.isConnected) return;
+    this.#probed.add(node);
+    try {
+      const { findReplacement } = await import('./liveness.ts');
+      const replacement = await findReplacement(node, this.#balancer.nodes, graceMs, this.metadata());
+      if (replacement !== undefined && !this.isClosed) this.#balancer.replace(node, replacement);
+    } finally {
+      this.#probed.delete(node);
+    }
   }
 }

@@ -13,11 +13,13 @@ export type {
   LeaseApi,
   MaintenanceApi,
   WatchApi,
+  WatchOptions,
   WatchSpec,
   WatchUpdate,
 } from './api.ts';
 export type { ClientConfig, Credentials, TlsFiles } from './config.ts';
 export { ClientError, type ClientErrorKind, type Explanation, explanationLines, type Obstacle } from './errors.ts';
 export { type ClientDeps, openClient } from './open.ts';
+export { pause, within } from './pause.ts';
 export { isRepeatable } from './retry.ts';
 export { RpcStream } from './rpc-stream.ts';

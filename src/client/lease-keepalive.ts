@@ -119,7 +119,7 @@ class Renewal {
         const sentAtMs = performance.now();
         // A failed write also fails the stream, and reading from it returns that error.
         stream.write({ ID: this.#id }).catch(() => undefined);
-        const answer = await this.#withPatience(next);
+        const answer = await this.#withTimeout(next);
         if (answer.done) return undefined;
         if (answer.value.TTL <= 0n) return 'gone';
         this.#take(answer.value, sentAtMs);
@@ -151,7 +151,7 @@ class Renewal {
   async #staysUntilNextRenewal(next: Promise<IteratorResult<LeaseKeepAliveResponse>>): Promise<boolean> {
     const over = new AbortController();
     const either = linkSignals(this.#bounds.signal, over.signal);
-    const due = pause(this.#answerTimeoutMs, { ...this.#bounds, signal: either.signal }).then(() => true);
+    const due = pause(this.#answerTimeoutMs, { ...this.#life, signal: either.signal }).then(() => true);
     const ended = next.then(
       ({ done }) => (done ? false : due),
       () => false,
@@ -161,7 +161,7 @@ class Renewal {
       over.abort();
       either.release();
     });
-    if (!stays) await pause(Math.min(REPLACEMENT_WAIT_MS, this.#answerTimeoutMs), this.#bounds);
+    if (!stays) await pause(Math.min(REPLACEMENT_WAIT_MS, this.#answerTimeoutMs), this.#life);
     return stays;
   }
 
@@ -169,8 +169,9 @@ class Renewal {
    * Waits for a response, but for a limited time: another stream can then still renew the lease if this
    * server hangs.
    */
-  async #withPatience<T>(answer: Promise<T>): Promise<T> {
+  async #withTimeout<T>(answer: Promise<T>): Promise<T> {
     const answerDeadline = Deadline.after(this.#answerTimeoutMs);
+    const responded = this.#source.expectResponse?.(this.#answerTimeoutMs);
     try {
       return await within(answer, {
         ...this.#bounds,
@@ -178,7 +179,11 @@ class Renewal {
       });
     } catch (error) {
       const isOurs = answerDeadline.hasPassed && !(this.#life.deadline?.hasPassed ?? false);
-      throw isOurs ? new GrpcError(StatusCode.Unavailable, 'the server did not answer in time') : error;
+      if (!isOurs) throw error;
+      this.#source.unanswered?.();
+      throw new GrpcError(StatusCode.Unavailable, 'the server did not answer in time');
+    } finally {
+      responded?.();
     }
   }
 }

@@ -3,7 +3,7 @@ import type { Channel } from '../grpc/index.ts';
 import type { Endpoint } from './endpoints.ts';
 
 /** The part of a gRPC channel that the client uses. */
-export type Link = Pick<Channel, 'connected' | 'connect' | 'unary' | 'open' | 'close'>;
+export type Link = Pick<Channel, 'connected' | 'connect' | 'unary' | 'open' | 'close' | 'bytesRead' | 'retire'>;
 
 /** One endpoint with its channel and its last error. */
 export class Node {
@@ -12,6 +12,7 @@ export class Node {
   failure: unknown;
   readonly #makeLink: (endpoint: Endpoint) => Link;
   #link: Link | undefined;
+  readonly #trials = new Set<Link>();
 
   constructor(endpoint: Endpoint, makeLink: (endpoint: Endpoint) => Link) {
     this.endpoint = endpoint;
@@ -36,8 +37,20 @@ export class Node {
     return this.#link.connect({ deadline: Deadline.after(0) }).catch((error: Error) => error.cause);
   }
 
+  /** Returns an additional channel, to test whether a new connection would work. */
+  openTrial(): Link {
+    const trial = this.#makeLink(this.endpoint);
+    this.#trials.add(trial);
+    return trial;
+  }
+
+  closeTrial(trial: Link): void {
+    if (this.#trials.delete(trial)) trial.close();
+  }
+
   /** Closes the connection. The next use opens a new one. */
   drop(): void {
+    for (const trial of this.#trials) this.closeTrial(trial);
     this.#link?.close();
     this.#link = undefined;
   }

@@ -4,7 +4,7 @@ import type { AuthenticateRequest, AuthenticateResponse, Init } from '../wire/in
 import type { CallBounds, Client } from './api.ts';
 import { makeApis } from './apis.ts';
 import { Balancer } from './balancer.ts';
-import type { Fail } from './callable.ts';
+import { Callable, type Fail } from './callable.ts';
 import { Caller } from './caller.ts';
 import type { ClientConfig } from './config.ts';
 import { readEndpoints } from './endpoints.ts';
@@ -12,12 +12,16 @@ import { ClientError, type Explanation } from './errors.ts';
 import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
 import type { Node } from './node.ts';
 import { nodeMaker } from './node-maker.ts';
+import type { StreamSettings } from './lasting-streams.ts';
+import { within } from './pause.ts';
 import { Token } from './token.ts';
 
 /** Callbacks of the client, and functions that tests replace. All are optional. */
-export interface ClientDeps {
-  /** Called for each warning with one sentence without a newline. */
-  readonly warn?: (text: string) => void;
+export interface ClientDeps extends StreamSettings {
+  /** Cancels the first sign-in. */
+  readonly signal?: AbortSignal;
+  /** How long the requests that explain a failure may delay its error. By default they take up to about a second. */
+  readonly diagnosisTimeoutMs?: number;
   /** Called for each failed attempt of a call. */
   readonly debug?: (text: string) => void;
   /**
@@ -65,21 +69,40 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const fail: Fail = async (error, bounds, rpc) => {
     if (!(error instanceof GrpcError)) return error;
     const { askQuorum, askRevisions, explainCall, mayLackQuorum, withPeerPorts } = await import('./explain/index.ts');
-    const quorum = mayLackQuorum(error) ? await askQuorum(situation.access) : undefined;
-    const now = await withPeerPorts(situation.now());
-    return explainCall(error, bounds, { ...now, rpc, quorum, ...(await askRevisions(error, caller)) });
+    const diagnose = async () => {
+      const quorum = mayLackQuorum(error) ? await askQuorum(situation.access) : undefined;
+      return { ...(await withPeerPorts(situation.now())), quorum, ...(await askRevisions(error, caller)) };
+    };
+    const deadline = Deadline.after(deps.diagnosisTimeoutMs ?? Number.POSITIVE_INFINITY);
+    const isWanted = !bounds.signal?.aborted && !caller.isClosed;
+    const found = isWanted ? await ifInTime(diagnose(), { ...bounds, deadline }) : undefined;
+    return explainCall(error, bounds, { ...(found ?? situation.now()), rpc });
   };
   if (token.isRenewable) {
     try {
-      await signIn(token, config, deps);
+      const isEnabled = await token.signIn({
+        deadline: dialDeadline(config),
+        ...(deps.signal && { signal: deps.signal }),
+      });
+      if (!isEnabled) deps.warn?.('authentication is not enabled on the server: --user is ignored');
     } catch (error) {
       const failure = await fail(error, { deadline: dialDeadline(config) });
       balancer.close();
       throw failure instanceof ClientError ? failure.wrap(failure.message, 'construction') : failure;
     }
   }
-  return { ...makeApis(caller, fail), endpoints: config.endpoints, close: () => balancer.close() };
+  const callable = new Callable(caller, fail);
+  return {
+    ...makeApis(caller, fail, deps),
+    unary: (method, request, bounds) => callable.unary(method, request, bounds),
+    authToken: () => token.issued,
+    endpoints: config.endpoints,
+    close: () => balancer.close(),
+  };
 }
+
+const ifInTime = <T>(work: Promise<T>, bounds: CallBounds): Promise<T | undefined> =>
+  within(work, bounds).catch(() => undefined);
 
 const firstOf = (nodes: readonly Node[], random: () => number): number => Math.floor(random() * nodes.length);
 
@@ -94,13 +117,3 @@ async function authenticate(
 
 const dialDeadline = ({ dialTimeoutMs }: ClientConfig): Deadline =>
   dialTimeoutMs > 0 ? Deadline.after(dialTimeoutMs) : Deadline.never;
-
-/** Requests the first token. @throws GrpcError */
-async function signIn(token: Token, config: ClientConfig, deps: ClientDeps): Promise<void> {
-  try {
-    await token.renew({ deadline: dialDeadline(config) });
-  } catch (error) {
-    if (!(error instanceof GrpcError) || error.details !== 'etcdserver: authentication is not enabled') throw error;
-    deps.warn?.('authentication is not enabled on the server: --user is ignored');
-  }
-}

@@ -1,8 +1,6 @@
+import { MAX_TIMER_MS } from '../base/index.ts';
 import { GrpcError, StatusCode } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
-
-/** The longest delay of a Node timer. A longer one would fire at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Returns the error if the deadline has passed or the signal has fired, else undefined. */
 export function boundsError({ deadline, signal }: CallBounds): GrpcError | undefined {
@@ -46,7 +44,11 @@ export function within<T>(promise: Promise<T>, bounds: CallBounds): Promise<T> {
 export function pause(ms: number, bounds: CallBounds = {}): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const slept = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, ms);
+    const wait = (leftMs: number): void => {
+      timer =
+        leftMs > MAX_TIMER_MS ? setTimeout(wait, MAX_TIMER_MS, leftMs - MAX_TIMER_MS) : setTimeout(resolve, leftMs);
+    };
+    wait(ms);
   });
   return within(slept, bounds).finally(() => clearTimeout(timer));
 }

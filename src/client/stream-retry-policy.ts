@@ -1,8 +1,8 @@
-import { type GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
+import { GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import { boundsError, jittered, pause } from './pause.ts';
-import { isGivenUp, isUnanswered } from './retry.ts';
+import { isGivenUp, isUnanswered, mayBeLost } from './retry.ts';
 
 const FIRST_WAIT_MS = 2;
 const LONGEST_WAIT_MS = 100;
@@ -21,6 +21,7 @@ export class StreamRetryPolicy {
   readonly #caller: Pick<Caller, 'renewToken' | 'isClosed' | 'stalled'>;
   readonly #isLasting: boolean;
   #hasWorked = false;
+  #token: string | undefined;
   #renewals = 0;
   #failures = 0;
   #unexpectedFailures = 0;
@@ -33,6 +34,11 @@ export class StreamRetryPolicy {
   constructor(caller: Pick<Caller, 'renewToken' | 'isClosed' | 'stalled'>, isLasting: boolean) {
     this.#caller = caller;
     this.#isLasting = isLasting;
+  }
+
+  /** Records the token of a new stream. */
+  opened(token: string): void {
+    this.#token = token;
   }
 
   /** Records that the current stream works, which resets all counters. */
@@ -54,16 +60,28 @@ export class StreamRetryPolicy {
     if (over !== undefined) throw error?.code === over.code ? error : over;
     if (error !== undefined) {
       if (this.#caller.isClosed) throw error;
-      if (await this.#caller.renewToken(error, this.#renewals, bounds)) {
-        this.#renewals += 1;
-        return;
-      }
-      if (!this.#isPassing(error)) throw error;
+      const failure = await this.#renewToken(error, bounds);
+      if (failure === undefined) return;
+      if (!this.#isPassing(failure)) throw failure;
     }
+    // The new token may expire too before a stream works.
+    this.#renewals = 0;
     this.#failures += 1;
     if (this.#failures === FAILURES_BEFORE_NOTICE) this.#caller.stalled();
     await pause(jittered(this.#waitMs), bounds);
     this.#waitMs = Math.min(2 * this.#waitMs, LONGEST_WAIT_MS);
+  }
+
+  /** Returns undefined if there is a new token to try, else the error of the stream or of the interrupted renewal. */
+  async #renewToken(error: GrpcError, bounds: CallBounds): Promise<GrpcError | undefined> {
+    try {
+      if (!(await this.#caller.renewToken(error, this.#renewals, bounds, this.#token))) return error;
+      this.#renewals += 1;
+      return undefined;
+    } catch (failure) {
+      if (failure instanceof GrpcError && mayBeLost(failure)) return failure;
+      throw failure;
+    }
   }
 
   /** Whether the connection, a proxy or this member caused the error, and not the request. */

@@ -11,6 +11,10 @@ export interface DuplexStream<Request, Response> extends AsyncIterable<Response>
 export interface StreamSource<Stream> {
   /** Opens a stream on a connected endpoint. @throws GrpcError when the bounds end before one is connected */
   open(bounds: CallBounds): Promise<Stream>;
+  /** See Caller.expectResponse; for the stream that was opened last. */
+  expectResponse?(withinMs?: number): () => void;
+  /** Reports that this stream did not respond in time, so that the next one goes elsewhere. */
+  unanswered?(): void;
   /** See StreamRetryPolicy. */
   readonly recovery: { progressed(): void; after(error: GrpcError | undefined, bounds: CallBounds): Promise<void> };
   fail(error: unknown, bounds: CallBounds): Promise<unknown>;

@@ -1,21 +1,34 @@
+import { Deadline } from '../base/index.ts';
+import { GrpcError, StatusCode } from '../grpc/index.ts';
 import type { AuthenticateRequest, AuthenticateResponse, Init } from '../wire/index.ts';
 import type { CallBounds } from './api.ts';
 import type { ClientConfig } from './config.ts';
+import { boundsError, within } from './pause.ts';
+import { mayBeLost } from './retry.ts';
 
 export type Authenticate = (request: Init<AuthenticateRequest>, bounds: CallBounds) => Promise<AuthenticateResponse>;
 
+const RENEWAL_TIMEOUT_MS = 30_000;
+/**
+ * Sent while authentication is disabled. Once it is enabled, the server rejects this token and the user signs in.
+ * Without a token, the server would run the call as the user of the client certificate.
+ */
+const PLACEHOLDER = 'not-signed-in';
+
 /** The auth token sent with calls: a configured one, one requested for a user, or none. */
 export class Token {
-  /** Empty: calls are sent without a token. */
+  /** Empty: calls are sent without a token. An expired token stays here until a new one replaces it. */
   value: string;
   readonly #user: ClientConfig['user'];
+  readonly #hasCertificate: boolean;
   readonly #authenticate: Authenticate;
-  #fetching: Promise<void> | undefined;
+  #renewal: Promise<unknown> | undefined;
 
-  constructor({ user, jwt }: Pick<ClientConfig, 'user' | 'jwt'>, authenticate: Authenticate) {
+  constructor({ user, jwt, tls }: Pick<ClientConfig, 'user' | 'jwt' | 'tls'>, authenticate: Authenticate) {
     this.value = jwt ?? '';
     // Like etcd, ignore a user without a password, and a password without a user: requests are then anonymous.
     this.#user = jwt === undefined && user?.name !== '' && user?.password !== '' ? user : undefined;
+    this.#hasCertificate = tls !== undefined && tls.certFile !== '';
     this.#authenticate = authenticate;
   }
 
@@ -24,19 +37,46 @@ export class Token {
     return this.#user !== undefined;
   }
 
-  /** Requests a new token. Concurrent calls share one request. */
-  async renew(bounds: CallBounds): Promise<void> {
-    this.#fetching ??= this.#fetch(bounds).finally(() => {
-      this.#fetching = undefined;
-    });
-    return this.#fetching;
+  /** The token that a server issued or the user configured; empty if there is none. */
+  get issued(): string {
+    return this.value === PLACEHOLDER ? '' : this.value;
   }
 
-  async #fetch(bounds: CallBounds): Promise<void> {
-    if (this.#user === undefined) return;
+  /** Whether this is a simple token, which ends with the index of the log entry that created it. */
+  get hasLogIndex(): boolean {
+    return this.isRenewable && /^\w+\.\d+$/.test(this.value);
+  }
+
+  /** Requests a token. @returns false if authentication is disabled @throws GrpcError */
+  async signIn(bounds: CallBounds): Promise<boolean> {
+    if (this.#user === undefined) return false;
     const { name, password } = this.#user;
-    // Clear the token first: the server would reject the Authenticate request because of an expired one.
-    this.value = '';
-    this.value = (await this.#authenticate({ name, password }, bounds)).token;
+    try {
+      this.value = (await this.#authenticate({ name, password }, bounds)).token;
+      return true;
+    } catch (error) {
+      if (!(error instanceof GrpcError) || error.details !== 'etcdserver: authentication is not enabled') throw error;
+      // Old servers reject every token while authentication is disabled, including the placeholder.
+      this.value = this.#hasCertificate && this.value !== PLACEHOLDER ? PLACEHOLDER : '';
+      return false;
+    }
+  }
+
+  /** Requests a new token. Concurrent calls share one request; `bounds` limit only this caller's wait for it. */
+  async renew(bounds: CallBounds): Promise<void> {
+    for (;;) {
+      this.#renewal ??= this.signIn({ deadline: Deadline.after(RENEWAL_TIMEOUT_MS) }).finally(() => {
+        this.#renewal = undefined;
+      });
+      try {
+        await within(this.#renewal, bounds);
+        return;
+      } catch (error) {
+        if (!(error instanceof GrpcError) || !mayBeLost(error)) throw error;
+        if (error.code === StatusCode.DeadlineExceeded && boundsError(bounds) === undefined) continue;
+        // Whatever became of Authenticate, the call that needs the token was not processed.
+        throw new GrpcError(error.code, error.details, { cause: error.cause, unprocessed: true });
+      }
+    }
   }
 }

@@ -174,9 +174,10 @@ export class EmbeddedCluster implements Cluster {
   async #stop(): Promise<void> {
     this.#patience.end();
     for (const client of this.#opened) client.close();
-    for (const node of this.members) node.forbidStart('the cluster was stopped');
+    const nodes = [...this.members, ...this.#changes.joining];
+    for (const node of nodes) node.forbidStart('the cluster was stopped');
     // Only data that is kept needs a graceful stop. Otherwise kill the members, which skips the leadership transfer.
-    const ends = this.members.map((node) => (this.#environment.keepsData ? node.stop() : node.kill()));
+    const ends = nodes.map((node) => (this.#environment.keepsData ? node.stop() : node.kill()));
     await Promise.allSettled(ends);
     this.#environment.close();
     for (const end of ends) await end;

@@ -1,3 +1,4 @@
+import { MAX_TIMER_MS } from '../base/index.ts';
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
 import type { EtcdPki } from '../pki/index.ts';
@@ -118,7 +119,10 @@ function startDeadline(timeoutMs: number): StartDeadline {
   const controller = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const passed = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new StartError(`there is no leader after ${timeoutMs} ms`)), timeoutMs);
+    timer = setTimeout(
+      () => reject(new StartError(`there is no leader after ${timeoutMs} ms`)),
+      Math.min(timeoutMs, MAX_TIMER_MS),
+    );
   });
   passed.catch(() => undefined);
   return { signal: controller.signal, passed, abort: () => controller.abort(), clear: () => clearTimeout(timer) };

@@ -19,6 +19,8 @@ export interface ChangeParts {
 /** Adds, promotes and removes members, and moves leadership. Each call resolves when the change is complete. */
 export class MemberChanges {
   readonly #parts: ChangeParts;
+  /** New members that are starting. They are not in the list yet, but must stop with the cluster. */
+  readonly joining = new Set<ClusterNode>();
 
   constructor(parts: ChangeParts) {
     this.#parts = parts;
@@ -54,13 +56,18 @@ export class MemberChanges {
       initialClusterState: 'existing',
     });
     const node = environment.newNode(name, join, new Set(others.keys()));
-    const leader = await leaders.waitForChange();
-    const { member } = await requests.ask(leader, ({ cluster }, caller) =>
-      cluster.add({ peerURLs: [node.peerUrl], isLearner }, caller),
-    );
-    await this.#heardOf(node, member?.ID ?? 0n, leader);
-    await node.start();
-    nodes.add(node);
+    this.joining.add(node);
+    try {
+      const leader = await leaders.waitForChange();
+      const { member } = await requests.ask(leader, ({ cluster }, caller) =>
+        cluster.add({ peerURLs: [node.peerUrl], isLearner }, caller),
+      );
+      await this.#heardOf(node, member?.ID ?? 0n, leader);
+      await node.start();
+      nodes.add(node);
+    } finally {
+      this.joining.delete(node);
+    }
     await this.#known(node);
     return node;
   }

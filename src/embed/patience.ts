@@ -8,6 +8,7 @@ const PATIENCE_MS = 10_000;
 export class Patience {
   readonly #environment: ClusterEnvironment;
   #isOver = false;
+  readonly #waiting = new Set<(error: Error) => void>();
 
   constructor(environment: ClusterEnvironment) {
     this.#environment = environment;
@@ -16,6 +17,17 @@ export class Patience {
   /** Ends all waiting: the cluster was stopped. */
   end(): void {
     this.#isOver = true;
+    for (const reject of this.#waiting) reject(new StartError('the cluster was stopped'));
+    this.#waiting.clear();
+  }
+
+  /** Waits for work that a killed member may never finish. @throws StartError when the cluster is stopped */
+  unlessStopped<Result>(work: Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(reject);
+      work.finally(() => this.#waiting.delete(reject)).then(resolve, reject);
+      if (this.#isOver) this.end();
+    });
   }
 
   /**

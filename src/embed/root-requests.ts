@@ -18,7 +18,7 @@ export class RootRequests {
   }
 
   ask<Result>(node: ClusterNode, call: (member: Member, caller: Caller) => Promise<Result>): Promise<Result> {
-    return holdingProcess(this.begin(node, call));
+    return holdingProcess(this.#patience.unlessStopped(this.begin(node, call)));
   }
 
   /** Like `ask`, but does not keep the process alive until there is an answer. */

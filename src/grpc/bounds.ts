@@ -1,8 +1,5 @@
-import type { Deadline } from '../base/index.ts';
+import { type Deadline, MAX_TIMER_MS } from '../base/index.ts';
 import type { CallOptions } from './types.ts';
-
-/** The longest delay that setTimeout accepts; it fires immediately for longer ones. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface BoundsListener {
   deadlinePassed(): void;

@@ -75,6 +75,19 @@ export class Channel {
     return new StreamingCall(method, this.#maxSendBytes, (receiver) => this.#start(method.path, options, receiver));
   }
 
+  /** The number of bytes that the current connection has received. */
+  get bytesRead(): number {
+    return this.#connector.current?.bytesRead ?? 0;
+  }
+
+  /**
+   * Stops using the current connection. Its repeatable calls end with Unavailable; the others may still get their
+   * responses, and the connection is closed after the last one.
+   */
+  retire(): void {
+    this.#connector.current?.retire();
+  }
+
   /** Ends open calls with Canceled and closes all connections immediately. Later calls also fail with Canceled. */
   close(): void {
     this.#connector.close();

@@ -26,6 +26,8 @@ export interface ConnectionListener {
 export interface ActiveCall {
   /** The channel was closed. */
   abandon(): void;
+  /** The connection takes no more calls, because it does not respond. */
+  retired?(failure: TransportFailure): void;
 }
 
 /** One HTTP/2 connection, from DNS lookup until it is lost. It never reconnects. */
@@ -42,6 +44,7 @@ export class Connection {
   readonly #connectTimer: NodeJS.Timeout;
   readonly #holders = new Set<ActiveCall>();
   #established = false;
+  #retirement: TransportFailure | undefined;
   #failure: TransportFailure | undefined;
   #goAway: GoAway | undefined;
 
@@ -71,7 +74,7 @@ export class Connection {
 
   /** True if new calls can start on this connection. */
   get isUsable(): boolean {
-    return this.#failure === undefined && this.session.isUsable;
+    return this.#failure === undefined && this.#retirement === undefined && this.session.isUsable;
   }
 
   get isEstablished(): boolean {
@@ -121,6 +124,22 @@ export class Connection {
     if (failure === undefined || this.#established) return false;
     if (failure.phase !== 'http2') return true;
     return failure.code === OwnFailureCode.NotHttp2 && this.#socket.bytesRead > 0;
+  }
+
+  get bytesRead(): number {
+    return this.#socket.bytesRead;
+  }
+
+  /** See Channel.retire. */
+  retire(): void {
+    this.#retirement = new TransportFailure(
+      'http2',
+      OwnFailureCode.KeepAliveTimeout,
+      this.peer,
+      'the peer does not respond',
+    );
+    for (const holder of this.#holders) holder.retired?.(this.#retirement);
+    this.#followHolders();
   }
 
   /** Ends all calls on the connection and closes it. */
@@ -180,6 +199,9 @@ export class Connection {
   /** Only a connection with active calls sends keepalive PINGs and keeps the process alive. */
   #followHolders(): void {
     const isHeld = this.#holders.size > 0;
+    const retirement = this.#retirement;
+    // Deferred, because the session may be in the middle of delivering the last response.
+    if (!isHeld && retirement !== undefined) queueMicrotask(() => this.#end(retirement));
     if (isHeld) this.#socket.ref();
     else this.#socket.unref();
     if (isHeld && this.#established && this.#failure === undefined) this.#keepAlive?.start();

@@ -89,6 +89,10 @@ export class Exchange {
     this.fail(closedChannel(this.#isUnsent));
   }
 
+  retired(failure: TransportFailure): void {
+    if (this.#setup.options.isRepeatable || this.#isUnsent) this.fail(lostConnection(failure, this.#isUnsent));
+  }
+
   /** Ends the call with a local error. */
   fail(error: GrpcError): void {
     if (this.#isOver) return;

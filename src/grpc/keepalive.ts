@@ -1,3 +1,5 @@
+import { MAX_TIMER_MS } from '../base/index.ts';
+
 /** The operations of a connection that KeepAlive uses. */
 export interface Pinged {
   /** Total number of bytes received. */
@@ -22,6 +24,8 @@ export class KeepAlive {
   readonly #times: KeepAliveTimes;
   #timer: NodeJS.Timeout | undefined;
   #bytesSeen = 0;
+  /** When the unanswered PING was sent. It outlasts `stop`, or short calls would never detect a dead connection. */
+  #pingedAtMs: number | undefined;
   #aliveAtMs = performance.now();
 
   constructor(pinged: Pinged, times: KeepAliveTimes) {
@@ -32,6 +36,10 @@ export class KeepAlive {
   /** If nothing has been received for `timeMs` already, this sends a PING immediately, because the peer may be gone. */
   start(): void {
     this.#noteActivity();
+    if (this.#pingedAtMs !== undefined) {
+      const leftMs = this.#pingedAtMs + this.#times.timeoutMs - performance.now();
+      return this.#schedule(Math.max(0, leftMs), () => this.#checkAnswer());
+    }
     const silentMs = performance.now() - this.#aliveAtMs;
     this.#schedule(Math.max(0, this.#times.timeMs - silentMs), () => this.#checkIdle());
   }
@@ -44,10 +52,11 @@ export class KeepAlive {
   #checkIdle(): void {
     if (this.#noteActivity()) return this.start();
     this.#schedule(this.#times.timeoutMs, () => this.#checkAnswer());
-    const timer = this.#timer;
+    this.#pingedAtMs = performance.now();
     this.#pinged.ping(() => {
+      this.#pingedAtMs = undefined;
       this.#aliveAtMs = performance.now();
-      if (timer === this.#timer) this.start();
+      if (this.#timer !== undefined) this.start();
     });
   }
 
@@ -66,13 +75,14 @@ export class KeepAlive {
     const bytes = this.#pinged.bytesRead();
     if (bytes === this.#bytesSeen) return false;
     this.#bytesSeen = bytes;
+    this.#pingedAtMs = undefined;
     this.#aliveAtMs = performance.now();
     return true;
   }
 
   #schedule(delayMs: number, step: () => void): void {
     this.#cancelTimer();
-    this.#timer = setTimeout(step, delayMs).unref();
+    this.#timer = setTimeout(step, Math.min(delayMs, MAX_TIMER_MS)).unref();
   }
 
   #cancelTimer(): void {

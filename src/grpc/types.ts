@@ -89,6 +89,8 @@ export interface CallOptions {
   readonly metadata?: Metadata;
   readonly deadline?: Deadline;
   readonly signal?: AbortSignal;
+  /** Whether the caller can repeat the call elsewhere, so that `Channel.retire` may end it. */
+  readonly isRepeatable?: boolean;
 }
 
 /** The final status of a call, from the server or, if the call failed locally, from the channel. */

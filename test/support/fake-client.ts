@@ -95,6 +95,8 @@ export function fakeClient(stubs: Stubs = {}): FakeClient {
   return {
     ...services(take),
     endpoints: stubs.endpoints ?? ['127.0.0.1:2379'],
+    unary: ({ path }) => Promise.reject(new Error(`unexpected call of ${path}`)),
+    authToken: () => '',
     close: () => {
       closed = true;
     },

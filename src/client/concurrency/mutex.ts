@@ -59,6 +59,12 @@ export class Mutex {
     );
   }
 
+  /** Returns whether this session holds the lock without waiting. If not, it stays in the queue until `unlock`. */
+  async tryLock(signal?: AbortSignal): Promise<boolean> {
+    this.#header = await holdPlace(this.#place, signal, sessionExpired, (waiting) => this.#enqueue(waiting));
+    return this.#header !== undefined;
+  }
+
   /**
    * Releases the lock by deleting this session's key.
    * @throws ClientError, ConcurrencyError when the lock is not held

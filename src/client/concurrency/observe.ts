@@ -45,8 +45,8 @@ async function firstPut(
   signal: AbortSignal,
 ): Promise<Leader | 'compacted' | 'lost'> {
   const spec: WatchSpec = { key: directory, rangeEnd: prefixEnd(directory), startRevision: revision + 1n };
-  for await (const update of client.watch.watch(spec, { signal })) {
-    if (update.compactRevision > 0n) return 'compacted';
+  for await (const update of client.watch.watch(spec, { signal, endOnRestore: true })) {
+    if (update.compactRevision > 0n || update.isRestored) return 'compacted';
     if (update.canceled) return 'lost';
     const kv = update.events.find((event) => event.type !== Event_EventType.DELETE)?.kv;
     // The header's revision may be later than this event's, because the response can hold other events.
@@ -66,14 +66,14 @@ async function* follow(
 ): AsyncGenerator<RangeResponse, bigint | 'lost', undefined> {
   const startRevision = (header?.revision ?? 0n) + 1n;
   let shown = kv.mod_revision;
-  for await (const update of client.watch.watch({ key: kv.key, startRevision }, { signal })) {
+  for await (const update of client.watch.watch({ key: kv.key, startRevision }, { signal, endOnRestore: true })) {
     for (const event of update.events) {
       if (event.type === Event_EventType.DELETE) return shown;
       if (event.kv === undefined) continue;
       shown = event.kv.mod_revision;
       yield asRange({ header: update.header, kv: event.kv });
     }
-    if (update.compactRevision > 0n) return shown;
+    if (update.compactRevision > 0n || update.isRestored) return shown;
     if (update.canceled) return 'lost';
   }
   return 'lost';

@@ -111,9 +111,14 @@ async function waitForDeletion(
   startRevision: bigint,
   signal: AbortSignal,
 ): Promise<void> {
-  for await (const update of client.watch.watch({ key, startRevision }, { signal })) {
-    // After a compaction, the caller has to read the key again.
-    if (update.compactRevision > 0n || update.events.some((event) => event.type === Event_EventType.DELETE)) return;
+  for await (const update of client.watch.watch({ key, startRevision }, { signal, yieldResumed: true })) {
+    // The caller has to read the key again after a compaction, and after a lost stream, which may hide a restore.
+    if (
+      update.created ||
+      update.compactRevision > 0n ||
+      update.events.some((event) => event.type === Event_EventType.DELETE)
+    )
+      return;
     if (update.canceled) throw update.error ?? new ConcurrencyError(update.cancelReason);
   }
   throw signal.aborted ? interrupted() : lostWatcher();

@@ -1,10 +1,11 @@
 import { GrpcError, StatusCode } from '../../grpc/index.ts';
-import type { Init, WatchRequest, WatchResponse } from '../../wire/index.ts';
-import type { CallBounds, WatchSpec, WatchUpdate } from '../api.ts';
+import type { Init, RangeRequest, RangeResponse, WatchRequest, WatchResponse } from '../../wire/index.ts';
+import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
 import { Fragments } from './fragments.ts';
+import { History } from './history.ts';
 import { Position } from './position.ts';
 import { ended, isProgress, updateOf } from './update.ts';
 
@@ -14,14 +15,15 @@ const ALL_WATCHES = -1n;
 /** A stream of the Watch RPC. */
 export type WatchStream = DuplexStream<Init<WatchRequest>, WatchResponse>;
 
-export type WatchSource = StreamSource<WatchStream>;
+export interface WatchSource extends StreamSource<WatchStream> {
+  /** Reads within the bounds of the watch, to detect a restore. @throws GrpcError */
+  readonly read?: (request: Init<RangeRequest>) => Promise<RangeResponse>;
+  readonly warn?: ((text: string) => void) | undefined;
+  /** Whether the client can request a new token. */
+  readonly hasUser?: boolean;
+}
 
-export type WatchOptions = CallBounds & { readonly yieldCreated?: boolean };
-
-/**
- * One watch, which opens a new stream whenever one ends. Each watch has its own stream, so that a slow reader does not
- * delay other watches.
- */
+/** One watch, which opens a new stream whenever one ends. */
 export class Watcher {
   readonly #spec: WatchSpec;
   readonly #source: WatchSource;
@@ -31,11 +33,14 @@ export class Watcher {
   #live: WatchStream | undefined;
   #isProgressWanted = false;
   #isCreated = false;
+  #wasDenied = false;
+  #history: History;
 
   constructor(spec: WatchSpec, source: WatchSource, options: WatchOptions) {
     this.#spec = spec;
     this.#source = source;
     this.#options = options;
+    this.#history = new History(options.readAt);
     this.#position = new Position(spec.startRevision ?? 0n);
   }
 
@@ -70,10 +75,22 @@ export class Watcher {
     const fragments = new Fragments();
     this.#position.resume();
     send(stream, this.#createRequest());
+    const responded = this.#source.expectResponse?.(
+      this.#isCreated ? undefined : this.#options.firstUpdateBy?.remainingMs(),
+    );
     try {
       for await (const part of stream) {
         const response = fragments.push(part);
         if (response === undefined) continue;
+        if (response.created) {
+          responded?.();
+          const last = response.canceled ? this.#refused(response.cancel_reason) : await this.#checkHistory(response);
+          if (last !== undefined) {
+            yield last;
+            return 'canceled';
+          }
+        }
+        this.#history.record(response);
         const update = this.#take(response, stream);
         if (update !== undefined) yield update;
         if (response.canceled) return 'canceled';
@@ -83,8 +100,10 @@ export class Watcher {
       if (error instanceof GrpcError) return error;
       throw error;
     } finally {
-      this.#live = undefined;
+      responded?.();
       stream.cancel();
+      if (this.#live !== undefined) this.#options.onConnection?.(false);
+      this.#live = undefined;
     }
   }
 
@@ -108,10 +127,37 @@ export class Watcher {
     };
   }
 
-  /** @throws GrpcError when the server rejects the watch because of its token, which can be renewed */
+  /** Returns the last update if the watch must end because the cluster has another history. @throws GrpcError */
+  async #checkHistory({ header }: WatchResponse): Promise<WatchUpdate | undefined> {
+    const { read, warn } = this.#source;
+    if (read === undefined || this.#options.yieldResumed) return undefined;
+    const key = this.#spec.key.length > 0 ? this.#spec.key : Uint8Array.of(0);
+    const difference = await this.#history.difference(header, key, read);
+    if (difference === undefined) return undefined;
+    const reason = `the cluster was restored or replaced: ${difference}`;
+    if (this.#options.endOnRestore) return { ...ended(reason), isRestored: true };
+    warn?.(`${reason}; this watch misses all changes before revision ${this.#position.startRevision}`);
+    this.#history = new History();
+    return undefined;
+  }
+
+  /**
+   * Handles a watch that the server refused to create. The reason is the text of an error, sometimes with the `rpc error`
+   * prefix.
+   * @throws GrpcError if a new token may help
+   */
+  #refused(reason: string): WatchUpdate {
+    const details = reason.replace(/^rpc error: code = \w+ desc = /, '');
+    if (isStaleToken(details)) throw new GrpcError(StatusCode.Unauthenticated, details, { unprocessed: true });
+    // Older servers report an expired token as a missing permission.
+    if (!this.#source.hasUser || this.#wasDenied || !/permission denied|user name is empty/.test(details))
+      return ended(reason);
+    this.#wasDenied = true;
+    throw new GrpcError(StatusCode.Unauthenticated, 'etcdserver: invalid auth token', { unprocessed: true });
+  }
+
   #take(response: WatchResponse, stream: WatchStream): WatchUpdate | undefined {
-    if (response.created)
-      return response.canceled ? refused(response.cancel_reason) : this.#takeCreated(response, stream);
+    if (response.created) return this.#takeCreated(response, stream);
     if (isProgress(response)) return this.#takeProgress(response);
     const events = this.#position.take(response.events);
     if (events.length === 0 && !response.canceled) return undefined;
@@ -123,10 +169,12 @@ export class Watcher {
     this.#position.created(response.header?.revision ?? 0n);
     this.#source.recovery.progressed();
     this.#live = stream;
+    this.#wasDenied = false;
+    this.#options.onConnection?.(true);
     if (this.#isProgressWanted) this.requestProgress();
     const isFirst = !this.#isCreated;
     this.#isCreated = true;
-    return isFirst && this.#options.yieldCreated ? updateOf(response, []) : undefined;
+    return (isFirst ? this.#options.yieldCreated : this.#options.yieldResumed) ? updateOf(response, []) : undefined;
   }
 
   #takeProgress(response: WatchResponse): WatchUpdate | undefined {
@@ -136,19 +184,6 @@ export class Watcher {
     if (!isAnswer) this.#position.progress(response.header?.revision ?? 0n);
     return isAnswer || this.#spec.progressNotify ? updateOf(response, []) : undefined;
   }
-}
-
-/**
- * Handles a watch that the server refused to create. The reason is the text of an error, sometimes with the `rpc error`
- * prefix.
- */
-function refused(reason: string): WatchUpdate {
-  if (isStaleToken(reason)) {
-    throw new GrpcError(StatusCode.Unauthenticated, reason.replace(/^rpc error: code = \w+ desc = /, ''), {
-      unprocessed: true,
-    });
-  }
-  return ended(reason);
 }
 
 /** A failed write also fails the stream, and its reader gets that error. */

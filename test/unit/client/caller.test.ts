@@ -207,12 +207,24 @@ describe('a stale token', () => {
     expect(servers[0]?.calls.at(-1)?.options.metadata).toMatchObject({ token: 'token-1' });
   });
 
-  it('is not renewed twice in one call', async () => {
+  it('is renewed at most five times in one call', async () => {
     const { caller, authenticate } = setUp({ servers: [fails(stale)], who: alice });
     await expect(caller.unary(put, '', {})).rejects.toBe(stale);
-    expect(authenticate).toHaveBeenCalledTimes(1);
-    await expect(caller.unary(put, '', {})).rejects.toBe(stale);
-    expect(authenticate).toHaveBeenCalledTimes(2);
+    expect(authenticate).toHaveBeenCalledTimes(5);
+  });
+
+  it('is not sent with Authenticate', async () => {
+    const { caller, token, servers } = setUp({ servers: ['up'], who: alice });
+    await token.renew({});
+    await caller.unary(method('Auth/Authenticate'), '', {});
+    expect(servers[0]?.calls[0]?.options.metadata).toEqual({ 'client-api-version': '3.7' });
+  });
+
+  it('is replaced before it is sent on a new connection, if it has a log index', async () => {
+    const { caller, token, servers } = setUp({ servers: ['up'], who: alice });
+    token.value = 'abc.4711';
+    await caller.unary(range, '', {});
+    expect(servers[0]?.calls).toMatchObject([{ options: { metadata: { token: 'token-1' } } }]);
   });
 
   it('fails with the renewal', async () => {

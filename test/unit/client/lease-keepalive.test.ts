@@ -27,6 +27,7 @@ class FakeLeases {
   openError: GrpcError | undefined;
   /** Streams break so long after an answer. */
   cutAfterMs: number | undefined;
+  answerDelayMs = 0;
   readonly #answers: (stream: number) => Answer;
 
   constructor(answers: (stream: number) => Answer) {
@@ -69,6 +70,7 @@ class FakeLeases {
       if (answer instanceof Error) throw answer;
       if (answer === 'hang') return never;
       if (answer === 'end') return { done: true, value: undefined };
+      if (this.answerDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, this.answerDelayMs));
       return { done: false, value: { header: undefined, ID: ids.shift()!, TTL: answer } };
     };
     return {
@@ -165,6 +167,25 @@ describe('renewing', () => {
     expect(state).toEqual({ ttls: [9n] });
     await vi.advanceTimersByTimeAsync(200);
     expect(state).toEqual({ ttls: [9n], end: 'ended' });
+  });
+
+  it.each([2000, 8000])('counts the TTL from the request, when the response takes %i ms', async (delayMs) => {
+    const leases = new FakeLeases(times([9n], 'hang'));
+    leases.answerDelayMs = delayMs;
+    const state = follow(leases);
+    await vi.advanceTimersByTimeAsync(8990);
+    expect(state).toEqual({ ttls: [9n] });
+    await vi.advanceTimersByTimeAsync(20);
+    expect(state).toEqual({ ttls: [9n], end: 'ended' });
+  });
+
+  it('waits for a third of a TTL that is longer than a timer can run', async () => {
+    const leases = new FakeLeases(() => 9_000_000n);
+    follow(leases);
+    await vi.advanceTimersByTimeAsync(100);
+    expect(leases.sentAt).toEqual([0]);
+    await vi.advanceTimersByTimeAsync(3e9);
+    expect(leases.sentAt).toEqual([0, 3e9]);
   });
 
   it('fails without a retry when the server refuses', async () => {

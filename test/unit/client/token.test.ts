@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClientConfig } from '../../../src/client/index.ts';
+import { GrpcError, StatusCode } from '../../../src/grpc/index.ts';
 import { Token } from '../../../src/client/token.ts';
 
-type Who = Pick<ClientConfig, 'user' | 'jwt'>;
+type Who = Pick<ClientConfig, 'user' | 'jwt' | 'tls'>;
 
 function tokenOf(who: Who) {
   const authenticate = vi.fn(async () => ({ header: undefined, token: `token-${authenticate.mock.calls.length}` }));
@@ -29,17 +30,34 @@ describe('who has a token to renew', () => {
 describe('renewing', () => {
   const alice = { user: { name: 'alice', password: 'pw' } };
 
-  it('sends name and password within the bounds, and no old token', async () => {
+  it('keeps the old token until there is a new one', async () => {
     const { token, authenticate } = tokenOf(alice);
     await token.renew({});
-    const bounds = { signal: new AbortController().signal };
-    authenticate.mockImplementationOnce(async () => {
-      expect(token.value).toBe('');
-      return { header: undefined, token: 'second' };
-    });
-    await token.renew(bounds);
-    expect(authenticate).toHaveBeenLastCalledWith({ name: 'alice', password: 'pw' }, bounds);
-    expect(token.value).toBe('second');
+    authenticate.mockRejectedValueOnce(new Error('wrong password'));
+    const renewal = token.renew({});
+    expect(token.value).toBe('token-1');
+    await expect(renewal).rejects.toThrow('wrong password');
+    expect(token.value).toBe('token-1');
+  });
+
+  it('continues for the others when the first caller aborts', async () => {
+    const { token, authenticate } = tokenOf(alice);
+    const stop = new AbortController();
+    const renewals = Promise.allSettled([token.renew({ signal: stop.signal }), token.renew({})]);
+    stop.abort();
+    expect(await renewals).toMatchObject([{ reason: { unprocessed: true } }, { status: 'fulfilled' }]);
+    expect(authenticate.mock.calls).toEqual([[alice.user, { deadline: expect.anything() }]]);
+  });
+
+  it('sends a placeholder beside a certificate while authentication is disabled, unless the server rejects it', async () => {
+    const tls = { certFile: 'c', keyFile: 'k', caFile: '', serverName: '', skipVerify: false };
+    const { token, authenticate } = tokenOf({ ...alice, tls });
+    authenticate.mockRejectedValue(
+      new GrpcError(StatusCode.FailedPrecondition, 'etcdserver: authentication is not enabled'),
+    );
+    expect([await token.signIn({}), token.value, token.issued]).toEqual([false, 'not-signed-in', '']);
+    await token.renew({});
+    expect(token.value).toBe('');
   });
 
   it('is done once for calls that need it at the same time', async () => {

@@ -110,6 +110,7 @@ describe('KeepAlive', () => {
     expect(peer.pings).toBe(0);
     vi.advanceTimersByTime(1);
     expect(peer.pings).toBe(1);
+    peer.answer();
     keepAlive.stop();
     vi.advanceTimersByTime(60_000);
     keepAlive.start();
@@ -117,6 +118,16 @@ describe('KeepAlive', () => {
     expect(peer.pings).toBe(2);
     vi.advanceTimersByTime(301);
     expect(peer.deaths).toBe(1);
+  });
+
+  it('detects a dead peer although every call is shorter than the timeout', () => {
+    const { peer, keepAlive } = watched();
+    for (let call = 0; call < 15 && peer.deaths === 0; call++) {
+      keepAlive.start();
+      vi.advanceTimersByTime(100);
+      keepAlive.stop();
+    }
+    expect(peer).toMatchObject({ pings: 1, deaths: 1 });
   });
 
   it('stops at once', () => {

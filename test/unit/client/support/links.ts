@@ -43,6 +43,7 @@ class FakeLink implements Link {
   readonly #server: FakeServer;
   readonly #endpoint: Endpoint;
   connected = false;
+  readonly bytesRead = 0;
 
   constructor(server: FakeServer, endpoint: Endpoint) {
     this.#server = server;
@@ -73,6 +74,10 @@ class FakeLink implements Link {
 
   open<Req, Res>(): Call<Req, Res> {
     throw new Error('not of this fake');
+  }
+
+  retire(): void {
+    this.connected = false;
   }
 
   close(): void {

@@ -1,0 +1,108 @@
+/** Connects watches and lease renewals to a client. Loaded with the first of them. */
+import { GrpcError, StatusCode } from '../grpc/index.ts';
+import type { Init, LeaseKeepAliveResponse, RangeRequest } from '../wire/index.ts';
+import type { CallBounds, KeepAliveBounds, WatchOptions, WatchSpec, WatchUpdate } from './api.ts';
+import type { Callable, Fail } from './callable.ts';
+import type { Caller } from './caller.ts';
+import { etcd3Streams } from './etcd3-clients.ts';
+import { keepAlive, type KeepAliveStream } from './lease-keepalive.ts';
+import { within } from './pause.ts';
+import { LeaseStream, StreamPool, WatchStream } from './shared-streams/index.ts';
+import { StreamRetryPolicy } from './stream-retry-policy.ts';
+import type { StreamSource } from './stream-source.ts';
+import { Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
+
+/** With this metadata, the server cancels the stream when its member loses the leader. */
+const NEEDS_LEADER = { hasleader: 'true' };
+
+export interface StreamSettings {
+  /**
+   * Whether watches share streams, and lease renewals too. A command has few, and with a stream of its own a slow reader
+   * slows the server down instead of resuming.
+   */
+  readonly shareStreams?: boolean;
+  /** Called for each warning with one sentence without a newline. */
+  readonly warn?: (text: string) => void;
+}
+
+interface Opener<Stream> {
+  open(bounds: CallBounds): Promise<Stream>;
+  retire?(): void;
+}
+
+export class LastingStreams {
+  readonly #caller: Caller;
+  readonly #fail: Fail;
+  readonly #warn: StreamSettings['warn'];
+  readonly #watches: Opener<SingleWatchStream>;
+  readonly #leases: Opener<KeepAliveStream>;
+  readonly #watchers = new Set<Watcher>();
+
+  constructor(caller: Caller, callable: Callable, fail: Fail, { shareStreams, warn }: StreamSettings) {
+    this.#caller = caller;
+    this.#fail = fail;
+    this.#warn = warn;
+    const openWatch = (bounds: CallBounds) => etcd3Streams.watch(callable.forStream(bounds, NEEDS_LEADER));
+    const openLease = (bounds: CallBounds) => etcd3Streams.keepAlive(callable.forStream(bounds, NEEDS_LEADER));
+    this.#watches = shareStreams
+      ? new StreamPool(caller, () => new WatchStream((signal) => openWatch({ signal })))
+      : { open: openWatch };
+    this.#leases = shareStreams
+      ? new StreamPool(caller, () => new LeaseStream((signal) => openLease({ signal })))
+      : { open: openLease };
+  }
+
+  keepAlive(id: bigint, bounds: KeepAliveBounds): AsyncIterable<LeaseKeepAliveResponse> {
+    return keepAlive(id, this.#source(this.#leases), bounds);
+  }
+
+  async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
+    const read = async (request: Init<RangeRequest>) =>
+      this.#caller.unary((await import('../wire/services/kv.ts')).kv.range, request, options);
+    const source = { ...this.#source(this.#watches), read, warn: this.#warn, hasUser: this.#caller.hasUser };
+    const watcher = new Watcher(spec, source, options);
+    this.#watchers.add(watcher);
+    try {
+      const updates = watcher.updates();
+      if (options.firstUpdateBy !== undefined) {
+        const bounds = { deadline: options.firstUpdateBy };
+        const first = await within(updates.next(), bounds).catch(async (error: unknown) => {
+          throw await this.#fail(error, bounds);
+        });
+        if (!first.done) yield first.value;
+      }
+      for await (const update of updates) {
+        // The caller closed the client, so the watch ends without a cancellation update.
+        if (this.#caller.isClosed) return;
+        yield update;
+      }
+    } finally {
+      this.#watchers.delete(watcher);
+    }
+  }
+
+  requestProgress(): void {
+    for (const watcher of this.#watchers) watcher.requestProgress();
+  }
+
+  #source<Stream>(opener: Opener<Stream>): StreamSource<Stream> {
+    const caller = this.#caller;
+    const recovery = new StreamRetryPolicy(caller, true);
+    let node = caller.currentNode;
+    return {
+      open: async (bounds) => {
+        const stream = await opener.open(bounds);
+        node = caller.currentNode;
+        recovery.opened(caller.token);
+        return stream;
+      },
+      expectResponse: (withinMs) => caller.expectResponse(node, withinMs),
+      unanswered: () => {
+        opener.retire?.();
+        caller.failed(node, new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded'));
+      },
+      recovery,
+      fail: this.#fail,
+    };
+  }
+}

@@ -1,0 +1,82 @@
+/** Tells a slow request from a silent connection or a member without a leader. Loaded when a response is overdue. */
+import { Deadline } from '../base/index.ts';
+import { GrpcError, type Metadata, type Method } from '../grpc/index.ts';
+import { kv } from '../wire/services/kv.ts';
+import type { Link, Node } from './node.ts';
+import { pause } from './pause.ts';
+import { isEndpointFault, lacksAgreement } from './retry.ts';
+
+const PROBE_TIMEOUT_MS = 3000;
+/** More than this is part of a response. A member that is stuck still sends HTTP/2 control frames. */
+const MAX_CONTROL_BYTES = 512;
+
+/** Needs no permission, disk or quorum. A PING would not do: servers close connections that send them too often. */
+const healthCheck: Method<undefined, undefined> = {
+  path: '/grpc.health.v1.Health/Check',
+  requestStream: false,
+  responseStream: false,
+  encode: () => new Uint8Array(0),
+  decode: () => undefined,
+};
+
+/** Also tells whether the member can use its database, which matters only if there is another member to move to. */
+const smallestRead: Method<undefined, undefined> = {
+  ...healthCheck,
+  path: kv.range.path,
+  encode: () => kv.range.encode({ key: Uint8Array.of(0), serializable: true, count_only: true }),
+};
+
+type ProbeResult = 'serving' | 'no-leader' | 'failed';
+
+/**
+ * Probes the connection of `suspect`. If it receives nothing for `graceMs`, or its member has no leader, probes the
+ * other endpoints and a new connection to the same one.
+ * @returns the endpoint that works instead, which may be `suspect` itself; undefined if calls should stay where they are
+ */
+export async function findReplacement(
+  suspect: Node,
+  nodes: readonly Node[],
+  graceMs: number,
+  metadata: Metadata,
+): Promise<Node | undefined> {
+  if (!suspect.isConnected) return undefined;
+  const { link } = suspect;
+  const { bytesRead } = link;
+  const method = nodes.length > 1 ? smallestRead : healthCheck;
+  let own: ProbeResult | undefined;
+  const stop = new AbortController();
+  await Promise.race([
+    probe(link, method, metadata).then((result) => (own = result)),
+    pause(graceMs, { signal: stop.signal }),
+  ]);
+  stop.abort();
+  // The response to the probe may be queued behind a large one.
+  const isSilent = (): boolean => own !== 'serving' && Math.abs(link.bytesRead - bytesRead) <= MAX_CONTROL_BYTES;
+  const isUseless = (): boolean => link.connected && (own === 'no-leader' || isSilent());
+  if (!isUseless()) return undefined;
+  const trials = nodes.map((node) => ({ node, trial: node.openTrial() }));
+  try {
+    const winner = await Promise.any(
+      trials.map(async ({ node, trial }) => {
+        if ((await probe(trial, method, metadata)) !== 'serving') throw new Error('not serving');
+        return node;
+      }),
+    ).catch(() => undefined);
+    return isUseless() ? winner : undefined;
+  } finally {
+    for (const { node, trial } of trials) node.closeTrial(trial);
+  }
+}
+
+async function probe(link: Link, method: Method<undefined, undefined>, metadata: Metadata): Promise<ProbeResult> {
+  const options = { deadline: Deadline.after(PROBE_TIMEOUT_MS), metadata: { ...metadata, hasleader: 'true' } };
+  try {
+    await link.unary(method, undefined, options);
+    return 'serving';
+  } catch (error) {
+    if (!(error instanceof GrpcError)) throw error;
+    if (lacksAgreement(error)) return 'no-leader';
+    // A refusal, such as Unimplemented or PermissionDenied, is a response too.
+    return isEndpointFault(error) || !link.connected ? 'failed' : 'serving';
+  }
+}

@@ -1,0 +1,31 @@
+import { type GrpcError, StatusCode } from '../../grpc/index.ts';
+import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../wire/index.ts';
+import { SharedStream } from './shared-stream.ts';
+import type { Substream } from './substream.ts';
+
+type Request = Init<LeaseKeepAliveRequest>;
+type Renewer = Substream<Request, LeaseKeepAliveResponse>;
+
+/** A LeaseKeepAlive stream for many leases. */
+export class LeaseStream extends SharedStream<Request, LeaseKeepAliveResponse> {
+  /** Oldest first. Those of ended substreams stay, so that a late response is not taken for that of a newer request. */
+  readonly #pending: { readonly id: bigint | undefined; readonly from: Renewer }[] = [];
+
+  send(from: Renewer, request: Request): void {
+    this.#pending.push({ id: request.ID, from });
+    this.write(request);
+  }
+
+  override end(error?: GrpcError): void {
+    const [oldest] = this.#pending;
+    if (error?.code !== StatusCode.PermissionDenied || oldest === undefined) return super.end(error);
+    // The server ends the stream at the first lease that the user may not renew. The other leases continue.
+    oldest.from.end(error);
+    super.end();
+  }
+
+  protected receive(response: LeaseKeepAliveResponse): void {
+    const index = this.#pending.findIndex(({ id }) => id === response.ID);
+    if (index >= 0) this.#pending.splice(index, 1)[0]?.from.push(response);
+  }
+}

@@ -1,0 +1,45 @@
+import type { CallBounds } from '../api.ts';
+import type { Caller } from '../caller.ts';
+import type { Node } from '../node.ts';
+import { boundsError } from '../pause.ts';
+import type { DuplexStream } from '../stream-source.ts';
+import type { SharedStream } from './shared-stream.ts';
+
+const MAX_OLD_STREAMS = 4;
+
+/**
+ * Chooses the shared stream for a new substream. A stream keeps the endpoint and the token that it was opened with, so
+ * a new one is needed when either changes. Substreams stay on the old ones if possible, because resuming a watch fails
+ * if its revision has been compacted.
+ */
+export class StreamPool<Req, Res> {
+  readonly #caller: Pick<Caller, 'ready' | 'token'>;
+  readonly #create: () => SharedStream<Req, Res>;
+  #current: { readonly stream: SharedStream<Req, Res>; readonly node: Node; readonly token: string } | undefined;
+  #streams: SharedStream<Req, Res>[] = [];
+
+  constructor(caller: Pick<Caller, 'ready' | 'token'>, create: () => SharedStream<Req, Res>) {
+    this.#caller = caller;
+    this.#create = create;
+  }
+
+  /** The signal also ends the substream; the deadline limits only the wait. @throws GrpcError */
+  async open(bounds: CallBounds): Promise<DuplexStream<Req, Res>> {
+    const node = await this.#caller.ready(bounds);
+    const over = boundsError(bounds);
+    if (over !== undefined) throw over;
+    const { token } = this.#caller;
+    if (this.#current?.node !== node || this.#current.token !== token || this.#current.stream.size === 0) {
+      this.#streams = this.#streams.filter(({ size }) => size > 0).sort((a, b) => b.size - a.size);
+      for (const smallest of this.#streams.splice(MAX_OLD_STREAMS)) smallest.end();
+      this.#current = { stream: this.#create(), node, token };
+      this.#streams.push(this.#current.stream);
+    }
+    return this.#current.stream.add(bounds.signal);
+  }
+
+  /** Gives later substreams a new stream, because the current one does not respond. */
+  retire(): void {
+    this.#current = undefined;
+  }
+}

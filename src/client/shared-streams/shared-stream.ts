@@ -1,0 +1,56 @@
+import { GrpcError } from '../../grpc/index.ts';
+import type { DuplexStream } from '../stream-source.ts';
+import { Substream } from './substream.ts';
+
+/** One gRPC stream with its substreams. It ends with the last of them. Subclasses route the messages. */
+export abstract class SharedStream<Req, Res> {
+  readonly #stream: Promise<DuplexStream<Req, Res>>;
+  readonly #stop = new AbortController();
+  readonly #substreams = new Set<Substream<Req, Res>>();
+
+  /** @param open gets a signal of the shared stream, so that the stream does not depend on the user who began it */
+  constructor(open: (signal: AbortSignal) => Promise<DuplexStream<Req, Res>>) {
+    this.#stream = open(this.#stop.signal);
+    void this.#read();
+  }
+
+  /** The number of substreams; 0 once the stream has ended. */
+  get size(): number {
+    return this.#substreams.size;
+  }
+
+  add(signal: AbortSignal | undefined): Substream<Req, Res> {
+    const substream = new Substream(this, signal);
+    this.#substreams.add(substream);
+    return substream;
+  }
+
+  remove(substream: Substream<Req, Res>): void {
+    this.#substreams.delete(substream);
+    if (this.size === 0) this.#stop.abort();
+  }
+
+  /** Ends all substreams. Without an error, their users continue on another stream. */
+  end(error?: GrpcError): void {
+    this.#stop.abort();
+    for (const substream of this.#substreams) substream.end(error);
+  }
+
+  abstract send(from: Substream<Req, Res>, request: Req): void;
+
+  protected abstract receive(response: Res): void;
+
+  protected write(request: Req): void {
+    // A failed write also fails the stream, and #read reports that error.
+    if (!this.#stop.signal.aborted) this.#stream.then((stream) => stream.write(request)).catch(() => undefined);
+  }
+
+  async #read(): Promise<void> {
+    try {
+      for await (const response of await this.#stream) this.receive(response);
+      this.end();
+    } catch (error) {
+      this.end(GrpcError.from(error));
+    }
+  }
+}

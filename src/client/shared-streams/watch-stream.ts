@@ -1,0 +1,81 @@
+import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../wire/index.ts';
+import { SharedStream } from './shared-stream.ts';
+import type { Substream } from './substream.ts';
+
+type Watch = Substream<Init<WatchRequest>, WatchResponse>;
+
+/** A watch with more unread data is cancelled at the server. Its reader resumes it when it has caught up. */
+const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
+/** The memory of a decoded message, apart from keys and values. */
+const OVERHEAD_BYTES = 256;
+const MAX_CREATES_IN_FLIGHT = 64;
+/** The watch ID of the response to a progress request. */
+const ALL_WATCHES = -1n;
+
+/** A Watch stream for many watches. It is always read, so a slow reader does not delay the others. */
+export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse> {
+  readonly #unsent = new Map<Watch, Init<WatchCreateRequest>>();
+  /** Oldest first: a refusal has no watch ID, so responses are matched by their order. */
+  readonly #creating: { readonly watch: Watch; readonly id: bigint }[] = [];
+  readonly #watches = new Map<bigint, Watch>();
+  readonly #ids = new Map<Watch, bigint>();
+  #lastId = 0n;
+  #maxCreating = 1;
+
+  send(from: Watch, request: Init<WatchRequest>): void {
+    if (request.create_request === undefined) return this.write(request);
+    this.#unsent.set(from, request.create_request);
+    this.#sendCreates();
+  }
+
+  override remove(watch: Watch): void {
+    super.remove(watch);
+    this.#unsent.delete(watch);
+    const id = this.#ids.get(watch);
+    if (id === undefined) return;
+    this.#ids.delete(watch);
+    this.#watches.delete(id);
+    this.write({ cancel_request: { watch_id: id } });
+  }
+
+  protected receive(response: WatchResponse): void {
+    if (response.created) this.#receiveCreated(response);
+    else if (response.watch_id === ALL_WATCHES) for (const watch of this.#watches.values()) deliver(watch, response);
+    else deliver(this.#watches.get(response.watch_id), response);
+  }
+
+  #receiveCreated(response: WatchResponse): void {
+    const request = this.#creating.shift();
+    if (request === undefined) return;
+    const { watch, id } = request;
+    // etcd uses our IDs and responds in order. Its gRPC proxy does neither, so it gets one request at a time.
+    if (response.watch_id === id) this.#maxCreating = MAX_CREATES_IN_FLIGHT;
+    if (!response.canceled) {
+      this.#watches.set(response.watch_id, watch);
+      this.#ids.set(watch, response.watch_id);
+    }
+    if (watch.hasEnded) this.remove(watch);
+    else watch.push(response);
+    this.#sendCreates();
+  }
+
+  #sendCreates(): void {
+    for (const [watch, request] of this.#unsent) {
+      if (this.#creating.length >= this.#maxCreating) return;
+      this.#unsent.delete(watch);
+      this.#lastId += 1n;
+      this.#creating.push({ watch, id: this.#lastId });
+      this.write({ create_request: { ...request, watch_id: this.#lastId } });
+    }
+  }
+}
+
+function deliver(watch: Watch | undefined, response: WatchResponse): void {
+  if (watch === undefined) return;
+  if (watch.queuedBytes > MAX_QUEUED_BYTES) return watch.end();
+  let bytes = OVERHEAD_BYTES;
+  for (const { kv, prev_kv } of response.events) bytes += sizeOf(kv) + sizeOf(prev_kv);
+  watch.push(response, bytes);
+}
+
+const sizeOf = (kv: KeyValue | undefined): number => (kv ? OVERHEAD_BYTES + kv.key.length + kv.value.length : 0);

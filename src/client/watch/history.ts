@@ -1,0 +1,61 @@
+import { equalBytes } from '../../base/index.ts';
+import { GrpcError } from '../../grpc/index.ts';
+import {
+  Event_EventType,
+  type Init,
+  type KeyValue,
+  type RangeRequest,
+  type RangeResponse,
+  type ResponseHeader,
+  type WatchResponse,
+} from '../../wire/index.ts';
+import { mayBeLost } from '../retry.ts';
+
+type Read = (request: Init<RangeRequest>) => Promise<RangeResponse>;
+
+/**
+ * What a watch has seen of the cluster's history. A restored or wiped cluster has another history, often under the same
+ * cluster ID, and silently accepts a watch that resumes at a revision of the old one.
+ */
+export class History {
+  #header: ResponseHeader | undefined;
+  #lastPut: KeyValue | undefined;
+
+  constructor(header?: ResponseHeader) {
+    this.#header = header;
+  }
+
+  record({ header, events }: WatchResponse): void {
+    // etcd's gRPC proxy makes up some headers, which have no cluster ID.
+    if (header?.cluster_id && header.revision >= (this.#header?.revision ?? 0n)) this.#header = header;
+    this.#lastPut = events.findLast(({ type }) => type === Event_EventType.PUT)?.kv ?? this.#lastPut;
+  }
+
+  /**
+   * Returns how the cluster that has created a watch with `header` differs from what was seen; undefined if it does not.
+   * @param key a key that the user may read
+   * @throws GrpcError if the cluster did not respond
+   */
+  async difference(header: ResponseHeader | undefined, key: Uint8Array, read: Read): Promise<string | undefined> {
+    const seen = this.#header;
+    if (seen === undefined || header === undefined) return undefined;
+    if (header.cluster_id !== 0n && header.cluster_id !== seen.cluster_id) return 'its cluster ID has changed';
+    try {
+      if (header.revision < seen.revision) {
+        // The member may only be lagging. A linearizable read returns the revision of the cluster.
+        const { revision } = (await read({ key, count_only: true })).header ?? seen;
+        if (revision < seen.revision) return `its revision went back from ${seen.revision} to ${revision}`;
+      }
+      // New writes may have passed the old revision already.
+      const put = this.#lastPut;
+      if (put === undefined) return undefined;
+      const [stored] = (await read({ key: put.key, revision: put.mod_revision })).kvs;
+      const isSame = stored?.mod_revision === put.mod_revision && equalBytes(stored.value, put.value);
+      return isSame ? undefined : `its revision ${put.mod_revision} has other contents`;
+    } catch (error) {
+      // A compacted revision cannot be compared.
+      if (error instanceof GrpcError && !mayBeLost(error)) return undefined;
+      throw error;
+    }
+  }
+}
