@@ -52,3 +52,21 @@ describe('the last lines of .ci/run', () => {
     expect(stdout.toString()).toBe('1 passed, 1 failed, 0 skipped\n');
   });
 });
+
+describe('the files that .ci/run runs again', () => {
+  const again = async (...files: string[]): Promise<string> => {
+    const path = write('failed', Object.fromEntries(files.map((file) => [file, { one: false }])));
+    return (await run({ argv: [process.execPath, '.ci/results.mjs', 'failed', path] })).stdout.toString();
+  };
+
+  it('are those that failed', async () => {
+    expect(await again('test/parity/kv.test.ts')).toBe('test/parity/kv.test.ts\n');
+  });
+
+  it.each(['unit/a', 'matrix/reads', 'slow/wal/crash', 'slow/sim/life', 'integration/lock-process'])(
+    'are none if %s failed',
+    async (name) => {
+      expect(await again('test/parity/kv.test.ts', `test/${name}.test.ts`)).toBe('');
+    },
+  );
+});

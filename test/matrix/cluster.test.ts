@@ -1,4 +1,0 @@
-import { describeMatrix } from './cell.ts';
-import { clusterRows } from './rows/cluster.ts';
-
-describeMatrix(clusterRows);

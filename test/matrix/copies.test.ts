@@ -1,4 +1,0 @@
-import { describeMatrix } from './cell.ts';
-import { copyRows } from './rows/copies.ts';
-
-describeMatrix(copyRows);

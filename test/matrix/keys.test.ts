@@ -1,4 +1,0 @@
-import { describeMatrix } from './cell.ts';
-import { keyRows } from './rows/keys.ts';
-
-describeMatrix(keyRows);
