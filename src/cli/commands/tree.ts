@@ -12,6 +12,7 @@ const kv = inGroup('kv', [
   leaf('du', 'Show the number and size of keys by prefix, namespace or kind', () => import('./du.ts')),
   leaf('export', 'Write keys to a file that import reads', () => import('./export.ts')),
   leaf('get', 'Read a key or a range of keys', () => import('./get.ts')),
+  leaf('history', 'Show the versions and deletions of keys', () => import('./history.ts')),
   leaf('import', 'Write the keys of an export', () => import('./import.ts')),
   parent('lease', 'Manage leases, which delete their keys when they expire', [
     leaf('grant', 'Create a lease', () => import('./lease/grant.ts')),

@@ -9,8 +9,8 @@ export interface EachRecordOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The key is a view that is only valid during the call. */
-type Visit = (key: Buffer, valueSize: number) => void;
+/** The key and the record are only valid during the call. */
+type Visit = (key: Buffer, valueSize: number, record: KeyRecord) => void;
 
 /**
  * Calls `visit` for every change of a range's keys that the history still has, deletions included, in the order of the
@@ -33,7 +33,7 @@ function* scan(bucket: Bucket, range: KeyRange, visit: Visit): Generator<void> {
       record.decode();
       const key = leaf.bytes.subarray(keyValue.keyStart, keyValue.keyEnd);
       // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
-      if (key.length > 0 && isInRange(key, range)) visit(key, keyValue.valueEnd - keyValue.valueStart);
+      if (key.length > 0 && isInRange(key, range)) visit(key, keyValue.valueEnd - keyValue.valueStart, record);
     }
     if (counter.isStep(leaf)) yield;
   }

@@ -6,6 +6,7 @@ export const offlineSnapshotNodes = (tool: string): readonly CommandNode[] => [
   leaf('diff', 'Compare the keys of two snapshots', () => import('./diff.ts')),
   leaf('du', 'Show the number and size of keys by prefix', () => import('./du.ts')),
   leaf('get', 'Read keys from a snapshot', () => import('./get.ts')),
+  leaf('history', 'Show the versions and deletions of keys in a snapshot', () => import('./history.ts')),
   leaf('list', 'List the snapshots in a directory, and check them', () => import('./list.ts')),
   leaf('ls', 'List the keys in a snapshot by prefix', () => import('./ls.ts')),
   {

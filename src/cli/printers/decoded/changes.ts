@@ -36,7 +36,7 @@ export const changedLines = ({ before, after }: KeyChange, decode: Decoder): str
     : diffLines(valueLines(readKeyValue(before), decode), valueLines(readKeyValue(after), decode));
 
 /** The lines of a value to compare with another state of it. */
-const valueLines = (kv: KeyValue | undefined, decode: Decoder): string[] =>
+export const valueLines = (kv: KeyValue | undefined, decode: Decoder): string[] =>
   kv === undefined
     ? []
     : decodedText(withoutBookkeeping(decode(kv)))

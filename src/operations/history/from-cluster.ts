@@ -1,0 +1,52 @@
+import { isCompacted } from '../../client/pages.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { OperationError } from '../errors.ts';
+import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
+import { replay } from './replay.ts';
+import { connectCurrent, type KeyRange, type Store } from './store.ts';
+
+interface HistoryDependencies {
+  readonly access: ClusterAccess;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: { readonly done: bigint; readonly total: bigint }) => void) | undefined;
+}
+
+const MAX_ATTEMPTS = 5;
+
+/**
+ * Reads the history of a range up to the current revision. Starts again if it is compacted meanwhile.
+ * @throws ClientError, OperationError, the signal's reason
+ */
+export async function readHistory(
+  dependencies: HistoryDependencies,
+  range: KeyRange,
+  options: HistoryOptions,
+): Promise<KeyHistory> {
+  const { access, signal, onProgress } = dependencies;
+  let store = await connectCurrent(access, range, signal);
+  // Only the cancellation of a watch tells the compacted revision.
+  let compactRevision = 0n;
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    if (compactRevision > store.revision) store = await connectCurrent(access, range, signal);
+    const { header, revision, warnings } = store;
+    const from = compactRevision;
+    const collector = new Collector(options);
+    if (from > 0n) await addCompacted(collector, store, range, from);
+    const cutAt = await replay(store, range, from || 1n, signal, (type, kv) => {
+      if (type === DELETE || kv.mod_revision > from) collector.add(type, kv);
+      onProgress?.({ done: kv.mod_revision - from, total: revision - from });
+    });
+    if (cutAt === undefined) return { header, ...collector.result(), compactRevision, warnings };
+    compactRevision = cutAt;
+  }
+  throw new OperationError('compacted', 'the history is compacted faster than it can be read');
+}
+
+/** Adds the versions that a compaction has kept. If there was another one since, the watch that follows reports it. */
+async function addCompacted(collector: Collector, store: Store, range: KeyRange, revision: bigint): Promise<void> {
+  try {
+    for await (const page of store.pagesAt(range, revision)) for (const kv of page) collector.add(PUT, kv);
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+  }
+}

@@ -1,0 +1,5 @@
+/** history/: the versions and deletions of a range of keys, from a cluster or a snapshot. It writes nothing. */
+export type { HistoryOptions, KeyHistory } from './collector.ts';
+export { readHistory } from './from-cluster.ts';
+export { readSnapshotHistory } from './from-snapshot.ts';
+export { connectCurrent, type KeyRange, type Store } from './store.ts';

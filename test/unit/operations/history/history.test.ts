@@ -1,0 +1,194 @@
+import { EventEmitter, on } from 'node:events';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { ClientError, type WatchSpec, type WatchUpdate } from '../../../../src/client/index.ts';
+import {
+  type HistoryOptions,
+  type KeyHistory,
+  readHistory,
+  readSnapshotHistory,
+} from '../../../../src/operations/history/index.ts';
+import { answersEarly } from '../../../../src/operations/history/replay.ts';
+import { openDatabase, prefixRange } from '../../../../src/snapshot/index.ts';
+import { stream } from '../../../support/fake-client.ts';
+import { History } from '../../snapshot/history.ts';
+import { ALL, FakeStore, text } from './fake-store.ts';
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+afterEach(() => void vi.useRealTimers());
+
+const linesOf = ({ events }: KeyHistory): string[] =>
+  events.map(
+    ({ type, kv, prev_kv }) =>
+      `${kv!.mod_revision} ${text(kv!.key)}${type === 0 ? `=${text(kv!.value)}` : ''}${prev_kv ? ` was ${text(prev_kv.value)}` : ''}`,
+  );
+
+interface Server extends Partial<HistoryOptions> {
+  readonly version?: string;
+  /** The time between two revisions. */
+  readonly delayMs?: number;
+  /** How long the creation of a second watch takes. */
+  readonly scanMs?: number;
+  readonly onWatch?: (spec: WatchSpec) => Partial<WatchUpdate> | void;
+  readonly signal?: AbortSignal;
+}
+
+/** Reads from a server that answers every progress request at once. */
+async function read(
+  store: FakeStore,
+  { version = '3.7.1', delayMs = 0, scanMs = 0, onWatch, signal, ...options }: Server = {},
+) {
+  const server = new EventEmitter();
+  let polls = 0;
+  async function* updates(spec: WatchSpec, stop: AbortSignal | undefined) {
+    const { startRevision } = spec;
+    if (startRevision === undefined) await new Promise((resolve) => setTimeout(resolve, scanMs));
+    yield onWatch?.(spec) ?? { created: true };
+    if (startRevision! < store.compacted) yield { canceled: true, compactRevision: store.compacted };
+    for (let revision = startRevision!; revision <= store.revision; revision++) {
+      const events = store.records
+        .filter((kv) => kv.mod_revision === revision)
+        .map((kv) => ({ type: kv.version ? 0 : 1, kv }));
+      if (events.length > 0) setTimeout(() => server.emit('update', { events }), delayMs * Number(revision - 1n));
+    }
+    try {
+      for await (const [update] of on(server, 'update', { signal: stop })) yield update;
+    } catch {
+      // A watch ends without an error when its signal fires.
+    }
+  }
+  const access = store.access({
+    maintenance: { status: { version, leader: 1n } },
+    watch: {
+      watch: (spec, bounds) => stream(updates(spec, bounds?.signal)),
+      requestProgress: () => {
+        polls++;
+        server.emit('update', { isProgressNotify: true });
+        return undefined;
+      },
+    },
+  });
+  const onProgress = vi.fn();
+  const [history] = await Promise.all([
+    readHistory({ access, signal, onProgress }, ALL, { limit: 0, withPrevious: false, ...options }),
+    vi.advanceTimersByTimeAsync(10_000),
+  ]);
+  expect(vi.getTimerCount()).toBe(0);
+  return { ...history, lines: linesOf(history), polls, onProgress };
+}
+
+it('returns versions and deletions, and ends at the last revision', async () => {
+  expect(await read(new FakeStore().write('a=1 b=1', 'a=2', 'a', 'a=3'), { withPrevious: true })).toMatchObject({
+    lines: ['5 a=3', '4 a was 2', '3 a=2 was 1', '2 a=1', '2 b=1'],
+    header: { revision: 5n },
+    compactRevision: 0n,
+    omitted: 0,
+    polls: 0,
+  });
+});
+
+it('keeps the newest events within a limit', async () => {
+  expect(await read(new FakeStore().write('a=1', 'a=2', 'a=3', 'a=4', 'a=5'), { limit: 2 })).toMatchObject({
+    lines: ['6 a=5', '5 a=4'],
+    omitted: 3,
+  });
+});
+
+it('leaves out changes that are made while it reads', async () => {
+  const store = new FakeStore();
+  expect(await read(store, { onWatch: () => void store.write('a=1') })).toMatchObject({ lines: [], polls: 0 });
+});
+
+it.each([
+  ['3.7.1', 1],
+  ['3.4.23', 4],
+])('ends without any event on %s', async (version, polls) => {
+  expect(await read(new FakeStore(), { version })).toMatchObject({ lines: [], polls });
+});
+
+it.each([{ delayMs: 350 }, { delayMs: 1500, scanMs: 1000 }])(
+  'does not trust an early progress answer: %j',
+  async (times) => {
+    const { lines } = await read(new FakeStore().write('a=1', 'a=2', 'a=3'), { version: '3.4.23', ...times });
+    expect(lines).toHaveLength(3);
+  },
+);
+
+it('knows the releases that answer early', () => {
+  const versions = ['3.3.40', '3.4.30', '3.4.31', '3.5.0-rc.1', '3.5.12', '3.5.13', '3.6.0', '', undefined];
+  expect(versions.filter(answersEarly)).toEqual(['3.3.40', '3.4.30', '3.5.0-rc.1', '3.5.12']);
+});
+
+it('includes what a compaction has kept', async () => {
+  const store = new FakeStore().write('a=1 b=1 c=1', 'a=2 c', 'b=2');
+  store.compacted = 3n;
+  const history = await read(store);
+  expect(history).toMatchObject({ lines: ['4 b=2', '3 a=2', '3 c', '2 b=1'], compactRevision: 3n });
+  expect(history.onProgress).toHaveBeenLastCalledWith({ done: 1n, total: 1n });
+});
+
+it('starts again after compactions, a limited number of times', async () => {
+  const compacting = (times: number) => {
+    const store = new FakeStore();
+    return read(store, {
+      onWatch: () => {
+        if (store.revision > 2 * times) return undefined;
+        store.compacted = store.write('a=1', 'a=2').revision;
+        return { compactRevision: store.compacted - 1n };
+      },
+    });
+  };
+  expect(await compacting(3)).toMatchObject({ lines: ['7 a=2'], header: { revision: 7n } });
+  await expect(compacting(4)).rejects.toMatchObject({
+    reason: 'compacted',
+    message: 'the history is compacted faster than it can be read',
+  });
+});
+
+it('fails if the watch is refused', async () => {
+  const onWatch = () => ({ canceled: true, cancelReason: 'permission denied' });
+  await expect(read(new FakeStore(), { onWatch })).rejects.toMatchObject({
+    reason: 'canceled',
+    message: 'permission denied',
+  });
+});
+
+it('fails if the member stops answering', async () => {
+  const error = new ClientError('rpc', 'context deadline exceeded');
+  const onWatch = ({ startRevision }: WatchSpec) => (startRevision ? undefined : { canceled: true, error });
+  await expect(read(new FakeStore(), { version: '3.4.0', onWatch })).rejects.toBe(error);
+});
+
+it('fails if the cluster is restored', async () => {
+  const store = new FakeStore().write('a=1');
+  await expect(read(store, { onWatch: () => void store.revision-- })).rejects.toMatchObject({
+    reason: 'restored',
+    message: 'the revision went back while the history was read',
+  });
+});
+
+it('stops when it is interrupted', async () => {
+  const controller = new AbortController();
+  await expect(
+    read(new FakeStore(), { signal: controller.signal, onWatch: () => controller.abort(new Error('stop')) }),
+  ).rejects.toThrow('stop');
+});
+
+it.each([
+  [0n, ['4 a was 2', '3 a=2 was 1', '2 a=1']],
+  [3n, ['4 a was 2', '3 a=2']],
+])('reads a snapshot that is compacted at %s', async (compactRevision, lines) => {
+  const model = new History();
+  for (const value of ['1', '2', undefined])
+    model.commit([
+      ['a', value],
+      ['b', value],
+    ]);
+  if (compactRevision) model.compact(compactRevision);
+  const database = openDatabase('/db', model.write('/db'));
+  const history = await readSnapshotHistory({ database }, prefixRange(Buffer.from('a')), {
+    limit: 0,
+    withPrevious: true,
+  });
+  expect(linesOf(history)).toEqual(lines);
+  expect(history).toMatchObject({ compactRevision, header: { revision: 4n }, warnings: [] });
+});
