@@ -48,6 +48,7 @@ const otherEntries = [
   '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|tls|concurrency/index|inspect/index)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
+  '^src/operations/(alarms|defrag)/report\\.ts$',
   '^src/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index has types and enum values. Codecs, JSON and errors are loaded by those who use them.

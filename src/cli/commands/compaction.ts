@@ -1,4 +1,5 @@
 import { parseInt64 } from '../../base/index.ts';
+import { clusterAccess } from '../cluster-access.ts';
 import { defineCommand, type Invocation } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';
@@ -35,14 +36,16 @@ async function run(context: Context, { revision, keep, physical }: Options): Pro
     context.print.outcome(`compacted revision ${revision}\n`, { compacted_revision: revision });
     return;
   }
-  const { compactLatest } = await import('../cluster/compact.ts');
-  const compacted = await compactLatest(context, { keep, physical });
+  const { compactLatest } = await import('../../operations/cluster/index.ts');
+  const bounds = () => (physical ? context.explicitBounds : context.freshBounds());
+  const compacted = await compactLatest(clusterAccess(context), { keep, physical }, bounds);
   const text = compacted === 0n ? 'nothing to compact\n' : `compacted revision ${compacted}\n`;
   context.print.outcome(text, { compacted_revision: compacted });
 }
 
 export const command = defineCommand({
   usage: '[options] [<revision>]',
+  examples: ['etcdctl compaction 1234', 'etcdctl compaction --latest --keep=1000'],
   flags,
   mutatesCluster: true,
   prints: () => ['outcome'],

@@ -1,8 +1,9 @@
-import type { DefragOptions } from '../cluster/defragment/index.ts';
-import { minFreeFlag, percentFlag } from '../cluster/defragment/thresholds.ts';
+import type { DefragOptions } from '../../operations/defrag/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { badArgs } from '../errors.ts';
 import { bool, duration, string } from '../flags/index.ts';
+import { minFreeFlag, percentFlag } from './defrag/flags.ts';
 import { clusterMembers, givenEndpoints } from './endpoint/targets.ts';
 import { lockFlags } from './snapshot/lock-flags.ts';
 
@@ -33,26 +34,43 @@ async function run(context: Context, options: Options): Promise<void> {
 }
 
 async function defragMembers(context: Context, options: Options): Promise<void> {
-  const { answerBounds, clusterQueue, defragment, endpointQueue } = await import('../cluster/defragment/index.ts');
+  const { clusterQueue, defragment, endpointQueue, requestBounds } = await import('../../operations/defrag/index.ts');
+  const { defragDependencies, explainFailure } = await import('./defrag/output.ts');
+  const deps = defragDependencies(context, (line) => context.print.line(line));
   const queue = options.cluster
-    ? clusterQueue(context, await clusterMembers(context, () => answerBounds(context)))
-    : endpointQueue(context, givenEndpoints(context), options.movesLeader);
-  const { report, failure } = await defragment(context, queue, options, (line) => context.print.line(line));
-  context.print.defrag(report);
-  if (failure !== undefined) throw failure;
+    ? clusterQueue(deps, await clusterMembers(deps.access, () => requestBounds(deps)))
+    : endpointQueue(deps, givenEndpoints(context));
+  const result = await defragment(deps, queue, options).finally(() => deps.clear());
+  context.print.defrag(result.report);
+  if (!result.report.ok) throw explainFailure(context, result, deps.signal);
 }
+
+/** The flags that have no meaning for a data directory. */
+const onlineFlags = {
+  cluster: '--cluster',
+  dryRun: '--dry-run',
+  minFree: '--min-free',
+  maxUsage: '--max-usage',
+  moveLeader: '--move-leader',
+  waitBetween: '--wait-between',
+};
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl defrag --cluster', 'etcdctl defrag --cluster --min-free=100MiB,45% --dry-run'],
   flags,
   prints: () => ['line', 'defrag'],
-  options: ({ minFree, maxUsage, moveLeader, waitBetween, dryRun, ...rest }, { given }): Options => ({
-    ...rest,
-    thresholds: { minFree, maxUsage },
-    movesLeader: given.has('moveLeader') ? moveLeader : rest.cluster,
-    waitBetweenMs: waitBetween,
-    isDryRun: dryRun,
-  }),
+  options: ({ minFree, maxUsage, moveLeader, waitBetween, dryRun, ...rest }, { given }): Options => {
+    const online = Object.entries(onlineFlags).find(([name]) => given.has(name));
+    if (rest.dataDir !== '' && online !== undefined) throw badArgs(`${online[1]} cannot be used with --data-dir`);
+    return {
+      ...rest,
+      thresholds: { minFree, maxUsage },
+      movesLeader: given.has('moveLeader') ? moveLeader : rest.cluster,
+      waitBetweenMs: waitBetween,
+      isDryRun: dryRun,
+    };
+  },
   mutatesCluster: ({ dataDir, isDryRun }) => dataDir === '' && !isDryRun,
   run,
 });

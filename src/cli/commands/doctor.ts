@@ -1,9 +1,9 @@
-import { Deadline } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { listKnownMembers } from '../cluster/survey.ts';
+import { createInspector } from '../../operations/cluster/index.ts';
+import { type CheckName, checkNames, type DoctorOptions, runDoctor } from '../../operations/doctor/index.ts';
+import { clusterAccess } from '../cluster-access.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { type CheckName, checkNames } from '../doctor/names.ts';
 import { badFeature, CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { bool, stringSlice } from '../flags/index.ts';
@@ -15,32 +15,14 @@ const flags = {
   only: stringSlice([], `run these checks only: ${checkNames.join(', ')}`, { values: checkNames }),
 } as const;
 
-interface Options {
-  readonly checks: readonly CheckName[];
-  readonly isStrict: boolean;
-}
-
-async function run(context: Context, { checks, isStrict }: Options): Promise<number> {
-  const startMs = performance.now();
-  const end = Deadline.after(2 * context.settings.commandTimeoutMs);
-  const members = (await membersOf(context)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const [{ collectFacts }, { examine }] = await Promise.all([
-    import('../doctor/facts.ts'),
-    import('../doctor/examine.ts'),
-  ]);
+async function run(context: Context, options: DoctorOptions): Promise<number> {
+  const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
   const progress = statusLine(context.io);
-  progress.show(`asking ${members.length} members`);
-  const results = await examine(collectFacts(context, members, end), checks).finally(() => progress.clear());
-  const levels = new Set(results.flatMap(({ findings }) => findings.map(({ level }) => level)));
-  const isOk = !levels.has('fail') && !(isStrict && levels.has('warn'));
-  context.print.doctor({ isOk, results, tookMs: performance.now() - startMs });
-  return isOk ? ExitCode.Success : ExitCode.Error;
-}
-
-/** @throws CliError exit code 2 if no member answers */
-async function membersOf(context: Context) {
+  progress.show('checking the members');
   try {
-    return await listKnownMembers(context);
+    const report = await runDoctor(deps, options).finally(() => progress.clear());
+    context.print.doctor(report);
+    return report.isOk ? ExitCode.Success : ExitCode.Error;
   } catch (error) {
     if (!(error instanceof ClientError) || error.kind === 'config') throw error;
     throw new CliError(ExitCode.BadConnection, error.message, { details: error.lines(), cause: error });
@@ -49,20 +31,23 @@ async function membersOf(context: Context) {
 
 function checkOf(text: string): CheckName {
   const name = checkNames.find((known) => known === text.trim());
-  if (name === undefined) throw badFeature(`no check ${JSON.stringify(text)}: there are ${checkNames.join(', ')}`);
+  if (name === undefined)
+    throw badFeature(`unknown check ${JSON.stringify(text)}: must be one of ${checkNames.join(', ')}`);
   return name;
 }
 
-export const command = defineCommand<typeof flags, Options>({
+export const command = defineCommand<typeof flags, DoctorOptions>({
   usage: '[options]',
+  examples: ['etcdctl doctor', 'etcdctl doctor --hash --strict', 'etcdctl doctor --only=certificates -w json'],
   mutatesCluster: false,
   long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.
 
-Exit codes: 0 no failure, 1 a failure, 2 no member could be asked.`,
+Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be asked.`,
   flags,
   prints: () => ['doctor'],
   options: ({ hash, strict, only }) => ({
-    checks: only.length > 0 ? only.map(checkOf) : checkNames.filter((name) => name !== 'hash' || hash),
+    checks: only.length > 0 ? only.map(checkOf) : undefined,
+    hash,
     isStrict: strict,
   }),
   run,

@@ -1,11 +1,11 @@
 import { messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { Member, StatusResponse } from '../../wire/index.ts';
-import { findMember } from '../cluster/find-member.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';
 import { only } from './arguments.ts';
+import { findMember } from './member/find-member.ts';
 
 function transferee(text: string): bigint {
   try {
@@ -27,10 +27,13 @@ interface Leader {
 async function findLeader(context: Context, members: readonly Member[]): Promise<Leader> {
   const { endpoints } = await context.client();
   const answers = await Promise.all(endpoints.map((endpoint) => statusOf(context, endpoint)));
-  const found = answers.flatMap((answer) => answer ?? []);
-  const direct = found.find(({ status }) => status.header?.member_id === status.leader);
-  if (direct !== undefined) return { client: direct.client, id: direct.status.leader };
+  // A former leader that is cut off may still name itself, in an older term.
+  const found = answers
+    .flatMap((answer) => answer ?? [])
+    .toSorted((a, b) => Number(b.status.raftTerm - a.status.raftTerm));
   const id = found.find(({ status }) => status.leader !== 0n)?.status.leader;
+  const direct = found.find(({ status }) => status.header?.member_id === id && status.leader === id);
+  if (direct !== undefined) return { client: direct.client, id: direct.status.leader };
   const urls = members.find(({ ID }) => ID === id)?.clientURLs ?? [];
   if (id === undefined || urls.length === 0) throw badArgs(`no leader endpoint given at [${endpoints.join(' ')}]`);
   return { client: await context.connect({ endpoints: urls }), id };
@@ -41,18 +44,19 @@ async function statusOf(
   context: Context,
   endpoint: string,
 ): Promise<{ readonly client: Client; readonly status: StatusResponse } | undefined> {
-  const client = await context.connect({ endpoints: [endpoint] });
   try {
+    const client = await context.connect({ endpoints: [endpoint] });
     return { client, status: await client.maintenance.status(context.freshBounds()) };
   } catch (error) {
     const { endpoints } = await context.client();
-    if (endpoints.length > 1 && error instanceof ClientError && error.kind === 'rpc') return undefined;
+    if (endpoints.length > 1 && error instanceof ClientError && error.kind !== 'config') return undefined;
     throw error;
   }
 }
 
 export const command = defineCommand({
   usage: '<transferee: ID, name or peer URL>',
+  examples: ['etcdctl move-leader m2'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['moveLeader'],

@@ -1,5 +1,5 @@
-import type { Finding } from '../doctor/finding.ts';
-import type { DoctorReport } from '../doctor/report.ts';
+import { printable } from '../../base/index.ts';
+import type { DoctorReport, Finding } from '../../operations/doctor/index.ts';
 import type { Rows } from './rows.ts';
 
 /** Findings that differ only in the member. */
@@ -16,12 +16,12 @@ export function findingGroups({ results }: DoctorReport): FindingGroup[] {
   for (const { check, findings } of results) {
     for (const { member, level, text, fix } of findings) {
       const key = JSON.stringify([check, level, text, fix]);
-      const members = [...(groups.get(key)?.members ?? []), ...(member === undefined ? [] : [member])];
+      const members = [...(groups.get(key)?.members ?? []), ...(member === undefined ? [] : [printable(member)])];
       groups.set(key, {
         check,
         level,
-        text,
-        ...(fix !== undefined && { fix }),
+        text: printable(text),
+        ...(fix !== undefined && { fix: printable(fix) }),
         members: [...new Set(members)].toSorted(),
       });
     }

@@ -1,8 +1,8 @@
 import type { JsonObject } from '../../base/index.ts';
 import type { Decoder } from '../../kubernetes/index.ts';
-import type { AlarmResolution } from '../cluster/alarms/report.ts';
-import type { DefragReport } from '../cluster/defragment/report.ts';
-import type { ReplacementReport } from '../cluster/replacement/report.ts';
+import type { AlarmResolution } from '../../operations/alarms/report.ts';
+import type { DefragReport } from '../../operations/defrag/report.ts';
+import type { ReplacementReport } from '../../operations/replace-member/index.ts';
 import type {
   KeyChange,
   KeyGroup,
@@ -14,7 +14,7 @@ import type {
 import type * as pb from '../../wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import type { ContextEntry } from '../contexts/entry.ts';
-import type { DoctorReport } from '../doctor/report.ts';
+import type { DoctorReport } from '../../operations/doctor/index.ts';
 import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
 import type { ImportReport } from './import-report.ts';
 import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';

@@ -1,5 +1,5 @@
-import { type DefragMember, type DefragReport, freeText } from '../cluster/defragment/report.ts';
-import { formatSize } from '../../base/index.ts';
+import { type DefragMember, type DefragReport, freeText } from '../../operations/defrag/report.ts';
+import { formatSize, printable } from '../../base/index.ts';
 import type { Printer, PrinterOptions } from './printer.ts';
 
 /**
@@ -29,7 +29,12 @@ export function stepsPrinter({
   };
 }
 
-function planText({ members }: DefragReport): string {
+function planText(report: DefragReport): string {
+  const members = report.members.map((each) => ({
+    ...each,
+    name: printable(each.name),
+    endpoint: printable(each.endpoint),
+  }));
   const names = width(members.map(({ name }) => name));
   const endpoints = width(members.map(({ endpoint }) => endpoint));
   const lines = members.map((member) =>

@@ -1,13 +1,40 @@
-import type { Client } from '../../client/index.ts';
+import type { Client, ClientConfig } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { isFromLearner, lacksQuorum, requestFailure } from './failures.ts';
 
 const opened = new WeakMap<ClusterAccess, Map<string, Client>>();
 
-/** Returns a client for one endpoint. It is reused, because each login costs a password hash and a log entry. */
-export async function connectTo(access: ClusterAccess, endpoint: string): Promise<Client> {
+/** Clients are reused, because each login costs a password hash and a log entry. */
+async function connectOnce(access: ClusterAccess, changes: Partial<ClientConfig>): Promise<Client> {
   const clients = opened.get(access) ?? new Map<string, Client>();
   opened.set(access, clients);
-  const client = clients.get(endpoint) ?? (await access.connect({ endpoints: [endpoint] }));
-  clients.set(endpoint, client);
+  const key = JSON.stringify(changes);
+  const client = clients.get(key) ?? (await access.connect(changes));
+  clients.set(key, client);
   return client;
+}
+
+/** Returns a client for one endpoint. A learner refuses logins, but accepts the token that a voter has issued. */
+export async function connectTo(access: ClusterAccess, endpoint: string): Promise<Client> {
+  try {
+    return await connectOnce(access, { endpoints: [endpoint] });
+  } catch (error) {
+    if (!isFromLearner(requestFailure(error))) throw error;
+    const voter = await connectToAny(access);
+    // A request renews the token if it has expired.
+    await voter.maintenance.status(access.freshBounds()).catch(requestFailure);
+    return connectOnce(access, { endpoints: [endpoint], jwt: voter.authToken() });
+  }
+}
+
+/** Returns the client for all endpoints. If its login timed out at one member, returns a client of another. */
+export async function connectToAny(access: ClusterAccess): Promise<Client> {
+  try {
+    return await access.client();
+  } catch (failure) {
+    const error = requestFailure(failure);
+    if (access.endpoints.length < 2 || error.obstacle !== undefined || !lacksQuorum(error)) throw error;
+    const logins = access.endpoints.map((endpoint) => connectOnce(access, { endpoints: [endpoint] }));
+    return Promise.any(logins).catch(() => Promise.reject(error));
+  }
 }

@@ -13,3 +13,8 @@ export function requestFailure(error: unknown): ClientError {
   if (error instanceof ClientError && error.kind !== 'config') return error;
   throw error;
 }
+
+export const isFromLearner = ({ message }: ClientError): boolean => message.includes('not supported for learner');
+
+/** Whether the member runs and has no leader. After a timeout, the client finds that out without a login. */
+export const hasNoLeader = (error: ClientError): boolean => /no leader|quorum is lost/.test(error.summary());

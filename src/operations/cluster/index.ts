@@ -2,17 +2,26 @@
  * cluster/: the view of a cluster that all operations share. An answer counts for a member only if it has that member's
  * ID and the cluster's. A member that could not be asked stays in the view, with the reason.
  */
+export { compactLatest, latestRevision } from './compact.ts';
+export { connectTo, connectToAny } from './connections.ts';
 export { pickCurrentMember, type SourceMember } from './current-member.ts';
-export { isDenied, lacksQuorum, requestFailure } from './failures.ts';
-export { listMembers, type MemberDirectory, memberName } from './members.ts';
+export { hasNoLeader, isDenied, lacksQuorum, requestFailure } from './failures.ts';
+export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
+export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
+export { listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
+export { readLinearizable } from './probe.ts';
+export { promoteMember } from './promote.ts';
+export { quotaOf } from './quota.ts';
 export { sleep } from './sleep.ts';
 export {
   type AnsweringMember,
-  askMember,
   type ClusterView,
+  followsLeader,
   isAnswering,
   type MemberState,
+  problemText,
   surveyMembers,
   type UnaskedMember,
+  unlistedEndpoints,
   viewCluster,
 } from './view.ts';

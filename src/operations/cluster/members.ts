@@ -1,7 +1,9 @@
+import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { CallBounds } from '../../client/index.ts';
 import type { Member } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { connectToAny } from './connections.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';
 import { sleep } from './sleep.ts';
 
@@ -16,8 +18,11 @@ export interface MemberDirectory {
 /** An election takes less than this. */
 export const ELECTION_MS = 2000;
 
-/** The name of a member; its ID if it was never started. */
-export const memberName = ({ ID, name }: Pick<Member, 'ID' | 'name'>): string => name || formatId(ID);
+/** The name of a member in a message; its ID if it was never started. */
+export const memberName = ({ ID, name }: Pick<Member, 'ID' | 'name'>): string => printable(name || formatId(ID));
+
+export const votersOf = ({ members }: Pick<MemberDirectory, 'members'>): Member[] =>
+  members.filter(({ isLearner }) => !isLearner);
 
 /**
  * Lists the members with a linearizable read. If there is no quorum, returns the list of one member.
@@ -27,7 +32,7 @@ export async function listMembers(
   access: ClusterAccess,
   freshBounds: () => CallBounds = () => access.freshBounds(),
 ): Promise<MemberDirectory> {
-  const { cluster, maintenance } = await access.client();
+  const { cluster, maintenance } = await connectToAny(access);
   const done = new AbortController();
   const { signal } = done;
   const ask = async (linearizable: boolean): Promise<MemberDirectory> => {

@@ -1,10 +1,15 @@
+import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { type Client, ClientError } from '../../client/index.ts';
 import type { Member, StatusResponse } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
-import { isDenied, requestFailure } from './failures.ts';
+import { hasNoLeader, isDenied, requestFailure } from './failures.ts';
 import { listMembers, type MemberDirectory, memberName } from './members.ts';
+import { sleep } from './sleep.ts';
+
+/** How long only the advertised URLs of a member are tried. */
+const HEAD_START_MS = 500;
 
 /** A member that answered with its own member ID and the ID of the cluster. */
 export interface AnsweringMember {
@@ -24,7 +29,8 @@ export interface UnaskedMember {
   /** Undefined for a member that never started: it has announced no client URL. */
   readonly endpoint: string | undefined;
   readonly status?: undefined;
-  readonly problem: 'not-started' | 'unreachable' | 'denied' | 'other-member' | 'other-cluster';
+  /** `no-leader`: it runs, but without a leader it cannot check the password. */
+  readonly problem: 'not-started' | 'unreachable' | 'no-leader' | 'denied' | 'other-member' | 'other-cluster';
   readonly error: ClientError;
 }
 
@@ -37,6 +43,24 @@ export interface ClusterView extends MemberDirectory {
 
 export const isAnswering = (state: MemberState): state is AnsweringMember => state.error === undefined;
 
+/** A member that is cut off from the others still answers, but has no leader. */
+export const followsLeader = ({ status }: MemberState): boolean => status !== undefined && status.leader !== 0n;
+
+/** Says why a member is not known to follow a leader: `m3 does not answer`. */
+export function problemText({ member, problem, error, endpoint }: MemberState): string {
+  const name = memberName(member);
+  if (problem === undefined || problem === 'no-leader') return `${name} has no leader`;
+  if (problem === 'not-started') return `${name} was never started`;
+  if (problem === 'unreachable') return `${name} does not answer`;
+  return `${name} cannot be asked at ${endpoint} (${error.message})`;
+}
+
+interface SurveyLimits {
+  /** For each request, after the login. The default is the timeout of a request. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
 /** Lists the members and asks each for its status. @throws ClientError if no endpoint returns the list */
 export async function viewCluster(access: ClusterAccess): Promise<ClusterView> {
   const directory = await listMembers(access);
@@ -48,24 +72,30 @@ export const surveyMembers = (
   access: ClusterAccess,
   directory: MemberDirectory,
   members: readonly Member[] = directory.members,
-  bounds?: CallBounds,
-): Promise<MemberState[]> => Promise.all(members.map((member) => askMember(access, directory, member, bounds)));
+  limits: SurveyLimits = {},
+): Promise<MemberState[]> => Promise.all(members.map((member) => askMember(access, directory, member, limits)));
 
-/** Asks one member for its status, through all its client URLs at the same time. */
+/**
+ * Asks one member for its status, through all its client URLs at the same time. If it does not answer there, one of the
+ * configured endpoints may lead to it.
+ */
 export async function askMember(
   access: ClusterAccess,
   directory: MemberDirectory,
   member: Member,
-  bounds?: CallBounds,
+  { timeoutMs = access.requestTimeoutMs, signal }: SurveyLimits = {},
 ): Promise<MemberState> {
   const ask = async (endpoint: string): Promise<MemberState> => {
     try {
       const client = await connectTo(access, endpoint);
-      const status = await client.maintenance.status({ ...access.freshBounds(), ...bounds });
+      const status = await client.maintenance.status({
+        deadline: Deadline.after(timeoutMs),
+        ...(signal && { signal }),
+      });
       return identify({ member, endpoint, client, status }, directory);
     } catch (failure) {
       const error = requestFailure(failure);
-      return { member, endpoint, problem: isDenied(error) ? 'denied' : 'unreachable', error };
+      return { member, endpoint, problem: problemOf(error), error };
     }
   };
   const advertised = member.clientURLs.map(ask);
@@ -74,7 +104,23 @@ export async function askMember(
     const error = new ClientError('rpc', 'the member has not been started');
     return { member, endpoint: undefined, problem: 'not-started', error };
   }
-  return (await firstAnswer(advertised)) ?? first;
+  const answered = new AbortController();
+  const direct = firstAnswer(advertised).finally(() => answered.abort());
+  const early = await Promise.race([direct, sleep(HEAD_START_MS, answered.signal)]);
+  return early ?? (await firstAnswer([...advertised, ...unlistedEndpoints(access, directory).map(ask)])) ?? first;
+}
+
+/** The configured endpoints that no member advertises. */
+export function unlistedEndpoints({ endpoints }: ClusterAccess, { members }: MemberDirectory): string[] {
+  const advertised = new Set(members.flatMap(({ clientURLs }) => clientURLs.map(addressOf)));
+  return endpoints.filter((endpoint) => endpoint !== '' && !advertised.has(addressOf(endpoint)));
+}
+
+const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');
+
+function problemOf(error: ClientError): UnaskedMember['problem'] {
+  if (isDenied(error)) return 'denied';
+  return hasNoLeader(error) ? 'no-leader' : 'unreachable';
 }
 
 const firstAnswer = (attempts: readonly Promise<MemberState>[]): Promise<AnsweringMember | undefined> =>

@@ -4,6 +4,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl alarm disarm'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['alarm'],

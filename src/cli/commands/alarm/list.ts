@@ -3,6 +3,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl alarm list'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['alarm'],

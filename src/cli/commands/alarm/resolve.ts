@@ -1,10 +1,17 @@
 import { formatSize } from '../../../base/index.ts';
-import { percentFlag } from '../../cluster/defragment/thresholds.ts';
+import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
+import { type AlarmResolution, alarmNames, usageText } from '../../../operations/alarms/report.ts';
+import { memberLabel } from '../../../operations/defrag/report.ts';
+import { OperationError } from '../../../operations/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { CliError, SilentExit } from '../../errors.ts';
+import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
 import { bool, uint64 } from '../../flags/index.ts';
 import { usageName } from '../../printers/usage-rows.ts';
 import { exactly } from '../arguments.ts';
+import { percentFlag } from '../defrag/flags.ts';
+import { defragDependencies, explainFailure } from '../defrag/output.ts';
 import { clusterMembers } from '../endpoint/targets.ts';
 import { keyBytes } from '../ranges.ts';
 
@@ -32,8 +39,73 @@ async function largestPrefixes(context: Context): Promise<string[]> {
   });
 }
 
+interface Options {
+  readonly isDryRun: boolean;
+  readonly keep: bigint;
+  readonly maxUsage: number;
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const { print } = context;
+  let step = '2/3';
+  const deps = defragDependencies(context, (text) => {
+    print.line(`${step} ${text}`);
+    step = '   ';
+  });
+  const onProgress = (event: ResolveEvent): void => {
+    if (event.kind === 'compacted') return print.line(`1/3 ${compactionText(event.revision, options)}`);
+    if (!('space' in event)) return deps.onProgress(event);
+    const { alarms, space } = event;
+    if (event.kind === 'measured') {
+      print.line(`NOSPACE on ${alarmNames(alarms)}: ${usageText(space.usage)}`);
+      if (space.isGuessed) print.line('the quota is unknown: this size is taken for it');
+    } else {
+      print.line(alarms.length > 0 ? `3/3 disarmed NOSPACE on ${alarmNames(alarms)}` : '3/3 no alarm is left');
+      print.line(`${usageText(space.usage)}; writes work again`);
+    }
+  };
+  const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
+  deps.clear();
+  if (report.ok && report.alarms.length === 0) print.line('no alarms');
+  else if (report.ok && options.isDryRun) printPlan(context, report, options);
+  print.alarmResolution(report);
+  if (!report.ok) throw await explain(context, report, failure, deps.signal);
+}
+
+function compactionText(revision: bigint, { isDryRun }: Options): string {
+  if (revision <= 0n) return isDryRun ? 'would compact nothing' : 'nothing to compact';
+  return `${isDryRun ? 'would compact' : 'compacted'} revision ${revision}`;
+}
+
+function printPlan({ print }: Context, { defrag, alarms }: AlarmResolution, { maxUsage }: Options): void {
+  const planned = defrag?.members.filter(({ result }) => result === 'planned') ?? [];
+  print.line(`2/3 would defragment ${planned.map(memberLabel).join(', ')}`);
+  print.line(`3/3 would disarm NOSPACE on ${alarmNames(alarms)}, if at most ${maxUsage}% of the quota is used then`);
+  print.line('nothing was done (--dry-run)');
+}
+
+/** Returns the error to throw. */
+async function explain(
+  context: Context,
+  { alarms, defrag }: AlarmResolution,
+  failure: unknown,
+  signal: AbortSignal,
+): Promise<unknown> {
+  if (alarms.length === 0) return failure;
+  const error = defrag?.ok === false ? explainFailure(context, { report: defrag, failure }, signal) : failure;
+  const next = `NOSPACE stays on ${alarmNames(alarms)}: run etcdctl alarm resolve again afterwards`;
+  if (signal.aborted || !(error instanceof OperationError || error instanceof CliError)) {
+    context.note(`  ${next}`);
+    return signal.aborted ? new SilentExit(interruptExitCode(signal)) : error;
+  }
+  const isFull = error instanceof OperationError && error.reason === 'still-full';
+  const largest = isFull ? await largestPrefixes(context).catch(() => []) : [];
+  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...error.details, next], cause: error });
+}
+
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl alarm resolve --dry-run', 'etcdctl alarm resolve --keep=1000'],
   long: `End a NOSPACE alarm, so that etcd accepts writes again: compact the history, defragment one member after the
 other, and disarm the alarm. Watches that begin at a compacted revision end.`,
   flags,
@@ -43,16 +115,5 @@ other, and disarm the alarm. Watches that begin at a compacted revision end.`,
     return { isDryRun: dryRun, keep, maxUsage };
   },
   mutatesCluster: ({ isDryRun }) => !isDryRun,
-  run: async (context, options) => {
-    const { Resolution } = await import('../../cluster/alarms/index.ts');
-    const resolution = new Resolution(context, await clusterMembers(context), {
-      ...options,
-      largestPrefixes: () => largestPrefixes(context),
-    });
-    try {
-      await resolution.run();
-    } finally {
-      context.print.alarmResolution(resolution.report);
-    }
-  },
+  run,
 });

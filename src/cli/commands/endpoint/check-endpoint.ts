@@ -1,6 +1,6 @@
 import { type CallBounds, type Client, ClientError } from '../../../client/index.ts';
-import { AlarmType } from '../../../wire/index.ts';
-import type { Context } from '../../context.ts';
+import { AlarmType, type ResponseHeader } from '../../../wire/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
 import type { EndpointHealth } from '../../printers/index.ts';
 import { keyBytes } from '../ranges.ts';
 
@@ -15,20 +15,22 @@ export interface Finding extends EndpointHealth {
   /** Why there is no healthy answer. */
   readonly failure?: ClientError;
   readonly hasAlarm?: boolean;
+  /** Says which member answered. */
+  readonly header?: ResponseHeader | undefined;
 }
 
 /** Clients by endpoint, so that repeated checks open no further connections. */
 export type Clients = Map<string, Client>;
 
 export async function checkEndpoint(
-  context: Context,
+  access: ClusterAccess,
   clients: Clients,
   endpoint: string,
   bounds: CallBounds,
 ): Promise<Finding> {
   let client: Client;
   try {
-    client = clients.get(endpoint) ?? (await context.connect({ endpoints: [endpoint] }));
+    client = clients.get(endpoint) ?? (await access.connect({ endpoints: [endpoint] }));
     clients.set(endpoint, client);
   } catch (error) {
     if (!(error instanceof ClientError) || error.kind === 'config') throw error;
@@ -68,10 +70,10 @@ async function failureOf(call: Promise<unknown>): Promise<ClientError | undefine
 async function alarmsOf(
   client: Client,
   bounds: CallBounds,
-): Promise<Pick<Finding, 'health' | 'error' | 'failure' | 'hasAlarm'>> {
+): Promise<Pick<Finding, 'health' | 'error' | 'failure' | 'hasAlarm' | 'header'>> {
   try {
-    const { alarms } = await client.maintenance.alarm({}, bounds);
-    if (alarms.length === 0) return { health: true, error: '' };
+    const { alarms, header } = await client.maintenance.alarm({}, bounds);
+    if (alarms.length === 0) return { health: true, error: '', header };
     const names = alarms.map(({ alarm }) => `${alarmNames[alarm] ?? 'UNKNOWN'} `).join('');
     return { health: false, error: `Active Alarm(s): ${names}`, hasAlarm: true };
   } catch (error) {

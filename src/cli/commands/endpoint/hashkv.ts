@@ -4,8 +4,9 @@ import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { int64 } from '../../flags/index.ts';
 import { clusterFlag } from '../../globals.ts';
+import { answered } from '../../printers/endpoints.ts';
 import type { EndpointHashKv } from '../../printers/index.ts';
-import { askEach, noteFailure, targetEndpoints } from './targets.ts';
+import { askEach, findTargets, noteFailure } from './targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -20,10 +21,10 @@ interface Options {
 async function run(context: Context, { wholeCluster, revision }: Options): Promise<void> {
   const list: EndpointHashKv[] = [];
   let failure: ClientError | undefined;
-  const endpoints = await targetEndpoints(context, wholeCluster);
+  const targets = await findTargets(context, wholeCluster);
   const ask = ({ maintenance }: Client): Promise<HashKVResponse> =>
     maintenance.hashKV({ revision }, context.freshBounds());
-  for (const { endpoint, answer } of await askEach(context, endpoints, ask)) {
+  for (const { endpoint, answer } of await askEach(context, targets.endpoints, ask)) {
     try {
       list.push({ endpoint, hashKv: await answer });
     } catch (error) {
@@ -33,12 +34,15 @@ async function run(context: Context, { wholeCluster, revision }: Options): Promi
       failure = error;
     }
   }
+  const answers = answered(list).map(({ endpoint, hashKv }) => ({ endpoint, header: hashKv.header }));
+  for (const text of targets.missed(answers)) context.note(`Warning: ${text}`);
   context.print.endpointHashKv(list);
   if (failure !== undefined) throw failure;
 }
 
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl endpoint hashkv --cluster'],
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHashKv'],

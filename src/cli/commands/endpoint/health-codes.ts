@@ -1,5 +1,6 @@
 import { Deadline } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
+import { hasNoLeader } from '../../../operations/cluster/index.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import type { Finding } from './check-endpoint.ts';
 
@@ -36,12 +37,13 @@ export async function failureCode(failure: ClientError): Promise<number> {
   return trouble === undefined ? ExitCode.Error : healthCodes[trouble];
 }
 
-async function troubleOf({ message, obstacle }: ClientError, client: Client | undefined): Promise<Trouble | undefined> {
+async function troubleOf(error: ClientError, client: Client | undefined): Promise<Trouble | undefined> {
+  const { message, obstacle } = error;
   if (obstacle !== undefined) return obstacle === 'certificate' ? 'certificate' : 'unreachable';
   if (/authentication failed|user name is empty|invalid auth token|permission denied/.test(message)) {
     return 'authentication';
   }
-  if (/no leader|request timed out|leader changed/.test(message)) return 'noLeader';
+  if (hasNoLeader(error) || /request timed out|leader changed/.test(message)) return 'noLeader';
   if (message !== 'context deadline exceeded') return undefined;
   return (await answersStatus(client)) ? 'noLeader' : 'unreachable';
 }

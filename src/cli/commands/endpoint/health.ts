@@ -1,6 +1,8 @@
 import type { Deadline } from '../../../base/index.ts';
-import { type CallBounds, ClientError } from '../../../client/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import { type Client, ClientError } from '../../../client/index.ts';
+import { type MemberDirectory, votersOf } from '../../../operations/cluster/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
@@ -8,8 +10,9 @@ import { ExitCode } from '../../exit-codes.ts';
 import { bool, duration } from '../../flags/index.ts';
 import { clusterFlag } from '../../globals.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
+import { isFrom, missedMembers } from './coverage.ts';
 import { repeatRounds, type Round } from './rounds.ts';
-import { clusterMembers, targetEndpoints } from './targets.ts';
+import { clusterMembers, findTargets } from './targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -30,11 +33,16 @@ interface Options {
 
 async function run(context: Context, options: Options): Promise<void> {
   const clients: Clients = new Map();
+  let listing: Client | undefined;
   try {
-    const round = await repeatRounds(context.io, options.waitMs, (deadline) =>
-      checkAll(context, clients, options, deadline),
-    );
+    const round = await repeatRounds(context.io, options.waitMs, (end) => {
+      const limited = limitedAccess(context, end);
+      // A login that has failed is tried again in the next round.
+      const access = { ...limited, client: async () => (listing ??= await limited.connect({})) };
+      return checkAll(context, access, clients, options);
+    });
     context.print.endpointHealth(round.findings);
+    for (const text of round.missed) context.note(`Warning: ${text}`);
     if (round.isHealthy) return;
     const code = options.hasExitCodes
       ? await (await import('./health-codes.ts')).healthCode(round.findings, clients)
@@ -47,44 +55,60 @@ async function run(context: Context, options: Options): Promise<void> {
   }
 }
 
-async function checkAll(context: Context, clients: Clients, options: Options, end: Deadline): Promise<Round> {
+/** Neither a request nor a login outlasts `--wait`. */
+function limitedAccess(context: Context, end: Deadline): ClusterAccess {
+  const dialTimeoutMs = (): number =>
+    Math.min(context.settings.client.dialTimeoutMs || Infinity, end.remainingMs() + 1);
+  return {
+    ...clusterAccess(context),
+    connect: (changes) => context.connect({ ...changes, ...(end.isFinite && { dialTimeoutMs: dialTimeoutMs() }) }),
+    freshBounds: () => ({ deadline: context.freshBounds().deadline?.min(end) ?? end }),
+  };
+}
+
+async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
-  const freshBounds = (): CallBounds => ({ deadline: context.freshBounds().deadline?.min(end) ?? end });
-  const check = async (endpoint: string): Promise<boolean> => {
-    const finding = await checkEndpoint(context, clients, endpoint, freshBounds());
-    findings.push(finding);
-    return finding.health;
+  const check = async (endpoint: string): Promise<void> => {
+    findings.push(await checkEndpoint(access, clients, endpoint, access.freshBounds()));
   };
   if (options.needsQuorum) {
-    const { members } = await clusterMembers(context, freshBounds);
-    return { findings, ...(await checkQuorum(members, check, findings)) };
+    const directory = await clusterMembers(access);
+    const members = votersOf(directory);
+    await Promise.all(members.flatMap(({ clientURLs }) => clientURLs).map(check));
+    return countQuorum({ ...directory, members }, findings);
   }
-  await Promise.all((await targetEndpoints(context, options.wholeCluster, freshBounds)).map(check));
+  const targets = await findTargets(context, options.wholeCluster, access);
+  await Promise.all(targets.endpoints.map(check));
+  const missed = targets.missed(findings);
+  // Go's etcdctl ignores these members, and its command lines keep their exit code.
+  const isComplete = missed.length === 0 || (options.waitMs <= 0 && !options.hasExitCodes);
   return {
     findings,
-    isHealthy: findings.every(({ error }) => error === ''),
+    missed,
+    isHealthy: isComplete && findings.every(({ error }) => error === ''),
     details: findings.flatMap(({ details }) => details),
   };
 }
 
-/** Checks all client URLs of the voting members. One healthy URL is enough for a member. */
-async function checkQuorum(
-  members: readonly Member[],
-  check: (endpoint: string) => Promise<boolean>,
-  findings: readonly Finding[],
-): Promise<Omit<Round, 'findings'>> {
-  const voters = members.filter(({ isLearner }) => !isLearner);
-  const results = await Promise.all(
-    voters.map(async ({ clientURLs }) => (await Promise.all(clientURLs.map(check))).includes(true)),
-  );
-  const healthy = results.filter(Boolean).length;
+/** One healthy URL is enough for a member, if it is this member that answers there. */
+function countQuorum(directory: MemberDirectory, findings: readonly Finding[]): Round {
+  const voters = directory.members;
+  const healthy = voters.filter((voter) =>
+    findings.some((each) => each.health && isFrom(each, voter, directory)),
+  ).length;
   const needed = Math.floor(voters.length / 2) + 1;
   const count = `${healthy} of ${voters.length} voting members healthy, ${needed} needed`;
-  return { isHealthy: healthy >= needed, details: [count, ...findings.flatMap(({ details }) => details)] };
+  return {
+    findings,
+    missed: missedMembers(directory, findings),
+    isHealthy: healthy >= needed,
+    details: [count, ...findings.flatMap(({ details }) => details)],
+  };
 }
 
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
+  examples: ['etcdctl endpoint health --cluster --wait=2m', 'etcdctl endpoint health --quorum --exit-codes'],
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],

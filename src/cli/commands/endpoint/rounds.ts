@@ -9,6 +9,8 @@ import type { Finding } from './check-endpoint.ts';
 export interface Round {
   readonly findings: readonly Finding[];
   readonly isHealthy: boolean;
+  /** The members that were not checked, a line for each. */
+  readonly missed: readonly string[];
   /** What is missing, for people. */
   readonly details: readonly string[];
 }
@@ -33,7 +35,9 @@ export async function repeatRounds(io: Io, waitMs: number, check: (end: Deadline
       try {
         const round = await check(end);
         if (round.isHealthy || isLast()) return round;
-        line.show(`waiting: ${round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`);
+        line.show(
+          `waiting: ${round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`,
+        );
       } catch (error) {
         // The list of the members may be missing because the servers are still starting.
         if (!(error instanceof ClientError) || error.kind !== 'rpc' || isLast()) throw error;

@@ -1,15 +1,17 @@
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { Member, StatusResponse } from '../../../wire/index.ts';
-import { listMembers } from '../../cluster/survey.ts';
+import { listMembers } from '../../../operations/cluster/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badFeature, SilentExit } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { clusterFlag } from '../../globals.ts';
+import { answered } from '../../printers/endpoints.ts';
 import type { EndpointStatus } from '../../printers/index.ts';
 import { type StatusColumn, statusColumns } from '../../printers/status-columns.ts';
-import { askEach, noteFailure, targetEndpoints } from './targets.ts';
+import { askEach, findTargets, noteFailure } from './targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -23,12 +25,12 @@ interface Options {
 }
 
 async function run(context: Context, { wholeCluster, columns }: Options): Promise<void> {
-  const endpoints = await targetEndpoints(context, wholeCluster);
+  const targets = await findTargets(context, wholeCluster);
   const members = columns.includes('name') ? await membersOf(context) : [];
   const ask = ({ maintenance }: Client): Promise<StatusResponse> => maintenance.status(context.freshBounds());
   const list: EndpointStatus[] = [];
   let failed = false;
-  for (const { endpoint, answer } of await askEach(context, endpoints, ask)) {
+  for (const { endpoint, answer } of await askEach(context, targets.endpoints, ask)) {
     try {
       const status = await answer;
       list.push({ endpoint, name: members.find(({ ID }) => ID === status.header?.member_id)?.name, status });
@@ -40,6 +42,8 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
       failed = true;
     }
   }
+  const answers = answered(list).map(({ endpoint, status }) => ({ endpoint, header: status.header }));
+  for (const text of targets.missed(answers)) context.note(`Warning: ${text}`);
   if (columns.length === 0) context.print.endpointStatus(list);
   else context.print.endpointColumns(list, columns);
   if (failed) throw new SilentExit(ExitCode.Error);
@@ -48,7 +52,7 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
 /** Returns no members if no endpoint lists them in time: the other columns are still worth printing. */
 async function membersOf(context: Context): Promise<readonly Member[]> {
   try {
-    return (await listMembers(context)).members;
+    return (await listMembers(clusterAccess(context))).members;
   } catch (error) {
     if (error instanceof ClientError) return [];
     throw error;
@@ -64,6 +68,7 @@ function columnOf(text: string): StatusColumn {
 
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
+  examples: ['etcdctl endpoint status --cluster -w table'],
   mutatesCluster: false,
   flags,
   prints: ({ columns }) => [columns.length === 0 ? 'endpointStatus' : 'endpointColumns'],

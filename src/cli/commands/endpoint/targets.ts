@@ -1,21 +1,40 @@
 import { type CallBounds, type Client, ClientError } from '../../../client/index.ts';
-import { listMembers, type MemberDirectory } from '../../cluster/survey.ts';
+import {
+  connectTo,
+  connectToAny,
+  isDenied,
+  listMembers,
+  type MemberDirectory,
+  requestFailure,
+} from '../../../operations/cluster/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
+import { type Answered, missedMembers } from './coverage.ts';
+
+interface Targets {
+  readonly endpoints: readonly string[];
+  /** Names the members that are missing among the answers without a failure of their own. */
+  missed(answers: readonly Answered[]): string[];
+}
 
 /**
  * Returns the endpoints that a per-member command contacts individually: the configured ones, or
  * with --cluster the client URLs of all members. Without a quorum these are the ones that one member knows.
- * @param freshBounds limits each request for the list; the default is `--command-timeout`
  */
-export async function targetEndpoints(
+export async function findTargets(
   context: Context,
   wholeCluster: boolean,
-  freshBounds?: () => CallBounds,
-): Promise<readonly string[]> {
-  if (!wholeCluster) return givenEndpoints(context);
-  const { members, isConfirmed } = await clusterMembers(context, freshBounds);
-  if (!isConfirmed) context.note('Warning: the cluster has no leader: the list of members is that of one member');
-  return members.flatMap((member) => member.clientURLs);
+  access = clusterAccess(context),
+): Promise<Targets> {
+  if (!wholeCluster) return { endpoints: givenEndpoints(context), missed: () => [] };
+  const directory = await clusterMembers(access);
+  if (!directory.isConfirmed)
+    context.note('Warning: the cluster has no leader: the list of members is that of one member');
+  return {
+    endpoints: directory.members.flatMap((member) => member.clientURLs),
+    missed: (answers) => missedMembers(directory, answers),
+  };
 }
 
 /** The configured endpoints. */
@@ -23,10 +42,10 @@ export const givenEndpoints = (context: Context): readonly string[] =>
   context.settings.client.endpoints.filter((endpoint) => endpoint !== '');
 
 /** Lists the members for `--cluster`. @param freshBounds limits each request; the default is `--command-timeout` */
-export async function clusterMembers(context: Context, freshBounds?: () => CallBounds): Promise<MemberDirectory> {
-  await requireClient(context);
+export async function clusterMembers(access: ClusterAccess, freshBounds?: () => CallBounds): Promise<MemberDirectory> {
+  await requireClient(access);
   try {
-    return await listMembers(context, freshBounds);
+    return await listMembers(access, freshBounds);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     throw error.wrap(`failed to fetch endpoints from etcd cluster member list: ${error.message}`);
@@ -34,9 +53,9 @@ export async function clusterMembers(context: Context, freshBounds?: () => CallB
 }
 
 /** If the client for the member list cannot be created, etcdctl exits with 1 here, not with 2 or 128 as elsewhere. */
-async function requireClient(context: Context): Promise<void> {
+async function requireClient(access: ClusterAccess): Promise<void> {
   try {
-    await context.client();
+    await connectToAny(access);
   } catch (error) {
     throw error instanceof ClientError ? error.wrap(error.message, 'rpc') : error;
   }
@@ -57,10 +76,14 @@ export async function askEach<Answer>(
   endpoints: readonly string[],
   ask: (client: Client) => Promise<Answer>,
 ): Promise<Asked<Answer>[]> {
-  const clients: Client[] = [];
-  for (const endpoint of endpoints) clients.push(await context.connect({ endpoints: [endpoint] }));
+  const access = clusterAccess(context);
+  const clients = await Promise.all(endpoints.map((endpoint) => connectTo(access, endpoint).catch(requestFailure)));
+  // A login that times out is the failure of one endpoint. As in etcdctl, a wrong password ends the command.
+  for (const client of clients) {
+    if (client instanceof ClientError && (isDenied(client) || clients.length === 1)) throw client;
+  }
   return clients.map((client, i) => {
-    const answer = ask(client);
+    const answer = client instanceof ClientError ? Promise.reject(client.wrap(client.message, 'rpc')) : ask(client);
     answer.catch(() => undefined); // reported to who awaits it, perhaps later
     return { endpoint: endpoints[i] ?? '', answer };
   });

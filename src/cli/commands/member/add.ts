@@ -18,6 +18,7 @@ function memberName(args: readonly string[]): string {
 
 export const command = defineCommand({
   usage: '<memberName> [options]',
+  examples: ['etcdctl member add m4 --learner --peer-urls=https://10.0.0.4:2380'],
   flags,
   mutatesCluster: true,
   prints: () => ['memberAdd'],

@@ -8,6 +8,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl member list -w table'],
   mutatesCluster: false,
   flags,
   prints: () => ['memberList'],

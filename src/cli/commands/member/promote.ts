@@ -1,17 +1,32 @@
-import { findMember } from '../../cluster/find-member.ts';
-import { promoteMember } from '../../cluster/promote.ts';
+import { promoteMember } from '../../../operations/cluster/index.ts';
+import { OperationError } from '../../../operations/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
+import { SilentExit } from '../../errors.ts';
+import { interruptExitCode } from '../../exit-codes.ts';
 import { duration } from '../../flags/index.ts';
+import { statusLine } from '../../status-line.ts';
 import { memberIdArgument, only } from '../arguments.ts';
+import { findMember } from './find-member.ts';
 
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL> [options]',
+  examples: ['etcdctl member promote m4 --wait=10m'],
   flags: { wait: duration('0s', 'how long to try until the learner has caught up (0s: once)') },
   mutatesCluster: true,
   prints: () => ['memberPromote'],
   options: ({ wait }, invocation) => ({ text: only(invocation, 'member ID is not provided'), waitMs: wait }),
   run: async (context, { text, waitMs }) => {
     const { id } = await findMember(context, text, memberIdArgument);
-    context.print.memberPromote(id, await promoteMember(context, id, waitMs));
+    const signal = waitMs > 0 ? context.io.interrupts() : undefined;
+    const line = statusLine(context.io);
+    const deps = { access: clusterAccess(context), signal, onProgress: (state: string) => line.show(state) };
+    try {
+      context.print.memberPromote(id, await promoteMember(deps, id, waitMs).finally(() => line.clear()));
+    } catch (error) {
+      if (!signal?.aborted || !(error instanceof OperationError)) throw error;
+      context.note(error.message);
+      throw new SilentExit(interruptExitCode(signal));
+    }
   },
 });

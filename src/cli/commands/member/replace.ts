@@ -1,14 +1,24 @@
-import { findMember, memberName } from '../../cluster/find-member.ts';
-import { planReplacement } from '../../cluster/replacement/plan.ts';
-import { reportSteps, runSteps } from '../../cluster/replacement/steps.ts';
-import { type MemberState, surveyMembers } from '../../cluster/survey.ts';
+import { messageOf } from '../../../base/index.ts';
+import { ClientError } from '../../../client/index.ts';
+import { followsLeader, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
+import { OperationError } from '../../../operations/index.ts';
+import {
+  planReplacement,
+  type ReplaceEvent,
+  type ReplacementReport,
+  replaceMember,
+} from '../../../operations/replace-member/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { badArgs, CliError, SilentExit } from '../../errors.ts';
+import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
 import { bool, duration, string } from '../../flags/index.ts';
+import { addedText, leaderMovedText, promotedText, removedText, startSettings } from '../../printers/member-text.ts';
+import { type StatusLine, statusLine } from '../../status-line.ts';
 import { memberIdArgument, only } from '../arguments.ts';
+import { findMember } from './find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
 const flags = {
@@ -26,42 +36,73 @@ interface Options {
   readonly isDryRun: boolean;
 }
 
-async function run(context: Context, { text, peerURLs, name, waitMs, isDryRun }: Options): Promise<void> {
-  const { members, member } = await findMember(context, text, memberIdArgument);
-  const states = await surveyMembers(context, members);
-  const old = states.find((state) => state.member === member);
-  if (old === undefined) throw new CliError(ExitCode.Error, `there is no member ${text}`);
-  const isDown = old.error !== undefined;
-  const newName = name || (isDown ? old.member.name : '');
-  if (newName === '') {
-    throw badArgs(
-      `the new member needs a name of its own: ${memberName(old.member)} ${isDown ? 'has none' : 'is running'}, give --name`,
-    );
+const RESUME_HINT =
+  'hint: if an earlier run has removed it, continue with etcdctl member add --learner and etcdctl member promote';
+
+async function plan(context: Context, options: Options) {
+  try {
+    const { id } = await findMember(context, options.text, memberIdArgument);
+    const view = await viewCluster(clusterAccess(context));
+    const old = view.states.find(({ member }) => member.ID === id);
+    if (old === undefined) throw new CliError(ExitCode.Error, `there is no member ${options.text}`);
+    return { old, replacement: planReplacement(view, old, options) };
+  } catch (error) {
+    if (error instanceof OperationError && error.reason === 'name-needed') throw badArgs(error.message);
+    if (!(error instanceof CliError)) throw error;
+    throw new CliError(error.exitCode, error.message, { details: [...error.details, RESUME_HINT] });
   }
-  requireQuorum(old, states);
-  const steps = planReplacement(old, states, { name: newName, peerURLs, waitMs });
-  if (isDryRun) return context.print.replacement({ steps: reportSteps(steps, 0, 'planned'), isDryRun });
-  const state = isDown ? 'does not answer' : 'is running';
-  await confirm(context.io, context.settings.yes, { text: `${memberName(old.member)} ${state}. Replace it?` });
-  await runSteps(context, steps);
 }
 
-/** Every step needs the votes of a majority. @throws {CliError} exit code 1 without one */
-function requireQuorum(old: MemberState, states: readonly MemberState[]): void {
-  const voters = states.filter(({ member }) => !member.isLearner);
-  const others = voters.filter((state) => state !== old);
-  const up = others.filter(({ error }) => error === undefined);
-  const needed = Math.floor(voters.length / 2) + 1;
-  const votes = up.length + (old.error === undefined && !old.member.isLearner ? 1 : 0);
-  if (votes >= needed) return;
-  const down = others.filter(({ error }) => error !== undefined).map(({ member }) => memberName(member));
-  throw new CliError(ExitCode.Error, `${votes} of ${voters.length} voting members answer, and ${needed} are needed`, {
-    details: [`${down.join(', ')} ${down.length === 1 ? 'does' : 'do'} not answer: start them first`],
-  });
+async function run(context: Context, options: Options): Promise<void> {
+  const { old, replacement } = await plan(context, options);
+  const state = followsLeader(old) ? `${memberName(old.member)} is running` : problemText(old);
+  if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: `${state}. Replace it?` });
+  const signal = context.io.interrupts();
+  const line = statusLine(context.io);
+  const onProgress = (event: ReplaceEvent): void => show(context, line, event);
+  const { report, failure } = await replaceMember(
+    { access: clusterAccess(context), signal, onProgress },
+    replacement,
+    options,
+  );
+  line.clear();
+  context.print.replacement(report);
+  if (failure !== undefined) throw explain(context, report, failure, signal);
+}
+
+function show(context: Context, line: StatusLine, event: ReplaceEvent): void {
+  if (event.kind === 'waiting') return line.show(event.text);
+  line.clear();
+  if ('text' in event) return context.note(event.text);
+  if (event.kind === 'moved') return context.print.line(leaderMovedText(event.from, event.to));
+  if (event.kind !== 'added') {
+    return context.print.line((event.kind === 'promoted' ? promotedText : removedText)(event.id, event.response));
+  }
+  const { response, name, urls } = event;
+  // The new etcd has to be started with these settings before the next step, and these formats print at the end.
+  if (['json', 'table', 'yaml'].includes(context.settings.format)) context.note(startSettings(response, name, urls));
+  context.print.line(addedText(response, name, urls));
+}
+
+/** Returns the error to throw, with the commands for the remaining steps. */
+function explain(context: Context, { steps }: ReplacementReport, failure: unknown, signal: AbortSignal): Error {
+  const commands = steps.filter(({ result }) => result !== 'done').map(({ command }) => `  ${command}`);
+  if (signal.aborted) {
+    for (const text of ['Left to do:', ...commands]) context.note(text);
+    return new SilentExit(interruptExitCode(signal));
+  }
+  const details = [
+    ...(failure instanceof ClientError ? failure.lines() : []),
+    ...(failure instanceof OperationError ? failure.details : []),
+    'left to do:',
+    ...commands,
+  ];
+  return new CliError(ExitCode.Error, messageOf(failure), { details, cause: failure });
 }
 
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL> --peer-urls=<URL> [options]',
+  examples: ['etcdctl member replace m3 --name=m4 --peer-urls=https://10.0.0.4:2380'],
   long: `Replace a member by a new one, which is added as a learner and promoted when it has caught up.
 
 Start the new etcd with the settings that the command prints. A member that is down is removed first;

@@ -1,10 +1,11 @@
-import { findMember } from '../../cluster/find-member.ts';
+import { findMember } from './find-member.ts';
 import { defineCommand } from '../../command.ts';
 import { memberIdArgument, only } from '../arguments.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL> [options]',
+  examples: ['etcdctl member update m3 --peer-urls=https://10.0.0.4:2380'],
   flags: { peerUrls: peerUrlsFlag },
   mutatesCluster: true,
   prints: () => ['memberUpdate'],

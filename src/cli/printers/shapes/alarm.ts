@@ -1,4 +1,4 @@
-import type { ActiveAlarm, AlarmResolution, Usage } from '../../cluster/alarms/report.ts';
+import type { ActiveAlarm, AlarmResolution, Usage } from '../../../operations/alarms/report.ts';
 import { alarmTypeName, hex } from '../text.ts';
 import { defragShape } from './defrag.ts';
 import { given, type Shape, Struct } from './struct.ts';

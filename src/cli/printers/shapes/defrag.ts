@@ -1,4 +1,4 @@
-import type { DefragMember, DefragReport } from '../../cluster/defragment/report.ts';
+import type { DefragMember, DefragReport } from '../../../operations/defrag/report.ts';
 import { hex } from '../text.ts';
 import { given, type Shape, Struct } from './struct.ts';
 

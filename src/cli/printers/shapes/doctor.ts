@@ -1,4 +1,4 @@
-import type { DoctorReport } from '../../doctor/report.ts';
+import type { DoctorReport } from '../../../operations/doctor/index.ts';
 import { type Field, type Shape, Struct } from './struct.ts';
 
 /** One entry for each finding, and one for each check without any. */

@@ -1,4 +1,4 @@
-import type { ReplacementReport } from '../../cluster/replacement/report.ts';
+import type { ReplacementReport } from '../../../operations/replace-member/index.ts';
 import { given, type Shape, Struct } from './struct.ts';
 
 export const replacementShape = ({ steps, isDryRun }: ReplacementReport): Shape =>

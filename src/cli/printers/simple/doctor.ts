@@ -1,17 +1,16 @@
-import type { Level } from '../../doctor/finding.ts';
-import type { DoctorReport } from '../../doctor/report.ts';
+import type { DoctorReport, Level } from '../../../operations/doctor/index.ts';
 import { type FindingGroup, findingGroups } from '../doctor-rows.ts';
 import type { Paint, PrinterOptions } from '../printer.ts';
 
 const marks: Readonly<Record<Level, string>> = { fail: 'FAIL', warn: 'WARN', unknown: '?   ' };
 const plain: Paint = { good: (text) => text, doubtful: (text) => text, bad: (text) => text };
 
-/** Prints a line for each finding, one for what mends it, and one for all that is well. */
+/** Prints a line for each finding, one for its fix, and one for all that is well. */
 export function sayDoctor(report: DoctorReport, { out, paint }: Pick<PrinterOptions, 'out' | 'paint'>): void {
   const colours = paint?.out ?? plain;
   const say = (text: string): void => out.write(`${text}\n`);
-  const groups = findingGroups(report);
-  const width = Math.max(...groups.map(({ check }) => check.length));
+  const groups = joinUnknown(findingGroups(report));
+  const width = Math.max(0, ...groups.map(({ check }) => (check.includes(',') ? 0 : check.length)));
   for (const { check, level, members, text, fix } of groups) {
     const mark = level === 'fail' ? colours.bad(marks[level]) : colours.doubtful(marks[level]);
     say(`${mark}  ${check.padEnd(width)}  ${members.length === 0 ? '' : `${members.join(', ')}: `}${text}`);
@@ -20,6 +19,17 @@ export function sayDoctor(report: DoctorReport, { out, paint }: Pick<PrinterOpti
   const good = report.results.filter(({ findings }) => findings.length === 0).map(({ check }) => check);
   if (good.length > 0) say(`${colours.good('ok')}    ${good.join(', ')}`);
   if (groups.length > 0) say(`${summary(groups)} in ${(report.tookMs / 1000).toFixed(1)} s`);
+}
+
+/** A member that cannot be asked leaves many checks open for one reason. They share a line. */
+function joinUnknown(groups: readonly FindingGroup[]): FindingGroup[] {
+  const joined = new Map<unknown, FindingGroup>();
+  for (const group of groups) {
+    const key = group.level === 'unknown' ? JSON.stringify([group.members, group.text]) : group;
+    const earlier = joined.get(key);
+    joined.set(key, earlier === undefined ? group : { ...earlier, check: `${earlier.check}, ${group.check}` });
+  }
+  return [...joined.values()];
 }
 
 function summary(groups: readonly FindingGroup[]): string {

@@ -1,6 +1,6 @@
 import { formatSize } from '../../../base/index.ts';
-import { usagePercent } from '../../cluster/alarms/report.ts';
-import type { DefragMember, DefragReport } from '../../cluster/defragment/report.ts';
+import { usagePercent } from '../../../operations/alarms/report.ts';
+import type { DefragMember, DefragReport } from '../../../operations/defrag/report.ts';
 import type { Facts, Printer } from '../printer.ts';
 import { alarmTypeName, hex } from '../text.ts';
 import type { Listing } from './draw.ts';

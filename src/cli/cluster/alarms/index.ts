@@ -1,2 +1,0 @@
-/** alarms/: resolves NOSPACE alarms. */
-export { Resolution, type ResolveOptions } from './resolve.ts';

@@ -1,0 +1,44 @@
+import { parseSize } from '../../../base/index.ts';
+import type { MinFree } from '../../../operations/defrag/index.ts';
+import type { FlagSpec } from '../../flags/index.ts';
+
+/** Reads `45%`. Returns undefined if the text is no share. */
+function parsePercent(text: string): number | undefined {
+  const percent = /^\d+(\.\d+)?%$/.test(text) ? Number(text.slice(0, -1)) : undefined;
+  return percent !== undefined && percent <= 100 ? percent : undefined;
+}
+
+/** @throws Error if the text is neither a size nor a share nor both */
+function parseMinFree(text: string): MinFree {
+  const parts = text.split(',').map((part) => part.trim());
+  const shares = parts.flatMap((part) => parsePercent(part) ?? []);
+  const sizes = parts.flatMap((part) => parseSize(part) ?? []);
+  if (shares.length > 1 || sizes.length > 1 || shares.length + sizes.length < parts.length) {
+    throw new Error('want a size (100MiB), a share of the file (45%) or both (100MiB,45%)');
+  }
+  return { bytes: sizes[0] ?? 0n, percent: shares[0] ?? 0 };
+}
+
+/** A flag whose value is a share, in per cent. */
+export const percentFlag = <Default extends number | undefined>(
+  value: Default,
+  usage: string,
+): FlagSpec<number | Default> => ({
+  typeName: 'string',
+  default: value,
+  defaultText: value === undefined ? '' : `"${value}%"`,
+  usage,
+  parse: (text) => {
+    const percent = parsePercent(text);
+    if (percent === undefined) throw new Error('want a share such as 80%');
+    return percent;
+  },
+});
+
+export const minFreeFlag: FlagSpec<MinFree> = {
+  typeName: 'string',
+  default: { bytes: 0n, percent: 0 },
+  defaultText: '',
+  usage: 'leave out members with less free space: a size (100MiB), a share of the file (45%) or both (100MiB,45%)',
+  parse: parseMinFree,
+};

@@ -1,0 +1,87 @@
+import { formatMs, formatSize, printable } from '../../../base/index.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
+import {
+  type DefragDependencies,
+  type DefragEvent,
+  type DefragRun,
+  MemberFailure,
+} from '../../../operations/defrag/index.ts';
+import { type DefragResult, memberLabel } from '../../../operations/defrag/report.ts';
+import { OperationError } from '../../../operations/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
+import type { Context } from '../../context.ts';
+import { CliError, SilentExit } from '../../errors.ts';
+import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import { statusLine } from '../../status-line.ts';
+
+/**
+ * Creates the dependencies of a defragmentation, which print its progress. `clear` erases the status line.
+ * @param say prints the line about a member that is done
+ */
+export function defragDependencies(
+  context: Context,
+  say: (line: string) => void,
+): DefragDependencies & { clear(): void } {
+  const { io, settings } = context;
+  const line = statusLine(io);
+  let timer: NodeJS.Timeout | undefined;
+  const clear = (): void => {
+    clearInterval(timer);
+    line.clear();
+  };
+  const onProgress = (event: DefragEvent): void => {
+    clear();
+    if ('text' in event) return event.kind === 'warning' ? context.note(event.text) : context.inform(event.text);
+    const { endpoint, tookMs = 0, sizeBefore = 0n, sizeAfter = 0n } = event.member;
+    const name = memberLabel(event.member);
+    if (event.kind === 'started') {
+      let seconds = 0;
+      const show = (): void => line.show(`${name}: defragmenting ${formatSize(sizeBefore)}, ${seconds++}s`);
+      show();
+      timer = setInterval(show, 1000).unref();
+    } else if (event.kind === 'defragmented') {
+      say(`Finished defragmenting etcd member[${printable(endpoint)}]. took ${formatMs(tookMs)}`);
+    } else if (io.stderr.isTty) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
+  };
+  return {
+    access: clusterAccess(context),
+    inspector: createInspector(settings.client),
+    signal: io.interrupts(),
+    timeoutMs: settings.hasExplicitTimeout ? settings.commandTimeoutMs : undefined,
+    onProgress,
+    clear,
+  };
+}
+
+/** Says what ended the run, what was done and what was not. Returns the error for the command to throw. */
+export function explainFailure(context: Context, { report, failure }: DefragRun, signal: AbortSignal): unknown {
+  const named = (title: string, wanted: DefragResult): string[] => {
+    const members = report.members.filter(({ result }) => result === wanted);
+    return members.length === 0 ? [] : [`${title}: ${members.map(memberLabel).join(', ')}`];
+  };
+  const done = named('done', 'done');
+  const summary = [...done, ...named('not started', 'not_started')];
+  if (failure instanceof MemberFailure) {
+    reportMember(context, failure, summary);
+    return new SilentExit(signal.aborted ? interruptExitCode(signal) : ExitCode.Error);
+  }
+  if (signal.aborted) {
+    for (const line of summary) context.note(line);
+    return new SilentExit(interruptExitCode(signal));
+  }
+  if (!(failure instanceof OperationError) || done.length === 0) return failure;
+  return new CliError(ExitCode.Error, failure.message, { details: [...failure.details, ...summary], cause: failure });
+}
+
+function reportMember(context: Context, { outcome, cause }: MemberFailure, summary: readonly string[]): void {
+  const { endpoint, result, tookMs = 0 } = outcome;
+  const name = memberLabel(outcome);
+  const waits = context.settings.hasExplicitTimeout ? 'without --command-timeout this waits; ' : '';
+  const hint = `hint: ${waits}etcdctl --endpoints=${endpoint} endpoint health tells when ${name} is back`;
+  const lines =
+    result === 'busy'
+      ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
+      : [...cause.lines(), ...summary];
+  context.note(`Failed to defragment etcd member[${endpoint}]. took ${formatMs(tookMs)}. (${cause.message})`);
+  for (const line of lines) context.note(`  ${line}`);
+}

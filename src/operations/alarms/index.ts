@@ -1,0 +1,2 @@
+/** alarms/: resolves NOSPACE alarms. */
+export { type ResolveEvent, resolveAlarms } from './resolve.ts';

@@ -1,0 +1,45 @@
+import { formatSize, printable } from '../../base/index.ts';
+import type { AlarmType } from '../../wire/index.ts';
+import type { DefragReport } from '../defrag/report.ts';
+
+/** The space of one member: the size of its database file and its quota, in bytes. */
+export interface Usage {
+  readonly id: bigint;
+  readonly name: string;
+  readonly isLearner: boolean;
+  readonly size: bigint;
+  /** 0 if there is no limit. */
+  readonly quota: bigint;
+}
+
+export interface ActiveAlarm {
+  /** The name of the member. */
+  readonly member: string;
+  readonly id: bigint;
+  readonly alarm: AlarmType;
+}
+
+/** What `alarm resolve` found and did. A step that was not reached is absent. */
+export interface AlarmResolution {
+  readonly alarms: readonly ActiveAlarm[];
+  readonly compactedRevision?: bigint;
+  readonly defrag?: DefragReport;
+  /** The members whose alarm was disarmed. */
+  readonly disarmed?: readonly bigint[];
+  readonly usage?: readonly Usage[];
+  readonly ok: boolean;
+}
+
+/** Per cent of the quota. */
+export const usagePercent = ({ size, quota }: Usage): number => (quota > 0n ? (100 * Number(size)) / Number(quota) : 0);
+
+/** `101 MB of 101 MB used`, of the member that is closest to its quota. */
+export function usageText(usage: readonly Usage[]): string {
+  const fullest = usage.toSorted((a, b) => usagePercent(b) - usagePercent(a) || Number(b.size - a.size))[0];
+  if (fullest === undefined) return 'no member tells its size';
+  const limit = fullest.quota > 0n ? ` of ${formatSize(fullest.quota)}` : '';
+  return `${formatSize(fullest.size)}${limit} used`;
+}
+
+export const alarmNames = (alarms: readonly ActiveAlarm[]): string =>
+  alarms.map(({ member }) => printable(member)).join(', ');

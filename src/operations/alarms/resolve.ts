@@ -1,0 +1,146 @@
+import { Deadline } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../wire/index.ts';
+import { compactLatest, isLockAlarm, LOCK_ALARM_NAME, latestRevision, type MemberDirectory } from '../cluster/index.ts';
+import {
+  clusterQueue,
+  type DefragDependencies,
+  type DefragEvent,
+  defragment,
+  noThresholds,
+  requestBounds,
+  requireLock,
+  waitForHealthyCluster,
+} from '../defrag/index.ts';
+import { OperationError } from '../errors.ts';
+import { corruptError, requireLearnerSpace, requireSpace } from './refusals.ts';
+import { type ActiveAlarm, type AlarmResolution, alarmNames } from './report.ts';
+import { measureSpace, type Space, waitUntilCompacted } from './space.ts';
+
+interface ResolveOptions {
+  /** The number of revisions of history to leave. */
+  readonly keep: bigint;
+  /** Per cent of the quota up to which alarms are disarmed. */
+  readonly maxUsage: number;
+  readonly isDryRun: boolean;
+}
+
+export type ResolveEvent =
+  | DefragEvent
+  | { readonly kind: 'measured' | 'disarmed'; readonly alarms: readonly ActiveAlarm[]; readonly space: Space }
+  /** In a dry run, the revision that would be compacted. Zero or less: none. */
+  | { readonly kind: 'compacted'; readonly revision: bigint };
+
+interface ResolveDependencies extends DefragDependencies {
+  readonly onProgress: (event: ResolveEvent) => void;
+}
+
+/**
+ * Removes the history, frees its space member by member, and disarms NOSPACE if that is enough. An interrupted run can
+ * be repeated.
+ * @returns what was done, and the error that ended the run early, if any
+ */
+export async function resolveAlarms(
+  deps: ResolveDependencies,
+  directory: MemberDirectory,
+  options: ResolveOptions,
+): Promise<{ readonly report: AlarmResolution; readonly failure: unknown }> {
+  const resolution = new Resolution(deps, directory, options);
+  const failure = await resolution.run().catch((error: unknown) => error);
+  return { report: { ...resolution.report, ok: failure === undefined }, failure };
+}
+
+class Resolution {
+  report: Omit<AlarmResolution, 'ok'> = { alarms: [] };
+  readonly #deps: ResolveDependencies;
+  readonly #directory: MemberDirectory;
+  readonly #options: ResolveOptions;
+
+  constructor(deps: ResolveDependencies, directory: MemberDirectory, options: ResolveOptions) {
+    this.#deps = deps;
+    this.#directory = directory;
+    this.#options = options;
+  }
+
+  async run(): Promise<void> {
+    const { isDryRun } = this.#options;
+    this.report = { alarms: await this.#listAlarms() };
+    if (this.report.alarms.length === 0) return;
+    // Only root may list roles. Before 3.6, other users could compact, and would fail at the next step.
+    await (await this.#deps.access.client()).auth.roleList(requestBounds(this.#deps));
+    const before = await this.#withLock(() => this.#checkAndCompact());
+    const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
+    const { report, failure } = await defragment(this.#deps, clusterQueue(this.#deps, this.#directory), options);
+    this.report = { ...this.report, defrag: report };
+    if (failure !== undefined) throw failure;
+    if (isDryRun) return;
+    const result = await this.#withLock(() => this.#disarm(before));
+    await this.#requireNoAlarms();
+    this.#deps.onProgress({ kind: 'disarmed', ...result });
+  }
+
+  /** Members cannot be measured while another run defragments one of them. */
+  async #withLock<Result>(step: () => Promise<Result>): Promise<Result> {
+    const lock = this.#options.isDryRun ? undefined : await requireLock(this.#deps, this.#directory);
+    try {
+      return await step();
+    } finally {
+      await lock?.release();
+    }
+  }
+
+  async #checkAndCompact(): Promise<Space> {
+    const { access, signal, timeoutMs = Infinity, onProgress } = this.#deps;
+    const { keep, maxUsage, isDryRun } = this.#options;
+    await waitForHealthyCluster(this.#deps, this.#directory);
+    const space = await measureSpace(this.#deps, this.#directory);
+    onProgress({ kind: 'measured', alarms: this.report.alarms, space });
+    requireLearnerSpace(space.usage, maxUsage);
+    if (isDryRun) {
+      onProgress({ kind: 'compacted', revision: (await latestRevision(access)) - keep });
+      return space;
+    }
+    const bounds = () => ({ deadline: Deadline.after(timeoutMs), signal });
+    const revision = await compactLatest(access, { keep, physical: true }, bounds);
+    this.report = { ...this.report, compactedRevision: revision };
+    onProgress({ kind: 'compacted', revision });
+    await waitUntilCompacted(this.#deps, this.#directory);
+    return space;
+  }
+
+  async #disarm(before: Space): Promise<{ alarms: readonly ActiveAlarm[]; space: Space }> {
+    const space = await measureSpace(this.#deps, this.#directory, before);
+    this.report = { ...this.report, usage: space.usage };
+    requireSpace(space.usage, this.#options.maxUsage);
+    // Other members may have raised the alarm too, before there was space again.
+    const alarms = (await this.#listAlarms()).filter(({ id }) => !isLockAlarm(id));
+    const { maintenance } = await this.#deps.access.client();
+    const disarmed: bigint[] = [];
+    this.report = { ...this.report, disarmed };
+    for (const { id, alarm } of alarms) {
+      const request = { action: AlarmRequest_AlarmAction.DEACTIVATE, memberID: id, alarm };
+      await maintenance.alarm(request, requestBounds(this.#deps));
+      disarmed.push(id);
+    }
+    return { alarms, space };
+  }
+
+  async #requireNoAlarms(): Promise<void> {
+    if ((await this.#listAlarms()).length === 0) return;
+    // Taking the lock waits until the alarms of other runs are gone.
+    const alarms = (await this.#withLock(() => this.#listAlarms())).filter(({ id }) => !isLockAlarm(id));
+    if (alarms.length > 0) throw new OperationError('raised-again', `${alarmNames(alarms)} raised NOSPACE again`);
+  }
+
+  async #listAlarms(): Promise<readonly ActiveAlarm[]> {
+    const { maintenance } = await this.#deps.access.client();
+    const { alarms } = await maintenance.alarm({}, requestBounds(this.#deps));
+    const found = alarms.map(({ memberID: id, alarm }) => {
+      const name = isLockAlarm(id) ? LOCK_ALARM_NAME : this.#directory.members.find(({ ID }) => ID === id)?.name;
+      return { member: name || formatId(id), id, alarm };
+    });
+    const corrupt = found.find(({ alarm }) => alarm === AlarmType.CORRUPT);
+    if (corrupt !== undefined) throw corruptError(corrupt);
+    return found;
+  }
+}

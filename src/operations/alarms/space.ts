@@ -1,0 +1,73 @@
+import {
+  type AnsweringMember,
+  isAnswering,
+  type MemberDirectory,
+  problemText,
+  quotaOf,
+  sleep,
+  surveyMembers,
+} from '../cluster/index.ts';
+import type { DefragDependencies } from '../defrag/index.ts';
+import { OperationError } from '../errors.ts';
+import type { Usage } from './report.ts';
+
+const POLL_MS = 500;
+
+export interface Space {
+  /** Learners are included, because they raise the alarm too. */
+  readonly usage: readonly Usage[];
+  /** Whether a member did not report its quota. The largest size at the first measurement is then taken for it. */
+  readonly isGuessed: boolean;
+}
+
+/**
+ * @param before an earlier measurement of the same members
+ * @throws OperationError `unknown-size` if a member cannot be asked
+ */
+export async function measureSpace(
+  deps: DefragDependencies,
+  directory: MemberDirectory,
+  before?: Space,
+): Promise<Space> {
+  const states = await askAll(deps, directory);
+  const largest = states.reduce((max, { status }) => (status.dbSize > max ? status.dbSize : max), 0n);
+  const quotas = await Promise.all(
+    states.map(async (state) => before?.usage.find(({ id }) => id === state.member.ID)?.quota ?? quotaOf(deps, state)),
+  );
+  return {
+    usage: states.map(({ member: { ID, name, isLearner }, status }, index) => ({
+      id: ID,
+      name,
+      isLearner,
+      size: status.dbSize,
+      quota: quotas[index] ?? largest,
+    })),
+    isGuessed: quotas.includes(undefined),
+  };
+}
+
+/**
+ * Waits until the space in use stops shrinking. The response to a compaction only means that one member has removed
+ * the history.
+ */
+export async function waitUntilCompacted(deps: DefragDependencies, directory: MemberDirectory): Promise<void> {
+  let least = Infinity;
+  for (;;) {
+    const inUse = (await askAll(deps, directory)).reduce((sum, { status }) => sum + Number(status.dbSizeInUse), 0);
+    if (inUse >= least) return;
+    least = inUse;
+    await sleep(POLL_MS, deps.signal);
+  }
+}
+
+async function askAll({ access, signal }: DefragDependencies, directory: MemberDirectory): Promise<AnsweringMember[]> {
+  const states = await surveyMembers(access, directory, directory.members, { signal });
+  for (const state of states) {
+    // A member that was never started has no database.
+    if (isAnswering(state) || state.problem === 'not-started') continue;
+    throw new OperationError('unknown-size', `${problemText(state)}: the size of its database is unknown`, {
+      details: [...state.error.lines(), 'hint: fix or remove this member: it may raise the alarm again'],
+    });
+  }
+  return states.filter(isAnswering);
+}

@@ -1,0 +1,38 @@
+import type { X509Certificate } from 'node:crypto';
+import type { ClientConfig } from '../../client/index.ts';
+import type { Sample, ServedCertificate } from '../../client/inspect/index.ts';
+
+/** A certificate in a file of this client. */
+export interface FileCertificate {
+  readonly flag: '--cert' | '--cacert';
+  readonly path: string;
+  readonly certificate: X509Certificate;
+}
+
+/** Reads what is not available over gRPC. */
+export interface Inspector {
+  metrics(url: string, timeoutMs: number): Promise<readonly Sample[]>;
+  /** Returns undefined for a URL without TLS. */
+  certificate(url: string, use: 'client' | 'peer', timeoutMs: number): Promise<ServedCertificate | undefined>;
+  certificateFiles(): Promise<readonly FileCertificate[]>;
+}
+
+const load = () => import('../../client/inspect/index.ts');
+
+export const createInspector = (config: ClientConfig): Inspector => ({
+  metrics: async (url, timeoutMs) => (await load()).readMetrics(url, config.tls, timeoutMs),
+  // Peers show their certificate to clients without one. Ours is not meant for them.
+  certificate: async (url, use, timeoutMs) =>
+    (await load()).readServedCertificate(url, use === 'client' ? config.tls : undefined, timeoutMs),
+  certificateFiles: async () => {
+    const { readCertificateFile } = await load();
+    const { certFile = '', caFile = '' } = config.tls ?? {};
+    const read = (flag: FileCertificate['flag'], path: string): FileCertificate[] =>
+      path === '' ? [] : readCertificateFile(path).map((certificate) => ({ flag, path, certificate }));
+    return [...read('--cert', certFile).slice(0, 1), ...read('--cacert', caFile)];
+  },
+});
+
+/** Returns the value of a metric without labels. */
+export const metricValue = (samples: readonly Sample[], name: string): number | undefined =>
+  samples.find((sample) => sample.name === name)?.value;

@@ -1,0 +1,67 @@
+import { Deadline } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import { ClientError } from '../../client/index.ts';
+import type { MemberPromoteResponse } from '../../wire/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { OperationError } from '../errors.ts';
+import { lacksQuorum, requestFailure } from './failures.ts';
+import { listMembers, memberName } from './members.ts';
+import { sleep } from './sleep.ts';
+import { askMember, problemText } from './view.ts';
+
+const RETRY_MS = 1000;
+
+interface PromoteDependencies {
+  readonly access: ClusterAccess;
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the progress of the learner: `m3: 61% of 842 revisions`. */
+  readonly onProgress: (state: string) => void;
+}
+
+/**
+ * Promotes a learner, and tries again once a second until it has caught up with the leader.
+ * @param waitMs how long to try; 0 for once
+ * @throws OperationError `not-ready` or `interrupted`
+ */
+export async function promoteMember(
+  { access, signal, onProgress }: PromoteDependencies,
+  id: bigint,
+  waitMs: number,
+): Promise<MemberPromoteResponse> {
+  const { cluster } = await access.client();
+  const deadline = Deadline.after(waitMs);
+  const again = `etcdctl member promote ${formatId(id)} --wait=10m`;
+  const bounds = () => ({ ...access.freshBounds(), ...(signal && { signal }) });
+  for (let isRetry = false; ; isRetry = true) {
+    const result = await cluster.memberPromote({ ID: id }, bounds()).catch(requestFailure);
+    if (!(result instanceof ClientError)) return result;
+    if (signal?.aborted) break;
+    // An attempt that timed out, or another client, has promoted it.
+    if (isRetry && isVoter(result)) return cluster.memberList({ linearizable: true }, bounds());
+    if (!isBehind(result) && !(waitMs > 0 && lacksQuorum(result))) throw result;
+    const state = await learnerState(access, id).catch(() => `${formatId(id)} is still a learner`);
+    if (deadline.remainingMs() <= RETRY_MS) {
+      const hint = `hint: ${waitMs > 0 ? 'to continue' : 'to wait until it has caught up'}: ${again}`;
+      throw new OperationError('not-ready', result.message, { details: [state, hint], cause: result });
+    }
+    onProgress(state);
+    await sleep(RETRY_MS, signal);
+    if (signal?.aborted) break;
+  }
+  throw new OperationError('interrupted', `${formatId(id)} is still a learner. To continue: ${again}`);
+}
+
+const isBehind = ({ message }: ClientError): boolean => message.includes('in sync with leader');
+const isVoter = ({ message }: ClientError): boolean => message === 'etcdserver: can only promote a learner member';
+
+async function learnerState(access: ClusterAccess, id: bigint): Promise<string> {
+  const directory = await listMembers(access);
+  const learner = directory.members.find(({ ID }) => ID === id);
+  if (learner === undefined) return `${formatId(id)} is no longer a member`;
+  const state = await askMember(access, directory, learner);
+  if (state.error !== undefined) return problemText(state);
+  const { maintenance } = await access.client();
+  const leading = (await maintenance.status(access.freshBounds())).header?.revision ?? 0n;
+  const share = leading === 0n ? 0n : ((state.status.header?.revision ?? 0n) * 100n) / leading;
+  return `${memberName(learner)}: ${share}% of ${leading} revisions`;
+}

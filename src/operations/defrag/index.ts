@@ -1,0 +1,11 @@
+/**
+ * defrag/: defragments running members so that at most one is out of service, also if several hosts run it at once.
+ * `clusterQueue` and `endpointQueue` select the members and their order.
+ */
+export { requireLock } from './acquire.ts';
+export { type DefragDependencies, type DefragEvent, requestBounds } from './dependencies.ts';
+export { waitForHealthyCluster } from './gate.ts';
+export { clusterQueue, endpointQueue } from './queue.ts';
+export { type DefragOptions, type DefragRun, defragment } from './run.ts';
+export { MemberFailure } from './target.ts';
+export { type MinFree, noThresholds } from './thresholds.ts';

@@ -1,0 +1,135 @@
+/**
+ * The lock that keeps runs on different hosts apart. It is a lease with a fixed ID, so it needs no key and changes no
+ * revision. A full cluster grants no lease and stores no key, but it does store alarms: there the lock is an additional
+ * NOSPACE alarm with a made-up member ID.
+ */
+import { Deadline } from '../../base/index.ts';
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../wire/index.ts';
+import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
+import { type DefragDependencies, requestBounds } from './dependencies.ts';
+
+/** "defrag" in ASCII. */
+const LEASE_ID = 0x646566726167n;
+const TTL_MS = 15_000;
+const RENEW_MS = 3000;
+
+export class DefragLock {
+  readonly #deps: DefragDependencies;
+  /** When the alarm of another run counts as left behind. */
+  readonly #staleAt = new Map<bigint, Deadline>();
+  readonly #released = new AbortController();
+  #expiry = Deadline.after(0);
+  #alarmId: bigint | undefined;
+  #clients: readonly Client[] = [];
+
+  constructor(deps: DefragDependencies) {
+    this.#deps = deps;
+  }
+
+  get isHeld(): boolean {
+    return !this.#expiry.hasPassed;
+  }
+
+  /**
+   * Returns false if another run has the lock.
+   * @param clients one for each voter that answers: a member that is defragmenting cannot renew or release the lock
+   * @param isOverQuota whether a database is full, even if there is no alarm. A request for a lease would raise one.
+   */
+  async tryAcquire(clients: readonly [Client, ...Client[]], isOverQuota: boolean): Promise<boolean> {
+    this.#clients = clients;
+    const [client] = clients;
+    const alarms = await this.#listAlarms(client);
+    const locks = alarms.filter(isLock);
+    for (const { memberID } of locks) await this.#removeIfStale(client, memberID);
+    if (locks.length > 0) return false;
+    return isOverQuota || alarms.length > 0 ? this.#tryAlarm(client, isOverQuota) : this.#tryLease(client);
+  }
+
+  async release(): Promise<void> {
+    const wasHeld = this.isHeld;
+    this.#released.abort();
+    if (this.#alarmId !== undefined) return this.#removeAlarm(this.#alarmId);
+    // After its expiry, the lease may be that of another run.
+    if (!wasHeld) return;
+    // For the same reason it is revoked through one member only. If that fails, it expires.
+    await this.#atAnyMember(async (client, bounds) => client.maintenance.status(bounds).then(() => client))
+      .then(({ lease }) => lease.leaseRevoke({ ID: LEASE_ID }, { deadline: this.#expiry }))
+      .catch(() => undefined);
+  }
+
+  async #tryLease({ lease }: Client): Promise<boolean> {
+    const expiry = Deadline.after(TTL_MS);
+    const request = { ID: LEASE_ID, TTL: BigInt(TTL_MS / 1000) };
+    const result = await lease.leaseGrant(request, requestBounds(this.#deps)).catch(requestFailure);
+    if (result instanceof ClientError) {
+      if (/lease already exists|database space exceeded/.test(result.message)) return false;
+      throw result;
+    }
+    this.#expiry = expiry;
+    void this.#renew();
+    return true;
+  }
+
+  async #renew(): Promise<void> {
+    const { signal } = this.#released;
+    for (;;) {
+      await sleep(RENEW_MS, signal);
+      if (signal.aborted || !this.isHeld) return;
+      const expiry = Deadline.after(TTL_MS);
+      const renewal = this.#atAnyMember(({ lease }, bounds) => lease.keepAliveOnce(LEASE_ID, bounds));
+      if ((await renewal.catch(() => undefined)) !== undefined && this.isHeld) this.#expiry = expiry;
+    }
+  }
+
+  /** Adds its alarm, then lists all. Of two runs at least one sees the other's alarm, and withdraws. */
+  async #tryAlarm(client: Client, isOverQuota: boolean): Promise<boolean> {
+    const expiry = Deadline.after(TTL_MS);
+    const id = newLockAlarmId();
+    this.#alarmId = id;
+    try {
+      await setAlarm(client, AlarmRequest_AlarmAction.ACTIVATE, id, requestBounds(this.#deps));
+      const others = (await this.#listAlarms(client)).filter(({ memberID }) => memberID !== id);
+      // A run that began before the database was full has the lease.
+      const { TTL } = await client.lease.leaseTimeToLive({ ID: LEASE_ID }, requestBounds(this.#deps));
+      // The lock must not be what stops the writes.
+      const isFull = isOverQuota || others.length > 0;
+      if (isFull && TTL < 0n && !others.some(isLock)) this.#expiry = expiry;
+      return this.isHeld;
+    } finally {
+      if (!this.isHeld) await this.#removeAlarm(id);
+    }
+  }
+
+  async #removeAlarm(id: bigint): Promise<void> {
+    this.#alarmId = undefined;
+    try {
+      await this.#atAnyMember((client, bounds) => setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE, id, bounds));
+    } catch {
+      const text = `the NOSPACE alarm with member ID ${id} was the lock of this run and may remain: etcdctl alarm resolve removes it`;
+      this.#deps.onProgress({ kind: 'warning', text: `Warning: ${text}` });
+    }
+  }
+
+  /** An alarm does not expire, but its owner starts no defragmentation after the TTL. */
+  async #removeIfStale(client: Client, id: bigint): Promise<void> {
+    const staleAt = this.#staleAt.get(id) ?? Deadline.after(TTL_MS + RENEW_MS);
+    this.#staleAt.set(id, staleAt);
+    if (staleAt.hasPassed) await setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE, id, requestBounds(this.#deps));
+  }
+
+  async #listAlarms({ maintenance }: Client): Promise<AlarmMember[]> {
+    const { alarms } = await maintenance.alarm({}, requestBounds(this.#deps));
+    return alarms.filter(({ alarm }) => alarm === AlarmType.NOSPACE);
+  }
+
+  /** Not bound to the signal, so that an interrupted run releases its lock. */
+  #atAnyMember<Result>(call: (client: Client, bounds: CallBounds) => Promise<Result>): Promise<Result> {
+    return Promise.any(this.#clients.map((client) => call(client, { deadline: Deadline.after(RENEW_MS) })));
+  }
+}
+
+const isLock = ({ memberID }: AlarmMember): boolean => isLockAlarm(memberID);
+
+const setAlarm = ({ maintenance }: Client, action: AlarmRequest_AlarmAction, memberID: bigint, bounds: CallBounds) =>
+  maintenance.alarm({ action, memberID, alarm: AlarmType.NOSPACE }, bounds);

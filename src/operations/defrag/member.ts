@@ -1,0 +1,51 @@
+import { Deadline } from '../../base/index.ts';
+import { ClientError } from '../../client/index.ts';
+import { StatusCode } from '../../grpc/index.ts';
+import { requestFailure } from '../cluster/index.ts';
+import type { DefragDependencies } from './dependencies.ts';
+import type { DefragMember } from './report.ts';
+import { describeTarget, MemberFailure, type Target } from './target.ts';
+import { waitUntilServing } from './wait-until-serving.ts';
+
+/** Defragments one member and waits until it serves requests again. @throws MemberFailure */
+export async function defragmentMember(deps: DefragDependencies, target: Target): Promise<DefragMember> {
+  const { signal, timeoutMs, onProgress } = deps;
+  const startMs = performance.now();
+  const describe = () => ({ ...describeTarget(target), tookMs: performance.now() - startMs });
+  const failure = (result: 'failed' | 'busy', error: ClientError) =>
+    new MemberFailure({ ...describe(), result }, error);
+  onProgress({ kind: 'started', member: describe() });
+  const bounds = { ...(timeoutMs !== undefined && { deadline: Deadline.after(timeoutMs) }), signal };
+  const error = await target.client.maintenance.defragment(bounds).then(() => undefined, requestFailure);
+  let member = describe();
+  if (error === undefined) onProgress({ kind: 'defragmented', member });
+  // When the client stops waiting, the server continues.
+  else if (error.code === StatusCode.DeadlineExceeded || error.code === StatusCode.Canceled)
+    throw failure('busy', error);
+  // After a lost connection, the member may still be busy, or be done.
+  else if (error.code !== StatusCode.Unavailable) throw failure('failed', error);
+  const after = await waitUntilServing(deps, target).catch(requestFailure);
+  if (after instanceof ClientError) {
+    if (error !== undefined) throw failure('busy', error);
+    throw failure('failed', after.wrap(`it is defragmented, but does not serve requests yet: ${after.message}`));
+  }
+  if (error !== undefined) {
+    // No other operation makes the file smaller.
+    if (after.dbSize >= target.status.dbSize) throw failure('failed', interrupted(error));
+    member = describe();
+    onProgress({ kind: 'defragmented', member });
+  }
+  const done = { ...member, result: 'done', sizeAfter: after.dbSize } as const;
+  onProgress({ kind: 'serving', member: done });
+  return done;
+}
+
+/** The server may have crashed while it defragmented. It would be wrong to do the same to the next member. */
+const interrupted = ({ message, code, explanations }: ClientError): ClientError =>
+  new ClientError('rpc', message, {
+    ...(code !== undefined && { code }),
+    explanations: [
+      ...explanations,
+      { cause: 'it serves requests again, but its database is as large as before', hint: 'its log tells why' },
+    ],
+  });

@@ -1,0 +1,46 @@
+import { formatSize, printable } from '../../base/index.ts';
+import type { StatusResponse } from '../../wire/index.ts';
+
+/**
+ * What became of one member. `busy`: the client stopped waiting, but the member goes on. `planned`: what `--dry-run`
+ * would defragment.
+ */
+export type DefragResult = 'done' | 'left_out' | 'failed' | 'busy' | 'not_started' | 'planned';
+
+/** One member in the report of a defragmentation. Sizes are those of the database file, in bytes. */
+export interface DefragMember {
+  readonly id: bigint;
+  /** Empty if the member list could not be had. */
+  readonly name: string;
+  readonly endpoint: string;
+  readonly result: DefragResult;
+  readonly tookMs?: number;
+  readonly sizeBefore?: bigint;
+  readonly sizeAfter?: bigint;
+  /** What a defragmentation would give back. */
+  readonly free?: bigint;
+  /** Why the member was left out or failed. */
+  readonly reason?: string;
+}
+
+export interface DefragReport {
+  readonly members: readonly DefragMember[];
+  readonly leaderMoved?: { readonly from: bigint; readonly to: bigint };
+  readonly isDryRun: boolean;
+  /** Every member is done or was left out. */
+  readonly ok: boolean;
+}
+
+/** Names a member for people. */
+export const memberLabel = ({ name, endpoint }: Pick<DefragMember, 'name' | 'endpoint'>): string =>
+  printable(name || endpoint);
+
+/** The bytes that a defragmentation gives back. */
+export const freeBytes = ({ dbSize, dbSizeInUse }: Pick<StatusResponse, 'dbSize' | 'dbSizeInUse'>): bigint =>
+  dbSize > dbSizeInUse ? dbSize - dbSizeInUse : 0n;
+
+/** `306 MB (59%) to give back`. */
+export function freeText({ sizeBefore = 0n, free = 0n }: Pick<DefragMember, 'sizeBefore' | 'free'>): string {
+  const percent = sizeBefore === 0n ? 0 : Math.round((100 * Number(free)) / Number(sizeBefore));
+  return `${formatSize(free)} (${percent}%) to give back`;
+}

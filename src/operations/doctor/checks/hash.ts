@@ -1,0 +1,85 @@
+import type { HashKVResponse } from '../../../wire/index.ts';
+import { followsLeader, sleep } from '../../cluster/index.ts';
+import { type Answer, answeringVoters, type Facts } from '../facts.ts';
+import { type Finding, memberName } from '../finding.ts';
+import { compareRevisions, DIFFERENT_DATA_FIX, revisionOf } from '../revisions.ts';
+import type { Check } from './check.ts';
+
+const MAX_ATTEMPTS = 3;
+const RETRY_MS = 200;
+
+interface Hash {
+  readonly name: string;
+  readonly hash: number;
+  readonly revision: bigint;
+  readonly compacted: bigint;
+}
+
+/** Compares the data of the members at the latest revision that all of them have. */
+export const checkHash: Check = async (facts) => {
+  const behind = await compareRevisions(facts);
+  for (let attempt = 1; ; attempt++) {
+    const { hashes, missing } = await readHashes(facts);
+    // A hash covers the revisions since the last compaction, so etcd compares no others either.
+    const ranges = groupBy(hashes, ({ compacted, revision }) => `${compacted} ${revision}`);
+    const findings = [...behind, ...missing, ...ranges.flatMap(differences)];
+    if (ranges.length < 2) return findings;
+    if (attempt === MAX_ATTEMPTS) return [...findings, notComparable(hashes)];
+    await sleep(RETRY_MS);
+  }
+};
+
+async function readHashes(facts: Facts): Promise<{ hashes: Hash[]; missing: Finding[] }> {
+  const voters = answeringVoters(await facts.states());
+  // The old revision of a member that is cut off would hide later differences between the others.
+  const current = await Promise.all(voters.filter(followsLeader).map((state) => facts.statusOf(state)));
+  let [revision = 0n] = current.map(revisionOf).toSorted((a, b) => Number(a - b));
+  let answers = await facts.hashes(revision);
+  // Older releases refuse the very revision of a compaction. Revision 0 means each member's latest.
+  if (answers.some(({ error }) => error?.includes('compacted'))) {
+    revision = 0n;
+    answers = await facts.hashes(revision);
+  }
+  const hashes = answers.flatMap(({ member, value }): Hash[] => {
+    if (value === undefined) return [];
+    const { hash, header, compact_revision: compacted } = value;
+    return [{ name: memberName(member), hash, compacted, revision: revision || (header?.revision ?? 0n) }];
+  });
+  return { hashes, missing: answers.flatMap(missingHash) };
+}
+
+function missingHash({ member, error }: Answer<HashKVResponse>): Finding[] {
+  if (error === undefined) return [];
+  const fix = error.includes('deadline exceeded') && { fix: 'give it more time with --command-timeout' };
+  return [{ level: 'unknown', member: memberName(member), text: `no hash: ${error}`, ...fix }];
+}
+
+function differences(comparable: Group<Hash>): Finding[] {
+  const groups = groupBy(comparable, ({ hash }) => hash);
+  if (groups.length < 2) return [];
+  const [{ revision }] = comparable;
+  const list = groups.map((group) => `${group.map(({ name }) => name).join(', ')}: ${group[0].hash}`);
+  const text = `the data of the members differ at revision ${revision} (${list.join('; ')})`;
+  return [{ level: 'fail', text, fix: DIFFERENT_DATA_FIX, values: { revision: String(revision) } }];
+}
+
+function notComparable(hashes: readonly Hash[]): Finding {
+  const list = hashes.map(({ name, compacted, revision }) => `${name} ${compacted} to ${revision}`);
+  return {
+    level: 'unknown',
+    text: `the hashes cover different revisions: ${list.join(', ')}`,
+    fix: 'run this again; if it stays so, a member has missed a compaction',
+  };
+}
+
+type Group<Item> = [Item, ...Item[]];
+
+function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Group<Item>[] {
+  const groups = new Map<unknown, Group<Item>>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}

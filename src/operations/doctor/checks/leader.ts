@@ -1,0 +1,91 @@
+import { formatId } from '../../../base/member-ids.ts';
+import { type MemberState, metricValue } from '../../cluster/index.ts';
+import { answeringVoters, type Answer, type Facts } from '../facts.ts';
+import { type Finding, memberName, notChecked } from '../finding.ts';
+import type { Sample } from '../../../client/inspect/index.ts';
+import type { Check } from './check.ts';
+
+/** The start of a cluster and every restart of a member take some. */
+const MAX_NORMAL_ELECTIONS = 10;
+
+/** Whether there is one leader, and whether it stays. */
+export const checkLeader: Check = async (facts) => {
+  const states = await facts.states();
+  const voters = answeringVoters(states);
+  const leaders = new Set(voters.map(({ status }) => status.leader).filter((id) => id !== 0n));
+  const voting = states.filter(({ member }) => !member.isLearner);
+  const leaderless = voting.filter(({ status, problem }) => status?.leader === 0n || problem === 'no-leader');
+  const unchecked = voting.filter((state) => !leaderless.includes(state)).flatMap(notChecked);
+  // Only a member's own answer shows that there is no leader.
+  if (leaders.size === 0) return leaderless.length === 0 ? unchecked : [noLeader(voting)];
+  const [reads, metrics] = await Promise.all([facts.reads(), facts.metrics()]);
+  const findings = [...leaderless.map(cutOff), ...reads.flatMap(failedRead), ...unchecked];
+  if (leaders.size > 1) {
+    const named = voters
+      .map(({ member, status }) => `${memberName(member)} names ${formatId(status.leader)}`)
+      .join(', ');
+    findings.push({
+      level: 'fail',
+      text: `the members name different leaders: ${named}`,
+      fix: 'run this again; if it stays so, some members cannot reach the others',
+    });
+  }
+  const terms = voters.map(({ member, status }) => `${memberName(member)} ${status.raftTerm}`);
+  if (new Set(voters.map(({ status }) => status.raftTerm)).size > 1) {
+    findings.push({
+      level: 'warn',
+      text: `the members are in different terms, so an election is under way: ${terms.join(', ')}`,
+      fix: 'run this again; if it stays so, look at the network between the members',
+    });
+  }
+  return [...findings, ...unsteady(facts, metrics)];
+};
+
+const PEER_FIX = 'check the network, the peer URLs and the peer certificates between it and the others';
+
+const cutOff = ({ member }: MemberState): Finding => ({
+  level: 'fail',
+  member: memberName(member),
+  text: 'has no leader, but others do: it is cut off from them',
+  fix: PEER_FIX,
+});
+
+/** A member keeps naming its leader for a while after it has lost it, and when it has stopped applying the log. */
+function failedRead({ member, error }: Answer<unknown>): Finding[] {
+  if (error === undefined) return [];
+  const text = `names a leader, but cannot serve a linearizable read: ${error}`;
+  return [{ level: 'fail', member: memberName(member), text, fix: `see the checks lag and alarms; ${PEER_FIX}` }];
+}
+
+function noLeader(voters: readonly MemberState[]): Finding {
+  const answering = voters.filter(({ problem }) => [undefined, 'no-leader', 'denied'].includes(problem)).length;
+  const needed = Math.floor(voters.length / 2) + 1;
+  return {
+    level: 'fail',
+    text: `there is no leader: ${answering} of ${voters.length} voting members answer, ${needed} are needed`,
+    fix:
+      answering < needed
+        ? 'start the others again; if their disks are gone: etcdctl help recovery'
+        : 'look at the network between the members',
+    values: { answering, needed },
+  };
+}
+
+function unsteady(facts: Facts, metrics: readonly Answer<readonly Sample[]>[]): Finding[] {
+  return metrics.flatMap(({ member, value: samples = [] }): Finding[] => {
+    const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
+    const startedSeconds = metricValue(samples, 'process_start_time_seconds');
+    if (startedSeconds === undefined || member.isLearner) return [];
+    const hours = (facts.now.getTime() / 1000 - startedSeconds) / 3600;
+    if (changes <= MAX_NORMAL_ELECTIONS || changes <= hours) return [];
+    return [
+      {
+        level: 'warn',
+        member: memberName(member),
+        text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,
+        fix: 'look at the checks disk and network: a slow leader causes elections',
+        values: { leader_changes: changes },
+      },
+    ];
+  });
+}

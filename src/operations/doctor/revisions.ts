@@ -1,0 +1,49 @@
+import { Deadline } from '../../base/index.ts';
+import type { StatusResponse } from '../../wire/index.ts';
+import { type AnsweringMember, isAnswering, sleep } from '../cluster/index.ts';
+import type { Facts } from './facts.ts';
+import { type Finding, memberName } from './finding.ts';
+
+const CATCH_UP_MS = 3000;
+const POLL_MS = 100;
+
+export const revisionOf = ({ header }: StatusResponse): bigint => header?.revision ?? 0n;
+
+/**
+ * Finds the members that do not reach the highest revision. One that has applied the log up to there and still has a
+ * lower revision has other data. Hashes do not show this: up to its own revision, it may be equal to the others.
+ */
+export async function compareRevisions(facts: Facts): Promise<Finding[]> {
+  const states = (await facts.states()).filter(isAnswering);
+  const [newest] = states.toSorted((a, b) => Number(revisionOf(b.status) - revisionOf(a.status)));
+  if (newest === undefined) return [];
+  return (await Promise.all(states.map((state) => compare(facts, state, newest)))).flat();
+}
+
+async function compare(facts: Facts, state: AnsweringMember, newest: AnsweringMember): Promise<Finding[]> {
+  const deadline = Deadline.after(CATCH_UP_MS);
+  const wanted = revisionOf(newest.status);
+  const member = memberName(state.member);
+  let { status } = state;
+  let hasApplied = false;
+  while (revisionOf(status) < wanted) {
+    const where = `is at revision ${revisionOf(status)}, ${memberName(newest.member)} at ${wanted}`;
+    if (hasApplied) {
+      const text = `${where}, although it has applied the same log: the data of the members differ`;
+      return [{ level: 'fail', member, text, fix: DIFFERENT_DATA_FIX }];
+    }
+    // etcd reads the revision before the index, so only the next status is certain to include these entries.
+    hasApplied = status.raftAppliedIndex >= newest.status.raftIndex;
+    if (!hasApplied) {
+      if (deadline.hasPassed || status.leader === 0n) {
+        return [{ level: 'unknown', member, text: `${where}, and has not caught up` }];
+      }
+      await sleep(POLL_MS);
+    }
+    status = await facts.statusOf(state);
+  }
+  return [];
+}
+
+export const DIFFERENT_DATA_FIX =
+  'save a snapshot of each; then remove the member that differs from the majority, and add it again without data';

@@ -1,0 +1,7 @@
+/**
+ * replace-member/: replaces a member by a learner that is then promoted. `planReplacement` checks all that can be known
+ * before the first change, and `replaceMember` runs the steps.
+ */
+export { planReplacement } from './plan.ts';
+export type { ReplacementReport } from './report.ts';
+export { type ReplaceEvent, replaceMember } from './steps.ts';

@@ -1,0 +1,78 @@
+import { Deadline } from '../../base/index.ts';
+import type { Client } from '../../client/index.ts';
+import type { MemberAddResponse, MemberRemoveResponse } from '../../wire/index.ts';
+import { requestFailure, sleep } from '../cluster/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import type { ReplacementReport, StepReport } from './report.ts';
+
+export type ReplaceEvent =
+  | { readonly kind: 'step' | 'waiting'; readonly text: string }
+  | { readonly kind: 'added'; readonly response: MemberAddResponse; readonly name: string; readonly urls: string }
+  | { readonly kind: 'promoted' | 'removed'; readonly id: bigint; readonly response: MemberRemoveResponse }
+  | { readonly kind: 'moved'; readonly from: bigint; readonly to: bigint };
+
+interface ReplaceDependencies {
+  readonly access: ClusterAccess;
+  readonly signal: AbortSignal;
+  readonly onProgress: (event: ReplaceEvent) => void;
+}
+
+/** One change of the cluster. */
+export interface Step {
+  readonly title: string;
+  /** The command that does the same by hand. */
+  readonly command: () => string;
+  readonly run: (deps: ReplaceDependencies) => Promise<void>;
+}
+
+export interface ReplacementPlan {
+  /** The voters in service. The configured endpoint may be the member that is removed first. */
+  readonly endpoints: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+/** etcd refuses changes until all members have been connected for five seconds, as after the previous step. */
+const CONNECTED_WITHIN_MS = 15_000;
+const RETRY_MS = 500;
+
+/** Runs the steps. Returns the result of each, and the error that ended the run early, if any. */
+export async function replaceMember(
+  deps: ReplaceDependencies,
+  { endpoints, steps }: ReplacementPlan,
+  { isDryRun }: { readonly isDryRun: boolean },
+): Promise<{ readonly report: ReplacementReport; readonly failure: unknown }> {
+  let client: Promise<Client> | undefined;
+  const access = { ...deps.access, client: () => (client ??= deps.access.connect({ endpoints })) };
+  const results: StepReport['result'][] = [];
+  let failure: unknown;
+  try {
+    for (const step of isDryRun ? [] : steps) {
+      deps.onProgress({ kind: 'step', text: `${results.length + 1}/${steps.length} ${step.title}` });
+      await runWhenConnected({ ...deps, access }, step);
+      results.push('done');
+    }
+  } catch (error) {
+    failure = error;
+    results.push('failed');
+  }
+  const rest = isDryRun ? 'planned' : 'not_started';
+  const reports = steps.map(({ title, command }, index) => ({
+    title,
+    command: command(),
+    result: results[index] ?? rest,
+  }));
+  return { report: { steps: reports, isDryRun }, failure };
+}
+
+async function runWhenConnected(deps: ReplaceDependencies, step: Step): Promise<void> {
+  const deadline = Deadline.after(CONNECTED_WITHIN_MS);
+  for (;;) {
+    deps.signal.throwIfAborted();
+    try {
+      return await step.run(deps);
+    } catch (error) {
+      if (requestFailure(error).message !== 'etcdserver: unhealthy cluster' || deadline.hasPassed) throw error;
+    }
+    await sleep(RETRY_MS, deps.signal);
+  }
+}

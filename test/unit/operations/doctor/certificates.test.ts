@@ -1,0 +1,100 @@
+import { X509Certificate } from 'node:crypto';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { checkCertificates } from '../../../../src/operations/doctor/checks/certificates.ts';
+import type { FileCertificate, MemberCertificate } from '../../../../src/operations/doctor/facts.ts';
+import { type Authority, issueAuthority, type Validity } from '../../../../src/pki/index.ts';
+import { down, factsOf, memberOf, now, up } from './facts.ts';
+
+const dayMs = 24 * 60 * 60 * 1000;
+const days = (from: number, to: number): Validity => ({
+  notBefore: new Date(now.getTime() + from * dayMs),
+  notAfter: new Date(now.getTime() + to * dayMs),
+});
+
+let kubeadm: Authority;
+beforeAll(async () => {
+  kubeadm = await issueAuthority('etcd-ca', days(-400, 4000));
+});
+
+const issue = async (validity: Validity, authority = kubeadm): Promise<X509Certificate> => {
+  const subject = { commonName: 'm', hosts: ['m1.example', '10.0.0.1'], usages: ['server'] } as const;
+  return new X509Certificate((await authority.issue(subject, validity)).cert);
+};
+
+async function servedFinding(
+  certificate: X509Certificate,
+  use: MemberCertificate['use'] = 'client',
+  host = '10.0.0.1',
+) {
+  const value = { use, url: `https://${host}:2379`, served: { host, certificate } };
+  return checkCertificates(factsOf([up(1)], { certificates: async () => [{ member: memberOf(1), value }] }));
+}
+
+describe('the certificate of a member', () => {
+  it.each([
+    [30.5, []],
+    [20.5, [{ level: 'warn', member: 'm1', text: 'its server certificate expires in 20 days' }]],
+    [5.5, [{ level: 'fail', member: 'm1', text: 'its server certificate expires in 5 days' }]],
+    [0.5, [{ level: 'fail', member: 'm1', text: 'its server certificate expires in less than a day' }]],
+    [-1.5, [{ level: 'fail', member: 'm1', text: 'its server certificate has expired 1 day ago' }]],
+  ])('that is valid for %d more days', async (left, findings) => {
+    expect(await servedFinding(await issue(days(-400, left)))).toMatchObject(findings);
+  });
+
+  it('that is not valid yet tells of a wrong clock', async () => {
+    expect(await servedFinding(await issue(days(1, 300)))).toMatchObject([
+      {
+        level: 'fail',
+        text: 'its server certificate is not valid before 2026-12-02T00:00:00Z',
+        fix: "check this machine's clock, and that of the machine that issued it",
+      },
+    ]);
+  });
+
+  it('has to name the host of its URL', async () => {
+    const certificate = await issue(days(-1, 300));
+    expect(await servedFinding(certificate, 'peer', 'm1.example')).toEqual([]);
+    expect(await servedFinding(certificate, 'peer', '10.0.0.2')).toMatchObject([
+      {
+        level: 'fail',
+        text: expect.stringMatching(/^its peer certificate is not for 10\.0\.0\.2, .* DNS:m1\.example/),
+      },
+    ]);
+  });
+
+  it("is renewed by kubeadm, if it is kubeadm's", async () => {
+    const own = await issueAuthority('our own', days(-1, 4000));
+    const fixes = await Promise.all([
+      servedFinding(await issue(days(-1, 1)), 'peer'),
+      servedFinding(await issue(days(-1, 1), own), 'peer'),
+    ]);
+    expect(fixes.flat().map(({ fix }) => fix)).toEqual([
+      'on its host: kubeadm certs renew etcd-peer',
+      'on its host: issue a new one for the same names',
+    ]);
+  });
+
+  it('is unknown if it cannot be read, unless the member is down', async () => {
+    const states = [up(1), down(2, 'https://10.0.0.2:2379')];
+    const error = 'closed during the TLS handshake';
+    const certificates = async () => states.map(({ member }) => ({ member, error }));
+    expect(await checkCertificates(factsOf(states, { certificates }))).toEqual([
+      { level: 'unknown', member: 'm1', text: `a certificate cannot be read: ${error}` },
+    ]);
+  });
+});
+
+it('the files of this client are examined, too', async () => {
+  const certificate = await issue(days(-1, 19.5));
+  const files: FileCertificate[] = [
+    { flag: '--cert', path: 'pki/healthcheck-client.crt', certificate },
+    { flag: '--cacert', path: 'pki/ca.crt', certificate },
+  ];
+  expect(await checkCertificates(factsOf([up(1)], { files: async () => files }))).toMatchObject([
+    {
+      text: 'your client certificate pki/healthcheck-client.crt expires in 19 days',
+      fix: 'kubeadm certs renew etcd-healthcheck-client',
+    },
+    { text: 'the authority in pki/ca.crt expires in 19 days', fix: 'issue a new authority, and all certificates anew' },
+  ]);
+});

@@ -1,0 +1,69 @@
+/** What the checks of `doctor` are made of, as a test says. Without changes it is a healthy cluster of three. */
+import type { Sample } from '../../../../src/client/inspect/index.ts';
+import { ClientError } from '../../../../src/client/index.ts';
+import type { MemberState } from '../../../../src/operations/cluster/index.ts';
+import type { Facts } from '../../../../src/operations/doctor/facts.ts';
+import type { Member, StatusResponse } from '../../../../src/wire/index.ts';
+import { StatusResponse as StatusCodec } from '../../../../src/wire/gen/rpc/maintenance.ts';
+
+export const now = new Date('2026-12-01T00:00:00Z');
+
+export const memberOf = (id: number, changes: Partial<Member> = {}): Member => ({
+  ID: BigInt(id),
+  name: `m${id}`,
+  peerURLs: [`https://10.0.0.${id}:2380`],
+  clientURLs: [`https://10.0.0.${id}:2379`],
+  isLearner: false,
+  ...changes,
+});
+
+type StatusChanges = Parameters<typeof StatusCodec.fromPartial>[0];
+
+export const statusOf = (id: number, changes: StatusChanges = {}): StatusResponse =>
+  StatusCodec.fromPartial({
+    header: { member_id: BigInt(id), revision: 500n },
+    version: '3.7.1',
+    leader: 1n,
+    raftTerm: 2n,
+    raftIndex: 10_000n,
+    raftAppliedIndex: 10_000n,
+    dbSize: 1_000_000n,
+    dbSizeInUse: 900_000n,
+    dbSizeQuota: 2_000_000_000n,
+    ...changes,
+  });
+
+/** A member that answers. */
+export const up = (id: number, status: StatusChanges = {}, member: Partial<Member> = {}): MemberState =>
+  ({
+    member: memberOf(id, member),
+    endpoint: `https://10.0.0.${id}:2379`,
+    status: statusOf(id, status),
+  }) as MemberState;
+
+/** A member that does not answer; without an endpoint it was never started. */
+export const down = (id: number, endpoint: string | undefined, member: Partial<Member> = {}): MemberState => ({
+  member: memberOf(id, member),
+  endpoint,
+  error: new ClientError('rpc', 'context deadline exceeded', { explanations: [{ cause: 'connection refused' }] }),
+});
+
+export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], changes: Partial<Facts> = {}): Facts {
+  const members = states.map(({ member }) => member);
+  return {
+    now,
+    members,
+    states: async () => states,
+    metrics: async () => members.map((member) => ({ member, value: [] })),
+    certificates: async () => [],
+    files: async () => [],
+    statusOf: async ({ status }) => status,
+    hashes: async () => [],
+    ...changes,
+  };
+}
+
+/** The metrics of the first member; the others have none. */
+export const withMetrics = (samples: readonly Sample[]): Partial<Facts> => ({
+  metrics: async () => [{ member: memberOf(1), value: samples }],
+});
