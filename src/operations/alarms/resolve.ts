@@ -68,6 +68,8 @@ class Resolution {
     if (this.report.alarms.length === 0) return;
     // Only root may list roles. Before 3.6, other users could compact, and would fail at the next step.
     await (await this.#deps.access.client()).auth.roleList(requestBounds(this.#deps));
+    // The lock of a run that was killed is no reason to remove the history.
+    if (this.report.alarms.every(({ id }) => isLockAlarm(id))) return this.#requireNoAlarms();
     const before = await this.#withLock(() => this.#checkAndCompact());
     const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
     const { report, failure } = await defragment(this.#deps, clusterQueue(this.#deps, this.#directory), options);

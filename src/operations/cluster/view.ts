@@ -105,8 +105,9 @@ export async function askMember(
     return { member, endpoint: undefined, problem: 'not-started', error };
   }
   const answered = new AbortController();
-  const direct = firstAnswer(advertised).finally(() => answered.abort());
+  const direct = firstAnswer(advertised);
   const early = await Promise.race([direct, sleep(HEAD_START_MS, answered.signal)]);
+  answered.abort();
   return early ?? (await firstAnswer([...advertised, ...unlistedEndpoints(access, directory).map(ask)])) ?? first;
 }
 

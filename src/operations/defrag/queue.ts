@@ -12,7 +12,7 @@ import {
   votersOf,
 } from '../cluster/index.ts';
 import { acquireLock, requireLock } from './acquire.ts';
-import { type DefragDependencies, MIN_REQUEST_MS, requestBounds } from './dependencies.ts';
+import { type DefragDependencies, MIN_REQUEST_MS, requestBounds, requestTimeoutMs } from './dependencies.ts';
 import { waitForHealthyCluster } from './gate.ts';
 import { isLeader } from './leader.ts';
 import type { DefragLock } from './lock.ts';
@@ -88,9 +88,12 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
     },
     learners: [],
     async lock() {
-      const { directory } = await askNext();
+      const { directory, status } = await askNext();
       if (votersOf(directory).length === 1) return undefined;
-      const lock = await acquireLock(deps, directory, MIN_REQUEST_MS);
+      // The short timeout keeps a dead member from delaying the run. A cluster that is only slow gets the full one.
+      let lock = await acquireLock(deps, directory, MIN_REQUEST_MS);
+      if (lock instanceof ClientError && status.leader !== 0n)
+        lock = await acquireLock(deps, directory, requestTimeoutMs(deps));
       if (!(lock instanceof ClientError)) return lock;
       warn(`continuing without the lock against other defragmentations: ${lock.message}`);
       return undefined;

@@ -67,6 +67,8 @@ async function run(context: Context, options: Options): Promise<void> {
   const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
   deps.clear();
   if (report.ok && report.alarms.length === 0) print.line('no alarms');
+  else if (report.ok && report.defrag === undefined)
+    print.line(`${options.isDryRun ? 'would remove' : 'removed'} the lock of an earlier defragmentation`);
   else if (report.ok && options.isDryRun) printPlan(context, report, options);
   print.alarmResolution(report);
   if (!report.ok) throw await explain(context, report, failure, deps.signal);

@@ -8,8 +8,12 @@ export interface Answered {
   readonly header?: ResponseHeader | undefined;
 }
 
-export const isFrom = ({ header }: Answered, { ID }: Member, { clusterId }: MemberDirectory): boolean =>
-  (header?.member_id ?? 0n) === ID && (header?.cluster_id ?? 0n) === clusterId;
+/** A gRPC proxy lists itself as a member without an ID. */
+export const isFrom = (
+  { endpoint, header }: Answered,
+  { ID, clientURLs }: Member,
+  { clusterId }: MemberDirectory,
+): boolean => (ID === 0n ? clientURLs.includes(endpoint) : header?.member_id === ID && header.cluster_id === clusterId);
 
 /** Names the members that `--cluster` has missed although no request to them failed. */
 export const missedMembers = (directory: MemberDirectory, answers: readonly Answered[]): string[] =>

@@ -1,22 +1,27 @@
-import { findMember, type FoundMember, memberName } from '../../cluster/find-member.ts';
-import { askMember } from '../../cluster/survey.ts';
+import { followsLeader, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import { canAsk, confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
 import { memberIdArgument, only } from '../arguments.ts';
+import { type FoundMember, findMember } from './find-member.ts';
 
 /** Asks on a terminal, with what is known about the member. */
 async function confirmRemoval(context: Context, { member, members }: FoundMember): Promise<void> {
   const { io, settings } = context;
   if (member === undefined || settings.yes || !canAsk(io)) return;
-  const { status, endpoint } = await askMember(context, member);
-  const state = status ? 'is healthy' : endpoint === undefined ? 'was never started' : 'does not answer';
+  const { states } = await viewCluster(clusterAccess(context));
+  const state = states.some((each) => each.member.ID === member.ID && followsLeader(each))
+    ? 'is running'
+    : 'is not known to be in service';
+  const problems = states.filter((each) => !followsLeader(each)).map((each) => `${problemText(each)}.\n`);
   const all = members.map(memberName).join(', ');
-  await confirm(io, false, { text: `${memberName(member)} of ${all} ${state}. Remove it?` });
+  await confirm(io, false, { text: `${problems.join('')}${memberName(member)} of ${all} ${state}. Remove it?` });
 }
 
 export const command = defineCommand({
   usage: '<member: ID, name or peer URL>',
+  examples: ['etcdctl member remove m3'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['memberRemove'],

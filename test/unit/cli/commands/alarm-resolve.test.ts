@@ -97,11 +97,11 @@ describe('alarm resolve', () => {
     );
   });
 
-  it('compacts with a member down, and stops there', async () => {
+  it('changes nothing while a member is down', async () => {
     const cluster = full();
     cluster.member('m2').isDown = true;
     const { code, err } = await run(cluster, 'alarm resolve');
-    expect({ code, events: cluster.events }).toEqual({ code: 1, events: ['compact 419'] });
+    expect({ code, events: cluster.events }).toEqual({ code: 1, events: [] });
     expect(err).toMatch(/^Error: .*m2 does not answer[^]*NOSPACE stays on m1, m2: run etcdctl alarm resolve again/);
   });
 

@@ -27,7 +27,7 @@ describe('defrag --cluster', () => {
     expect(out).toMatch(finished('m3', 'm2', 'm1'));
   });
 
-  it('leaves the one that leads by then for the last', async () => {
+  it('defragments the current leader last', async () => {
     const cluster = ModelCluster.of(3);
     cluster.member('m2').defragment = async () => {
       cluster.leader = 3n;
@@ -100,7 +100,7 @@ describe('defrag --cluster', () => {
     expect({ code, out, events: cluster.events }).toEqual({ code: 1, out: '', events: ['defragment m2'] });
     expect(err.replace(/took \S+/, 'took 30s.')).toBe(
       `Failed to defragment etcd member[http://m2:1]. took 30s. (context deadline exceeded)
-  m2 goes on defragmenting by itself, and answers nobody until it is done
+  m2 is still defragmenting and cannot serve requests
   not started: m1, m3
   hint: without --command-timeout this waits; etcdctl --endpoints=http://m2:1 endpoint health tells when m2 is back
 `,
@@ -149,7 +149,7 @@ describe('defrag --cluster', () => {
     };
     const { code, err } = await run(cluster, '--cluster', { io });
     expect(code).toBe(130);
-    expect(err).toMatch(/m2 goes on defragmenting by itself[^]*not started: m1/);
+    expect(err).toMatch(/m2 is still defragmenting[^]*not started: m1/);
   });
 
   it.each([
@@ -248,3 +248,11 @@ describe('defrag of endpoints', () => {
     );
   });
 });
+
+it.each(['--dry-run', '--cluster', '--min-free=1MB', '--max-usage=1%', '--move-leader', '--wait-between=1s'])(
+  'defrag --data-dir refuses %s',
+  async (flag) => {
+    const { code, err } = await run(ModelCluster.of(1), `--data-dir=missing ${flag}`);
+    expect({ code, err }).toEqual({ code: 128, err: `Error: ${flag.split('=')[0]} cannot be used with --data-dir\n` });
+  },
+);

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
 
 let isHanging = false;
 /** Serves the metrics of all members: a slow disk. */
@@ -35,15 +35,19 @@ const status = {
   dbSizeQuota: 99n,
 };
 
-/** Three members behind one address; each client answers the status of the next. */
-function doctor(changes: Stubs['maintenance'], argv: readonly string[], options = {}) {
-  const members = [1n, 2n, 3n].map((ID) => ({ ID, name: `m${ID}`, clientURLs: [url], peerURLs: [] }));
+/** Three members behind one address; the path of the URL names the member. */
+function doctor(changes: { status?: object }, argv: readonly string[], options = {}) {
+  const members = [1n, 2n, 3n].map((ID) => ({ ID, name: `m${ID}`, clientURLs: [`${url}/${ID}`], peerURLs: [] }));
   return runCli(
-    ['doctor', '--endpoints=a', ...argv],
+    ['doctor', `--endpoints=${url}/1`, ...argv],
     ({ endpoints }: ClientConfig) =>
-      endpoints[0] === 'a'
-        ? fakeClient({ cluster: { memberList: { members } } })
-        : fakeClient({ maintenance: { status, ...changes } }),
+      fakeClient({
+        cluster: { memberList: { members } },
+        kv: { range: {} },
+        maintenance: {
+          status: { ...status, ...changes.status, header: { member_id: BigInt(endpoints[0]!.slice(-1)) } },
+        },
+      }),
     options,
   );
 }
@@ -75,7 +79,7 @@ describe('doctor', () => {
     isHanging = true;
     const run = await doctor({}, ['--only=disk,quota', '--command-timeout=50ms']);
     isHanging = false;
-    expect(run.code).toBe(0);
+    expect(run.code).toBe(1);
     expect(run.out).toMatch(
       /^\? {5}disk {2}m1, m2, m3: \/metrics cannot be read: no answer in time\nok {4}quota\n1 unknown in /,
     );
@@ -116,6 +120,6 @@ describe('doctor', () => {
   it('names the checks that there are', async () => {
     const run = await runCli(['doctor', '--only=disks'], undefined);
     expect(run).toMatchObject({ code: 4, out: '' });
-    expect(run.err).toMatch(/^Error: no check "disks": there are members, leader, /);
+    expect(run.err).toMatch(/^Error: unknown check "disks": must be one of members, leader, /);
   });
 });

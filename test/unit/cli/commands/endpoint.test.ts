@@ -81,7 +81,7 @@ describe('endpoint status', () => {
 
   it('ends at once with 2 where no client can be made', async () => {
     const wrong = new ClientError('construction', 'etcdserver: authentication failed, invalid user ID or password');
-    const run = await runCli(['endpoint', 'status', two], byEndpoint({ 'a:1': wrong }));
+    const run = await runCli(['endpoint', 'status', two], byEndpoint({ 'b:1': wrong, 'a:1': wrong }));
     expect(run).toMatchObject({ code: 2, out: '', err: `Error: ${wrong.message}\n` });
   });
 

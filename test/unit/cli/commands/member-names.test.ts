@@ -70,8 +70,16 @@ describe('member remove on a terminal', () => {
   });
 
   it.each([
-    ['m1', { status: {} }, 'm1 of m1, a1, cafe is healthy. Remove it? [y/N] '],
-    ['m1', { status: notReady }, 'm1 of m1, a1, cafe does not answer. Remove it? [y/N] '],
+    [
+      'm1',
+      { status: { header: { member_id: 0xa1n }, leader: 1n } },
+      'm1 of m1, a1, cafe is running. Remove it? [y/N] ',
+    ],
+    [
+      'm1',
+      { status: notReady },
+      'cafe does not answer.\nm1 of m1, a1, cafe is not known to be in service. Remove it? [y/N] ',
+    ],
   ])('asks about %s', async (name, maintenance, question) => {
     const stubs = { cluster: { memberList: { members: three }, memberRemove: {} }, maintenance };
     const no = fakeClient(stubs);
@@ -103,7 +111,7 @@ describe('member promote', () => {
     const learner = { ID: 0xd4n, name: 'm4', peerURLs: ['http://d:1'], clientURLs: ['http://d:2'], isLearner: true };
     const client = fakeClient({
       cluster: { memberList: { members: [learner] }, memberPromote: [notReady, {}] },
-      maintenance: { status: [{ header: { revision: 61n } }, { header: { revision: 100n } }] },
+      maintenance: { status: [{ header: { revision: 61n, member_id: 0xd4n } }, { header: { revision: 100n } }] },
     });
     const run = await runCli(['member', 'promote', 'm4', '--wait=1m'], client, { tty: true });
     expect(run.code).toBe(0);

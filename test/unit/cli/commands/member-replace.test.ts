@@ -26,7 +26,11 @@ const run = (words: readonly string[], stubs: Stubs['cluster'] = {}) => {
   const open = ({ endpoints }: { readonly endpoints: readonly string[] }): FakeClient =>
     fakeClient({
       cluster,
-      maintenance: { status: endpoints[0]?.includes('m3') ? () => refused : () => ({ leader: 0xa1n }) },
+      maintenance: {
+        status: endpoints[0]?.includes('m3')
+          ? () => refused
+          : () => ({ leader: 0xa1n, header: { member_id: endpoints[0]?.includes('m2') ? 0xb2n : 0xa1n } }),
+      },
     });
   return runCli(['member', 'replace', 'm3', '--peer-urls=http://new:2380', ...words], open);
 };

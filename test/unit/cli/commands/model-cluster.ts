@@ -1,6 +1,7 @@
 /** A cluster for the tests of commands that go from member to member: each answers on the client double of its URLs. */
 import { type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/grpc/index.ts';
+import { isLockAlarm } from '../../../../src/operations/cluster/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/wire/index.ts';
 import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
 
@@ -20,7 +21,10 @@ export interface ModelMember {
   moveLeader?: ClientError;
 }
 
-export const timeout = new ClientError('rpc', 'context deadline exceeded', { code: StatusCode.DeadlineExceeded });
+export const timeout = new ClientError('rpc', 'context deadline exceeded', {
+  code: StatusCode.DeadlineExceeded,
+  obstacle: 'connection',
+});
 export const connectionLost = new ClientError('rpc', 'transport is closing', { code: StatusCode.Unavailable });
 
 const alreadyCompacted = new ClientError('rpc', 'etcdserver: mvcc: required revision has been compacted', {
@@ -63,7 +67,9 @@ export class ModelCluster {
 
   #stubs(member: ModelMember): Stubs {
     return {
-      cluster: { memberList: () => ({ members: this.members.map(listed) }) },
+      cluster: { memberList: () => ({ header: { cluster_id: 1n }, members: this.members.map(listed) }) },
+      auth: { roleList: {} },
+      lease: { leaseGrant: {}, leaseRevoke: {}, leaseTimeToLive: { TTL: -1n } },
       kv: {
         range: ({ key }) => {
           const [first] = this.keys;
@@ -76,9 +82,13 @@ export class ModelCluster {
         },
       },
       maintenance: {
-        alarm: ({ action = 0, memberID, alarm }) => {
+        alarm: ({ action = 0, memberID = 0n, alarm = 0 }) => {
           if (action === 0) return { alarms: this.alarms };
-          this.events.push(`disarm m${memberID}`);
+          if (action === 1) {
+            this.alarms.push({ memberID, alarm });
+            return {};
+          }
+          if (!isLockAlarm(memberID)) this.events.push(`disarm m${memberID}`);
           this.alarms = this.alarms.filter((each) => each.memberID !== memberID || each.alarm !== alarm);
           return {};
         },

@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { checkCertificates } from '../../../../src/operations/doctor/checks/certificates.ts';
-import type { FileCertificate, MemberCertificate } from '../../../../src/operations/doctor/facts.ts';
+import type { FileCertificate } from '../../../../src/operations/cluster/index.ts';
+import type { MemberCertificate } from '../../../../src/operations/doctor/facts.ts';
 import { type Authority, issueAuthority, type Validity } from '../../../../src/pki/index.ts';
 import { down, factsOf, memberOf, now, up } from './facts.ts';
 
@@ -74,12 +75,13 @@ describe('the certificate of a member', () => {
     ]);
   });
 
-  it('is unknown if it cannot be read, unless the member is down', async () => {
+  it('is unknown if it cannot be read', async () => {
     const states = [up(1), down(2, 'https://10.0.0.2:2379')];
     const error = 'closed during the TLS handshake';
     const certificates = async () => states.map(({ member }) => ({ member, error }));
     expect(await checkCertificates(factsOf(states, { certificates }))).toEqual([
       { level: 'unknown', member: 'm1', text: `a certificate cannot be read: ${error}` },
+      { level: 'unknown', member: 'm2', text: 'not checked: it does not answer' },
     ]);
   });
 });

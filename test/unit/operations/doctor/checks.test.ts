@@ -52,7 +52,7 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
       [
         'a member that was never started',
         factsOf([up(1), up(2), down(3, undefined, { name: '' })]),
-        ['warn https://10.0.0.3:2380: was added, but never started, and counts for the quorum'],
+        ['fail https://10.0.0.3:2380: was added, but never started, and counts for the quorum'],
       ],
       ['two members', factsOf([up(1), up(2)]), ['warn 2 voting members survive the loss of 0, as 1 would']],
       ['a learner beside three', factsOf([up(1), up(2), up(3), up(4, {}, { isLearner: true })]), []],
@@ -270,7 +270,6 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
         factsOf(undefined, { hashes: async () => [{ member: memberOf(2), error: 'etcdserver: permission denied' }] }),
         ['unknown m2: no hash: etcdserver: permission denied'],
       ],
-      ['compacted elsewhere', hashes([7, 1n], [8, 2n], [7, 1n]), []],
       [
         'different',
         hashes([7, 1n], [8, 1n], [7, 1n]),

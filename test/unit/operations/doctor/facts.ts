@@ -45,6 +45,7 @@ export const up = (id: number, status: StatusChanges = {}, member: Partial<Membe
 export const down = (id: number, endpoint: string | undefined, member: Partial<Member> = {}): MemberState => ({
   member: memberOf(id, member),
   endpoint,
+  problem: endpoint === undefined ? 'not-started' : 'unreachable',
   error: new ClientError('rpc', 'context deadline exceeded', { explanations: [{ cause: 'connection refused' }] }),
 });
 
@@ -55,6 +56,8 @@ export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], 
     members,
     states: async () => states,
     metrics: async () => members.map((member) => ({ member, value: [] })),
+    reads: async () => [],
+    endpointProblems: async () => [],
     certificates: async () => [],
     files: async () => [],
     statusOf: async ({ status }) => status,

@@ -20,8 +20,10 @@ const clients =
     return fakeClient(stub);
   };
 
+const healthyAs = (member_id: bigint): Stubs => ({ ...healthy, maintenance: { alarm: { header: { member_id } } } });
+
 const voters = (...names: string[]) => ({
-  cluster: { memberList: { members: names.map((name) => ({ name, clientURLs: [name] })) } },
+  cluster: { memberList: { members: names.map((name) => ({ ID: BigInt(name.slice(1)), name, clientURLs: [name] })) } },
 });
 
 describe('endpoint health --wait', () => {
@@ -69,20 +71,29 @@ describe('endpoint health --quorum', () => {
     runCli(['endpoint', 'health', '--endpoints=a', '--quorum'], clients(stubs));
 
   it('is content with a majority of the voting members', async () => {
-    const run = await health({ a: voters('m1', 'm2', 'm3'), m1: healthy, m2: down, m3: healthy });
+    const run = await health({ a: voters('m1', 'm2', 'm3'), m1: healthyAs(1n), m2: down, m3: healthyAs(3n) });
     expect(run.code).toBe(0);
     expect(run.err).toContain('m2 is unhealthy');
   });
 
   it('says how many are missing', async () => {
-    const run = await health({ a: voters('m1', 'm2'), m1: healthy, m2: down });
+    const run = await health({ a: voters('m1', 'm2'), m1: healthyAs(1n), m2: down });
     expect(run.code).toBe(1);
     expect(run.err).toContain('Error: unhealthy cluster\n  1 of 2 voting members healthy, 2 needed\n');
   });
 
   it('counts members, not their addresses, and no learners', async () => {
-    const members = [{ clientURLs: ['m1', 'm2'] }, { clientURLs: ['m3'] }, { clientURLs: ['m4'], isLearner: true }];
-    const run = await health({ a: { cluster: { memberList: { members } } }, m1: healthy, m2: healthy, m3: down });
+    const members = [
+      { ID: 1n, clientURLs: ['m1', 'm2'] },
+      { clientURLs: ['m3'] },
+      { clientURLs: ['m4'], isLearner: true },
+    ];
+    const run = await health({
+      a: { cluster: { memberList: { members } } },
+      m1: healthyAs(1n),
+      m2: healthyAs(1n),
+      m3: down,
+    });
     expect(run.err).toContain('1 of 2 voting members healthy');
   });
 });
@@ -120,5 +131,33 @@ describe('endpoint health --exit-codes', () => {
     );
     expect(run.code).toBe(10);
     expect(run.err).toMatch(/^Error: failed to fetch endpoints .*\n {2}x: a cause\n$/);
+  });
+});
+
+describe('endpoint health with members that it cannot check', () => {
+  const first = { ID: 1n, name: 'm1', clientURLs: ['m1'] };
+  describe.each([
+    [{ ID: 2n, peerURLs: ['http://p:1'] }, 'member 2 (http://p:1) has not been started'],
+    [{ ...first, ID: 2n, name: 'm2' }, 'member m2 was not checked: another server answers at m1'],
+  ])('%#', (second, warning) => {
+    it.each([
+      ['--cluster', 0],
+      ['--wait=1ms', 1],
+      ['--exit-codes', 1],
+      ['--quorum', 1],
+    ])('names them, and with %s exits with %i', async (flag, code) => {
+      const stubs = { a: { cluster: { memberList: { members: [first, second] } } }, m1: healthyAs(1n) };
+      const run = await runCli(['endpoint', 'health', '--endpoints=a', '--cluster', flag], clients(stubs));
+      expect([run.code, run.err.split('\n')[0]]).toEqual([code, `Warning: ${warning}`]);
+    });
+  });
+
+  it('--wait repeats a login that has failed', async () => {
+    let logins = 0;
+    const run = await runCli(['endpoint', 'health', '--endpoints=a', '--cluster', '--wait=1m'], (config) => {
+      if (logins++ === 0) throw refused.wrap(refused.message, 'construction');
+      return clients({ a: voters('m1'), m1: healthyAs(1n) })(config);
+    });
+    expect(run).toMatchObject({ code: 0, err: '' });
   });
 });
