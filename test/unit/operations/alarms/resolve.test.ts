@@ -1,0 +1,255 @@
+import { describe, expect, it } from 'vitest';
+import { type ResolveEvent, resolveAlarms } from '../../../../src/operations/alarms/index.ts';
+import { alarmNames, usageText } from '../../../../src/operations/alarms/report.ts';
+import { newLockAlarmId } from '../../../../src/operations/cluster/index.ts';
+import { denied, errorLines, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+
+function start(cluster: SimulatedCluster, options: object = {}, lines: string[] = []) {
+  const onProgress = (event: ResolveEvent): void => {
+    if (event.kind === 'compacted') lines.push(`revision ${event.revision}`);
+    if ('space' in event)
+      lines.push(
+        `${event.kind} ${alarmNames(event.alarms)}: ${usageText(event.space.usage)}${event.space.isGuessed ? ' (guessed)' : ''}`,
+      );
+  };
+  return resolveAlarms({ ...cluster.dependencies(), timeoutMs: undefined, onProgress }, cluster.directory(), {
+    keep: 5n,
+    maxUsage: 80,
+    isDryRun: false,
+    ...options,
+  });
+}
+
+async function resolve(cluster: SimulatedCluster, options?: object) {
+  const lines: string[] = [];
+  const { report, failure } = await finish(start(cluster, options, lines));
+  return [
+    cluster.changes.join(', ') || 'no change',
+    `${report.ok ? 'ok' : 'not ok'}, found [${alarmNames(report.alarms)}], ${cluster.alarms.length} left`,
+    ...lines,
+    ...errorLines(failure),
+  ];
+}
+
+describe('resolveAlarms', () => {
+  it('does nothing without an alarm', async () => {
+    const cluster = new SimulatedCluster().set({ before: { roleList: denied } });
+    expect(await resolve(cluster)).toEqual(['no change', 'ok, found [], 0 left']);
+  });
+
+  it('compacts, defragments and disarms', async () => {
+    const cluster = new SimulatedCluster()
+      .with({
+        alarms: [
+          { memberID: 2n, alarm: 1 },
+          { memberID: 26n, alarm: 1 },
+        ],
+      })
+      .set({ status: { dbSizeQuota: 9000n } }, 1)
+      .set({ size: 999n }, 1);
+    expect(await resolve(cluster, { maxUsage: 30 })).toEqual([
+      'compact 45 physically, defragment m2, defragment m3, lead m2, defragment m1, disarm m2, disarm m26',
+      'ok, found [m2, 1a], 0 left',
+      'measured m2, 1a: 600 B of 1.0 kB used',
+      'revision 45',
+      'disarmed m2, 1a: 300 B of 1.0 kB used',
+    ]);
+  });
+
+  it('keeps the alarm if the keys need the space', async () => {
+    const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+    expect(await resolve(cluster, { maxUsage: 29 })).toEqual([
+      'compact 45 physically, defragment m2, lead m2, defragment m1',
+      'not ok, found [m2], 1 left',
+      'measured m2: 600 B of 1.0 kB used',
+      'revision 45',
+      'still-full: the keys themselves need the space: 300 B of 1.0 kB used on m1, m2, more than 29%',
+      'hint: delete keys, or raise --quota-backend-bytes on the servers',
+    ]);
+  });
+
+  it('changes nothing in a dry run', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ before: { alarm: ({ action }) => action && denied() } });
+    expect(await resolve(cluster, { isDryRun: true })).toEqual([
+      'no change',
+      'ok, found [m2], 1 left',
+      'measured m2: 600 B of 1.0 kB used',
+      'revision 45',
+    ]);
+  });
+
+  it('changes nothing with a full learner', async () => {
+    const cluster = new SimulatedCluster(4)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ isLearner: true }, 4)
+      .set({ size: 801n });
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [m2], 1 left',
+      'measured m2: 801 B of 1.0 kB used',
+      'full-learner: the learner m4 has 801 B of 1.0 kB used and would raise the alarm again',
+      'etcd does not defragment a running learner',
+      'hint: etcdctl member promote 4, or etcdctl member remove 4',
+      'hint: or run etcdctl compaction --latest, stop the learner, run etcdutl defrag on its host, and start it',
+    ]);
+  });
+
+  it('accepts a learner with space, and one that never started', async () => {
+    const cluster = new SimulatedCluster(4)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ isLearner: true, size: 800n }, 3, 4)
+      .set({ name: '', clientURLs: [] }, 4);
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
+      'ok, found [m2], 0 left',
+      'measured m2: 800 B of 1.0 kB used',
+      'revision 45',
+      'disarmed m2: 800 B of 1.0 kB used',
+    ]);
+  });
+
+  it('changes nothing with a learner that is down', async () => {
+    const cluster = new SimulatedCluster(4)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ isLearner: true }, 4)
+      .set({ state: 'down' }, 4);
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [m2], 1 left',
+      'unknown-size: m4 does not answer: the size of its database is unknown',
+      'connection refused',
+      'hint: fix or remove this member: it may raise the alarm again',
+    ]);
+  });
+
+  it('changes nothing with a voter that is cut off', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 1 }] }).set({ state: 'cut off' }, 3);
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [m2], 1 left',
+      'unsafe: no member may be defragmented now: the members do not agree on a leader',
+      'hint: etcdctl doctor shows the cause',
+    ]);
+  });
+
+  it('changes nothing without the role root', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ before: { roleList: denied } });
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [m2], 1 left',
+      'etcdserver: permission denied',
+    ]);
+  });
+
+  it('refuses a corrupt member', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 2 }] });
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [], 1 left',
+      'corrupt: m2 has a CORRUPT alarm: its data differ from those of the others',
+      'the alarm was not disarmed: the member would serve these data',
+      'hint: etcdctl member replace 2 --peer-urls=URL replaces it',
+    ]);
+  });
+
+  it('refuses a corruption of an unknown member', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 0n, alarm: 2 }] });
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [], 1 left',
+      'corrupt: the cluster has a CORRUPT alarm: the data of its members differ',
+      'the alarm was not disarmed: the member would serve these data',
+      'hint: etcdctl endpoint hashkv --cluster shows which member differs; etcdctl member replace NAME --peer-urls=URL replaces it',
+    ]);
+  });
+
+  it('keeps the alarm if a defragmentation fails', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ before: { defragment: denied } });
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically',
+      'not ok, found [m2], 1 left',
+      'measured m2: 600 B of 1.0 kB used',
+      'revision 45',
+      'etcdserver: permission denied',
+    ]);
+  });
+
+  it('takes the largest size for an unknown quota', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ status: { dbSizeQuota: 0n } })
+      .set({ size: 700n }, 2);
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically, defragment m2, defragment m3, lead m2, defragment m1, disarm m2',
+      'ok, found [m2], 0 left',
+      'measured m2: 700 B of 700 B used (guessed)',
+      'revision 45',
+      'disarmed m2: 300 B of 700 B used',
+    ]);
+  });
+
+  it('disarms members without a quota', async () => {
+    const cluster = new SimulatedCluster(2)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ status: { dbSizeQuota: -1n } })
+      .set({ size: 700n }, 2);
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
+      'ok, found [m2], 0 left',
+      'measured m2: 700 B used',
+      'revision 45',
+      'disarmed m2: 300 B used',
+    ]);
+  });
+
+  it('fails if the alarm comes back', async () => {
+    const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+    cluster.m(1).before.alarm = ({ memberID }) => memberID === 2n && cluster.alarms.push({ memberID: 1n, alarm: 1 });
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
+      'not ok, found [m2], 1 left',
+      'measured m2: 600 B of 1.0 kB used',
+      'revision 45',
+      'raised-again: m1 raised NOSPACE again',
+    ]);
+  });
+
+  it('keeps the history if only a lock is left', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: newLockAlarmId(), alarm: 1 }] });
+    expect(await resolve(cluster)).toEqual(['no change', 'ok, found [defrag lock], 0 left']);
+  });
+
+  it('leaves that lock in a dry run', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: newLockAlarmId(), alarm: 1 }] });
+    expect(await resolve(cluster, { isDryRun: true })).toEqual(['no change', 'ok, found [defrag lock], 1 left']);
+  });
+});
+
+it('waits until all members have removed the history, and reports each step', async () => {
+  const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+  setTimeout(() => cluster.set({ status: { dbSizeInUse: 200n } }, 2), 400);
+  expect((await finish(start(cluster))).report).toMatchObject({
+    compactedRevision: 45n,
+    defrag: { ok: true },
+    disarmed: [2n],
+    usage: [{ size: 300n }, { size: 300n }],
+  });
+  expect(performance.now()).toBe(1200);
+});
+
+it('can run twice at once after a run that was killed', async () => {
+  const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+  cluster.alarms.push({ memberID: newLockAlarmId(), alarm: 1 });
+  const runs = await finish(Promise.all([start(cluster), start(cluster)]));
+  expect([runs.map(({ failure }) => failure), cluster.maxBusy, cluster.alarms]).toEqual([
+    [undefined, undefined],
+    1,
+    [],
+  ]);
+});

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { pickCurrentMember } from '../../../../src/operations/cluster/index.ts';
+import { denied, errorLines, finish, inTurn, SimulatedCluster, timeout } from './simulated-cluster.ts';
+
+async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCurrentMember>[1] = {}) {
+  const { access, signal } = cluster.dependencies();
+  return finish(pickCurrentMember(access, { signal, ...options })).then(
+    ({ endpoint, isCurrent, header, warnings }) => [
+      `${endpoint} ${isCurrent ? 'current' : 'stale'} at ${header?.revision} after ${performance.now()} ms`,
+      ...warnings,
+    ],
+    errorLines,
+  );
+}
+
+describe('pickCurrentMember', () => {
+  it('prefers a follower', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] });
+    expect(await pick(cluster)).toEqual(['c2 current at 50 after 0 ms']);
+  });
+
+  it('waits only briefly for a member that is down', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2', 'c3'] })
+      .with({ hasPassword: true })
+      .set({ state: 'down' }, 2);
+    expect(await pick(cluster)).toEqual(['c3 current at 50 after 1000 ms']);
+  });
+
+  it('prefers the leader to members that are cut off or stalled', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2', 'c3'] })
+      .set({ state: 'cut off' }, 2)
+      .set({ state: 'stalled' }, 3);
+    expect(await pick(cluster)).toEqual(['c1 current at 50 after 1000 ms']);
+  });
+
+  it('skips a member that has lost data', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] }).set({ revision: 49n }, 2);
+    expect(await pick(cluster)).toEqual([
+      'c3 current at 50 after 0 ms',
+      'the data of the members differ: c2 is at revision 49, not 50, and is not used',
+    ]);
+  });
+
+  it('keeps a member that only answered earlier', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] }).set({ revision: 48n }, 2);
+    cluster.m(2).before.range = () => cluster.m(2).revision++;
+    expect(await pick(cluster)).toEqual(['c2 current at 50 after 0 ms']);
+  });
+
+  it('skips a member that fails the second read', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2', 'c3'] })
+      .set({ revision: 48n }, 2)
+      .set({ before: { range: inTurn(0, timeout()) } }, 2);
+    expect(await pick(cluster)).toEqual(['c3 current at 50 after 0 ms']);
+  });
+
+  it('waits for a slow current member rather than take a learner', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .set({ isLearner: true }, 2)
+      .set({ state: 'busy' }, 1);
+    setTimeout(() => cluster.set({ state: 'up' }), 2900);
+    expect(await pick(cluster)).toEqual(['c1 current at 50 after 3000 ms']);
+  });
+
+  it('finds a current member that is not configured', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'cut off' }, 1).set({ clusterId: 8n }, 2);
+    expect(await pick(cluster)).toEqual(['c3 current at 50 after 2000 ms', 'c1 is not used: it has no leader']);
+  });
+
+  it('stays with the endpoints on request', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'stalled' }, 1);
+    expect(await pick(cluster, { discover: false })).toEqual([
+      'c1 stale at 50 after 5000 ms',
+      'c1 may lack recent writes: a linearizable read failed: context deadline exceeded',
+    ]);
+  });
+
+  it('takes the newest member if none is current', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .set({ state: 'cut off' })
+      .set({ revision: 51n }, 2);
+    expect(await pick(cluster)).toEqual([
+      'c2 stale at 51 after 4000 ms',
+      'c2 may lack recent writes: it has no leader',
+    ]);
+  });
+
+  it('does not call a learner current', async () => {
+    const cluster = new SimulatedCluster().set({ isLearner: true }, 1);
+    expect(await pick(cluster)).toEqual(['c1 stale at 50 after 0 ms', 'c1 may lack recent writes: it is a learner']);
+  });
+
+  it('ignores an endpoint of another cluster', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2', 'c3'] })
+      .set({ clusterId: 8n, revision: 99n }, 2);
+    expect(await pick(cluster)).toEqual([
+      'c3 current at 50 after 0 ms',
+      'c2 belongs to another cluster and is not used',
+    ]);
+  });
+
+  it('refuses endpoints without a majority for one cluster', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2'] }).set({ clusterId: 8n }, 2);
+    expect(await pick(cluster)).toEqual([
+      'mixed-clusters: the endpoints belong to different clusters',
+      'c1: cluster 7',
+      'c2: cluster 8',
+    ]);
+  });
+
+  it('needs no permission for the status', async () => {
+    const cluster = new SimulatedCluster().set({ before: { status: denied } });
+    expect(await pick(cluster)).toEqual(['c1 current at 50 after 0 ms']);
+  });
+
+  it('needs no permission at all', async () => {
+    const cluster = new SimulatedCluster().set({ before: { status: denied, range: denied } });
+    expect(await pick(cluster)).toEqual(['c1 current at undefined after 0 ms']);
+  });
+
+  it('gives the cause for each endpoint if none answers', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .set({ state: 'down' }, 1)
+      .set({ state: 'busy' }, 2);
+    expect(await pick(cluster)).toEqual(['context deadline exceeded', 'connection refused', 'no answer']);
+  });
+
+  it('needs an endpoint', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: [] });
+    expect(await pick(cluster)).toEqual(['etcdclient: no available endpoints']);
+  });
+
+  it('ends when it is interrupted', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'down' });
+    setTimeout(() => cluster.interrupt.abort(), 10);
+    expect(await pick(cluster)).toEqual(['context canceled']);
+  });
+});

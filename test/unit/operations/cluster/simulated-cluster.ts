@@ -1,0 +1,296 @@
+/** A cluster on fake timers that answers as etcd does when members are down, cut off, busy or full. */
+import { onTestFinished, vi } from 'vitest';
+import { Deadline } from '../../../../src/base/index.ts';
+import { type CallBounds, type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
+import { parseMetrics } from '../../../../src/client/inspect/index.ts';
+import { StatusCode } from '../../../../src/grpc/index.ts';
+import { type Inspector, isLockAlarm, type MemberDirectory, sleep } from '../../../../src/operations/cluster/index.ts';
+import { type ClusterAccess, OperationError } from '../../../../src/operations/index.ts';
+import type { AlarmMember, Member, StatusResponse } from '../../../../src/wire/index.ts';
+
+export const rpcError = (message: string, code: number = StatusCode.Unknown) =>
+  new ClientError('rpc', message, { code });
+export const denied = () => rpcError('etcdserver: permission denied');
+export const timeout = (cause = 'no answer') =>
+  new ClientError('rpc', 'context deadline exceeded', {
+    code: StatusCode.DeadlineExceeded,
+    explanations: [{ cause }],
+    obstacle: cause === 'connection refused' ? 'connection' : undefined,
+  });
+
+/** The fields of all requests. */
+interface Request extends AlarmMember {
+  ID: bigint;
+  TTL: bigint;
+  targetID: bigint;
+  revision: bigint;
+  action?: number;
+  physical: boolean;
+  linearizable: boolean;
+  isLearner: boolean;
+  peerURLs: string[];
+}
+
+class SimulatedMember {
+  readonly ID: bigint;
+  name: string;
+  clientURLs: string[];
+  peerURLs: string[];
+  isLearner = false;
+  /** `stalled`: it has a leader, but applies nothing. `busy`: it is defragmenting. */
+  state: 'up' | 'down' | 'cut off' | 'stalled' | 'busy' = 'up';
+  clusterId = 7n;
+  revision = 50n;
+  compacted = 0n;
+  hash = 1;
+  size = 600n;
+  status: Partial<StatusResponse> = {};
+  /** Undefined: they cannot be read. */
+  metrics: string | undefined = '';
+  /** Called before a method, by its name. If it returns an error, the call fails. */
+  before: Record<string, (request: Request) => unknown> = {};
+
+  constructor(id: number) {
+    this.ID = BigInt(id);
+    this.name = `m${id}`;
+    this.clientURLs = [`c${id}`];
+    this.peerURLs = [`p${id}`];
+  }
+}
+
+export class SimulatedCluster {
+  members: SimulatedMember[] = [];
+  /** Member N listens at `cN`. */
+  endpoints = ['c1'];
+  leader = 1n;
+  alarms: AlarmMember[] = [];
+  hasPassword = false;
+  defragMs = 100;
+  maxBusy = 0;
+  logins = 0;
+  leaseExpiry: Deadline;
+  readonly changes: string[] = [];
+  readonly interrupt = new AbortController();
+  readonly #all: SimulatedMember[] = [];
+
+  constructor(size = 3) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    this.leaseExpiry = Deadline.after(0);
+    while (this.members.length < size) this.add();
+  }
+
+  add(changes: Partial<SimulatedMember> = {}): SimulatedMember {
+    const member = Object.assign(new SimulatedMember(this.#all.length + 1), changes);
+    this.#all.push(member);
+    this.members.push(member);
+    return member;
+  }
+
+  m(id: number): SimulatedMember {
+    return this.#all[id - 1]!;
+  }
+
+  /** Changes members; by default all. */
+  set(changes: Partial<SimulatedMember>, ...ids: number[]): this {
+    for (const member of ids.length > 0 ? ids.map((id) => this.m(id)) : this.members) Object.assign(member, changes);
+    return this;
+  }
+
+  with(changes: Partial<SimulatedCluster>): this {
+    return Object.assign(this, changes);
+  }
+
+  directory(): MemberDirectory {
+    const members = this.members.map(
+      ({ ID, name, clientURLs, peerURLs, isLearner }): Member => ({ ID, name, clientURLs, peerURLs, isLearner }),
+    );
+    return { clusterId: 7n, members, isConfirmed: true };
+  }
+
+  dependencies(): { access: ClusterAccess; inspector: Inspector; signal: AbortSignal } {
+    const { endpoints } = this;
+    let client: Promise<Client> | undefined;
+    return {
+      signal: this.interrupt.signal,
+      access: {
+        endpoints,
+        requestTimeoutMs: 5000,
+        client: () => (client ??= this.#connect({ endpoints })),
+        connect: (changes) => this.#connect(changes),
+        freshBounds: () => ({ deadline: Deadline.after(5000) }),
+      },
+      inspector: {
+        metrics: async (url) => {
+          const { metrics } = this.#at(url);
+          if (metrics === undefined) throw new Error('status 404');
+          return parseMetrics(metrics);
+        },
+        certificate: async () => undefined,
+        certificateFiles: async () => [],
+      },
+    };
+  }
+
+  #at(endpoint: string): SimulatedMember {
+    return this.m(Number(endpoint.slice(-1)));
+  }
+
+  async #connect({ endpoints = [], jwt }: Partial<ClientConfig>): Promise<Client> {
+    const named = endpoints.map((endpoint) => this.#at(endpoint));
+    const member = named.find(({ state }) => state !== 'down') ?? named[0]!;
+    if (this.hasPassword && jwt !== 'token') {
+      this.logins += 1;
+      await this.#call(member, 'login', [{ deadline: Deadline.after(2000) }]).catch((error: ClientError) =>
+        Promise.reject(error.wrap(error.message, 'construction')),
+      );
+    }
+    const api = new Proxy(
+      {},
+      {
+        get:
+          (_, method: string) =>
+          (...args: unknown[]) =>
+            this.#call(member, method, args),
+      },
+    );
+    return { kv: api, lease: api, cluster: api, maintenance: api, auth: api, authToken: () => 'token' } as Client;
+  }
+
+  async #call(member: SimulatedMember, method: string, args: unknown[]): Promise<object> {
+    const request = args[0] as Request;
+    const bounds = args.at(-1) as CallBounds;
+    const isLocal =
+      ['status', 'hashKV', 'defragment'].includes(method) || (method === 'memberList' && !request.linearizable);
+    await wait(0, bounds);
+    if (member.state === 'down') await wait(Infinity, bounds, 'connection refused');
+    while (member.state === 'busy') await wait(500, bounds);
+    if (member.isLearner && method !== 'status') throw rpcError('etcdserver: rpc not supported for learner');
+    if (member.state !== 'up' && !isLocal)
+      await wait(Infinity, bounds, member.state === 'cut off' ? 'it sees no leader' : undefined);
+    const failure = await member.before[method]?.(request);
+    if (failure instanceof Error) throw failure;
+    const header = { cluster_id: member.clusterId, member_id: member.ID, revision: member.revision };
+    const methods: Record<string, () => unknown> = {
+      ...this.#maintenance(member, request, bounds),
+      ...this.#membership(member, request),
+      ...this.#leases(request),
+    };
+    return { header, ...Object(await methods[method]?.()) };
+  }
+
+  #maintenance(member: SimulatedMember, request: Request, bounds: CallBounds) {
+    return {
+      status: () => ({
+        leader: member.state === 'cut off' ? 0n : this.leader,
+        version: '3.5.30',
+        raftTerm: 2n,
+        raftIndex: 9000n,
+        raftAppliedIndex: 9000n,
+        dbSize: member.size,
+        dbSizeInUse: 300n,
+        dbSizeQuota: 1000n,
+        isLearner: member.isLearner,
+        errors: [],
+        ...member.status,
+      }),
+      hashKV: () => {
+        if (request.revision > member.revision) throw rpcError('future revision');
+        if (request.revision > 0n && request.revision <= member.compacted)
+          throw rpcError('revision has been compacted');
+        return { hash: member.hash, compact_revision: member.compacted };
+      },
+      compact: () => this.changes.push(`compact ${request.revision}${request.physical ? ' physically' : ''}`),
+      defragment: () => {
+        const { state } = member;
+        this.changes.push(`defragment ${member.name}`);
+        member.state = 'busy';
+        this.maxBusy = Math.max(this.maxBusy, this.members.filter((each) => each.state === 'busy').length);
+        setTimeout(() => Object.assign(member, { state, size: 300n }), this.defragMs);
+        return wait(this.defragMs, bounds);
+      },
+      moveLeader: () => {
+        this.leader = request.targetID;
+        this.changes.push(`lead m${request.targetID}`);
+      },
+      alarm: () => {
+        const { action, memberID, alarm } = request;
+        if (action === 1) this.alarms = [...this.alarms, { memberID, alarm }];
+        if (action === 2)
+          this.alarms = this.alarms.filter((each) => each.memberID !== memberID || each.alarm !== alarm);
+        if (action === 2 && !isLockAlarm(memberID)) this.changes.push(`disarm m${memberID}`);
+        return { alarms: this.alarms };
+      },
+    };
+  }
+
+  #membership({ name }: SimulatedMember, { ID, peerURLs, isLearner }: Request) {
+    return {
+      memberList: () => this.directory(),
+      memberAdd: () => {
+        this.changes.push(`add ${isLearner ? 'learner' : 'voter'} ${peerURLs.join()}`);
+        return { member: this.add({ peerURLs, isLearner }) };
+      },
+      memberPromote: () => {
+        this.changes.push(`promote m${ID}`);
+        this.m(Number(ID)).isLearner = false;
+      },
+      memberRemove: () => {
+        this.changes.push(`remove m${ID} at ${name}`);
+        this.members = this.members.filter((member) => member.ID !== ID);
+      },
+    };
+  }
+
+  #leases({ ID, TTL }: Request) {
+    return {
+      leaseGrant: () => {
+        const full = this.members.find(({ size }) => size + 64n >= 1000n);
+        if (full && this.alarms.length === 0) this.alarms = [{ memberID: full.ID, alarm: 1 }];
+        if (this.alarms.some(({ alarm }) => alarm === 1)) throw rpcError('etcdserver: mvcc: database space exceeded');
+        if (!this.leaseExpiry.hasPassed) throw rpcError('etcdserver: lease already exists');
+        this.leaseExpiry = Deadline.after(Number(TTL) * 1000);
+      },
+      keepAliveOnce: () => {
+        if (this.leaseExpiry.hasPassed) throw rpcError('etcdserver: requested lease not found');
+        this.leaseExpiry = Deadline.after(15_000);
+      },
+      leaseRevoke: () => ID && (this.leaseExpiry = Deadline.after(0)),
+      leaseTimeToLive: () => ({ TTL: ID && !this.leaseExpiry.hasPassed ? 0n : -1n }),
+    };
+  }
+}
+
+async function wait(durationMs: number, { deadline = Deadline.never, signal }: CallBounds, cause?: string) {
+  const leftMs = deadline.remainingMs();
+  await sleep(Math.min(durationMs, leftMs, 1e8), signal);
+  if (signal?.aborted) throw rpcError('context canceled', StatusCode.Canceled);
+  if (durationMs > leftMs) throw timeout(cause);
+}
+
+/** Advances the fake timers until `work` has ended. */
+export async function finish<Result>(work: Promise<Result>): Promise<Result> {
+  const hasEnded = work.then(
+    () => true,
+    () => true,
+  );
+  for (let timers = 0; timers < 3000; timers++) {
+    if (await Promise.race([hasEnded, new Promise((resolve) => setImmediate(resolve))])) return work;
+    // Without a timer, the work is waiting for a module to load.
+    if (vi.getTimerCount() === 0) timers -= 1;
+    vi.advanceTimersToNextTimer();
+  }
+  throw new Error('the operation does not end');
+}
+
+/** Returns a hook that gives these results in turn, and then none. */
+export const inTurn =
+  (...results: unknown[]) =>
+  (): unknown =>
+    results.shift();
+
+export function errorLines(error: unknown): string[] {
+  if (error instanceof OperationError) return [`${error.reason}: ${error.message}`, ...error.details];
+  if (error instanceof ClientError) return [error.message, ...error.lines()];
+  return error instanceof Error ? [error.message, ...errorLines(error.cause).slice(1)] : [];
+}

@@ -1,0 +1,227 @@
+import { describe, expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
+import {
+  compactLatest,
+  followsLeader,
+  problemText,
+  promoteMember,
+  sleep,
+  surveyMembers,
+  viewCluster,
+} from '../../../../src/operations/cluster/index.ts';
+import { denied, errorLines, finish, inTurn, rpcError, SimulatedCluster, timeout } from './simulated-cluster.ts';
+
+const view = (cluster: SimulatedCluster) =>
+  finish(viewCluster(cluster.dependencies().access)).then(
+    ({ states }) =>
+      states.map((state) =>
+        followsLeader(state) ? state.endpoint : `${state.problem ?? 'answers'}: ${problemText(state)}`,
+      ),
+    errorLines,
+  );
+
+async function promote(cluster: SimulatedCluster, waitMs: number) {
+  const lines: string[] = [];
+  const deps = { ...cluster.dependencies(), onProgress: (text: string) => lines.push(text) };
+  const end = await finish(promoteMember(deps, 4n, waitMs)).then(() => ['ok'], errorLines);
+  return [...lines, ...cluster.changes, ...end];
+}
+
+const compact = (cluster: SimulatedCluster, keep: bigint) =>
+  compactLatest(cluster.dependencies().access, { keep, physical: false }, () => ({})).then(
+    (revision) => [String(revision), ...cluster.changes],
+    errorLines,
+  );
+
+describe('viewCluster', () => {
+  it('says why each member could not be asked', async () => {
+    const cluster = new SimulatedCluster(7)
+      .set({ state: 'down' }, 2)
+      .set({ clientURLs: ['c1'] }, 3)
+      .set({ name: '', clientURLs: [] }, 4)
+      .set({ clusterId: 26n }, 5)
+      .set({ before: { status: denied } }, 6)
+      .set({ state: 'cut off' }, 7);
+    expect(await view(cluster)).toEqual([
+      'c1',
+      'unreachable: m2 does not answer',
+      'other-member: m3 cannot be asked at c1 (another member (m1) answers there)',
+      'not-started: 4 was never started',
+      'other-cluster: m5 cannot be asked at c5 (a member of another cluster (1a) answers there)',
+      'denied: m6 cannot be asked at c6 (etcdserver: permission denied)',
+      'answers: m7 has no leader',
+    ]);
+  });
+
+  it('gives the same reasons with a password, and reaches a learner', async () => {
+    const cluster = new SimulatedCluster(4)
+      .with({ hasPassword: true })
+      .set({ state: 'down' }, 2)
+      .set({ state: 'cut off' }, 3)
+      .set({ isLearner: true }, 4);
+    expect(await view(cluster)).toEqual(['c1', 'unreachable: m2 does not answer', 'no-leader: m3 has no leader', 'c4']);
+  });
+
+  it('logs in at another endpoint if the first is cut off', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .with({ hasPassword: true })
+      .set({ state: 'cut off' }, 1);
+    expect(await view(cluster)).toEqual(['no-leader: m1 has no leader', 'c2', 'c3']);
+  });
+
+  it('fails if no login succeeds', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .with({ hasPassword: true })
+      .set({ state: 'cut off' });
+    expect(await view(cluster)).toEqual(['context deadline exceeded', 'it sees no leader']);
+  });
+
+  it('does not try a refused login elsewhere', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c2'] })
+      .with({ hasPassword: true })
+      .set({ before: { login: denied } }, 1);
+    expect(await view(cluster)).toEqual(['etcdserver: permission denied']);
+  });
+
+  it('finds members with a shared URL through the endpoints', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] }).set({ clientURLs: ['c1'] });
+    expect(await view(cluster)).toEqual(['c1', 'c2', 'c3']);
+  });
+
+  it('uses the URL at which the member itself answers', async () => {
+    const cluster = new SimulatedCluster().set({ clientURLs: ['c1', 'c2'] }, 2);
+    expect(await view(cluster)).toEqual(['c1', 'c2', 'c3']);
+  });
+
+  it('escapes names', async () => {
+    const cluster = new SimulatedCluster().set({ name: 'a\nb', state: 'down' }, 2);
+    expect(await view(cluster)).toEqual(['c1', 'unreachable: "a\\nb" does not answer', 'c3']);
+  });
+
+  it('does not blame a member for invalid settings', async () => {
+    const cluster = new SimulatedCluster().set(
+      { before: { status: () => new ClientError('config', 'no such file') } },
+      2,
+    );
+    expect(await view(cluster)).toEqual(['no such file']);
+  });
+});
+
+describe('promoteMember', () => {
+  it('tries until the learner is ready', async () => {
+    const cluster = new SimulatedCluster(4)
+      .set({ isLearner: true }, 4)
+      .set({ revision: 10n }, 4)
+      .set({ before: { memberPromote: inTurn(rpcError('not in sync with leader'), timeout()) } });
+    expect(await promote(cluster, 9000)).toEqual([
+      'm4: 20% of 50 revisions',
+      'm4: 20% of 50 revisions',
+      'promote m4',
+      'ok',
+    ]);
+  });
+
+  it('ends when the time is up', async () => {
+    const cluster = new SimulatedCluster(4)
+      .set({ isLearner: true }, 4)
+      .set({ name: '', clientURLs: [] }, 4)
+      .set({ before: { memberPromote: () => rpcError('not in sync with leader') } });
+    expect(await promote(cluster, 2000)).toEqual([
+      '4 was never started',
+      'not-ready: not in sync with leader',
+      '4 was never started',
+      'hint: to continue: etcdctl member promote 4 --wait=10m',
+    ]);
+  });
+
+  it('tries once without a time', async () => {
+    const cluster = new SimulatedCluster().set({
+      before: { memberPromote: () => rpcError('not in sync with leader') },
+    });
+    expect(await promote(cluster, 0)).toEqual([
+      'not-ready: not in sync with leader',
+      '4 is no longer a member',
+      'hint: to wait until it has caught up: etcdctl member promote 4 --wait=10m',
+    ]);
+  });
+
+  it('does not repeat a timeout without a time', async () => {
+    const cluster = new SimulatedCluster(4).set({ before: { memberPromote: () => timeout() } });
+    expect(await promote(cluster, 0)).toEqual(['context deadline exceeded', 'no answer']);
+  });
+
+  it('accepts a promotion whose response was lost', async () => {
+    const cluster = new SimulatedCluster(4).set({
+      before: {
+        memberList: inTurn(denied()),
+        memberPromote: inTurn(timeout(), rpcError('etcdserver: can only promote a learner member')),
+      },
+    });
+    expect(await promote(cluster, 9000)).toEqual(['4 is still a learner', 'ok']);
+  });
+
+  it('refuses a voter', async () => {
+    const cluster = new SimulatedCluster(4).set({
+      before: { memberPromote: () => rpcError('etcdserver: can only promote a learner member') },
+    });
+    expect(await promote(cluster, 9000)).toEqual(['etcdserver: can only promote a learner member']);
+  });
+
+  it('reports a later refusal', async () => {
+    const cluster = new SimulatedCluster(4)
+      .set({ revision: 0n })
+      .set({ before: { memberPromote: inTurn(timeout(), denied()) } });
+    expect(await promote(cluster, 9000)).toEqual(['m4: 0% of 0 revisions', 'etcdserver: permission denied']);
+  });
+
+  it('says how to continue after an interrupt', async () => {
+    const cluster = new SimulatedCluster(4).set({ state: 'stalled' });
+    setTimeout(() => cluster.interrupt.abort(), 10);
+    expect(await promote(cluster, 9000)).toEqual([
+      'interrupted: 4 is still a learner. To continue: etcdctl member promote 4 --wait=10m',
+    ]);
+  });
+});
+
+describe('compactLatest', () => {
+  it('works for a user who may not read the probed key', async () => {
+    const cluster = new SimulatedCluster().set({ before: { range: denied } });
+    expect(await compact(cluster, 49n)).toEqual(['1', 'compact 1']);
+  });
+
+  it('does nothing if all revisions are kept', async () => {
+    const cluster = new SimulatedCluster();
+    expect(await compact(cluster, 50n)).toEqual(['0']);
+  });
+
+  it('accepts an earlier compaction', async () => {
+    const cluster = new SimulatedCluster().set({
+      before: { compact: () => rpcError('etcdserver: mvcc: required revision has been compacted', 11) },
+    });
+    expect(await compact(cluster, 0n)).toEqual(['50']);
+  });
+
+  it('reports a refusal', async () => {
+    const cluster = new SimulatedCluster().set({ before: { compact: denied } });
+    expect(await compact(cluster, 0n)).toEqual(['etcdserver: permission denied']);
+  });
+});
+
+it('logs in once at each member', async () => {
+  const cluster = new SimulatedCluster().with({ hasPassword: true, endpoints: ['alias1'] });
+  const { access } = cluster.dependencies();
+  await finish(surveyMembers(access, cluster.directory()));
+  await finish(surveyMembers(access, cluster.directory()));
+  expect(cluster.logins).toBe(3);
+});
+
+it('sleeps longer than one timer can, and not after an interrupt', async () => {
+  const { interrupt } = new SimulatedCluster();
+  await finish(sleep(2 ** 32, interrupt.signal));
+  interrupt.abort();
+  await finish(sleep(5, interrupt.signal));
+  expect(performance.now()).toBe(2 ** 32);
+});

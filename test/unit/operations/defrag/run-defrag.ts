@@ -1,0 +1,45 @@
+import {
+  clusterQueue,
+  type DefragEvent,
+  type DefragOptions,
+  defragment,
+  endpointQueue,
+  noThresholds,
+} from '../../../../src/operations/defrag/index.ts';
+import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
+
+type Options = Partial<DefragOptions> & { readonly endpoints?: string[]; readonly timeoutMs?: number };
+
+/** Without `endpoints`, defragments the whole cluster. */
+export function start(
+  cluster: SimulatedCluster,
+  { endpoints, timeoutMs, ...options }: Options = {},
+  events: DefragEvent[] = [],
+) {
+  const deps = { ...cluster.dependencies(), timeoutMs, onProgress: (event: DefragEvent) => events.push(event) };
+  const queue = endpoints ? endpointQueue(deps, endpoints) : clusterQueue(deps, cluster.directory());
+  return defragment(deps, queue, {
+    thresholds: noThresholds,
+    movesLeader: !endpoints,
+    waitBetweenMs: 0,
+    isDryRun: false,
+    ...options,
+  });
+}
+
+/** Returns the changes of the cluster, the results of the members that were reached, the messages and the failure. */
+export async function defrag(cluster: SimulatedCluster, options?: Options): Promise<string[]> {
+  const events: DefragEvent[] = [];
+  const { report, failure } = await finish(start(cluster, options, events));
+  const reached = report.members.filter(({ result }) => result !== 'not_started');
+  return [
+    cluster.changes.join(', ') || 'no change',
+    [
+      report.ok ? 'ok' : 'not ok',
+      ...reached.map(({ name, endpoint, result }) => `${name || endpoint} ${result}`),
+      `${report.members.length - reached.length} left`,
+    ].join(', '),
+    ...events.flatMap((event) => ('text' in event ? `${event.kind}: ${event.text}` : [])),
+    ...errorLines(failure),
+  ];
+}
