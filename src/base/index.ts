@@ -18,6 +18,8 @@ export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } 
 export { crc32c, crc32cRange } from './crc32c.ts';
 export { Crc32cStream } from './crc32c-stream.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
+export { Deadline } from './deadline.ts';
+export { type DerElement, parseDer } from './der.ts';
 export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 export {

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { ClientError, type Explanation } from './errors.ts';
 import { type ForeignFormat, readForeignPem } from './foreign-pem.ts';
+import { readTlsFile } from './tls-file.ts';
 
 /** The messages of Go's os package for the errors of opening a file. */
 const systemWords: Readonly<Record<string, string>> = {
@@ -30,7 +30,7 @@ export function readPem(file: string, flag: keyof typeof wantedBy): PemFile {
 
 function read(file: string, flag: string): Buffer {
   try {
-    return readFileSync(file);
+    return readTlsFile(file);
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : '';
     const verb = code === 'EISDIR' ? 'read' : 'open';

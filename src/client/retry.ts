@@ -110,7 +110,7 @@ export const isTransportError = (error: GrpcError): boolean =>
 
 /** Error codes of OpenSSL and TLS alerts for a rejected or missing certificate, on either side. */
 const CERTIFICATE_FAILURE =
-  /CERT|ISSUER|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_(CA|PURPOSE)|ALERT_(ACCESS_DENIED|HANDSHAKE)/;
+  /CERT|KEY_USAGE|ISSUER|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_(CA|PURPOSE)|ALERT_(ACCESS_DENIED|HANDSHAKE)/;
 
 /** Whether connecting failed because of a certificate. It will fail again until the certificate is replaced. */
 export function needsOtherCertificate(failure: unknown): boolean {

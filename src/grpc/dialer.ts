@@ -1,10 +1,9 @@
 import type { NetConnectOpts, Socket } from 'node:net';
-import type { SecureContext } from 'node:tls';
 import { builtins } from '../base/index.ts';
 import { isIpAddress } from './address.ts';
 import { connectToHost } from './connect-any.ts';
 import { LateSocket } from './late-socket.ts';
-import { connectionOptions, createContext } from './tls.ts';
+import { connectTls, createContext, type TlsContext } from './tls.ts';
 import type { ClientSocket } from './transport.ts';
 import type { Address, ChannelOptions, Proxy, TlsMaterial, TlsOptions } from './types.ts';
 
@@ -15,7 +14,7 @@ export class Dialer {
   readonly address: Address;
   readonly #proxy: Proxy | undefined;
   #tls: TlsOptions | undefined;
-  #context: SecureContext | undefined;
+  #context: TlsContext | undefined;
 
   constructor(address: Address, { tls, proxy }: Pick<ChannelOptions, 'tls' | 'proxy'>) {
     this.address = address;
@@ -105,7 +104,7 @@ export class Dialer {
     target: { socket: Socket } | { path: string } | { host: string; port: number },
   ): ClientSocket {
     this.#context ??= createContext(options);
-    return builtins.tls.connect({ ...target, ...connectionOptions(this.address, options, this.#context) });
+    return connectTls(target, this.address, options, this.#context);
   }
 
   #connectPlain(target: NetConnectOpts): Socket {

@@ -37,6 +37,8 @@ export const OwnFailureCode = {
   OnlyCommonName: 'CERT_ONLY_COMMON_NAME',
   /** The server's certificate, or an intermediate one, is signed with SHA-1 or MD5, which can be forged. */
   WeakSignature: 'CERT_WEAK_SIGNATURE',
+  /** A certificate of the server's chain breaks another rule, which the message names. */
+  InvalidCertificate: 'CERT_INVALID',
   /** The peer closed the connection after the TLS handshake, before SETTINGS and without a TLS alert. */
   ClosedBeforeSettings: 'CLOSED_BEFORE_SETTINGS',
   /** An established connection ended without an error. */

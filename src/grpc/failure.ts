@@ -47,10 +47,7 @@ function isTlsAlert(code: string | undefined): code is string {
 /** The system's or OpenSSL's error code. */
 export function codeOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return undefined;
-  // Node has no error code for this one.
-  return error.code === 'UNSPECIFIED' && /digest algorithm too weak/.test(error.message)
-    ? OwnFailureCode.WeakSignature
-    : error.code;
+  return error.code;
 }
 
 /** Only the reason of OpenSSL's errors: the rest of their message refers to OpenSSL's source files. */

@@ -32,6 +32,7 @@ export class Handshake {
       this.#phase = this.isEncrypted ? 'tls' : 'http2';
     });
     socket.on('secureConnect', () => {
+      if (socket.destroyed) return; // the server is not trusted, and `error` follows
       if (socket.alpnProtocol === 'h2') this.#phase = 'http2';
       else onRefused(refusedAlpn());
     });

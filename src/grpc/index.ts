@@ -5,6 +5,7 @@
  * again.
  */
 export { formatAddress } from './address.ts';
+export { connectTls } from './tls.ts';
 export { Channel } from './channel.ts';
 export { GrpcError, OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
 export { isReservedName } from './metadata.ts';

@@ -1,11 +1,13 @@
 import { EventEmitter } from 'node:events';
 import type { ClientSocket } from './transport.ts';
 
-const carrierEvents = ['lookup', 'connect', 'secureConnect', 'data', 'drain', 'end', 'error'] as const;
+const carrierEvents = ['lookup', 'connect', 'data', 'drain', 'end', 'error'] as const;
 
 /** Forwards all events of `from` to `to`, except `close`. */
 export function forwardEvents(from: ClientSocket, to: EventEmitter): void {
   for (const event of carrierEvents) from.on(event, (...details: unknown[]) => to.emit(event, ...details));
+  // The socket is destroyed if the server is not trusted.
+  from.on('secureConnect', () => from.destroyed || to.emit('secureConnect'));
 }
 
 /**

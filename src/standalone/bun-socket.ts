@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { forwardEvents } from '../grpc/late-socket.ts';
-import type { CertificateChain } from '../grpc/server-certificate.ts';
+import type { LinkedCertificate } from '../grpc/tls.ts';
 import type { ClientSocket } from '../grpc/transport.ts';
 
 /** The part of Bun's socket API that this project uses. */
@@ -8,7 +8,7 @@ interface RawSocket {
   readonly localAddress: string;
   readonly alpnProtocol?: string | false | null;
   /** @param isShort leaves out the issuers' certificates */
-  getPeerCertificate(isShort: boolean): CertificateChain;
+  getPeerCertificate(isShort: boolean): LinkedCertificate;
   /** @returns the number of bytes that were written; the others must be written again after `drain` */
   write(bytes: Uint8Array): number;
   terminate(): void;
@@ -54,7 +54,7 @@ export class BunSocket extends EventEmitter implements ClientSocket {
   #bytesRead = 0;
   #raw: RawSocket | undefined;
   #other: ClientSocket | undefined;
-  readonly #accepts: (certificate: CertificateChain) => boolean;
+  readonly #accepts: (certificate: LinkedCertificate) => boolean;
   readonly #dialOther: () => ClientSocket;
   #unsent: Uint8Array[] = [];
 
@@ -62,7 +62,7 @@ export class BunSocket extends EventEmitter implements ClientSocket {
    * @param accepts checks a server certificate that Bun accepts
    * @param dialOther creates the socket that replaces this one if it cannot connect
    */
-  constructor(target: RawTarget, accepts: (certificate: CertificateChain) => boolean, dialOther: () => ClientSocket) {
+  constructor(target: RawTarget, accepts: (certificate: LinkedCertificate) => boolean, dialOther: () => ClientSocket) {
     super();
     this.encrypted = target.tls !== undefined;
     this.#accepts = accepts;

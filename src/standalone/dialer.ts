@@ -1,7 +1,7 @@
 import { Dialer as NodeDialer } from '../grpc/dialer.ts';
-import { type CertificateChain, checkCertificate } from '../grpc/server-certificate.ts';
-import { authoritiesOf } from '../grpc/tls.ts';
+import { authoritiesOf, certificatesIn, chainOf, type LinkedCertificate, serverNameOf } from '../grpc/tls.ts';
 import type { ClientSocket } from '../grpc/transport.ts';
+import { verifyServer } from '../grpc/x509/verify.ts';
 import { BunSocket, type RawTarget } from './bun-socket.ts';
 
 /** The protocol name `h2`, preceded by its length. */
@@ -14,9 +14,14 @@ export class Dialer extends NodeDialer {
   protected override connect(): ClientSocket {
     const target = this.#target();
     if (target === undefined) return super.connect();
-    const { serverName = '', ca } = target.tls ?? {};
-    const accepts = (certificate: CertificateChain): boolean =>
-      checkCertificate(serverName, certificate, ca) === undefined;
+    const { serverName: host = '', ca = '' } = target.tls ?? {};
+    const accepts = (certificate: LinkedCertificate): boolean =>
+      verifyServer({
+        host,
+        presented: chainOf(certificate),
+        trusted: certificatesIn(ca.toString()),
+        libraryError: undefined,
+      }) === undefined;
     return new BunSocket(target, accepts, () => super.connect());
   }
 
@@ -30,7 +35,7 @@ export class Dialer extends NodeDialer {
     if (tls === undefined) return where;
     const ca = authoritiesOf(tls);
     if (ca === undefined || Array.isArray(ca) || tls.skipVerify === true) return undefined;
-    const serverName = tls.serverName ?? (address.kind === 'unix' ? 'localhost' : address.host);
+    const serverName = serverNameOf(address, tls);
     const { cert, key } = tls;
     return {
       ...where,

@@ -1,11 +1,12 @@
 /** A gRPC server that answers every call with the key foo, which has the value bar. */
 import { createSecureServer, createServer, type SecureServerOptions } from 'node:http2';
-import { type AddressInfo } from 'node:net';
+import { type AddressInfo, type Server } from 'node:net';
 import { RangeResponse } from '../../src/wire/codecs.ts';
 
 export interface OneKeyServer {
   readonly endpoint: string;
   readonly port: number;
+  readonly server: Server;
   close(): void;
 }
 
@@ -33,5 +34,5 @@ export async function startOneKeyServer(tls?: SecureServerOptions, pages = 0): P
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  return { endpoint: `127.0.0.1:${port}`, port, close: () => server.close() };
+  return { endpoint: `127.0.0.1:${port}`, port, server, close: () => server.close() };
 }

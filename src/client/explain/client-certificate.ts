@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { readForeignPem } from '../foreign-pem.ts';
+import { readTlsFile } from '../tls-file.ts';
 
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const ANY_USAGE = '2.5.29.37.0';
@@ -26,7 +26,7 @@ const day = (date: string): string => new Date(date).toISOString().replace('.000
 
 function read(file: string): X509Certificate | undefined {
   try {
-    const pem = readForeignPem(readFileSync(file), 'certificate');
+    const pem = readForeignPem(readTlsFile(file), 'certificate');
     return pem instanceof Uint8Array ? new X509Certificate(pem) : undefined;
   } catch {
     return undefined; // the file has been removed or replaced since it was loaded

@@ -17,6 +17,11 @@ export function explainTls(endpoint: Endpoint, failure: TransportFailure, situat
   if (unknownAuthority.has(code)) return explainAuthority(situation);
   const fixed = fixedCauses[code];
   if (fixed !== undefined) return fixed;
+  if (code === OwnFailureCode.InvalidCertificate)
+    return {
+      cause: `TLS: the server's certificate chain is invalid: ${failure.message}`,
+      hint: `reissue the certificate, or check ${AUTHORITY}`,
+    };
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return explainNames(endpoint, failure, situation);
   if (/ALERT_(CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE|BAD_CERTIFICATE|NO_CERTIFICATE)/.test(code))
     return explainRequired(situation);
@@ -53,6 +58,12 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
   INVALID_PURPOSE: {
     cause: "TLS: the server's certificate is not meant for servers (extended key usage)",
     hint: "issue the server's certificate with serverAuth",
+  },
+  // BoringSSL aborts the handshake, even without verification, and Bun has no option against that.
+  ERR_SSL_KEY_USAGE_BIT_INCORRECT: {
+    cause:
+      "TLS: the key usage of the server's certificate lacks digitalSignature, which the standalone executable's TLS library requires",
+    hint: 'reissue it with keyUsage=digitalSignature,keyEncipherment, or use etcdctl on Node.js, which accepts it',
   },
   [OwnFailureCode.OnlyCommonName]: {
     cause: "TLS: the server's certificate has a common name, but no subject alternative name: only these count",

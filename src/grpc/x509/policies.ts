@@ -1,0 +1,37 @@
+import { type Certificate, children, Extension, extensionOf, hex, integer } from './certificate.ts';
+
+const ANY_POLICY = '551d2000';
+const REQUIRE_EXPLICIT_POLICY = 0x80;
+const INHIBIT_POLICY_MAPPING = 0x81;
+
+/**
+ * An authority can require a policy that is valid along the whole chain (RFC 5280, section 6.1). Go checks this, and
+ * OpenSSL by default does not.
+ * @param chain from the server's certificate to the trusted one, whose policies do not count
+ */
+export function satisfiesPolicies(chain: readonly Certificate[]): boolean {
+  let valid = [ANY_POLICY];
+  // Each counts the certificates that may follow before its restriction applies.
+  let [untilRequired, untilNoMapping, untilNoAny] = [Infinity, Infinity, Infinity];
+  for (const certificate of chain.slice(0, -1).reverse()) {
+    const list = (id: string) => children(extensionOf(certificate, id));
+    const own = list(Extension.Policies).map((policy) => hex(children(policy)[0]));
+    const inherited = own.includes(ANY_POLICY) && untilNoAny > 0 ? valid : [];
+    const named = own.filter((id) => id !== ANY_POLICY && (valid.includes(id) || valid.includes(ANY_POLICY)));
+    const mappings = list(Extension.PolicyMappings).map((mapping) => children(mapping).map(hex));
+    valid = [...new Set([...inherited, ...named])].flatMap((id) => {
+      const mapped = mappings.flatMap(([from, ...to]) => (from === id ? to : []));
+      if (mapped.length === 0) return [id];
+      return untilNoMapping > 0 ? mapped : [];
+    });
+    const limit = (wanted: number): number =>
+      integer(
+        list(Extension.PolicyConstraints).find(({ tag }) => tag === wanted),
+        Infinity,
+      );
+    untilRequired = Math.min(untilRequired - 1, limit(REQUIRE_EXPLICIT_POLICY));
+    untilNoMapping = Math.min(untilNoMapping - 1, limit(INHIBIT_POLICY_MAPPING));
+    untilNoAny = Math.min(untilNoAny - 1, integer(extensionOf(certificate, Extension.InhibitAnyPolicy), Infinity));
+  }
+  return untilRequired > 0 || valid.length > 0;
+}
