@@ -1,4 +1,21 @@
-// What a launcher says when the script that it runs is not there.
-module.exports = (file) =>
-  `${file} is missing. In a clone, run \`npm run build\`. If npm installed the package, it did not build it because of ` +
-  '--ignore-scripts: run `npm uninstall etcdctl`, then install it with --ignore-scripts=false';
+// The message of a launcher whose script is missing. It names the cause that fits the place of this package.
+const { existsSync } = require('node:fs');
+const path = require('node:path');
+
+const PACKED = '"./$(npm pack --silent GIT_URL)"';
+
+function cause() {
+  const root = path.dirname(__dirname);
+  const modules = path.dirname(root);
+  if (path.basename(modules) !== 'node_modules') return 'In a clone, run `npm run build`.';
+  if (root.split(path.sep).includes('.pnpm'))
+    return `pnpm does not build this package from a git URL: run \`pnpm add ${PACKED}\``;
+  if (!existsSync(path.join(modules, '..', 'package.json')))
+    return `A global installation from a git URL is not built: run \`npm install -g ${PACKED}\``;
+  return (
+    'The installation did not run the build, as with --ignore-scripts: run `npm uninstall etcdctl`, then install it ' +
+    `with --ignore-scripts=false. With another package manager, install ${PACKED}`
+  );
+}
+
+module.exports = (file) => `${file} is missing. ${cause()}`;

@@ -1,3 +1,4 @@
+// @ts-check
 // Which module of src/ may import which, and who may use which package: rules for dependency-cruiser.
 // docs/internals/architecture.md and docs/internals/dependencies.md have them as tables.
 
@@ -74,6 +75,7 @@ const packagesOf = {
   'reflect-metadata': ['pki'],
 };
 
+/** @type {(name: string, modules: string[]) => object} */
 const onlyIn = (name, modules) => ({
   name: `package-${name}`,
   severity: 'error',
@@ -89,6 +91,12 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/' },
       to: { path: 'node_modules/', pathNot: `node_modules/(${Object.keys(packagesOf).join('|')})/` },
+    },
+    {
+      name: 'etcd3-internals-in-adapters',
+      severity: 'error',
+      from: { pathNot: '^src/(client/etcd3-adapter|embed/client/stub-codecs)\\.ts$' },
+      to: { path: 'node_modules/etcd3/lib/', pathNot: 'node_modules/etcd3/lib/index\\.' },
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {

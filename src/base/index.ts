@@ -18,7 +18,6 @@ export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } 
 export { crc32c, crc32cRange } from './crc32c.ts';
 export { Crc32cStream } from './crc32c-stream.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
-export { Deadline } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
 export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
@@ -47,4 +46,4 @@ export { formatSize, parseSize } from './si-size.ts';
 export { readBytes, readText, replacePrivateText, writePrivateText } from './text-files.ts';
 export { messageOf, TextError } from './text-error.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
-export { rawText, rawTextBytes } from './raw-text.ts';
+export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';

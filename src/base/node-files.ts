@@ -2,6 +2,7 @@ import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { builtins } from './builtins.ts';
 import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from './files.ts';
+import { hasRawBytes } from './raw-text.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
 
@@ -34,6 +35,8 @@ function isSystemError(error: Error): error is Error & { code: string; errno: nu
 }
 
 function attempt<T>(operation: string, path: string, run: () => T): T {
+  // Node would use another name, with U+FFFD.
+  if (hasRawBytes(path)) throw new FileError(operation, path, 'EILSEQ', 'the file name is not valid UTF-8');
   try {
     return run();
   } catch (error) {

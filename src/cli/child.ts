@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import process from 'node:process';
+import { hasRawBytes } from '../base/index.ts';
 import type { ChildExit, ChildOptions } from './io.ts';
 
 /**
@@ -10,6 +11,9 @@ import type { ChildExit, ChildOptions } from './io.ts';
  */
 export function childExit(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
   const [file = '', ...args] = command;
+  // spawn would replace such bytes with U+FFFD.
+  if (command.some(hasRawBytes))
+    return Promise.resolve({ code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` });
   return new Promise((resolve) => {
     const child = spawn(file, args, {
       stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],

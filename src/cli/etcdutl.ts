@@ -1,7 +1,4 @@
-import process from 'node:process';
-import { processArguments } from './arguments.ts';
 import { etcdutlTree } from './commands/etcdutl-tree.ts';
-import { main } from './main.ts';
-import { processIo } from './process-io.ts';
+import { runProcess } from './run-process.ts';
 
-void main(etcdutlTree, processArguments(), processIo()).then((exitCode) => process.exit(exitCode));
+void runProcess(etcdutlTree);

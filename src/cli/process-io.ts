@@ -10,14 +10,14 @@ const pipeClosedExitCode = 141; // 128 + SIGPIPE: what a shell reports for a Go 
  * Implements Io for this process. Each stream is only opened when it is used, because most commands
  * never read stdin.
  */
-export function processIo(): Io {
+export function processIo(env: Io['env'] = process.env): Io {
   // Node's warnings concern Node's own settings, such as NODE_TLS_REJECT_UNAUTHORIZED=0, which this program ignores.
   process.removeAllListeners('warning');
   return {
     stdin: processInput(),
     stdout: descriptorOutput(1),
     stderr: descriptorOutput(2),
-    env: process.env,
+    env,
     get userId(): number | undefined {
       return process.geteuid?.();
     },

@@ -1,4 +1,4 @@
-import type { ICallable, Services } from 'etcd3/lib/rpc.js';
+import type { ICallable, Services } from './etcd3-adapter.ts';
 import { GrpcError, type Metadata, type Method } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';

@@ -1,4 +1,4 @@
-import { AuthClient, ClusterClient, KVClient, LeaseClient, MaintenanceClient, WatchClient } from 'etcd3/lib/rpc.js';
+import { AuthClient, ClusterClient, KVClient, LeaseClient, MaintenanceClient, WatchClient } from './etcd3-adapter.ts';
 import type * as pb from '../wire/index.ts';
 import type { Init } from '../wire/index.ts';
 import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from './api.ts';

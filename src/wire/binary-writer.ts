@@ -1,3 +1,5 @@
+import { rawTextBytes } from '../base/index.ts';
+
 const LEAST_BYTES = 1024;
 /** Larger buffers are not kept for the next message. */
 const MOST_KEPT_BYTES = 64 * 1024;
@@ -5,7 +7,6 @@ const MAX_VARINT_BYTES = 10;
 
 /** Splits a 64-bit number into words. */
 const words = new DataView(new ArrayBuffer(8));
-const encoder = new TextEncoder();
 const NO_BYTES = new Uint8Array(0);
 /** The buffer of the last finished message, because most are small and short-lived. */
 let spare: Uint8Array | undefined;
@@ -114,8 +115,9 @@ export class BinaryWriter {
   }
 
   /** A lone surrogate becomes U+FFFD. */
+  /** Keeps invalid UTF-8 from the command line, for the server to accept or refuse. */
   string(value: string): this {
-    return value === '' ? this.bool(false) : this.bytes(encoder.encode(value));
+    return value === '' ? this.bool(false) : this.bytes(rawTextBytes(value));
   }
 
   #makeRoom(bytes: number): void {

@@ -33,13 +33,15 @@ export async function standaloneBench(
   release: EtcdRelease,
   releases: readonly EtcdRelease[],
 ): Promise<void> {
-  const tools = allTools(releases, false);
   const compare = async (
     title: string,
     words: readonly string[],
     about: Pick<Section, 'summary'> = {},
   ): Promise<void> => {
-    report.section(title, { goal: AS_GO, ...about });
+    const isGet = words.includes('get');
+    report.section(title, { goal: isGet ? "the CPU time of Go's, at most 1.2 times" : AS_GO, ...about });
+    // README shows `get` for both builds.
+    const tools = allTools(releases, isGet && about.summary !== undefined);
     report.compare(await inTurn(tools(words, { quiet: true }), TURNS, { repeat: REPEAT }));
   };
   await compare('etcdctl version', ['version'], { summary: 'page' });
@@ -48,7 +50,7 @@ export async function standaloneBench(
     await onCluster(release, transport, async (flags) => {
       const how = transport === 'plain' ? '' : ' with mutual TLS';
       await compare(`etcdctl get${how}`, [...flags, 'get', 'foo'], {
-        summary: transport === 'plain' ? 'readme' : 'page',
+        summary: 'readme',
       });
       await whileBusy(() => compare(`etcdctl get${how}, all processors busy`, [...flags, 'get', 'foo']));
       await compare(`etcdctl put${how}`, [...flags, 'put', 'foo', 'bar']);

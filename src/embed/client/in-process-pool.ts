@@ -1,5 +1,4 @@
-import { castGrpcError } from 'etcd3';
-import type { ICallable } from 'etcd3/lib/rpc.js';
+import { castGrpcError, type ICallable } from 'etcd3';
 import { isRepeatable, RpcStream } from '../../client/index.ts';
 import { type Channel, GrpcError, type Metadata, type Method, StatusCode, statusName } from '../../grpc/index.ts';
 import { etcd3Method, type ServiceName } from './stub-codecs.ts';

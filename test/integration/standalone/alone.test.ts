@@ -70,6 +70,7 @@ describe('the name chooses the tool', () => {
     ['symlink', 'etcdutl.new', 'etcdutl'],
     ['copy', 'etcdutl-copy', 'etcdutl'],
     ['copy', 'etcdctl-copy', 'etcdctl'],
+    ['symlink', 'etcd-ctl', 'etcdctl'],
     ['symlink', 'ctl', 'etcdctl'],
   ] as const)('a %s called %s is %s', async (how, name, tool) => {
     const path = join(directory, name);

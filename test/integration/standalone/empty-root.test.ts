@@ -24,6 +24,12 @@ describe.skipIf(why !== undefined)('in a root with nothing but itself', () => {
     },
   );
 
+  it('refuses an argument whose bytes it cannot know', async () => {
+    const before = String.raw`set -- "$@" "$(printf '\377')"`;
+    const { exitCode, stderr } = await root.etcdctl(['--endpoints=127.0.0.1:1', 'put', 'k'], { before });
+    expect([exitCode, String(stderr)]).toEqual([128, expect.stringContaining('argument 4 contains invalid UTF-8')]);
+  });
+
   it('leaves nothing behind', async () => {
     await root.etcdctl(['version']);
     expect(await root.list()).toEqual(['etcdctl']);

@@ -1,5 +1,8 @@
 /** Where there is a glibc, the file uses that, and is to the system what it was. */
-import { readFileSync, realpathSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES, offsetOf, readElf } from '../../../tools/standalone/loader/elf.ts';
@@ -53,6 +56,32 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
     expect(names(await ofItself('env'))).toEqual([]);
     const set = { FIRST: '1', MIMALLOC_ALLOW_THP: '0' };
     expect(names(await ofItself('env', set)).toSorted()).toEqual(['FIRST=1', 'MIMALLOC_ALLOW_THP=0']);
+  });
+
+  it('has its own name in the process list', async () => {
+    expect(await ofItself('cat /proc/$PPID/comm')).toBe('etcdctl\n');
+  });
+
+  it.each(['small', 'complete'])('ignores ETCDCTL_RUNTIME=%s silently', async (value) => {
+    expect(await ofItself(`ETCDCTL_RUNTIME=${value} ${builtFile()} put k v 2>&1`)).toBe('OK\n');
+  });
+
+  it.each([
+    ['-s 512', 'Revision'],
+    ['-S -s 128', 'Revision'],
+    ['-s 256', 'the stack limit (ulimit -s) must be at least 512 KiB'],
+  ])('works or names the limit with ulimit %s', async (limit, expected) => {
+    const script = `ulimit ${limit}; "$0" sandbox --tls -- "$0" put k v -w fields 2>&1`;
+    expect(String((await run({ argv: ['sh', '-c', script, builtFile()] })).stdout)).toContain(expected);
+  });
+
+  it.for(['strip', 'llvm-strip'])('still works after %s', async (strip, context) => {
+    const directory = mkdtempSync(join(tmpdir(), 'strip-'));
+    context.onTestFinished(() => rmSync(directory, { recursive: true }));
+    const copy = join(directory, 'etcdctl');
+    copyFileSync(builtFile(), copy);
+    if (spawnSync(strip, [copy]).error) context.skip(`${strip} is not installed`);
+    expect(String((await run({ argv: [copy, 'version'] })).stdout)).toMatch(/^etcdctl version: /);
   });
 
   it('begins under a large environment as under none', async () => {

@@ -133,7 +133,10 @@ describe('a TLS connection that fails', () => {
   it('for a chain that ends in an authority of its own', async () => {
     const chain = { cert: `${server.cert}${authority.cert}`, key: server.key };
     const { port, stop } = await startEchoServer(credentials(chain));
-    expect(await failure(port, { ca: stranger.cert })).toEqual({ phase: 'tls', code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY' });
+    expect(await failure(port, { ca: stranger.cert })).toEqual({
+      phase: 'tls',
+      code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+    });
     stop();
   });
 
