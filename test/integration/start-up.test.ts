@@ -63,7 +63,7 @@ describe('at start', () => {
     expect(await start('etcdctl.js', 'get', 'foo', '-w', 'yaml')).toEqual({
       exitCode: 1,
       out: '',
-      err: expect.stringMatching(/^Error: .*etcdctl-more\.cjs is missing\. In a clone, run `npm run build`\..*\n$/),
+      err: expect.stringMatching(/^Error: .*etcdctl-more\.cjs is missing\. In a clone, run `npm run build`\.\n$/),
     });
   });
 });

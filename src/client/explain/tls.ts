@@ -49,7 +49,7 @@ const closedByPeer: ReadonlySet<string> = new Set([OwnFailureCode.Closed, 'ECONN
 const fixedCauses: Readonly<Record<string, Explanation>> = {
   CERT_HAS_EXPIRED: {
     cause: "TLS: the server's certificate (or its authority's) has expired",
-    hint: "renew the server's certificate, or check this machine's clock; --insecure-skip-tls-verify looks away",
+    hint: "renew the server's certificate, remove expired ones from its --cert-file, or check this machine's clock",
   },
   CERT_NOT_YET_VALID: {
     cause: "TLS: the server's certificate is not valid yet",

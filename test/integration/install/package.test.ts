@@ -1,5 +1,5 @@
 /** The packed package in an empty project, as its users have it. */
-import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -139,6 +139,19 @@ it("uses the program's own etcd3, if it has one", () => {
     project.run(process.execPath, [tsc, '--ignoreConfig', '--strict', '--skipLibCheck', ...options, 'own.ts']),
   ).toEqual({ status: 0, output: '' });
 }, 300_000);
+
+it.each([
+  ['node_modules/.pnpm/etcdctl@git/node_modules/etcdctl', 'pnpm does not build this package from a git URL'],
+  ['prefix/lib/node_modules/etcdctl', 'A global installation from a git URL is not built'],
+  ['clone', 'In a clone, run `npm run build`'],
+])('says why it was not built in %s', (place, cause) => {
+  const bin = join(installed, '../..', place, 'bin');
+  cpSync(join(installed, 'bin'), bin, { recursive: true });
+  expect(project.run(process.execPath, [join(bin, 'etcdctl.js'), 'version'])).toEqual({
+    status: 1,
+    output: expect.stringContaining(cause),
+  });
+});
 
 it('says what is missing if it was not built', () => {
   renameSync(join(installed, 'dist'), join(installed, 'dist.away'));

@@ -3,9 +3,11 @@ import * as etcd3 from 'etcd3';
 import { expect, it, vi } from 'vitest';
 import * as adapter from '../../../src/client/etcd3-adapter.ts';
 import { etcd3Method } from '../../../src/embed/client/stub-codecs.ts';
-import { PutRequest, PutResponse } from '../../../src/wire/codecs.ts';
+import { PutRequest, PutResponse } from '../../../src/wire/gen/rpc/kv.ts';
 
-it.each(Object.keys(adapter))('%s is the class that etcd3 exports publicly', (name) => {
+const clients = { ...adapter };
+
+it.each(Object.keys(clients))('%s is the class that etcd3 exports publicly', (name) => {
   expect(Reflect.get(adapter, name)).toBeTypeOf('function');
   expect(Reflect.get(adapter, name)).toBe(Reflect.get(etcd3, name));
 });
@@ -19,7 +21,7 @@ it.each([
 ] as const)('%s.%s passes request, options and response through exec unchanged', async (service, method) => {
   const [request, options, response] = [{ unknownField: 1n }, { ours: true }, {}];
   const exec = vi.fn().mockResolvedValue(response);
-  const client = new adapter[`${service}Client`]({ exec } as never);
+  const client = new clients[`${service}Client`]({ exec } as never);
   expect(await Reflect.get(client, method).call(client, request, options)).toBe(response);
   expect(exec.mock.calls).toEqual([[service, method, request, options]]);
 });
@@ -31,7 +33,7 @@ it.each([
 ] as const)('%s.%s returns the stream of the connection, and only listens for its errors', async (service, method) => {
   const stream = { on: vi.fn() };
   const withConnection = vi.fn((_service, use) => use({ client: { [method]: () => stream } }));
-  const client = new adapter[`${service}Client`]({ withConnection } as never);
+  const client = new clients[`${service}Client`]({ withConnection } as never);
   expect(await Reflect.get(client, method).call(client)).toBe(stream);
   expect(withConnection.mock.calls).toEqual([[service, expect.any(Function)]]);
   expect(stream.on.mock.calls).toEqual([['error', expect.any(Function)]]);

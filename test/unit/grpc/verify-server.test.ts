@@ -21,7 +21,7 @@ const serverFor = (name: Buffer, issuer = root) =>
 const verify = (presented: Buffer[], host = 'etcd', trusted = [root.der]) =>
   verifyServer({ host, presented, trusted, libraryError: 'INVALID_PURPOSE' });
 
-it.each(REFUSED)('refuses %s without the help of the library', (_, { sent, trusted, host = '127.0.0.1' }) => {
+it.for(REFUSED)('refuses %s without the help of the library', ([, { sent, trusted, host = '127.0.0.1' }]) => {
   expect(
     verify(
       sent.map(({ der }) => der),
