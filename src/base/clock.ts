@@ -29,6 +29,9 @@ export interface Clock {
 /** Returns the seconds since `sinceMs`, an earlier result of `nowMs`. */
 export const secondsSince = (clock: Clock, sinceMs: number): number => (clock.nowMs() - sinceMs) / 1000;
 
+/** The longest delay of setTimeout. A longer one would fire at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
 const { hrtime } = process;
 
 export const systemClock: Clock = {
@@ -39,8 +42,13 @@ export const systemClock: Clock = {
   },
   wallMs: () => Date.now(),
   after: (delayMs, callback) => {
-    const timer = setTimeout(callback, delayMs);
-    timer.unref();
+    let timer: NodeJS.Timeout;
+    const start = (leftMs: number): void => {
+      const next = leftMs > MAX_TIMER_MS ? () => start(leftMs - MAX_TIMER_MS) : callback;
+      timer = setTimeout(next, Math.min(leftMs, MAX_TIMER_MS));
+      timer.unref();
+    };
+    start(delayMs);
     return () => clearTimeout(timer);
   },
 };

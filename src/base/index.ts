@@ -39,7 +39,7 @@ export { scanQuoted, type ScannedQuote, unquote } from './go-unquote.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { fileError, nodeFiles, unsyncedFiles } from './node-files.ts';
 export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';
-export { printable, unprintable } from './printable.ts';
+export { escapeControls, printable, unprintable } from './printable.ts';
 export { decodeSavedText } from './saved-text.ts';
 export { shellQuote } from './shell-quote.ts';
 export { formatSize, parseSize } from './si-size.ts';

@@ -12,3 +12,9 @@ export function printable(name: string | Uint8Array): string {
   const text = typeof name === 'string' ? name : utf8DecodeStrict(name);
   return text === undefined || text.includes('\n') || unprintable.test(text) ? quote(name) : text;
 }
+
+/** Replaces the control characters of a message with Go's escape sequences. Keeps newlines and tabs. */
+export const escapeControls = (text: string): string =>
+  text.replace(/[^\t\n -~]/gu, (character) =>
+    unprintable.test(character) ? quote(character).slice(1, -1) : character,
+  );

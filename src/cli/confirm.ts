@@ -1,3 +1,4 @@
+import { escapeControls } from '../base/index.ts';
 import { CliError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
 import { LineReader } from './input.ts';
@@ -26,7 +27,7 @@ export async function confirm(
   { text, expected }: Question,
 ): Promise<void> {
   if (yes || !canAsk(io)) return;
-  io.stderr.write(expected === undefined ? `${text} [y/N] ` : `${text}\nType ${expected} to go on: `);
+  io.stderr.write(escapeControls(expected === undefined ? `${text} [y/N] ` : `${text}\nType ${expected} to go on: `));
   const line = await new LineReader(io.stdin).next();
   if (line === undefined) io.stderr.write('\n');
   const answer = line?.trim() ?? '';

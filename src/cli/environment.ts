@@ -36,6 +36,7 @@ export function readEnvironment(
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
     if (variable === 'ETCDCTL_RUNTIME') continue; // has no effect, but scripts may set it
+    if (variable === 'ETCDCTL_LAYOUT') continue; // read by the printers
     if (variable === 'ETCDCTL_API') {
       if (text === '2') return { values, warnings, fatal: apiTwo };
       if (text !== '3' && text !== '') warnings.push(`ETCDCTL_API=${text} is ignored: there is only the v3 API`);

@@ -13,13 +13,23 @@ const smallestNameColumn = 11; // cobra pads command names to at least this widt
  */
 export function helpText(path: readonly CommandNode[], command?: AnyCommand): string {
   const about = command?.long ?? path.at(-1)?.summary ?? '';
-  return `${about}\n\n${usageText(path, command).trimEnd()}\n${optionsLine(path)}`;
+  const usage = command === undefined ? parentUsage(path) : leafUsage(path, command, examplesBlock(path, command));
+  return `${about}\n\n${usage.trimEnd()}\n${optionsLine(path)}`;
 }
 
 /** Formats only the usage block, which also follows a flag error. */
 export function usageText(path: readonly CommandNode[], command?: AnyCommand): string {
   return command === undefined ? parentUsage(path) : leafUsage(path, command);
 }
+
+/** A command that both tools have shows its examples with the name of the tool that was run. */
+export function examplesOf(path: readonly CommandNode[], { examples = [] }: AnyCommand): string[] {
+  const own = new RegExp(`\\betcd[cu]tl ${names(path.slice(1))}\\b`, 'g');
+  return [...new Set(examples.map((example) => example.replace(own, names(path))))];
+}
+
+const examplesBlock = (path: readonly CommandNode[], command: AnyCommand): string =>
+  `\nExamples:\n${examplesOf(path, command).join('\n').replaceAll(/^/gm, '  ')}\n`;
 
 const optionsLine = ([root]: readonly CommandNode[]): string =>
   !hasOptionsCommand(root)
@@ -39,13 +49,13 @@ function parentUsage(path: readonly CommandNode[]): string {
   return `Usage:\n  ${names(path)} [command]\n${lists}${flags}${more}`;
 }
 
-function leafUsage(path: readonly CommandNode[], { usage, flags }: AnyCommand): string {
+function leafUsage(path: readonly CommandNode[], { usage, flags }: AnyCommand, examples = ''): string {
   const words = [names(path), usage, '[flags]'].filter((word) => word !== '').join(' ');
   const inherited = shownInheritedFlags(path);
   const own = Object.fromEntries(Object.entries(flags).filter(([name]) => !(name in inherited)));
   const blocks =
     flagsBlock('Flags', { ...own, ...helpFlag(path.at(-1)?.name ?? '') }) + flagsBlock('Global Flags', inherited);
-  return `Usage:\n  ${words}\n${blocks}\n`;
+  return `Usage:\n  ${words}\n${examples}${blocks}\n`;
 }
 
 function groupedLists(children: readonly CommandNode[]): string {

@@ -5,6 +5,7 @@ import type { Io } from './io.ts';
 import { Notices } from './notices.ts';
 import type { Printer } from './printers/printer.ts';
 import type { Settings } from './settings.ts';
+import { safeFor } from './terminal-text.ts';
 
 /** Creates a client. Tests replace it with a fake. */
 export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promise<Client>;
@@ -91,7 +92,7 @@ export class LiveContext implements Context {
   }
 
   note(text: string): void {
-    this.io.stderr.write(`${text}\n`);
+    this.io.stderr.write(safeFor(this.io.stderr, `${text}\n`));
   }
 
   inform(text: string): void {

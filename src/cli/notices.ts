@@ -1,4 +1,5 @@
 import type { Output } from './io.ts';
+import { safeFor } from './terminal-text.ts';
 
 /**
  * Writes warnings and similar lines to stderr while the run may still succeed. On a terminal each
@@ -20,7 +21,7 @@ export class Notices {
     if (this.#known.has(line)) return;
     this.#known.add(line);
     if (this.#isHolding && !this.#stderr.isTty) this.#held.push(line);
-    else this.#stderr.write(`${line}\n`);
+    else this.#stderr.write(safeFor(this.#stderr, `${line}\n`));
   }
 
   /** Writes the lines held back so far. Later lines are written immediately. */

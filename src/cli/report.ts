@@ -4,6 +4,7 @@ import { ExitCode } from './exit-codes.ts';
 import { FlagError, UnknownCommandError } from './flags/index.ts';
 import type { Io } from './io.ts';
 import { styles, wantsColor } from './colors.ts';
+import { safeFor } from './terminal-text.ts';
 
 /** What the caller needs after an error has been reported: the exit code, and whether to print the usage. */
 export interface Reported {
@@ -17,8 +18,8 @@ export async function reportError(io: Io, error: unknown): Promise<Reported> {
   const failure = await asCliError(error);
   // The whole line has one colour, so that `Error: …` can be found in terminal output without escape codes in between.
   const paint = await errorPaint(io);
-  io.stderr.write(`${paint(`Error: ${failure.message}`)}\n`);
-  for (const detail of failure.details) io.stderr.write(`  ${detail}\n`);
+  io.stderr.write(`${paint(`Error: ${safeFor(io.stderr, failure.message)}`)}\n`);
+  for (const detail of failure.details) io.stderr.write(`  ${safeFor(io.stderr, detail)}\n`);
   return { exitCode: failure.exitCode, showUsage: failure.showUsage };
 }
 

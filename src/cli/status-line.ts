@@ -1,3 +1,4 @@
+import { escapeControls } from '../base/index.ts';
 import type { Io } from './io.ts';
 
 /**
@@ -27,7 +28,7 @@ export function statusLine({ stderr }: Pick<Io, 'stderr'>): StatusLine {
   const draw = (): void => {
     // Leave the last column empty, because some terminals start a new line after it.
     const width = Math.max(0, (stderr.columns ?? 80) - 1);
-    stderr.write(`\r${latest.slice(0, width)}\u001b[K`);
+    stderr.write(`\r${escapeControls(latest).slice(0, width)}\u001b[K`);
     isShown = true;
     const drawn = latest;
     pause = setTimeout(() => {

@@ -30,6 +30,15 @@ export class PeerStatus {
     return this.#activeSinceMs;
   }
 
+  /** Logs a change of a stream in etcd's words, which start scripts wait for. */
+  logStream(change: 'established' | 'lost', side: 'reader' | 'writer', name: string): void {
+    this.#log({
+      level: change === 'lost' ? 'warn' : 'info',
+      message: `${change} TCP streaming connection with remote peer`,
+      fields: { [`stream-${side}-type`]: name === 'message' ? 'stream Message' : 'stream MsgApp v2', ...this.#peer },
+    });
+  }
+
   activate(): void {
     if (this.#activeSinceMs !== undefined) return;
     this.#activeSinceMs = this.#clock.nowMs();

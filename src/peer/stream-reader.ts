@@ -49,12 +49,14 @@ export class StreamReader {
     try {
       const response = await this.#dial();
       status.activate();
+      status.logStream('established', 'reader', name);
       await this.#read(response);
       if (!this.#isClosed) status.deactivate(`stream ${name}: read`, 'the stream was closed by the peer');
     } catch (error) {
       if (!this.#isClosed) status.deactivate(`stream ${name}: ${this.#response ? 'read' : 'dial'}`, messageOf(error));
       if (error instanceof PeerError && error.fault === 'removed') this.#options.removed();
     }
+    if (this.#response && !this.#isClosed) status.logStream('lost', 'reader', name);
     this.#response = undefined;
     if (!this.#isClosed) this.#stopRedial = clock.after(REDIAL_MS, () => void this.#run());
   }

@@ -43,10 +43,12 @@ export class StreamWriter {
     this.#response = response;
     this.#encoder = this.#options.makeEncoder();
     this.#options.status.activate();
+    this.#options.status.logStream('established', 'writer', this.#options.name);
     const lose = (): void => {
       if (this.#response !== response) return;
       this.detach();
       this.#options.status.deactivate(`stream ${this.#options.name}: write`, 'the stream was closed by the peer');
+      this.#options.status.logStream('lost', 'writer', this.#options.name);
       this.#options.status.metrics.notSent();
       this.#options.lost();
     };

@@ -8,6 +8,7 @@ import { completionScripts, shells } from './completion/scripts.ts';
 export const completionCommand = (tool: string): AnyCommand =>
   defineCommand({
     usage: '[bash|zsh|fish|powershell]',
+    examples: ['source <(etcdctl completion bash)'],
     long: `Print a completion script for a shell. To load it:
 
   bash:        source <(${tool} completion bash)

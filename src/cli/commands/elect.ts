@@ -58,6 +58,7 @@ const observerLost = (details: readonly string[]): CliError =>
 
 export const command = defineCommand({
   usage: '<election-name> [proposal]',
+  examples: ['etcdctl elect scheduler node1', 'etcdctl elect --listen scheduler'],
   flags,
   waits: true,
   prints: () => ['get'],

@@ -8,6 +8,7 @@ import { helpText } from '../help.ts';
 export const helpCommand = (tool: CommandNode): AnyCommand =>
   defineCommand({
     usage: '[command]',
+    examples: ['etcdctl help snapshot restore'],
     long: `Show help for a command, or with "${tool.name} help recovery" how to recover a cluster that has lost its quorum.`,
     flags: {},
     offline: true,

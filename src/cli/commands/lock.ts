@@ -87,6 +87,7 @@ function failureOf({ code, signal, startError }: ChildExit): CliError | undefine
 
 export const command = defineCommand({
   usage: '<lockname> [exec-command arg1 arg2 ...]',
+  examples: ['etcdctl lock migration -- ./migrate.sh', 'etcdctl lock migration --ttl=30'],
   flags,
   mutatesCluster: true,
   waits: true,

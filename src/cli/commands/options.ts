@@ -7,6 +7,7 @@ import { optionsText } from '../help.ts';
 export const optionsCommand = (tool: CommandNode): AnyCommand =>
   defineCommand({
     usage: '',
+    examples: ['etcdctl options'],
     flags: {},
     offline: true,
     options: () => undefined,

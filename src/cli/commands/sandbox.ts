@@ -111,10 +111,8 @@ function introduction(
 export const sandboxCommand = (start: StartSandbox): AnyCommand =>
   defineCommand({
     usage: '[options] [-- command [arg1 arg2 ...]]',
-    long: `Start a temporary etcd cluster and run a command or a shell with etcdctl's variables set for it:
-
-  etcdctl sandbox -- npm test
-  etcdctl sandbox --size 3 --tls
+    examples: ['etcdctl sandbox -- npm test', 'etcdctl sandbox --size 3 --tls'],
+    long: `Start a temporary etcd cluster and run a command or a shell with etcdctl's variables set for it.
 
 All members run in one process, so the cluster is only for tests and experiments on one machine.
 Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.`,

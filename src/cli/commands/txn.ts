@@ -53,6 +53,7 @@ async function run(context: Context, interactive: boolean): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl txn --interactive', 'printf \'version("a") = "0"\\n\\nput a 1\\n\\nget a\\n\\n\' | etcdctl txn'],
   flags,
   mutatesCluster: true,
   prints: () => ['txn'],

@@ -8,7 +8,7 @@ import { updatePrinter, watchMethod } from './values/printer.ts';
 import { follow } from './watch/follow.ts';
 import { watchInteractively } from './watch/interactive.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './watch/request.ts';
-import { untilFlags, watchUntil } from './watch/until.ts';
+import { checkUntilFlags, untilFlags, watchUntil } from './watch/until.ts';
 
 const flags = {
   interactive: bool(false, 'read watch requests from stdin', { short: 'i' }),
@@ -35,11 +35,19 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
 
 export const command = defineCommand({
   usage: '[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
+  examples: [
+    'etcdctl watch /app/ --prefix',
+    'etcdctl watch /app/config -- systemctl reload app',
+    'etcdctl watch /app/migrated --until=exists --timeout=1m',
+  ],
   mutatesCluster: false,
   flags,
   waits: true,
   variables: ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'],
   prints: ({ values }) => [watchMethod(values)],
-  options: (flags, invocation): Options => ({ flags, invocation, values: valueOptions(flags, invocation.given) }),
+  options: (flags, invocation): Options => {
+    checkUntilFlags(flags);
+    return { flags, invocation, values: valueOptions(flags, invocation.given) };
+  },
   run,
 });

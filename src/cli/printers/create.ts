@@ -22,7 +22,9 @@ export async function createPrinter(
   settings: Pick<Settings, 'format' | 'hex'>,
   wanted: readonly PrinterMethod[],
 ): Promise<Printer> {
+  const layout = io.env['ETCDCTL_LAYOUT'] || '3.7';
   const options: PrinterOptions = {
+    isOldLayout: layout !== '3.7',
     out: io.stdout,
     err: io.stderr,
     hex: settings.hex,
@@ -35,7 +37,9 @@ export async function createPrinter(
   };
   const { printer, supports } = await openFormat(settings.format, options, wanted);
   if (!wanted.every(supports)) throw unsupported(settings.format);
-  return printer;
+  if (!options.isOldLayout) return printer;
+  const { oldLayoutPrinter } = await import('./old-layout.ts');
+  return { ...printer, ...oldLayoutPrinter(layout, settings.format, printer, options) };
 }
 
 /**

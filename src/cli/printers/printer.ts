@@ -152,6 +152,8 @@ export interface PrinterOptions {
   readonly err: Writer;
   /** Whether `--hex` is set. */
   readonly hex: boolean;
+  /** Whether `fields` prints the lines of etcdctl 3.4 and 3.5. */
+  readonly isOldLayout?: boolean;
   /** The maximum width of a table, if the output is a terminal. */
   readonly columns: number | undefined;
   /** Colours for healthy and unhealthy states. If undefined, the output is plain text. */

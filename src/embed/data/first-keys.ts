@@ -48,18 +48,8 @@ async function keysOfSnapshot(bytes: Uint8Array): Promise<readonly KeyAndValue[]
   }
 }
 
-/** Reads YAML, and JSON, which is a part of it. */
 async function keysOfText(text: string): Promise<readonly KeyAndValue[]> {
-  const { CORE_SCHEMA, FAILSAFE_SCHEMA, load } = await import('js-yaml');
-  // Values stay as they are written: 1.10 is no number, and yes is not true. Only values with parts become JSON.
-  const written = load(text, { schema: FAILSAFE_SCHEMA });
-  if (typeof written !== 'object' || written === null || Array.isArray(written)) {
-    throw new Error(text.trim() === '' ? 'it is empty' : 'it is no snapshot, and no mapping of keys to values');
-  }
-  const typed = new Map<string, unknown>(Object.entries(Object(load(text, { schema: CORE_SCHEMA }))));
-  return Object.entries(written).map(([key, value]) =>
-    entryOf([key, typeof value === 'string' ? value : (typed.get(key) ?? '')]),
-  );
+  return (await import('./yaml-values.ts')).yamlValues(text).map(entryOf);
 }
 
 /** Text and bytes are stored as they are, other values as JSON. */

@@ -22,6 +22,7 @@ export function variablesOf({ endpoints, tls, credentials }: Connection): Client
     ETCDCTL_KEY: tls?.apiserverEtcdClient.key,
     ETCDCTL_USER: credentials && `${credentials.username}:${credentials.password}`,
     ETCDCTL_API: undefined,
+    ETCDCTL_CONTEXT: '',
     ETCDCTL_PASSWORD: undefined,
     ETCDCTL_AUTH_JWT_TOKEN: undefined,
     ETCDCTL_DISCOVERY_SRV: undefined,

@@ -17,6 +17,7 @@ import { putCases } from './put.ts';
 import { roleCases } from './role.ts';
 import { aliasCases, runbookCases, slowRunbookCases } from './runbook.ts';
 import { txnCases } from './txn.ts';
+import { unattended } from './unattended.ts';
 import { userCases } from './user.ts';
 import { helpCases, parentCases, utilityCases } from './utility.ts';
 import { watchCases, watchEnvironmentCases, watchExecCases, watchInteractiveCases } from './watch.ts';
@@ -34,6 +35,22 @@ export const suites = {
   connection: [globalFlagCases, tlsCases, environmentCases, apiVersionCases],
   utility: [checkCases, mirrorCases, helpCases, parentCases, utilityCases],
   runbook: [runbookCases, aliasCases],
+  unattended: [
+    putCases,
+    delCases,
+    compactionCases,
+    leaseCases,
+    lockCases,
+    memberCases,
+    alarmCases,
+    defragCases,
+    moveLeaderCases,
+    snapshotCases,
+    downgradeCases,
+    authCases,
+    userCases,
+    roleCases,
+  ].map(unattended),
   'slow checks': [slowCheckCases],
   'slow runbooks': [slowRunbookCases, slowElectCases],
 } as const satisfies Record<string, readonly (readonly Case[])[]>;

@@ -42,6 +42,8 @@ export interface Case {
   readonly closedStdin?: boolean;
   /** Runs on a terminal, where stdout and stderr are one. */
   readonly terminal?: boolean;
+  /** Compares only the exit code and `after`: ours adds progress and hints on a terminal. */
+  readonly effectOnly?: boolean;
   readonly steps?: readonly Step[];
   /** No ETCDCTL_* variable is set for the line but by itself. */
   readonly bare?: boolean;

@@ -36,6 +36,9 @@ export async function writeCurrentContext(folder: string, cluster: EtcdCluster, 
   await write('cluster', Object.fromEntries(connection));
 }
 
-/** Makes one of the two the current context. */
+/** Makes one of the two the current context, except on a terminal, where writes warn that they do not use it. */
 export const chooseContext = (folder: string, parityCase: Case): Promise<void> =>
-  writeFile(join(folder, 'etcdctl/context'), usesContext(parityCase) ? 'cluster\n' : 'nowhere\n');
+  writeFile(
+    join(folder, 'etcdctl/context'),
+    parityCase.terminal ? '' : usesContext(parityCase) ? 'cluster\n' : 'nowhere\n',
+  );

@@ -148,9 +148,9 @@ export function normalise(text: string, names: readonly RuleName[], surroundings
 function helpFacts(text: string): string {
   const usage = /^Usage:\n\s+(.*)/m.exec(text)?.[1]?.replace(' [options]', '');
   if (usage === undefined && !text.startsWith('The following options')) return text;
-  const entries = text.matchAll(
-    /^\s+(?:-\w, )?(--[a-z][a-z-]*(?: [a-z]+)?|[a-z]+(?:-[a-z]+)?) .*?(\(default .*\))?$/gm,
-  );
+  const entries = text
+    .replace(/^Examples:\n.*?\n\n/ms, '')
+    .matchAll(/^\s+(?:-\w, )?(--[a-z][a-z-]*(?: [a-z]+)?|[a-z]+(?:-[a-z]+)?) .*?(\(default .*\))?$/gm);
   return [usage, ...[...entries].map(([, name, value]) => [name, value].filter(Boolean).join(' '))]
     .filter((fact) => fact !== 'etcdctl')
     .join('\n');

@@ -80,6 +80,11 @@ async function judge(twins: Twins, release: EtcdRelease, parityCase: Case): Prom
   const ours = view('ours');
   const theirs = tooOld ? undefined : view('theirs');
   const found = theirs ? compare(parityCase, series, theirs, ours) : compareExpected(expected ?? {}, ours);
+  if (parityCase.effectOnly) {
+    expectNone(found.filter(({ aspect }) => aspect === 'exitCode' || aspect === 'after'));
+    expect(ours.exitCode, 'a command that fails may not reach its question').toBe(0);
+    return 'equal';
+  }
   const difference = OTHER_SUBJECT === undefined ? claimants(nameOf(parityCase), series)[0] : undefined;
   if (difference) {
     expectDeliberate(difference, found, ours);

@@ -26,6 +26,7 @@ async function addRootRole(auth: AuthApi, bounds: CallBounds): Promise<void> {
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl user add root && etcdctl auth enable'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['outcome'],

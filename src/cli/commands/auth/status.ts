@@ -3,6 +3,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl auth status'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['authStatus'],

@@ -69,6 +69,7 @@ async function memory(context: Context, when: 'before' | 'after'): Promise<numbe
 
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl check datascale --load=s'],
   long: 'Measure the memory that a workload takes on the server of the first endpoint.',
   flags,
   mutatesCluster: true,

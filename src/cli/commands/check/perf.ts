@@ -46,6 +46,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
 
 export const command = defineCommand({
   usage: '[options]',
+  examples: ['etcdctl check perf --load=m'],
   flags,
   mutatesCluster: true,
   prints: () => ['outcome'],

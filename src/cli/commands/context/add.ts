@@ -1,4 +1,4 @@
-import { FileError, nodeFiles } from '../../../base/index.ts';
+import { FileError, nodeFiles, printable } from '../../../base/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
@@ -69,7 +69,7 @@ async function run(context: Context, options: Options, root: string): Promise<vo
   const isProtected = await store.write(name, stored, protect);
   if (isProtected && protect === undefined) context.inform(`${name} stays protected; --protected=false changes that`);
   const hosts = hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']);
-  context.print.outcome(`Context ${name}: ${hosts}\n`, { context: name, hosts });
+  context.print.outcome(`Context ${name}: ${printable(hosts)}\n`, { context: name, hosts });
   if (store.current !== name) context.inform(`etcdctl context use ${name} makes it the current one`);
 }
 

@@ -6,6 +6,7 @@ import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl context ls'],
   flags: {},
   offline: true,
   prints: () => ['contextList'],

@@ -4,6 +4,7 @@ import { only } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<name>',
+  examples: ['etcdctl context rm staging'],
   flags: {},
   completions: 'contexts',
   offline: true,

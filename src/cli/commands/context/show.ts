@@ -8,6 +8,7 @@ import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '[name]',
+  examples: ['etcdctl context show', 'etcdctl context show prod -w json'],
   long: 'Show what a context says, by default the current one. Secrets are masked.',
   flags: { context: globalFlags.context },
   completions: 'contexts',

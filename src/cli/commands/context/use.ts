@@ -5,6 +5,7 @@ import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '<name>',
+  examples: ['etcdctl context use prod', 'etcdctl context use ""'],
   long: 'Make a context the current one, which commands use without a flag or variable that says how to connect; "" makes none the current one.',
   flags: {},
   completions: 'contexts',

@@ -3,6 +3,7 @@ import { defineCommand } from '../../command.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl downgrade cancel'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['downgradeCancel'],

@@ -14,6 +14,7 @@ function ttlSeconds(text: string): bigint {
 
 export const command = defineCommand({
   usage: '<ttl>',
+  examples: ['etcdctl lease grant 60'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['leaseGrant'],

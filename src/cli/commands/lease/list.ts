@@ -3,6 +3,7 @@ import { asBadConnection } from './failures.ts';
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdctl lease list'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['leaseList'],

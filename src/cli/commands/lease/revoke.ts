@@ -4,6 +4,7 @@ import { wrapped } from './failures.ts';
 
 export const command = defineCommand({
   usage: '<leaseID>',
+  examples: ['etcdctl lease revoke 694d8a3b1c2f7e05'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['leaseRevoke'],

@@ -3,6 +3,7 @@ import { only } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
+  examples: ['etcdctl role delete app'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['roleDelete'],

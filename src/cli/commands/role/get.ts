@@ -3,6 +3,7 @@ import { only } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
+  examples: ['etcdctl role get app'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['roleGet'],

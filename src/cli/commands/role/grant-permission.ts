@@ -13,6 +13,7 @@ function permissionType(text: string): Permission_Type {
 
 export const command = defineCommand({
   usage: '[options] <role name> <permission type> <key> [endkey]',
+  examples: ['etcdctl role grant-permission app readwrite /app/ --prefix'],
   flags: permissionFlags,
   mutatesCluster: true,
   prints: () => ['roleGrantPermission'],

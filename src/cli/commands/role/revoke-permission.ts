@@ -5,6 +5,7 @@ import { permissionFlags, permissionRange } from './permission-range.ts';
 
 export const command = defineCommand({
   usage: '[options] <role name> <key> [endkey]',
+  examples: ['etcdctl role revoke-permission app /app/ --prefix'],
   flags: permissionFlags,
   mutatesCluster: true,
   prints: () => ['roleRevokePermission'],

@@ -70,6 +70,7 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> <filename|data-dir> [key]',
+  examples: ['etcdctl snapshot diff monday.db tuesday.db'],
   long: `Compare the keys of two snapshots or data directories. The output marks keys that exist only in the second with +,
 keys that exist only in the first with -, and keys whose value or lease differs with ~. --decode shows the lines of\nKubernetes objects and other values that differ.`,
   flags,

@@ -50,6 +50,7 @@ async function printUsage(context: Context, options: Options): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> [prefix]',
+  examples: ['etcdctl snapshot du backup.db /registry/'],
   long: `Show the size and number of the keys below a prefix in a snapshot or data directory, grouped by the next part of their
 names, and the total. Old revisions of keys are only counted with --history. With it, and by namespace or kind, the largest
 groups come first.`,

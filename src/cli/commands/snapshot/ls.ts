@@ -61,6 +61,7 @@ export async function withGroups<T>(
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> [prefix]',
+  examples: ['etcdctl snapshot ls backup.db /registry/', 'etcdctl snapshot ls backup.db /app/ --recursive'],
   long: `List the keys below a prefix in a snapshot or data directory. Keys with a further delimiter in their name are listed
 once for each prefix that ends with it. --by lists the namespaces or kinds of Kubernetes' objects instead.`,
   flags,

@@ -51,6 +51,11 @@ async function passwordText(context: Context, { name, password }: Options): Prom
 
 export const command = defineCommand({
   usage: '[options] <user name or user:password>',
+  examples: [
+    'etcdctl user add alice',
+    'etcdctl user add alice --interactive=false <password.txt',
+    'etcdctl user add backup --no-password',
+  ],
   flags,
   mutatesCluster: true,
   prints: () => ['userAdd'],

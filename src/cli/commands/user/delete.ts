@@ -3,6 +3,7 @@ import { only } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<user name>',
+  examples: ['etcdctl user delete alice'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['userDelete'],

@@ -8,6 +8,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options] <user name>',
+  examples: ['etcdctl user get alice --detail'],
   mutatesCluster: false,
   flags,
   options: ({ detail }, invocation) => ({

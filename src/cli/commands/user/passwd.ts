@@ -9,6 +9,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '[options] <user name>',
+  examples: ['etcdctl user passwd alice'],
   flags,
   mutatesCluster: true,
   prints: () => ['userChangePassword'],

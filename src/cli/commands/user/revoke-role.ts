@@ -3,6 +3,7 @@ import { exactly } from '../arguments.ts';
 
 export const command = defineCommand({
   usage: '<user name> <role name>',
+  examples: ['etcdctl user revoke-role alice app'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['userRevokeRole'],

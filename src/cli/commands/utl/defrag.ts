@@ -11,6 +11,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '',
+  examples: ['etcdutl defrag --data-dir=/var/lib/etcd'],
   long: 'Defragment the database of a member that is not running, to free disk space.',
   flags,
   offline: true,

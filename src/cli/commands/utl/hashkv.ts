@@ -11,6 +11,7 @@ const flags = {
 
 export const command = defineCommand({
   usage: '<filename>',
+  examples: ['etcdutl hashkv backup.db'],
   flags,
   offline: true,
   prints: () => ['offlineHashKv'],

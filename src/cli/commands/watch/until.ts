@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, formatMs } from '../../../base/index.ts';
+import { assert, formatMs, systemClock } from '../../../base/index.ts';
 import type { Event } from '../../../wire/index.ts';
 import type { Context } from '../../context.ts';
-import { badFeature, CliError } from '../../errors.ts';
+import { badArgs, badFeature, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { duration, type FlagValues, string } from '../../flags/index.ts';
 import type { UpdatePrinter } from '../values/print.ts';
@@ -13,46 +12,60 @@ export const untilFlags = {
   until: string('', 'end once the key exists, or is deleted; with a range, once any key exists, or none', {
     values: ['exists', 'delete'],
   }),
-  timeout: duration('0s', 'how long to wait with --until (0: for ever)'),
+  timeout: duration('0s', 'how long to wait with --until (0: no limit)'),
 } as const;
+
+type UntilFlags = FlagValues<typeof untilFlags>;
+
+/** @throws {CliError} exit code 4 for an unknown state, 128 for a flag that would have no effect */
+export function checkUntilFlags(flags: UntilFlags & { readonly interactive: boolean; readonly rev: bigint }): void {
+  const { until, timeout, interactive, rev } = flags;
+  if (timeout < 0) throw badArgs('--timeout must not be negative');
+  if (until === '' && timeout > 0) throw badArgs('--timeout requires --until');
+  if (until === '') return;
+  if (until !== 'exists' && until !== 'delete') throw badFeature(`--until is exists or delete, not "${until}"`);
+  if (interactive || rev !== 0n) throw badArgs('--until cannot be combined with --interactive or --rev');
+}
 
 /**
  * Follows a watch until the range has a key, or none, and returns at once if it is so already.
- * @throws {CliError} exit code 1 after `--timeout`, 4 if `--until` is neither `exists` nor `delete`
+ * @throws {CliError} exit code 1 after `--timeout`, which includes connecting and logging in
  */
 export async function watchUntil(
   context: Context,
   order: WatchOrder,
   printer: UpdatePrinter,
-  { until, timeout }: FlagValues<typeof untilFlags>,
+  { until, timeout }: UntilFlags,
 ): Promise<void> {
-  if (until !== 'exists' && until !== 'delete') throw badFeature(`--until is exists or delete, not "${until}"`);
-  const { kv, watch } = await context.client();
-  const { key, rangeEnd = new Uint8Array() } = order.spec;
-  const { header, count } = await kv.range({ key, range_end: rangeEnd, count_only: true }, context.explicitBounds);
-  assert(header !== undefined, 'a response has a header');
-  let keys = count;
-  const isReached = (): boolean => (until === 'exists' ? keys > 0n : keys === 0n);
-  if (isReached()) return;
-  const spec = { ...order.spec, startRevision: header.revision + 1n };
-  const following = follow(context, watch, { ...order, spec }, printer, ({ events }) =>
-    events.some((event) => {
-      keys += changeOf(event);
-      return isReached();
-    }),
-  );
-  await (timeout === 0 ? following : Promise.race([following, expire(timeout, until)]));
-  if (!isReached()) throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
+  let state = 'the cluster has not answered';
+  const wait = async (): Promise<void> => {
+    const { kv, watch } = await context.client();
+    const { key, rangeEnd = new Uint8Array() } = order.spec;
+    const { header, count } = await kv.range({ key, range_end: rangeEnd, count_only: true }, context.explicitBounds);
+    assert(header !== undefined, 'a response has a header');
+    let keys = count;
+    const isReached = (): boolean => (until === 'exists' ? keys > 0n : keys === 0n);
+    if (isReached()) return;
+    state = until === 'exists' ? 'there is no such key' : 'the key is still there';
+    const spec = { ...order.spec, startRevision: header.revision + 1n };
+    await follow(context, watch, { ...order, spec }, printer, ({ events }) =>
+      events.some((event, index) => {
+        keys += changeOf(event);
+        // No client sees the state between two events of one transaction.
+        return events[index + 1]?.kv?.mod_revision !== event.kv?.mod_revision && isReached();
+      }),
+    );
+    if (!isReached()) throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
+  };
+  if (timeout === 0) return wait();
+  return new Promise((resolve, reject) => {
+    const expire = (): void => reject(new CliError(ExitCode.Error, `${state} after ${formatMs(timeout)}`));
+    wait().finally(systemClock.after(timeout, expire)).then(resolve, reject);
+  });
 }
 
 /** By how much an event changes the number of keys. */
 function changeOf({ type, kv }: Event): bigint {
   if (type === 1) return -1n;
   return kv?.version === 1n ? 1n : 0n;
-}
-
-async function expire(timeout: number, until: string): Promise<never> {
-  await sleep(timeout, undefined, { ref: false });
-  const state = until === 'exists' ? 'there is no such key' : 'the key is still there';
-  throw new CliError(ExitCode.Error, `${state} after ${formatMs(timeout)}`);
 }

@@ -49,7 +49,7 @@ export function clusterPrinter(options: PrinterOptions): Pick<Printer, Methods> 
           page.header(hashKv.header);
           page.quoted('Endpoint', endpoint);
           page.field('Hash', hashKv.hash);
-          page.field('HashRevision', hashKv.hash_revision);
+          if (!page.isOldLayout) page.field('HashRevision', hashKv.hash_revision);
           page.end();
         }
       }),
@@ -85,10 +85,12 @@ function writeStatus(page: Page, entry: EndpointStatus): void {
   const { endpoint, status } = entry;
   page.header(status.header);
   page.quoted('Version', status.version);
-  page.quoted('StorageVersion', status.storageVersion);
+  if (!page.isOldLayout) page.quoted('StorageVersion', status.storageVersion);
   page.field('DBSize', status.dbSize);
-  page.field('DBSizeInUse', status.dbSizeInUse);
-  page.field('DBSizeQuota', status.dbSizeQuota);
+  if (!page.isOldLayout) {
+    page.field('DBSizeInUse', status.dbSizeInUse);
+    page.field('DBSizeQuota', status.dbSizeQuota);
+  }
   page.field('Leader', status.leader);
   page.field('IsLearner', status.isLearner);
   page.field('RaftIndex', status.raftIndex);
@@ -97,7 +99,9 @@ function writeStatus(page: Page, entry: EndpointStatus): void {
   page.field('RaftAppliedIndex', status.raftAppliedIndex);
   page.field('Errors', `[${status.errors.join(' ')}]`);
   page.quoted('Endpoint', endpoint);
-  page.quoted('DowngradeTargetVersion', status.downgradeInfo?.targetVersion ?? '');
-  page.field('DowngradeEnabled', status.downgradeInfo?.enabled ?? false);
+  if (!page.isOldLayout) {
+    page.quoted('DowngradeTargetVersion', status.downgradeInfo?.targetVersion ?? '');
+    page.field('DowngradeEnabled', status.downgradeInfo?.enabled ?? false);
+  }
   page.end();
 }

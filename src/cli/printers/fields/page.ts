@@ -6,11 +6,13 @@ import { hex, hex16 } from '../text.ts';
 
 /** Writes the `"Name" : value` lines of a response. */
 export class Page {
+  readonly isOldLayout: boolean;
   readonly #sink: Sink;
   readonly #isHex: boolean;
 
-  constructor(options: Pick<PrinterOptions, 'out' | 'hex'>) {
+  constructor(options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout'>) {
     this.#sink = new Sink(options.out);
+    this.isOldLayout = options.isOldLayout === true;
     this.#isHex = options.hex;
   }
 
@@ -42,7 +44,7 @@ export class Page {
     this.id('ClusterID', header?.cluster_id ?? 0n);
     this.id('MemberID', header?.member_id ?? 0n);
     // Only responses of the key-value API have a revision.
-    if (header !== undefined && header.revision > 0n) this.field('Revision', header.revision);
+    if (header !== undefined && (header.revision > 0n || this.isOldLayout)) this.field('Revision', header.revision);
     this.field('RaftTerm', header?.raft_term ?? 0n);
   }
 
@@ -57,7 +59,9 @@ export class Page {
 }
 
 /** Returns a function that prints one response and flushes it. */
-export function printPage(options: Pick<PrinterOptions, 'out' | 'hex'>): (write: (page: Page) => void) => void {
+export function printPage(
+  options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout'>,
+): (write: (page: Page) => void) => void {
   return (write) => {
     const page = new Page(options);
     write(page);

@@ -20,7 +20,7 @@ export function snapshotPrinter(options: PrinterOptions): Pick<Printer, Methods>
         page.field('Revision', revision);
         page.field('Keys', liveKeys);
         page.field('Size', totalSize);
-        page.field('Version', version);
+        if (!page.isOldLayout) page.field('Version', version);
       }),
     offlineHashKv: ({ hash, hashRevision, compactRevision }) =>
       print((page) => {

@@ -1,3 +1,4 @@
+import { printable } from '../../../base/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { contextFields, targetOf } from '../context-rows.ts';
 
@@ -8,9 +9,10 @@ export function contextPrinter({ out }: PrinterOptions): Pick<Printer, 'contextL
       for (const entry of list) {
         const mark = entry.isCurrent ? '*' : ' ';
         const note = entry.isProtected ? '  protected' : '';
-        out.write(`${mark} ${entry.name.padEnd(width)}  ${targetOf(entry)}${note}\n`);
+        out.write(`${mark} ${entry.name.padEnd(width)}  ${printable(targetOf(entry))}${note}\n`);
       }
     },
-    contextShow: (entry) => contextFields(entry).forEach(([name, value]) => out.write(`${name}: ${String(value)}\n`)),
+    contextShow: (entry) =>
+      contextFields(entry).forEach(([name, value]) => out.write(`${name}: ${printable(String(value))}\n`)),
   };
 }

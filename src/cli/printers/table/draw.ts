@@ -1,5 +1,5 @@
 import Table from 'cli-table3';
-import { quote, unprintable } from '../../../base/index.ts';
+import { escapeControls } from '../../../base/index.ts';
 import { type Block, type ColumnWidths, fit, type Placed } from './fit.ts';
 import { displayWidth } from './width.ts';
 import { wrap } from './wrap.ts';
@@ -57,9 +57,7 @@ function tidy(cell: string): string {
   if (/^[!-~]*$/.test(cell)) return cell;
   const lines = cell.trim().split('\n');
   const text = lines.map((line) => line.trim().replaceAll('\t', '    ')).join('\n');
-  return unprintable.test(text)
-    ? text.replace(/[^\n]/gu, (character) => (unprintable.test(character) ? quote(character).slice(1, -1) : character))
-    : text;
+  return escapeControls(text);
 }
 
 /** Takes back what narrowed columns do not need: lines break before their width is used up. */

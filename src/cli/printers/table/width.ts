@@ -1,8 +1,8 @@
-import { strlen } from 'cli-table3/src/utils.js';
+import stringWidth from 'string-width';
 
 /** Returns the width of a text on a terminal. For several lines, returns the width of the widest. */
 export function displayWidth(text: string): number {
-  if (!/^[\n -~]*$/.test(text)) return strlen(text);
-  if (!text.includes('\n')) return text.length;
-  return text.split('\n').reduce((widest, line) => Math.max(widest, line.length), 0);
+  if (/^[ -~]*$/.test(text)) return text.length;
+  if (!text.includes('\n')) return stringWidth(text);
+  return text.split('\n').reduce((widest, line) => Math.max(widest, displayWidth(line)), 0);
 }

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WatchUpdate } from '../../../../src/client/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
@@ -194,6 +194,28 @@ describe('watch --until', () => {
     const run = await runCli(['watch', 'a', '--until=exists', '--timeout=10ms'], client);
     expect(run).toMatchObject({ code: 1, err: 'Error: there is no such key after 10ms\n' });
   });
+
+  it.each(['2s', '1000h0m0s'])('ends after --timeout=%s without a server, and not before', async (timeout) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 });
+    onTestFinished(() => void vi.useRealTimers());
+    const neverConnects = () => new Promise<never>(() => queueMicrotask(() => vi.runAllTimers()));
+    const run = await runCli(['watch', 'a', '--until=exists', `--timeout=${timeout}`], neverConnects);
+    expect(run).toMatchObject({ code: 1, err: `Error: the cluster has not answered after ${timeout}\n` });
+    expect(Date.now()).toBe(timeout === '2s' ? 2000 : 3_600_000_000);
+  });
+
+  it('does not end within a transaction that replaces the last key', async () => {
+    const events = [del, { ...put, kv: { ...put.kv, mod_revision: 13n } }];
+    const client = fakeClient({ kv: { range: { header, count: 1n } }, watch: { watch: stream([{ events }]) } });
+    expect(await runCli(['watch', 'a', '--prefix', '--until=delete'], client)).toMatchObject({ code: 5 });
+  });
+
+  it.each(['--timeout=1s', '--until=exists -i', '--until=exists --rev=2', '--until=exists --timeout=-1s'])(
+    'refuses %s',
+    async (flags) => {
+      expect(await runCli(['watch', 'a', ...flags.split(' ')], undefined)).toMatchObject({ code: 128 });
+    },
+  );
 
   it('knows only two states', async () => {
     expect(await runCli(['watch', 'a', '--until=gone'], undefined)).toMatchObject({

@@ -1,0 +1,96 @@
+/** The layouts of etcdctl 3.4 and 3.5, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
+import { formatJson, printable, quote } from '../../base/index.ts';
+import type { SnapshotStatus } from '../../snapshot/index.ts';
+import { badFeature } from '../errors.ts';
+import { answered } from './endpoints.ts';
+import type { Printer, PrinterOptions } from './printer.ts';
+import { hashKvRows, healthRows, memberRows, type Rows } from './rows.ts';
+import { snapshotRows } from './snapshot-rows.ts';
+import { statusRows } from './status-columns.ts';
+import { displayWidth } from './table/width.ts';
+
+const statusColumns = [
+  'endpoint',
+  'id',
+  'version',
+  'size',
+  'leader',
+  'learner',
+  'term',
+  'index',
+  'applied',
+  'errors',
+] as const;
+
+/**
+ * Returns the methods that replace those of `current`.
+ * @throws {CliError} exit code 4 for an unknown layout
+ */
+export function oldLayoutPrinter(
+  layout: string,
+  format: string,
+  current: Printer,
+  { out }: PrinterOptions,
+): Partial<Printer> {
+  if (layout !== '3.4' && layout !== '3.5')
+    throw badFeature(`ETCDCTL_LAYOUT must be 3.4, 3.5 or 3.7, not ${quote(layout)}`);
+  const showTable = (rows: Rows): void => out.write(asciiTable(rows));
+  switch (format) {
+    case 'simple':
+      return {
+        ...oldColumns(({ rows }) => rows.forEach((row) => out.write(`${row.join(', ')}\n`))),
+        memberAdd: ({ member, ...response }, ...rest) =>
+          current.memberAdd({ ...response, member: member && { ...member, isLearner: false } }, ...rest),
+      };
+    case 'table':
+      return {
+        ...oldColumns(showTable),
+        memberList: (response) => showTable(memberRows(response)),
+        endpointHealth: (list) => showTable(healthRows(list)),
+      };
+    case 'fields':
+      return {
+        endpointStatus: (list) => current.endpointStatus(answered(list)),
+        endpointHashKv: (list) => current.endpointHashKv(answered(list)),
+        snapshotStatus: (status) => current.snapshotStatus(withAllEntries(status)),
+      };
+    case 'json':
+      return {
+        snapshotStatus: ({ hash, revision, entries, totalSize }) =>
+          out.write(`${formatJson({ hash, revision, totalKey: entries, totalSize })}\n`),
+      };
+    default:
+      return {};
+  }
+}
+
+const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
+  endpointStatus: (list) => show(statusRows(answered(list), statusColumns)),
+  endpointHashKv: (list) => show(firstColumns(2, hashKvRows(answered(list)))),
+  snapshotStatus: (status) => show(firstColumns(4, snapshotRows(withAllEntries(status)))),
+});
+
+const withAllEntries = (status: SnapshotStatus): SnapshotStatus => ({ ...status, liveKeys: status.entries });
+
+const firstColumns = (count: number, { head, rows }: Rows): Rows => ({
+  head: head.slice(0, count),
+  rows: rows.map((row) => row.slice(0, count)),
+});
+
+/** Scripts split these rows at `|`, so the table is not fitted to a terminal. */
+function asciiTable({ head, rows }: Rows): string {
+  const cells = rows.map((row) => row.map((cell) => printable(cell.trim())));
+  const widths = head.map((title, column) =>
+    Math.max(title.length, ...cells.map((row) => displayWidth(row[column] ?? ''))),
+  );
+  const line = (row: readonly string[], isCentered: boolean): string => {
+    const padded = row.map((cell, column) => {
+      const padding = (widths[column] ?? 0) - displayWidth(cell);
+      const right = isCentered ? Math.ceil(padding / 2) : 0;
+      return ' '.repeat(padding - right) + cell + ' '.repeat(right);
+    });
+    return `| ${padded.join(' | ')} |\n`;
+  };
+  const border = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
+  return [border, line(head, true), border, ...cells.map((row) => line(row, false)), border].join('');
+}

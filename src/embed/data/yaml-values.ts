@@ -1,0 +1,71 @@
+import { CORE_SCHEMA, FAILSAFE_SCHEMA, load, Type } from 'js-yaml';
+
+/** A number with the digits that the file has. A JavaScript number would round a 64-bit ID. */
+class ExactNumber {
+  readonly text: string;
+  /** js-yaml calls `toString` on a mapping's key only if it has a tag of its own. */
+  readonly [Symbol.toStringTag] = 'ExactNumber';
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  toString(): string {
+    return this.text;
+  }
+}
+
+const merge = new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (text) => text === '<<' });
+
+const integer = new Type('tag:yaml.org,2002:int', {
+  kind: 'scalar',
+  resolve: (text: string) => /^[-+]?(\d+|0x[\da-fA-F]+|0o[0-7]+|0b[01]+)$/.test(text),
+  construct: (text: string) =>
+    new ExactNumber(`${text.startsWith('-') ? '-' : ''}${BigInt(text.replace(/^[-+]/, ''))}`),
+});
+
+const float = new Type('tag:yaml.org,2002:float', {
+  kind: 'scalar',
+  resolve: (text: string) => /^[-+]?((\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?|\.inf|\.nan)$/i.test(text),
+  construct: (text: string) => {
+    if (!/\d/.test(text)) return Number.NaN;
+    // JSON has no plus sign or leading zeros, and needs digits on both sides of the point.
+    return new ExactNumber(
+      text.replace(/^\+?(-?)0*(\d*)/, (_, sign, whole) => `${sign}${whole || 0}`).replace(/\.(?!\d)/, ''),
+    );
+  },
+});
+
+/**
+ * Reads a mapping of keys to values from YAML or JSON. Scalars stay as they are written: 1.10 is not a number, and yes
+ * is not true. Lists and mappings become JSON.
+ */
+export function yamlValues(text: string): (readonly [key: string, value: string])[] {
+  const written = load(text, { schema: FAILSAFE_SCHEMA.extend({ implicit: [merge] }) });
+  if (typeof written !== 'object' || written === null || Array.isArray(written)) {
+    throw new Error(text.trim() === '' ? 'it is empty' : 'it is no snapshot, and no mapping of keys to values');
+  }
+  const typed = load(text, { schema: CORE_SCHEMA.extend({ implicit: [merge, integer, float] }) });
+  return Object.entries(written).map(([key, value]) => [
+    key,
+    typeof value === 'string' || value === null ? (value ?? '') : jsonOf(value, memberOf(typed, key), []),
+  ]);
+}
+
+/** A key such as 007 or True is spelled differently once types are resolved. */
+function memberOf(typed: unknown, key: string): unknown {
+  if (!Object.hasOwn(Object(typed), key)) throw new Error(`the key ${key} needs quotes`);
+  return Reflect.get(Object(typed), key);
+}
+
+function jsonOf(written: unknown, typed: unknown, parents: readonly unknown[]): string {
+  if (typed instanceof ExactNumber) return typed.text;
+  if (Number.isNaN(typed)) throw new Error(`JSON has no number ${String(written)}`);
+  if (typeof written !== 'object' || written === null) return JSON.stringify(typed);
+  if (parents.includes(written)) throw new Error('a value contains itself');
+  const members = Object.entries(written).map(([key, value]) => {
+    const json = jsonOf(value, memberOf(typed, key), [...parents, written]);
+    return Array.isArray(written) ? json : `${JSON.stringify(key)}:${json}`;
+  });
+  return Array.isArray(written) ? `[${members.join(',')}]` : `{${members.join(',')}}`;
+}
