@@ -206,9 +206,8 @@ describe('help', () => {
     async (argv) => {
       const { code, out } = await runCli(argv, undefined);
       expect(code).toBe(0);
-      expect(out).toContain(
-        'Usage:\n  etcdctl get [options] <key> [range_end] [flags]\n\nFlags:\n      --consistency string ',
-      );
+      expect(out).toContain('Usage:\n  etcdctl get [options] <key> [range_end] [flags]\n\nExamples:\n');
+      expect(out).toContain('\n\nFlags:\n      --consistency string ');
       expect(out).not.toContain('--endpoints');
     },
   );

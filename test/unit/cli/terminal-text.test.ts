@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { printable } from '../../../src/base/index.ts';
+import { confirm } from '../../../src/cli/confirm.ts';
+import { CliError } from '../../../src/cli/errors.ts';
+import { LiveContext } from '../../../src/cli/live-context.ts';
+import { createPrinter } from '../../../src/cli/printers/index.ts';
+import { reportError } from '../../../src/cli/report.ts';
+import { defaultSettings } from '../../../src/cli/settings.ts';
+import { statusLine } from '../../../src/cli/status-line.ts';
+import { fakeIo } from '../../support/fake-io.ts';
+
+const name = 'é\u001b[9m\r\u009b\u202e';
+const escaped = String.raw`é\x1b[9m\r\u009b\u202e`;
+
+it.each([
+  ['/東京 "a"', '/東京 "a"'],
+  ['a\nb', '"a\\nb"'],
+  [name, `"${escaped}"`],
+  [Uint8Array.of(0xff), '"\\xff"'],
+])('a name is quoted only if it is unsafe: %#', (text, expected) => {
+  expect([printable(text), printable(printable(text))]).toEqual([expected, expected]);
+});
+
+it('errors, notes, questions and progress are escaped on a terminal', async () => {
+  const io = fakeIo({ tty: true, stdin: 'y\n' });
+  const context = new LiveContext(io, defaultSettings, await createPrinter(io, defaultSettings, []));
+  context.note(name);
+  context.inform(name);
+  await reportError(io, new CliError(1, name, { details: [name] }));
+  await confirm(io, false, { text: name });
+  const line = statusLine(io);
+  line.show(name);
+  line.clear();
+  expect(io.err().split(escaped).length - 1).toBe(6);
+});
