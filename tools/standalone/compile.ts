@@ -60,6 +60,7 @@ const problems = result.logs.filter(
   ({ level, message, position }) =>
     level !== 'note' &&
     level !== 'info' &&
+    !message.includes('TS100058') && // a regular expression built at run time is only slower
     !(message.includes('TS100014') && position?.file.includes('/reflect-metadata/')),
 );
 for (const problem of problems) console.error(problem);

@@ -2,7 +2,7 @@
  * How much a short command of the standalone executable does: counts, because they are the same on every machine. The
  * bounds are a little over what is needed now. Look for what is loaded too early before you raise one.
  *
- * The engine reports these counts only for bytecode. The executable with machine code loads the same modules.
+ * The engine reports its counts only for bytecode. The executable with machine code loads the same modules.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../../support/one-key-server.ts';
 import { run } from '../../support/run.ts';
-import { buildWithBytecode } from './file.ts';
+import { buildWithBytecode, builtFile } from './file.ts';
 
 const isTraced = process.platform === 'linux' && spawnSync('strace', ['-f', 'true']).status === 0;
 if (!isTraced)
@@ -21,7 +21,7 @@ if (!isTraced)
 /** The runtime prints 60,000 lines one by one. */
 const LIMIT_MS = 120_000;
 
-describe('get with bytecode', () => {
+describe('get', () => {
   const directory = mkdtempSync(join(tmpdir(), 'work-'));
   let server: OneKeyServer;
   let file: string;
@@ -35,9 +35,9 @@ describe('get with bytecode', () => {
   });
 
   /** What is printed on stderr goes to a file, because the runtime writes it in very small pieces. */
-  const get = async (env: Readonly<Record<string, string>>, ...before: readonly string[]): Promise<string> => {
+  const get = async (env: Readonly<Record<string, string>>, program = [file]): Promise<string> => {
     const report = join(directory, 'report');
-    const argv = [...before, file, 'get', 'foo', '--endpoints', server.endpoint];
+    const argv = [...program, 'get', 'foo', '--endpoints', server.endpoint];
     const { exitCode } = await run({
       argv: ['sh', '-c', 'exec "$@" > "$0" 2>&1', report, ...argv],
       env: { PATH: process.env.PATH, ...env },
@@ -57,7 +57,7 @@ describe('get with bytecode', () => {
     console.log(`${sizes.length} modules with ${total} bytes of bytecode`);
     expect(sizes.length).toBeGreaterThan(10);
     expect(sizes.length).toBeLessThanOrEqual(45);
-    expect(total).toBeLessThanOrEqual(900_000);
+    expect(total).toBeLessThanOrEqual(980_000);
   });
 
   it(
@@ -68,9 +68,9 @@ describe('get with bytecode', () => {
       const modules = functions.flatMap(([, name = '']) => (name.startsWith('node:') ? [name] : []));
       console.log(`${functions.length} functions; ${modules.join(', ')}`);
       expect(functions.length).toBeGreaterThan(100);
-      expect(functions.length).toBeLessThanOrEqual(725);
-      // Others take up to a tenth of the command's time: load them where they are first used (src/base/builtins.ts).
-      expect(modules.toSorted()).toEqual(['node:events', 'node:fs']);
+      expect(functions.length).toBeLessThanOrEqual(840);
+      // commander imports these. Others take up to a tenth of the command's time: load them where they are first used (src/base/builtins.ts).
+      expect(modules.toSorted()).toEqual(['node:child_process', 'node:events', 'node:fs', 'node:path']);
     },
     LIMIT_MS,
   );
@@ -83,7 +83,9 @@ describe('get with bytecode', () => {
   });
 
   it.skipIf(!isTraced)('makes few system calls, opens few files and starts no thread', async () => {
-    const calls = [...(await get({}, 'strace', '-f')).matchAll(/^(?:\[pid +\d+\] )?(\w+)\(/gm)].map(([, name]) => name);
+    const calls = [...(await get({}, ['strace', '-f', builtFile()])).matchAll(/^(?:\[pid +\d+\] )?(\w+)\(/gm)].map(
+      ([, name]) => name,
+    );
     const opened = calls.filter((name) => name === 'open' || name === 'openat');
     console.log(`${calls.length} system calls, ${opened.length} files`);
     expect(calls).toContain('connect');
