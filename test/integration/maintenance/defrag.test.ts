@@ -99,6 +99,23 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
     TEST_MS,
   );
 
+  it.each(['with space', 'under NOSPACE'])(
+    'keeps the jobs of three hosts apart, %s',
+    async (state) => {
+      if (state === 'under NOSPACE') await client.maintenance.alarm({ action: 1, alarm: 1 });
+      const before = defragmentations(servers).length;
+      const job = (endpoint: string) =>
+        run({ argv: [subject('etcdctl'), 'defrag', `--endpoints=${endpoint}`], timeoutMs: TEST_MS });
+      const runs = await Promise.all(servers.endpoints.map(job));
+      await client.maintenance.alarm({ action: 2, alarm: 1 });
+      expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
+      const caused = defragmentations(servers).slice(before);
+      expect([caused.length, overlaps(caused)]).toEqual([3, []]);
+      expect((await client.maintenance.alarm({})).alarms).toEqual([]);
+    },
+    TEST_MS,
+  );
+
   it(
     'stops at the member that is not done in time, and names the others',
     async () => {

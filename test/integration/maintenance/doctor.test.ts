@@ -46,7 +46,7 @@ describe.skipIf(release === undefined)(`beside etcd ${release?.version} with cer
     cluster.members[1]?.pause();
     const hanging = await doctor(...flags);
     cluster.members[1]?.resume();
-    expect(String(hanging.stdout)).toMatch(/^FAIL {2}members {7}m2: does not answer at https:/);
+    expect(String(hanging.stdout)).toMatch(/^FAIL {2}members +m2: does not answer at https:/);
     expect(hanging.exitCode).toBe(1);
   });
 });
@@ -84,5 +84,18 @@ describe('beside our server', () => {
     const waiting = etcdctl('endpoint', 'health', '--cluster', '--wait=60s', endpoint);
     cluster.start(second);
     expect((await waiting).exitCode).toBe(0);
+  }, 150_000);
+
+  it('reports a lost quorum as such, although no login is possible', async () => {
+    const endpoint = `--endpoints=${cluster.endpoints[0]}`;
+    for (const line of ['user add root:secret', 'user grant-role root root', 'auth enable']) {
+      expect((await etcdctl(endpoint, ...line.split(' '))).exitCode).toBe(0);
+    }
+    for (const place of cluster.places.slice(1)) await cluster.kill(place);
+    const probe = async () =>
+      (await etcdctl('endpoint', 'health', '--exit-codes', '--user=root:secret', endpoint)).exitCode;
+    await expect.poll(probe, { timeout: 60_000 }).toBe(13);
+    const { exitCode, stdout } = await doctor('--user=root:secret', endpoint);
+    expect([exitCode, String(stdout)]).toEqual([1, expect.stringMatching(/^FAIL +leader +there is no leader/)]);
   }, 150_000);
 });

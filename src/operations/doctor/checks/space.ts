@@ -8,6 +8,7 @@ import type { Check } from './check.ts';
 const quotaLimits = { warn: 80, fail: 95 };
 const quotaFix =
   'etcdctl compaction --latest, then etcdctl defrag --cluster; --quota-backend-bytes on the servers raises it';
+const learnerFix = 'etcd does not defragment a running learner: promote it first, or stop it and run etcdutl defrag';
 /** Less free space is not worth a pause of the member. */
 const worthwhile = { percent: 45, bytes: 100 * 1024 * 1024 };
 
@@ -33,14 +34,15 @@ export const checkQuota: Check = async (facts) => {
         level,
         member: name,
         text: `${formatSize(size)} of ${formatSize(quota)} used (${percent}%); at 100% writes are refused`,
-        fix: hasAlarm(status) ? 'etcdctl alarm resolve' : quotaFix,
+        fix: member.isLearner ? learnerFix : voterFix(status),
         values: { size, quota },
       },
     ];
   });
 };
 
-const hasAlarm = ({ errors }: StatusResponse): boolean => errors.some((error) => error.includes('NOSPACE'));
+const voterFix = ({ errors }: StatusResponse): string =>
+  errors.some((error) => error.includes('NOSPACE')) ? 'etcdctl alarm resolve' : quotaFix;
 
 export const checkSpace: Check = async (facts) =>
   (await facts.states()).filter(isAnswering).flatMap(({ member, status }): Finding[] => {
@@ -51,7 +53,7 @@ export const checkSpace: Check = async (facts) =>
         level: 'warn',
         member: memberName(member),
         text: `${formatSize(free)} of ${formatSize(status.dbSize)} could be given back`,
-        fix: 'etcdctl defrag --cluster',
+        fix: member.isLearner ? learnerFix : 'etcdctl defrag --cluster',
         values: { size: Number(status.dbSize), free },
       },
     ];
