@@ -9,7 +9,7 @@ const mayUse = {
   wire: [],
   grpc: [],
   client: ['grpc', 'wire'],
-  cli: ['client', 'wire', 'snapshot', 'grpc', 'embed', 'kubernetes', 'operations'],
+  cli: ['rescue', 'client', 'wire', 'snapshot', 'grpc', 'embed', 'kubernetes', 'operations'],
   operations: ['client', 'grpc', 'kubernetes', 'snapshot', 'wire'],
   kubernetes: [],
   library: ['client', 'grpc', 'wire'],
@@ -17,6 +17,7 @@ const mayUse = {
   wal: ['schema', 'wire'],
   schema: ['wire'],
   snapshot: ['bbolt', 'schema', 'wal', 'wire'],
+  rescue: ['backend', 'bbolt', 'member', 'mvcc', 'operations', 'raft', 'schema', 'snapshot', 'wal', 'wire'],
   raft: [],
   backend: ['bbolt', 'metrics', 'schema'],
   mvcc: ['backend', 'metrics', 'schema', 'wire'],
@@ -56,6 +57,8 @@ const otherEntries = [
   '^src/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
   '^src/snapshot/(read/(hash-kv|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  // The apply code without the rest of the server.
+  '^src/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.
   '^src/base/log-event\\.ts$',
 ];

@@ -6,16 +6,18 @@
  * File access is synchronous. Long operations are generators that yield after some pages; `runSteps` runs them without
  * blocking the event loop for long. This module does not lock files.
  */
-export { Bucket, type BucketHeader } from './bucket.ts';
+export { Bucket, type BucketHeader, decodeBucketHeader } from './bucket.ts';
 export { BulkWriter, type BulkWriterOptions } from './bulk-writer.ts';
 export { type BucketVisitor, Checker } from './checker.ts';
 export type { Cursor } from './cursor.ts';
+export { DamagedFile, isPageHeader, type TreePart } from './damaged-file.ts';
 export { Database, openDatabase } from './database.ts';
 export { copyCompacted, defragmentFile, type Defragmented } from './defragment.ts';
 export { BboltError, type BboltFault } from './errors.ts';
 export type { Meta } from './meta.ts';
 export type { Page } from './page.ts';
 export { PageSet } from './page-set.ts';
+export { PageSource } from './page-source.ts';
 export { Problems } from './problems.ts';
 export { StepCounter, runSteps, type StepOptions } from './steps.ts';
 export { update, updateFile } from './update.ts';

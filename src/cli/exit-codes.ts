@@ -11,6 +11,10 @@ export const ExitCode = {
   BadFeature: 4,
   /** The server cancelled a watch, or a snapshot could not be saved. */
   Interrupted: 5,
+  /** `salvage` wrote a snapshot whose values no checksum covers. */
+  Unverified: 6,
+  /** `salvage` wrote a snapshot that may differ from what the member had. */
+  Doubtful: 7,
   /** Missing, extra or conflicting arguments. */
   BadArgs: 128,
 } as const;

@@ -23,18 +23,22 @@ function textOf(error: Error, field: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-const anotherCopy = 'the file was cut short or damaged after it was written: use another copy of it';
+const anotherCopy =
+  'the file was cut short or damaged after it was written: use another copy of it, or recover its data with `etcdutl salvage`';
+
+const damagedLog = '`etcdutl inspect DATA-DIR` shows what to do; `etcdutl salvage` recovers the data';
 
 const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   SnapshotError: {
     'digest-missing':
-      'the file was cut short, or is a database copied from a data directory: for the latter give --skip-hash-check',
+      'the file was cut short, or is a database copied from a data directory: for the former use `etcdutl salvage`, for the latter give --skip-hash-check',
     'digest-wrong': `${anotherCopy}, or take it as it is with --skip-hash-check`,
     exists:
       'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
   },
   BboltError: {
-    invalid: 'give a file that `etcdctl snapshot save` wrote, or member/snap/db of a data directory',
+    invalid:
+      'give a file that `etcdctl snapshot save` wrote, or member/snap/db of a data directory; if it is one, recover its data with `etcdutl salvage`',
     'version-mismatch': 'this is a database of bbolt, but of a format that no etcd writes',
     checksum: anotherCopy,
     truncated: anotherCopy,
@@ -42,6 +46,11 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   WalError: {
     torn: 'the member was stopped while it wrote: start etcd on the directory once, which repairs its log',
+    corrupt: damagedLog,
+    gap: damagedLog,
+    'metadata-conflict': damagedLog,
+    'snapshot-missing': damagedLog,
+    'snapshot-mismatch': damagedLog,
   },
   FileError: {
     EWOULDBLOCK: 'stop that process, or wait longer with --timeout; of a member that runs, take a snapshot',

@@ -176,7 +176,8 @@ function startNode(options: MemberOptions, limits: Limits, log: LogSink, origin:
   if (applied.index > storage.lastIndex()) {
     throw new MemberStartError(
       `the database is as of entry ${applied.index}, but the log ends at ${storage.lastIndex()}: they do not belong ` +
-        `together. Put back the one that is wrong; to continue the database without this log, move the log away`,
+        `together. Put back the one that is wrong; to continue the database without this log, move the log away. ` +
+        `See etcdutl inspect and etcdutl salvage`,
     );
   }
   // Applied entries are committed, even if the HardState with that commit index was not written before a crash.

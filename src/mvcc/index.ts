@@ -14,6 +14,7 @@
 export type { LeaseBook, StoreDeps, StoreHash, WatchOptions, WatchSession, WatchSink } from './types.ts';
 export type { StoredHash } from './compaction/stored-hashes.ts';
 export { checkDeleteRange, checkPut, checkRange, checkTxn } from './check-request.ts';
+export { KeyIndex } from './keys/key-index.ts';
 export { Store } from './store.ts';
 export { encodedRange } from './stored-range.ts';
 export { txnHasPut, txnIsReadonly, txnIsSerializable, txnIsWrite } from './txn-kind.ts';

@@ -62,7 +62,9 @@ function failureOf(error: unknown): LogEvent {
   const fields = { error: messageOf(error) };
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };
-  return { level: 'fatal', message: 'discovery failed', fields };
+  const isDamage = error instanceof Error && ['BboltError', 'WalError'].includes(error.name);
+  const hint = '`etcdutl inspect DATA-DIR` shows what to do; `etcdutl salvage` recovers the data';
+  return { level: 'fatal', message: 'discovery failed', fields: isDamage ? { ...fields, hint } : fields };
 }
 
 interface Settled {

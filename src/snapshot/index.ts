@@ -25,3 +25,5 @@ export { type RevisionBounds, revisionBounds } from './verify/revision-bounds.ts
 export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/status.ts';
 export { hasValidDigest, type Verification, verifySnapshot } from './verify/verify.ts';
 export { parseTargetVersion, type Version } from './version.ts';
+export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
+export { refusePackedFile } from './source/packed.ts';

@@ -12,13 +12,18 @@ export {
   type Entry,
   type HardState,
   type MemberIds,
+  decodeEntry,
+  decodeHardState,
   decodeMemberIds,
+  decodeSnapshotMark,
   encodeMemberIds,
   type SnapshotMark,
 } from './messages.ts';
 export { logExists } from './names.ts';
 export { type EntryVisitor, type LogContent, readLog, readSnapshotMarks } from './read.ts';
 export type { TornTail } from './record-reader.ts';
+export { RecordType } from './records.ts';
 export { type Repair, repairLog } from './repair.ts';
+export { RecordScanner } from './scan.ts';
 export { readNewestSnapFile, readSnapFile, type Snapshot, writeSnapFile } from './snap-file.ts';
 export { LogWriter, SEGMENT_BYTES, type WriterOptions } from './writer.ts';

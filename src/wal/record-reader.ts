@@ -133,7 +133,7 @@ interface DecodedRecord {
 
 const NO_DATA = new Uint8Array(0);
 
-function decodeRecord(bytes: Uint8Array): DecodedRecord | undefined {
+export function decodeRecord(bytes: Uint8Array): DecodedRecord | undefined {
   try {
     const { type = 0, crc = 0, data = NO_DATA } = WalRecord.decode(bytes);
     return { type, crc, data };

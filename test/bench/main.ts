@@ -21,6 +21,7 @@ import { pageOf, withFigures } from './page.ts';
 import { processBench } from './process.ts';
 import { Report } from './report.ts';
 import type { Results } from './results.ts';
+import { salvageBench } from './salvage.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
 import { watchDelayBench } from './watch-delay.ts';
 
@@ -33,6 +34,7 @@ const parts: Readonly<Record<string, Part>> = {
   bulk: bulkBench,
   objects: objectsBench,
   offline: offlineBench,
+  salvage: salvageBench,
   server: processBench,
   delay: watchDelayBench,
   first: firstPutsBench,

@@ -64,7 +64,7 @@ function restores(tools: Tools, path: string, to: string): readonly Contender[] 
 }
 
 /** Values between 100 bytes and 2 KiB, each key written four times: returns the number of records. */
-function writeSnapshot(path: string, bytes: number): number {
+export function writeSnapshot(path: string, bytes: number): number {
   const file = nodeFiles.open(path, 'create');
   const writer = new BulkWriter(file, { freelist: 'absent' });
   const uint64 = (value: bigint): Buffer => {

@@ -21,12 +21,15 @@ export const etcdutlTree: CommandNode = {
       summary: 'Show help for a command',
       load: async () => (await import('./help.ts')).helpCommand(etcdutlTree),
     },
+    leaf('inspect', 'Check whether etcd will start on a data directory', () => import('./utl/inspect.ts')),
     leaf('migrate', 'Migrate a data directory to another version of etcd', () => import('./utl/migrate.ts')),
+    leaf('salvage', 'Recover a snapshot from damaged files', () => import('./utl/salvage.ts')),
     parent('snapshot', 'Restore and inspect snapshots', offlineSnapshotNodes('etcdutl')),
     {
       name: 'version',
       summary: 'Print the version of etcdutl',
       load: async () => (await import('./version.ts')).versionCommand('etcdutl'),
     },
+    leaf('wal', 'List the entries of a write-ahead log', () => import('./utl/wal.ts')),
   ],
 };

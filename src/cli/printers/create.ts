@@ -141,6 +141,7 @@ function refusingPrinter(refuse: () => never): Printer {
     snapshotFiles: refuse,
     snapshotStatus: refuse,
     snapshotVerify: refuse,
+    report: refuse,
     snapshotRestore: refuse,
     snapshotDiff: refuse,
     snapshotList: refuse,

@@ -1,3 +1,4 @@
+import type { Shape } from './shapes/struct.ts';
 import type { JsonObject } from '../../base/index.ts';
 import type { Decoder } from '../../kubernetes/index.ts';
 import type { AlarmResolution } from '../../operations/alarms/report.ts';
@@ -76,6 +77,7 @@ export interface Printer {
   snapshotFiles(list: readonly KeptSnapshot[]): void;
   snapshotStatus(status: SnapshotStatus): void;
   snapshotVerify(verification: Verification): void;
+  report(report: Report): void;
   /** `nextSteps` are lines for people, which tell what is left to do. */
   snapshotRestore(restored: RestoredMember, nextSteps: readonly string[]): void;
   /** May be called several times with parts of the result. `table` prints one table per call. */
@@ -174,3 +176,9 @@ export interface Writer {
 
 /** The export of each format's module. Returns the methods that the format supports. */
 export type PrinterFactory = (options: PrinterOptions) => Partial<Printer>;
+
+/** A result that brings its own text and tree, so that other commands do not load the code that formats it. */
+export interface Report {
+  lines(): readonly string[];
+  shape(): Shape;
+}

@@ -16,6 +16,7 @@ type Supported = Omit<
   | 'leaseRevoke'
   | 'offlineHashKv'
   | 'doctor'
+  | 'report'
   | 'outcome'
   | 'line'
   | 'defrag'

@@ -24,12 +24,16 @@ export class Applier {
   readonly #quota: Quota;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
-  readonly #slow: SlowRequests;
+  readonly #slow: Pick<SlowRequests, 'applied'>;
 
   constructor(
     state: State,
     quota: Quota,
-    { clock, metrics, slow }: { readonly clock: Clock; readonly metrics: Metrics; readonly slow: SlowRequests },
+    {
+      clock,
+      metrics,
+      slow,
+    }: { readonly clock: Clock; readonly metrics: Metrics; readonly slow: Pick<SlowRequests, 'applied'> },
   ) {
     this.#state = state;
     this.#quota = quota;

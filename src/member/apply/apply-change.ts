@@ -10,7 +10,7 @@ import type { State } from '../state.ts';
 
 export interface ChangeDeps {
   readonly maxLearners: number;
-  readonly link: PeerLink;
+  readonly link: Pick<PeerLink, 'addPeer' | 'updatePeer' | 'removePeer'>;
   readonly driver: Pick<RaftDriver, 'applyConfChange'>;
   readonly log: LogSink;
 }

@@ -29,7 +29,7 @@ export function startOfLog(place: LogPlace, marks: readonly SnapshotMark[], read
       `the database '${database}' is as of entry ${position.index}, older than the snapshot at ${newest.index}, and the ` +
         `log in '${walDir}' cannot bring it up to date: ${problem}. Put the right database back, or start with an empty ` +
         `data directory: a member of a cluster is removed and added again, a single one is restored from a snapshot ` +
-        `(etcdutl snapshot restore)`,
+        `(etcdutl snapshot restore). Without a snapshot, see etcdutl inspect and etcdutl salvage`,
     );
   }
   const fields = { path: database, 'consistent-index': position.index, 'snapshot-index': newest.index };

@@ -14,5 +14,7 @@ export async function checkPages(database: Database, signal: AbortSignal | undef
 export function integrityError({ count, messages }: Problems): SnapshotError {
   const more = count > messages.length ? [`and ${count - messages.length} more`] : [];
   const lines = [`snapshot file integrity check failed. ${count} errors found.`, ...messages, ...more];
-  return new SnapshotError('invalid', lines.join('\n'));
+  return new SnapshotError('invalid', lines.join('\n'), {
+    hint: 'use another copy of the file, or recover its data with `etcdutl salvage`',
+  });
 }

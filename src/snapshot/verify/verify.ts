@@ -77,7 +77,7 @@ async function withFile<T>(files: FileSystem, path: string, run: (file: File) =>
   }
 }
 
-function* checkDigest(file: File, onRead: (bytes: number) => void): Generator<void, Verification['digest']> {
+export function* checkDigest(file: File, onRead: (bytes: number) => void): Generator<void, Verification['digest']> {
   const size = file.size();
   if (!hasDigest(size)) return 'absent';
   const hash = createHash('sha256');

@@ -69,6 +69,7 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     snapshotList: (groups) => groups.forEach((group) => emit(groupShape(group))),
     snapshotUsage: (groups) => groups.forEach((group) => emit(groupShape(group))),
     offlineHashKv: (hash) => emit(offlineHashShape(hash)),
+    report: (report) => emit(report.shape()),
     line: () => undefined,
     defrag: (report) => emit(defragShape(report)),
     replacement: (report) => emit(replacementShape(report)),

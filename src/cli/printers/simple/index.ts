@@ -22,6 +22,7 @@ export function simplePrinter(
     ...usagePrinter(options),
     ...contextPrinter(options),
     ...authPrinter(options),
+    report: (report) => options.out.write(`${report.lines().join('\n')}\n`),
     doctor: (report) => sayDoctor(report, options),
   };
 }

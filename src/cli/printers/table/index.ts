@@ -26,7 +26,7 @@ import { showTo } from './show.ts';
 const keyTitles = ['KEY', 'NAME', 'PREFIX', 'NAMESPACE', 'KIND'];
 
 /** Every response has a table. What --decode prints is in decoded.ts, because few commands need it. */
-export function tablePrinter(options: PrinterOptions): Omit<Printer, `decoded${string}`> {
+export function tablePrinter(options: PrinterOptions): Omit<Printer, 'report' | `decoded${string}`> {
   const { hex } = options;
   const show = showTo(options);
   const showKeys = ({ head, rows }: Rows): void => show({ head, rows, texts: keyTitles });

@@ -1,0 +1,27 @@
+import { lockFile } from '../../../base/file-lock.ts';
+import { nodeFiles } from '../../../base/index.ts';
+import type { RescueDependencies } from '../../../rescue/index.ts';
+import { string } from '../../flags/index.ts';
+import type { Io } from '../../io.ts';
+import { statusLine } from '../../status-line.ts';
+import { orInterrupted } from '../snapshot/source.ts';
+
+export const walDirFlag = string('', 'directory of the write-ahead log, if it is not in the data directory');
+
+export const realFiles: RescueDependencies = {
+  files: nodeFiles,
+  lock: (path, timeoutMs, signal) => lockFile(path, 'shared', timeoutMs, signal),
+};
+
+/** Runs `work` on the real files, with progress on a terminal, until it ends or is interrupted. */
+export async function withProgress<T>(io: Io, work: (dependencies: RescueDependencies) => Promise<T>): Promise<T> {
+  const signal = io.interrupts();
+  const line = statusLine(io);
+  const onProgress = (phase: string, done: number, total: number): void =>
+    line.show(`${phase} ${Math.floor((100 * done) / Math.max(done, total, 1))}%`);
+  try {
+    return await orInterrupted(signal, () => work({ ...realFiles, signal, onProgress }));
+  } finally {
+    line.clear();
+  }
+}

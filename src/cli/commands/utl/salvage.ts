@@ -1,0 +1,62 @@
+import { realpathSync } from 'node:fs';
+import { defineCommand } from '../../command.ts';
+import { badArgs } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { bool, int64, string } from '../../flags/index.ts';
+import { salvageReport } from '../../printers/rescue.ts';
+import { only } from '../arguments.ts';
+import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
+import { walDirFlag, withProgress } from './rescue.ts';
+
+const flags = {
+  output: string('', 'snapshot file to create (required)'),
+  walDir: walDirFlag,
+  base: string('', 'older snapshot of the same cluster, to which the log is applied'),
+  toRev: int64(0n, 'stop at this revision'),
+  allEntries: bool(false, 'also apply entries that follow a gap in the log or are not known to be committed'),
+  disableAuth: bool(false, 'turn authentication off in the snapshot'),
+  ...lockFlags,
+} as const;
+
+const EXIT_CODES = { exact: ExitCode.Success, unverified: ExitCode.Unverified, doubtful: ExitCode.Doubtful };
+
+export const command = defineCommand({
+  usage: '<data-dir|filename> --output <filename> [options]',
+  long: `Recover a snapshot from a damaged data directory, database or snapshot. Never writes to the source.
+
+Exit codes: 0, the result is exact; 6, it is complete, but no checksum covers its values;
+7, it is doubtful, and the report names the keys or revisions; 1, it failed.`,
+  examples: [
+    'etcdutl salvage /var/lib/etcd --output salvaged.db',
+    'etcdutl salvage /var/lib/etcd --base last-night.db --to-rev 81233 --output salvaged.db',
+  ],
+  flags,
+  offline: true,
+  prints: () => ['report'],
+  options({ output, walDir, base, toRev, allEntries, disableAuth, timeout }, invocation) {
+    const source = only(invocation, 'salvage requires exactly one data directory or file');
+    if (output === '') throw badArgs('salvage requires --output');
+    if ([source, output, base].includes('-')) throw badArgs('salvage needs files: it cannot use stdin or stdout');
+    if (invocation.given.has('toRev') && toRev < 2n)
+      throw badArgs('--to-rev must be at least 2, the revision of the first write');
+    return {
+      source,
+      output,
+      walDir: walDir || undefined,
+      base: base || undefined,
+      toRevision: toRev || undefined,
+      allEntries,
+      disableAuth,
+      lockTimeoutMs: lockTimeoutMs(timeout),
+    };
+  },
+  async run(context, options) {
+    const { salvage } = await import('../../../rescue/index.ts');
+    const result = await withProgress(context.io, (dependencies) =>
+      salvage({ ...dependencies, realPath: realpathSync.native }, options),
+    );
+    context.print.report(salvageReport(result));
+    for (const warning of result.warnings) context.note(`Warning: ${warning}`);
+    return EXIT_CODES[result.verdict];
+  },
+});

@@ -1,0 +1,51 @@
+import { defineCommand } from '../../command.ts';
+import { badArgs, CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { bool, string, uint64 } from '../../flags/index.ts';
+import { entryReport } from '../../printers/rescue.ts';
+import { only } from '../arguments.ts';
+import { keyBytes, prefixKeys } from '../ranges.ts';
+import { realFiles, walDirFlag } from './rescue.ts';
+
+const flags = {
+  walDir: walDirFlag,
+  key: string('', 'list only the entries that write, delete or compare this key'),
+  prefix: bool(false, 'treat --key as a prefix'),
+  fromIndex: uint64(0n, 'first index to list'),
+  toIndex: uint64(0n, 'last index to list (0: the end of the log)'),
+} as const;
+
+export const command = defineCommand({
+  usage: '<data-dir> [options]',
+  long: `List the decoded entries of a member's write-ahead log, with passwords and tokens masked.
+Entries are requests: one that is listed may have been rejected. The exit code is 1 if the log is damaged.`,
+  examples: [
+    'etcdutl wal /var/lib/etcd --key /app/ --prefix',
+    'etcdutl wal /var/lib/etcd --from-index 1200 --to-index 1300 -w json',
+  ],
+  flags,
+  offline: true,
+  prints: () => ['report'],
+  options({ walDir, key, prefix, fromIndex, toIndex }, invocation) {
+    const dataDir = only(invocation, 'wal requires exactly one data directory');
+    const hasKey = invocation.given.has('key');
+    if (prefix && !hasKey) throw badArgs('--prefix requires --key');
+    if (toIndex > 0n && toIndex < fromIndex) throw badArgs('--to-index must not be less than --from-index');
+    const keys = prefix ? prefixKeys(keyBytes(key)) : { key: keyBytes(key) };
+    return {
+      dataDir,
+      walDir: walDir || undefined,
+      fromIndex,
+      toIndex: toIndex || undefined,
+      keys: hasKey ? keys : undefined,
+    };
+  },
+  async run({ print }, options) {
+    const { listEntries } = await import('../../../rescue/index.ts');
+    const damages = await listEntries(realFiles, options, (entry) => print.report(entryReport(entry)));
+    if (damages.length === 0) return;
+    throw new CliError(ExitCode.Error, 'the log is damaged, so entries may be missing', {
+      details: [...damages, 'hint: `etcdutl inspect` shows what to do'],
+    });
+  },
+});

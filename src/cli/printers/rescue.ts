@@ -1,0 +1,135 @@
+/** The reports of `etcdutl inspect`, `wal` and `salvage`. */
+import { maxInt64, printable, quote } from '../../base/index.ts';
+import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../rescue/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget } from '../../wire/index.ts';
+import type { Report } from './printer.ts';
+import { isZero, type Shape, Struct } from './shapes/struct.ts';
+
+/** Text shows this many keys or ranges of a doubt, and this many bytes of a value. json and yaml show everything. */
+const MAX_LISTED = 20;
+const MAX_VALUE_BYTES = 64;
+
+const struct = (fields: Readonly<Record<string, Shape | undefined>>): Struct =>
+  new Struct(Object.entries(fields).map(([name, value]) => [name, value ?? null]));
+
+const STARTS = { yes: 'etcd will start', no: 'etcd will not start', unsafe: 'etcd may fail, or start with wrong data' };
+
+export const inspectionReport = ({ members, furthest }: Inspections): Report => ({
+  lines: () => [
+    ...members.flatMap(inspectionLines),
+    ...(members.length > 1
+      ? [`furthest: ${furthest.map((path) => printable(path)).join(', ') || 'unknown, because the cluster IDs differ'}`]
+      : []),
+    "not checked: etcd's flags, the other members, and values that the log does not have (pages have no checksums)",
+  ],
+  shape: () => struct({ members: members.map(inspectionShape), furthest }),
+});
+
+function inspectionLines({
+  dataDir,
+  starts,
+  memberId,
+  clusterId,
+  name,
+  database,
+  log,
+  term,
+  findings,
+  nextSteps,
+}: Inspection): string[] {
+  const details = [
+    memberId !== undefined &&
+      `member: ${memberId.toString(16)}${name ? ` (${printable(name)})` : ''} of cluster ${clusterId?.toString(16)}`,
+    database && `database: revision ${database.revision}, index ${database.index}`,
+    log && `log: entries ${log.firstIndex} to ${log.lastIndex}, committed ${log.commit}, term ${term}`,
+    ...findings.map(({ severity, part, message }) => `${severity}: ${part}: ${printable(message)}`),
+    ...nextSteps.map((step) => `next: ${printable(step)}`),
+  ];
+  return [`${printable(dataDir)}: ${STARTS[starts]}`, ...details.flatMap((line) => (line ? `  ${line}` : []))];
+}
+
+const inspectionShape = (member: Inspection): Shape =>
+  struct({
+    ...member,
+    memberId: member.memberId?.toString(16),
+    clusterId: member.clusterId?.toString(16),
+    database: member.database && struct(member.database),
+    log: member.log && struct(member.log),
+  });
+
+const VERDICTS = {
+  exact: 'all data comes from files with correct checksums',
+  unverified: 'nothing is missing, but data comes from database pages, which have no checksums',
+  doubtful: 'the snapshot may differ from what the member had',
+};
+
+export const salvageReport = (result: Salvaged): Report => ({
+  lines: () => [
+    `${result.verdict}: ${VERDICTS[result.verdict]}`,
+    `snapshot: ${printable(result.output)}, revision ${result.revision}, index ${result.index}`,
+    `from: ${result.database === undefined ? '' : `${printable(result.database)} and `}${result.replayedEntries} log entries`,
+    `keys: ${result.keys}, leases: ${result.leases}, users: ${result.users}, roles: ${result.roles}, members: ${result.members}`,
+    `authentication: ${result.isAuthEnabled ? 'on' : 'off'}`,
+    ...result.doubts.flatMap(doubtLines),
+  ],
+  shape() {
+    const { isAuthEnabled, doubts, ...rest } = result;
+    return struct({ ...rest, authEnabled: isAuthEnabled, doubts: doubts.map(doubtShape) });
+  },
+});
+
+const list = <Item>(items: readonly Item[], text: (item: Item) => string): string[] => [
+  ...items.slice(0, MAX_LISTED).map((item) => `  ${text(item)}`),
+  ...(items.length > MAX_LISTED ? [`  and ${items.length - MAX_LISTED} more (-w json lists all)`] : []),
+];
+
+function doubtLines({ message, keys = [], revisions = [] }: Doubt): string[] {
+  return [
+    `doubt: ${printable(message)}`,
+    ...list(revisions, ({ from, to }) => `revisions ${from} ${to === maxInt64 ? 'and later' : `to ${to}`}`),
+    ...list(keys, (key) => `key ${printable(key)}`),
+  ];
+}
+
+const doubtShape = ({ kind, message, keys = [], revisions = [] }: Doubt): Shape =>
+  struct({
+    kind,
+    message,
+    keys,
+    revisions: revisions.map(({ from, to }) => struct({ from, to: to === maxInt64 ? null : to })),
+  });
+
+export const entryReport = ({ index, term, isCommitted, kind, user, content }: ListedEntry): Report => ({
+  lines: () => [
+    [
+      `${index}`,
+      `term=${term}`,
+      !isCommitted && 'uncommitted',
+      user && `user=${quote(user)}`,
+      kind,
+      fieldsText(content),
+    ]
+      .filter(Boolean)
+      .join(' '),
+  ],
+  shape: () => struct({ index, term, committed: isCommitted, user, kind, request: content }),
+});
+
+const ENUMS: Readonly<Record<string, object>> = { result: Compare_CompareResult, target: Compare_CompareTarget };
+
+function fieldsText(message: object): string {
+  const fields: [string, unknown][] = Object.entries(message);
+  // In a comparison, zeros have a meaning.
+  const isShown = (value: unknown): boolean => !isZero(value) || ('target' in message && (value === 0 || value === 0n));
+  return fields.flatMap(([name, value]) => (isShown(value) ? `${name}=${fieldText(name, value)}` : [])).join(' ');
+}
+
+function fieldText(name: string, value: unknown): string {
+  if (value instanceof Uint8Array && name === 'value' && value.length > MAX_VALUE_BYTES)
+    return `${quote(value.subarray(0, MAX_VALUE_BYTES))}...(${value.length} bytes)`;
+  if (value instanceof Uint8Array || typeof value === 'string') return quote(value);
+  if (Array.isArray(value)) return `[${value.map((item) => fieldText(name, item)).join(' ')}]`;
+  if (typeof value === 'object' && value !== null) return `{${fieldsText(value)}}`;
+  if (typeof value === 'bigint' && /^lease$|ID$/.test(name)) return value.toString(16);
+  return Object.entries(ENUMS[name] ?? {}).find(([, number]) => number === value)?.[0] ?? String(value);
+}

@@ -1,0 +1,151 @@
+import { assert } from '../base/index.ts';
+import type { PageSource } from '../bbolt/index.ts';
+import { KeyIndex } from '../mvcc/index.ts';
+import { KeyValueReader, type RevisionKey } from '../schema/index.ts';
+
+/** The number of a record in `Records`. A history is a list of rows in the order of their revisions. */
+export type Row = number;
+
+/** Where the bytes of records are. */
+export type ByteSource = Pick<PageSource, 'read'>;
+
+export const Flag = {
+  TOMBSTONE: 1,
+  LEASED: 2,
+  /** Not reachable from the root page, so a compaction may have removed it. */
+  UNLINKED: 4,
+  /** The previous row is the previous element of the same page. */
+  ADJACENT: 8,
+  /** The value contains a disk sector of zeros. */
+  ZEROED: 16,
+} as const;
+
+const Field = { MAIN: 0, POSITION: 8, SUB: 16, KEY: 20, LENGTH: 24, SOURCE: 28, FLAGS: 30 } as const;
+const ROW_BYTES = 32;
+const CHUNK_ROWS = 8192;
+
+/** The revision, key and position of the records of the bucket `key` in all inputs, in 32 bytes each. */
+export class Records {
+  readonly #chunks: DataView[] = [];
+  readonly #sources: ByteSource[] = [];
+  readonly #keys = new KeyIndex();
+  readonly #reader = new KeyValueReader();
+  #buffer = Buffer.alloc(0);
+  #count = 0;
+  /** Key ids are at least 1 and below this. */
+  keyLimit = 1;
+
+  add(revision: RevisionKey, record: KeyValueReader, source: ByteSource, position: number, length: number): Row {
+    const row = this.#count++;
+    if (row % CHUNK_ROWS === 0) this.#chunks.push(new DataView(new ArrayBuffer(CHUNK_ROWS * ROW_BYTES)));
+    if (!this.#sources.includes(source)) this.#sources.push(source);
+    const chunk = this.#chunk(row);
+    chunk.setUint32(at(row, Field.MAIN), revision.mainHigh);
+    chunk.setUint32(at(row, Field.MAIN) + 4, revision.mainLow);
+    chunk.setUint32(at(row, Field.SUB), revision.subLow);
+    chunk.setUint32(at(row, Field.KEY), this.idOf(record.key));
+    chunk.setFloat64(at(row, Field.POSITION), position);
+    chunk.setUint32(at(row, Field.LENGTH), length);
+    chunk.setUint16(at(row, Field.SOURCE), this.#sources.indexOf(source));
+    this.mark(row, (revision.isTombstone ? Flag.TOMBSTONE : 0) | (record.hasLease ? Flag.LEASED : 0));
+    return row;
+  }
+
+  /** Returns the id of a key, and assigns one to a new key. */
+  idOf(key: Uint8Array): number {
+    const known = this.#keys.get(key);
+    if (known !== 0) return known;
+    this.#keys.set(key, this.keyLimit);
+    return this.keyLimit++;
+  }
+
+  /** Visits the ids of the known keys in the range of a request. */
+  eachIdIn(key: Uint8Array, rangeEnd: Uint8Array, visit: (id: number) => void): void {
+    if (rangeEnd.length === 0) return visit(this.idOf(key));
+    this.#keys.scan(key, rangeEnd.length === 1 && rangeEnd[0] === 0 ? undefined : rangeEnd, (id) => {
+      visit(id);
+      return true;
+    });
+  }
+
+  main(row: Row): bigint {
+    return this.#chunk(row).getBigInt64(at(row, Field.MAIN));
+  }
+
+  sub(row: Row): number {
+    return this.#chunk(row).getUint32(at(row, Field.SUB));
+  }
+
+  keyId(row: Row): number {
+    return this.#chunk(row).getUint32(at(row, Field.KEY));
+  }
+
+  is(row: Row, flag: number): boolean {
+    return (this.#chunk(row).getUint8(at(row, Field.FLAGS)) & flag) !== 0;
+  }
+
+  mark(row: Row, flags: number): void {
+    const chunk = this.#chunk(row);
+    chunk.setUint8(at(row, Field.FLAGS), chunk.getUint8(at(row, Field.FLAGS)) | flags);
+  }
+
+  /** Orders rows by revision. */
+  compare(a: Row, b: Row): number {
+    return Number(this.main(a) - this.main(b)) || this.sub(a) - this.sub(b);
+  }
+
+  /** The encoded record, valid until the next read. */
+  bytes(row: Row): Buffer {
+    const chunk = this.#chunk(row);
+    const length = chunk.getUint32(at(row, Field.LENGTH));
+    if (length > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(2 * length);
+    const source = this.#sources[chunk.getUint16(at(row, Field.SOURCE))];
+    assert(source !== undefined, 'a record has no source');
+    source.read(chunk.getFloat64(at(row, Field.POSITION)), this.#buffer, 0, length);
+    return this.#buffer.subarray(0, length);
+  }
+
+  /** The decoded record, valid until the next read. */
+  read(row: Row): KeyValueReader {
+    const bytes = this.bytes(row);
+    this.#reader.read(bytes, 0, bytes.length);
+    return this.#reader;
+  }
+
+  key(row: Row): Uint8Array {
+    return Buffer.from(this.read(row).key);
+  }
+
+  /** The last row of each key in a history. */
+  latest(history: readonly Row[]): Row[] {
+    const last = new Uint32Array(this.keyLimit);
+    for (const row of history) last[this.keyId(row)] = row;
+    return history.filter((row) => last[this.keyId(row)] === row);
+  }
+
+  /** The rows of the keys that exist at the end of a history. */
+  live(history: readonly Row[]): Row[] {
+    // `snapshot restore --bump-revision` writes a record without a key.
+    const noKey = this.#keys.get(new Uint8Array(0));
+    return this.latest(history).filter((row) => !this.is(row, Flag.TOMBSTONE) && this.keyId(row) !== noKey);
+  }
+
+  /** The part of a history up to and including a revision. */
+  upTo(history: readonly Row[], revision: bigint): Row[] {
+    return history.slice(0, history.findLastIndex((row) => this.main(row) <= revision) + 1);
+  }
+
+  /** The revision of the last record; 1, as in a new store, if there is none. */
+  revisionOf(history: readonly Row[]): bigint {
+    const last = history.at(-1);
+    return last === undefined ? 1n : this.main(last);
+  }
+
+  #chunk(row: Row): DataView {
+    const chunk = this.#chunks[Math.floor(row / CHUNK_ROWS)];
+    assert(chunk !== undefined, 'unknown record');
+    return chunk;
+  }
+}
+
+const at = (row: Row, field: number): number => (row % CHUNK_ROWS) * ROW_BYTES + field;

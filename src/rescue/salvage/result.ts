@@ -1,0 +1,66 @@
+import type { RevisionRange } from '../ranges.ts';
+
+export interface SalvageOptions {
+  /** A data directory, a database or a snapshot. */
+  readonly source: string;
+  readonly output: string;
+  readonly walDir?: string | undefined;
+  /** An older snapshot of the same cluster. */
+  readonly base?: string | undefined;
+  readonly toRevision?: bigint | undefined;
+  /** Also applies entries that follow a gap or are not known to be committed. */
+  readonly allEntries?: boolean;
+  readonly disableAuth?: boolean;
+  readonly lockTimeoutMs: number;
+  /** For the passwords that etcd 3.4 logs as plain text. The default is etcd's. */
+  readonly bcryptCost?: number;
+}
+
+/** A way in which the result may differ from what the member had. */
+export interface Doubt {
+  readonly kind:
+    | 'auth'
+    | 'base'
+    | 'bucket'
+    | 'digest'
+    | 'entries'
+    | 'lease'
+    | 'log'
+    | 'mismatch'
+    | 'revisions'
+    | 'root'
+    | 'unlinked'
+    | 'value';
+  readonly message: string;
+  readonly keys?: readonly Uint8Array[];
+  readonly revisions?: readonly RevisionRange[];
+}
+
+export interface Salvaged {
+  /**
+   * - `exact`: everything comes from data with a correct checksum, and nothing is missing
+   * - `unverified`: nothing is known to be wrong, but data comes from database pages, which have no checksums
+   * - `doubtful`: see `doubts`
+   */
+  readonly verdict: 'exact' | 'unverified' | 'doubtful';
+  readonly output: string;
+  /** The database that the entries were applied to; undefined if the log alone was enough. */
+  readonly database: string | undefined;
+  readonly replayedEntries: number;
+  readonly index: bigint;
+  readonly revision: bigint;
+  readonly compactRevision: bigint;
+  readonly keys: number;
+  readonly leases: number;
+  readonly users: number;
+  readonly roles: number;
+  readonly members: number;
+  readonly isAuthEnabled: boolean;
+  readonly doubts: readonly Doubt[];
+  /** What to know before restoring, even if the result is exact. */
+  readonly warnings: readonly string[];
+}
+
+/** No doubt if there are no keys. */
+export const doubtAbout = (keys: readonly Uint8Array[], kind: Doubt['kind'], message: string): Doubt[] =>
+  keys.length > 0 ? [{ kind, message, keys }] : [];

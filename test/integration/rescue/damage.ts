@@ -1,0 +1,82 @@
+/** Seeded damage to a data directory. */
+import type { Random } from '../../support/random.ts';
+import { DB, FREE_LOG_BYTES, type History, type Tree, WAL } from './history.ts';
+
+export const PAGE = 4096;
+
+/** Changes the copy of a file. Returns its new content; undefined removes it. */
+type Damage = (bytes: Buffer, random: Random, history: History) => Buffer | undefined;
+
+const allPages = (bytes: Buffer): number[] => Array.from({ length: Math.floor(bytes.length / PAGE) }, (_, id) => id);
+const pagesOfType = (bytes: Buffer, flags: number): number[] =>
+  allPages(bytes).filter((id) => bytes.readUInt32LE(id * PAGE) === id && bytes.readUInt16LE(id * PAGE + 8) === flags);
+
+function destroy(select: (bytes: Buffer, random: Random) => number[]): Damage {
+  return (bytes, random) => {
+    for (const id of select(bytes, random)) {
+      const isZeroed = random.below(2) === 0;
+      for (let at = id * PAGE; at < (id + 1) * PAGE; at++) bytes[at] = isZeroed ? 0 : random.below(256);
+    }
+    return bytes;
+  };
+}
+
+function flip(bytes: Buffer, random: Random, at: number): Buffer {
+  bytes[at]! ^= 1 << random.below(8);
+  return bytes;
+}
+
+const rootOf = (bytes: Buffer): number =>
+  bytes.readUInt32LE((bytes.readUInt32LE(64) > bytes.readUInt32LE(PAGE + 64) ? 0 : PAGE) + 32);
+
+export const DATABASE_DAMAGES = {
+  none: (bytes) => bytes,
+  'one meta page': destroy((_, random) => [random.below(2)]),
+  'both meta pages': destroy(() => [0, 1]),
+  'root page': destroy((bytes) => [rootOf(bytes)]),
+  'branch pages': destroy((bytes) => pagesOfType(bytes, 1)),
+  'leaf page': destroy((bytes, random) => [random.pick(pagesOfType(bytes, 2))]),
+  'overflow page': destroy((bytes, random) => [
+    random.pick(pagesOfType(bytes, 2).filter((id) => bytes.readUInt32LE(id * PAGE + 12) > 0)) + 1,
+  ]),
+  'random pages': destroy((bytes, random) => allPages(bytes).filter(() => random.below(15) === 0)),
+  'bit anywhere': (bytes, random) => flip(bytes, random, random.below(bytes.length)),
+  'bit in a page header': (bytes, random) =>
+    flip(bytes, random, random.pick(pagesOfType(bytes, 1 + random.below(2))) * PAGE + random.below(64)),
+  'bit in the root page': (bytes, random) => flip(bytes, random, rootOf(bytes) * PAGE + random.below(1500)),
+  cut: (bytes, random) => bytes.subarray(0, Math.floor(bytes.length * (0.5 + random.next() / 2))),
+  stale: (bytes, _, { staleDatabase, isRestored }) => (isRestored ? bytes : staleDatabase),
+  missing: () => undefined,
+} satisfies Record<string, Damage>;
+
+export const destroyFreelist = destroy((bytes) => pagesOfType(bytes, 0x10));
+
+const used = (log: Buffer): number => log.length - FREE_LOG_BYTES;
+
+export const LOG_DAMAGES = {
+  none: (bytes) => bytes,
+  missing: () => undefined,
+  torn(bytes, random) {
+    // Zeros from the start of a record on are the normal end of a log, so this keeps the record's length.
+    const limit = used(bytes) - 100 - random.below(20_000);
+    let at = 0;
+    for (let next = 0; next < limit; next += 8 + Math.ceil(bytes.readUInt32LE(next) / 8) * 8) at = next;
+    return bytes.fill(0, at + 8);
+  },
+  cut: (bytes, random) => bytes.subarray(0, random.below(used(bytes))),
+  bit: (bytes, random) => flip(bytes, random, random.below(used(bytes))),
+  'early sector': (bytes, random) => bytes.fill(0, 1024, 1024 + 512 * (1 + random.below(20))),
+} satisfies Record<string, Damage>;
+
+export function damaged(history: History, random: Random, database: Damage, log: Damage): Tree {
+  const tree = new Map(history.tree);
+  for (const [path, damage] of [
+    [DB, database],
+    [WAL, log],
+  ] as const) {
+    const bytes = damage(Buffer.from(tree.get(path)!), random, history);
+    if (bytes) tree.set(path, bytes);
+    else tree.delete(path);
+  }
+  return tree;
+}

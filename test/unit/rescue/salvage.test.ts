@@ -1,0 +1,160 @@
+import { describe, expect, it } from 'vitest';
+import { FileError } from '../../../src/base/index.ts';
+import { Input } from '../../../src/rescue/input.ts';
+import { MemoryFiles } from '../../support/memory-files.ts';
+import { corrupt, DB, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+
+const abc = (): Log => new Log().add(put('a'), put('b'), put('c')).commit();
+const output = (files: MemoryFiles): string => Buffer.from(files.bytes('/out.db')).toString('latin1');
+
+async function withDatabase(log: Log, applied = log): Promise<MemoryFiles> {
+  const files = log.files();
+  files.put(DB, await applied.database());
+  return files;
+}
+
+describe('the output of salvage', () => {
+  it('is durable', async () => {
+    const files = abc().files();
+    await run(files);
+    expect(output(files.crash())).toBe(output(files));
+    expect(files.list('/')).toEqual(['data', 'out.db']);
+  });
+
+  it.each(['/data/out.db', '/link/out.db'])('is not written into the source (%s)', async (path) => {
+    const files = abc().files();
+    files.makeDirectories('/link');
+    await expect(run(files, { output: path })).rejects.toMatchObject({ reason: 'in-source' });
+  });
+
+  it('does not replace a file, even one that appears meanwhile', async () => {
+    const files = abc().files();
+    files.fault = (operation) => void (operation === 'write' && files.put('/out.db', Buffer.from('other')));
+    await expect(run(files)).rejects.toMatchObject({ reason: 'exists' });
+    expect([output(files), files.list('/')]).toEqual(['other', ['data', 'out.db']]);
+  });
+
+  it('is removed when the disk is full', async () => {
+    const files = abc().files();
+    files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+    await expect(run(files)).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect(files.list('/')).toEqual(['data']);
+  });
+});
+
+describe('the verdict of salvage', () => {
+  it('is not exact for a database alone, and the log repairs a changed value', async () => {
+    const files = await withDatabase(abc());
+    corrupt(files, DB, 'value of b');
+    expect(await run(files, { source: DB, output: '/alone.db' })).toMatchObject({ verdict: 'unverified', keys: 3 });
+    expect(await run(files)).toMatchObject({ verdict: 'exact', database: undefined });
+    expect(output(files)).toContain('value of b');
+  });
+
+  it('names a value that differs from a partial log', async () => {
+    const files = await withDatabase(abc());
+    corrupt(files, WAL, 'value of a');
+    corrupt(files, DB, 'value of c');
+    expect((await run(files)).doubts).toMatchObject([{ kind: 'value', keys: [Buffer.from('c')] }]);
+  });
+
+  it('is doubtful if the log was started on a copied database', async () => {
+    const log = new Log().add(put('c'), { range: {} }, { range: {} }).commit();
+    expect(await run(await withDatabase(log, abc()))).toMatchObject({ verdict: 'doubtful', database: DB, keys: 3 });
+  });
+
+  it('is doubtful if the last segment is missing', async () => {
+    const files = new MemoryFiles();
+    files.put(WAL, abc().bytes().subarray(0, -64));
+    expect((await run(files)).doubts).toMatchObject([{ kind: 'log', revisions: [{ from: 5n }] }]);
+  });
+
+  it('is doubtful after an entry of an unknown kind', async () => {
+    expect((await run(abc().add({}).files())).doubts).toMatchObject([{ kind: 'entries' }]);
+  });
+});
+
+describe('the entries that salvage applies', () => {
+  it('include uncommitted ones only for the only voter, or with allEntries', async () => {
+    expect(await run(new Log().add(put('a')).files())).toMatchObject({ verdict: 'exact', keys: 1 });
+    const log = new Log({ members: 3n }).add(put('a'));
+    expect(await run(log.files())).toMatchObject({ keys: 0, members: 3, doubts: [{ keys: [Buffer.from('a')] }] });
+    expect(await run(log.files(), { allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 1 });
+  });
+
+  it.each([false, true])('exclude those that a later leader replaced (replacement lost: %s)', async (isLost) => {
+    const log = new Log({ members: 3n }).add(put('old'));
+    log.index--;
+    log.term++;
+    const files = log.add(put('new'), put('next'), put('last')).commit().files();
+    if (isLost) corrupt(files, WAL, 'value of new');
+    expect((await run(files)).verdict).toBe(isLost ? 'doubtful' : 'exact');
+    expect(output(files)).not.toContain('value of old');
+  });
+
+  it('end at a gap, unless allEntries is set', async () => {
+    const files = abc().files();
+    corrupt(files, WAL, 'value of b');
+    expect(await run(files)).toMatchObject({ keys: 1, doubts: [{ kind: 'entries', keys: [Buffer.from('c')] }] });
+    expect(await run(files, { output: '/all.db', allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 2 });
+  });
+
+  it('rebuild a lost page although the start of the log is lost too', async () => {
+    const files = await withDatabase(new Log().add(...Array.from({ length: 300 }, (_, i) => put(`key${i}`))).commit());
+    corrupt(files, WAL, 'value of key0');
+    files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 4 * 4096, 5 * 4096));
+    expect((await run(files, { source: DB, output: '/alone.db' })).keys).toBeLessThan(300);
+    expect(await run(files)).toMatchObject({ verdict: 'doubtful', keys: 300, revision: 301n, compactRevision: 0n });
+  });
+
+  it('must reach the requested revision', async () => {
+    await expect(run(abc().files(), { toRevision: 5n })).rejects.toThrow('the data ends at revision 4');
+  });
+});
+
+describe('authentication after salvage', () => {
+  const secured = (): Log =>
+    abc()
+      .add(...ENABLE_AUTH)
+      .commit();
+
+  it('is off with a warning before the entry that turns it on', async () => {
+    const { warnings } = await run(secured().files(), { toRevision: 3n });
+    expect(warnings).toEqual(['authentication is OFF in the result: an entry that was not applied turns it on']);
+  });
+
+  it('stays on if the setting is lost', async () => {
+    const files = await withDatabase(secured());
+    corrupt(files, DB, 'authEnabled');
+    expect(await run(files, { source: DB })).toMatchObject({ verdict: 'doubtful', isAuthEnabled: true });
+  });
+
+  it('is turned off only on request if root is lost', async () => {
+    const files = await withDatabase(secured());
+    corrupt(files, DB, 'root');
+    await expect(run(files, { source: DB })).rejects.toMatchObject({ reason: 'auth' });
+    const warnings = ['authentication is OFF in the result: --disable-auth was given'];
+    expect(await run(files, { source: DB, disableAuth: true })).toMatchObject({
+      isAuthEnabled: false,
+      keys: 3,
+      warnings,
+    });
+  });
+});
+
+it('reads around a block that the disk cannot read', () => {
+  const files = new MemoryFiles();
+  files.put('/f', Buffer.alloc(3 * 4096, 1));
+  const file = files.open('/f', 'read');
+  const readAt = file.readAt.bind(file);
+  file.readAt = (into, position) => {
+    if (position < 8192 && position + into.length > 4096)
+      throw new FileError('read', '/f', 'EIO', 'input/output error');
+    return readAt(into, position);
+  };
+  const input = new Input(file);
+  const bytes = Buffer.alloc(3 * 4096);
+  input.cache.read(0, bytes, 0, bytes.length);
+  expect([bytes[4095], bytes[4096], bytes[8191], bytes[8192]]).toEqual([1, 0, 0, 1]);
+  expect([input.has(0, 4096), input.has(0, 4097), input.has(8192, 12_289)]).toEqual([true, false, false]);
+});
