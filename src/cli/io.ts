@@ -4,6 +4,8 @@
  */
 export interface Output {
   write(chunk: string | Uint8Array): void;
+  /** Writes without blocking the process, one call at a time. Only set for a pipe, a socket or a terminal. */
+  readonly writeAsync?: ((bytes: Uint8Array) => Promise<void>) | undefined;
   readonly isTty: boolean;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;

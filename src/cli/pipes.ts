@@ -10,7 +10,7 @@ export function pipeAt(path: string): AsyncIterable<Uint8Array> | undefined {
   return nodeFiles.stat(path)?.kind === 'other' ? chunksOf(path) : undefined;
 }
 
-async function* chunksOf(path: string): AsyncGenerator<Uint8Array, undefined> {
+export async function* chunksOf(path: string): AsyncGenerator<Uint8Array, undefined> {
   try {
     const chunks: AsyncIterable<Uint8Array> = createReadStream(path);
     yield* chunks;

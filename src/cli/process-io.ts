@@ -1,4 +1,4 @@
-import { fstatSync, writeSync } from 'node:fs';
+import { fstatSync, write, writeSync } from 'node:fs';
 import process from 'node:process';
 import { builtins, fileError } from '../base/index.ts';
 import { interruptExitCodes } from './exit-codes.ts';
@@ -56,6 +56,9 @@ function descriptorOutput(descriptor: 1 | 2): Output {
       if (!this.isTty) return undefined;
       return (descriptor === 1 ? process.stdout : process.stderr).columns || columnsIfUnknown;
     },
+    get writeAsync() {
+      return this.isTty || isPipe(descriptor) ? (bytes: Uint8Array) => writeAllAsync(descriptor, bytes) : undefined;
+    },
     write(chunk) {
       writeAll(descriptor, typeof chunk === 'string' ? Buffer.from(chunk) : chunk);
     },
@@ -68,12 +71,41 @@ function writeAll(descriptor: number, bytes: Uint8Array): void {
     try {
       offset += writeSync(descriptor, bytes, offset);
     } catch (error) {
-      const code = error instanceof Error && 'code' in error ? error.code : undefined;
-      if (code === 'EPIPE') process.exit(pipeClosedExitCode);
-      if (code === 'EBADF') return; // the descriptor was already closed at start, so there is nowhere to write
-      if (code !== 'EAGAIN') throw fileError('write', descriptor === 1 ? '/dev/stdout' : '/dev/stderr', error);
-      waitBriefly(); // a non-blocking pipe with a slow reader
+      if (!mayRetryWrite(descriptor, error)) return;
+      waitBriefly();
     }
+  }
+}
+
+async function writeAllAsync(descriptor: number, bytes: Uint8Array): Promise<void> {
+  const writeFrom = (offset: number): Promise<number> =>
+    new Promise((resolve, reject) => {
+      write(descriptor, bytes.subarray(offset), (error, written) => (error ? reject(error) : resolve(written)));
+    });
+  for (let offset = 0; offset < bytes.length; ) {
+    try {
+      offset += await writeFrom(offset);
+    } catch (error) {
+      if (!mayRetryWrite(descriptor, error)) return;
+      await new Promise((resolve) => setTimeout(resolve, 1));
+    }
+  }
+}
+
+function mayRetryWrite(descriptor: number, error: unknown): boolean {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  if (code === 'EPIPE') process.exit(pipeClosedExitCode);
+  if (code === 'EBADF') return false; // the descriptor was already closed at start, so there is nowhere to write
+  if (code === 'EAGAIN') return true; // a non-blocking pipe with a slow reader
+  throw fileError('write', descriptor === 1 ? '/dev/stdout' : '/dev/stderr', error);
+}
+
+function isPipe(descriptor: number): boolean {
+  try {
+    const stats = fstatSync(descriptor);
+    return !stats.isFile() && !stats.isCharacterDevice();
+  } catch {
+    return false; // the descriptor is closed
   }
 }
 

@@ -9,16 +9,18 @@
  * - The first page has few keys. The following ones are sized by the bytes of the page before, so that a page has about
  *   1 MiB. A page that is larger than the client accepts (`maxReceiveBytes`) is requested again with fewer keys, so a
  *   client with a low `maxReceiveBytes` bounds the memory even if small values are followed by large ones.
+ * - The server's work is linear in the number of keys: see `RangeWindows`.
  * - Every page is a request with its own bounds, and may be answered by another member. If the request is serializable,
  *   use a client of one endpoint, because another member may not have reached the revision.
  * - A first answer that is there already can be continued with `pagesAfter`, in larger pages if asked for.
  * - If the history is compacted beyond the revision meanwhile, the iteration throws an error for which `isCompacted` is
  *   true. The keys of a later revision are then to be read from the start.
  */
-import { compareBytes, equalBytes, prefixEnd } from '../base/index.ts';
+import { equalBytes } from '../base/index.ts';
 import { StatusCode } from '../grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../wire/index.ts';
 import { ClientError } from './errors.ts';
+import { RangeWindows } from './range-windows.ts';
 
 /** Key-value pairs in ascending order of their keys: an array, or packed. */
 export interface PageOfKeys extends Iterable<KeyValue> {
@@ -60,14 +62,14 @@ export interface PageSize {
 }
 
 /** Few, because nothing is known of the sizes yet: etcd accepts values of up to 1.5 MiB unless set. */
-const firstKeys = 8;
+const FIRST_KEYS = 8;
 /** A server builds the whole page in memory, so `keys` also limits what a run of large values after small ones costs. */
-const usualSize: PageSize = { keys: 1000, bytes: 1024 * 1024 };
-const growth = 8;
-/** For every page, etcd counts all keys up to the end of the requested range. From this number on, that takes longest. */
-const manyKeys = 20_000n;
-/** Fewer keys do not tell how near the end of a shorter range would be. */
-const enoughKeys = 100;
+const usualSize: PageSize = { keys: 8000, bytes: 1024 * 1024 };
+const GROWTH = 8;
+/** Counting this many keys takes the server less time than a request. */
+const MIN_WINDOW_KEYS = 1000;
+/** For the last pages, a nearer range end saves less than a wrong estimate costs. */
+const LAST_PAGES = 4;
 
 /**
  * Reads the first page of a range. All further pages are read at the revision of the first.
@@ -79,7 +81,7 @@ export async function readPages<Kvs extends PageOfKeys = KeyValue[]>(
   size: PageSize = usualSize,
 ): Promise<KeyPages<Kvs>> {
   const { key = new Uint8Array(0), range_end = new Uint8Array(0) } = request;
-  const { response, limit } = await readPage(read, request, { key, range_end }, firstKeys);
+  const { response, limit } = await readPage(read, request, { key, range_end }, FIRST_KEYS);
   return pagesAfter(read, request, { response, limit }, size);
 }
 
@@ -98,7 +100,7 @@ export function pagesAfter<Kvs extends PageOfKeys = KeyValue[]>(
 }
 
 /** Yields the keys of the pages one by one. */
-export async function* eachKey(pages: AsyncIterable<readonly KeyValue[]>): AsyncGenerator<KeyValue, undefined> {
+export async function* eachKey(pages: AsyncIterable<Iterable<KeyValue>>): AsyncGenerator<KeyValue, undefined> {
   for await (const kvs of pages) yield* kvs;
 }
 
@@ -130,10 +132,24 @@ async function* followPages<Kvs extends PageOfKeys = KeyValue[]>(
   first: Page<Kvs>,
   size: PageSize,
 ): AsyncGenerator<Kvs, undefined, undefined> {
+  const windows = new RangeWindows(first.response.kvs.at(0)?.key ?? first.end, first.end);
+  let remaining = Number(first.response.count);
+  const readAfter = (previous: Page<Kvs>): Promise<Page<Kvs>> | undefined => {
+    const { kvs, more, count } = previous.response;
+    const last = kvs.at(-1);
+    const after = last && keyAfter(last.key);
+    if (!(more && after) && equalBytes(previous.end, first.end)) return undefined;
+    const key = more && after ? after : previous.end;
+    const limit = nextLimit(previous, size);
+    const wanted = Math.max(limit, MIN_WINDOW_KEYS);
+    remaining -= kvs.length;
+    windows.record(after, kvs.length, count);
+    const range_end = remaining <= LAST_PAGES * wanted ? first.end : windows.endFrom(key, wanted);
+    return readPage(read, request, { key, range_end }, limit);
+  };
   let page = first;
   for (;;) {
-    const range = nextRange(page, first.end);
-    const next = range && readPage(read, request, range, nextLimit(page, size));
+    const next = readAfter(page);
     // `await next` reports a failure. This handler prevents an unhandled rejection if the caller stops reading first.
     next?.catch(() => undefined);
     yield page.response.kvs;
@@ -143,13 +159,13 @@ async function* followPages<Kvs extends PageOfKeys = KeyValue[]>(
 }
 
 /** Requests a page, with fewer keys if the answer is too large for the client. */
-async function readPage<Kvs extends PageOfKeys>(
+export async function readPage<Kvs extends PageOfKeys>(
   read: ReadRange<Kvs>,
   request: PagesRequest,
   range: Range,
   limit: number,
 ): Promise<Page<Kvs>> {
-  for (let keys = limit; ; keys = Math.ceil(keys / growth)) {
+  for (let keys = limit; ; keys = Math.ceil(keys / GROWTH)) {
     try {
       const response = await read({ ...request, ...range, limit: BigInt(keys) });
       return { response, limit: keys, end: range.range_end };
@@ -165,31 +181,11 @@ export const isTooLarge = (error: unknown): boolean =>
   error.code === StatusCode.ResourceExhausted &&
   error.message.includes('message larger than max');
 
-/** Returns what to ask for after a page; undefined after the last one. */
-function nextRange({ response: { kvs, more, count }, end }: Page<PageOfKeys>, wholeEnd: Uint8Array): Range | undefined {
-  const last = kvs.at(-1);
-  const isWhole = equalBytes(end, wholeEnd);
-  if (!more || last === undefined) return isWhole ? undefined : { key: end, range_end: wholeEnd };
-  const first = kvs.length < enoughKeys || count < manyKeys || !isWhole ? undefined : kvs.at(0);
-  return { key: keyAfter(last.key), range_end: first === undefined ? end : nearEnd(first.key, last.key, wholeEnd) };
-}
-
-/** Returns the end of the keys that have almost the same beginning as all keys of a page: about ten pages. */
-function nearEnd(first: Uint8Array, last: Uint8Array, wholeEnd: Uint8Array): Uint8Array {
-  const shared = first.findIndex((byte, at) => byte !== last[at]);
-  const end = prefixEnd(last.subarray(0, Math.max(0, shared - 1)));
-  if (isOpen(end) || (!isOpen(wholeEnd) && compareBytes(end, wholeEnd) > 0)) return wholeEnd;
-  return end;
-}
-
-/** etcd reads a zero byte as "to the last key". */
-const isOpen = (end: Uint8Array): boolean => end.length === 1 && end[0] === 0;
-
 /** As many keys as fit into a page if they are as large as those of the last page. */
 function nextLimit({ response: { kvs }, limit }: Page<PageOfKeys>, size: PageSize): number {
   if (kvs.length === 0) return limit;
   const fitting = Math.floor((size.bytes * kvs.length) / Math.max(1, kvs.byteLength ?? sizeOf(kvs)));
-  return Math.max(1, Math.min(fitting, limit * growth, size.keys));
+  return Math.max(1, Math.min(fitting, limit * GROWTH, size.keys));
 }
 
 function sizeOf(kvs: PageOfKeys): number {
@@ -199,7 +195,7 @@ function sizeOf(kvs: PageOfKeys): number {
 }
 
 /** Returns the next key in byte order. */
-function keyAfter(key: Uint8Array): Uint8Array {
+export function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;

@@ -11,8 +11,10 @@ import { StatusCode } from '../../grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../wire/index.ts';
 import { type PackedRange, packedRange } from '../../wire/packed-range.ts';
 import type { Context } from '../context.ts';
+import type { Output } from '../io.ts';
 import type { GetPrintOptions } from '../printers/index.ts';
 import { type RangePrinter, rangePrinterFor } from '../printers/range/index.ts';
+import { withSpooledOutput } from '../spooled-output.ts';
 import type { PrintRange } from './values/print.ts';
 
 export interface RangeOutput {
@@ -37,8 +39,13 @@ export async function printPages(
   first: FirstPage | undefined,
 ): Promise<boolean> {
   const { format, hex } = context.settings;
-  const printer = plain && (await rangePrinterFor(format, { out: context.io.stdout, hex }, plain));
-  if (printer !== undefined) return printParts(context, client, request, printer, first);
+  const printAll = async (out: Output): Promise<boolean | undefined> => {
+    const printer = plain && (await rangePrinterFor(format, { out, hex }, plain));
+    return printer && printParts(context, client, request, printer, first);
+  };
+  // The output of one page fits into memory, so that a fast reader needs no file.
+  const found = await withSpooledOutput(context.io, printAll, 2 * pageSize.bytes);
+  if (found !== undefined) return found;
   const read = pageReader(context, client, ({ kv }) => kv.range);
   const range = first ? pagesAfter(read, request, first, pageSize) : await readPages(read, request, pageSize);
   const { header, count, pages } = range;
@@ -85,7 +92,7 @@ const pageReader =
       if (page.limit === 1n && isTooLarge(error)) {
         return methodOf(await context.client())(page, context.freshBounds());
       }
-      // While a pager or a slow pipe holds the output, the process waits for it, and the answer is taken too late.
+      // If the process was suspended with its pager, or waited for a disk, the answer is taken too late.
       if (isLate(error)) return methodOf(client)(page, context.freshBounds());
       throw error;
     }

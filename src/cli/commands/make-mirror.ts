@@ -11,7 +11,7 @@ import { type Rename, replacePrefix } from './make-mirror/rename.ts';
 import { at, failureAt, inDestinationFlags } from './make-mirror/sides.ts';
 import { Tally } from './make-mirror/tally.ts';
 import { transactions } from './make-mirror/updates.ts';
-import { forEachParallel } from './parallel.ts';
+import { forEachParallel } from '../../operations/keys/index.ts';
 import { keyBytes, keyRange, type KeyRange } from './ranges.ts';
 
 const flags = {

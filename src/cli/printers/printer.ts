@@ -20,7 +20,7 @@ import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints
 import type { ImportReport } from './import-report.ts';
 import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';
 import type { StatusColumn } from './status-columns.ts';
-import type { Usage } from './usage.ts';
+import type { Usage } from '../../operations/usage/index.ts';
 
 /**
  * Has one method per response. A format implements the methods that it supports. Other responses

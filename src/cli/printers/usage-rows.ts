@@ -1,7 +1,7 @@
 import { formatSize } from '../../base/index.ts';
 import type { Rows } from './rows.ts';
 import { keyText } from './stored.ts';
-import type { Usage, UsageRow } from './usage.ts';
+import type { Usage, UsageRow } from '../../operations/usage/index.ts';
 
 export function usageRows({ of, rows, total }: Usage, isHex: boolean): Rows {
   const all = total === undefined ? rows : [...rows, total];

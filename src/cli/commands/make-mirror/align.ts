@@ -2,7 +2,7 @@ import { compareBytes, equalBytes } from '../../../base/index.ts';
 import type { CallBounds, Client } from '../../../client/index.ts';
 import { eachKey, readPages } from '../../../client/pages.ts';
 import type { KeyValue } from '../../../wire/index.ts';
-import { forEachParallel } from '../parallel.ts';
+import { forEachParallel } from '../../../operations/keys/index.ts';
 import type { KeyRange } from '../ranges.ts';
 import type { Rename } from './rename.ts';
 import { at } from './sides.ts';

@@ -1,14 +1,12 @@
+import type { Grouping } from '../../../operations/usage/index.ts';
 import type { KeyGroup } from '../../../snapshot/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs } from '../../errors.ts';
 import { bool, int } from '../../flags/index.ts';
-import { UsageCounter } from '../usage/counter.ts';
-import { countDatabase } from '../usage/database.ts';
-import { prefixKeys } from '../ranges.ts';
-import { byFlag, grouperOf, type Grouping, groupingOf } from '../usage/grouping.ts';
+import { byFlag, groupingOf } from '../usage/grouping.ts';
 import { printInBatches } from './batches.ts';
-import { storedRange } from './key-space.ts';
+import { withKeys } from './key-space.ts';
 import { type GroupCommandOptions, groupFlags, groupOptions, withGroups } from './ls.ts';
 
 const flags = {
@@ -43,8 +41,9 @@ async function run(context: Context, options: Options): Promise<void> {
 /** Prints what `etcdctl du` prints of a running cluster. */
 async function printUsage(context: Context, options: Options): Promise<void> {
   const { prefix, by, history, revision, depth } = options;
+  const { countDatabase, grouperOf, UsageCounter } = await import('../../../operations/usage/index.ts');
   const counter = new UsageCounter(await grouperOf(by, { ...options, skip: prefix.length }), history);
-  await countDatabase(context, options, { range: storedRange(prefixKeys(prefix)), revision, history }, counter);
+  await withKeys(context, options, (database, signal) => countDatabase(database, { prefix, revision, history, signal }, counter));
   context.print.usage(counter.usage(by, prefix, depth));
 }
 

@@ -1,10 +1,11 @@
+import type { Grouping } from '../../../operations/usage/index.ts';
 import type { GroupOptions, KeyGroup } from '../../../snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs } from '../../errors.ts';
 import { bool, int64, string } from '../../flags/index.ts';
 import { keyBytes, prefixKeys } from '../ranges.ts';
-import { byFlag, grouperOf, type Grouping, groupingOf } from '../usage/grouping.ts';
+import { byFlag, groupingOf } from '../usage/grouping.ts';
 import { printInBatches } from './batches.ts';
 import { storedRange, withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -83,10 +84,11 @@ once for each prefix that ends with it. --by lists the namespaces or kinds of Ku
 async function listKubernetes(context: Context, options: GroupCommandOptions, by: Grouping): Promise<void> {
   const { groupKeysBy, liveKeys } = await import('../../../snapshot/index.ts');
   const { prefix, revision } = options;
+  const { grouperOf } = await import('../../../operations/usage/index.ts');
   const nameOf = await grouperOf(by, { ...options, skip: prefix.length });
   const range = storedRange(prefixKeys(prefix));
   const groups = await withKeys(context, options, (database, signal) =>
-    groupKeysBy(liveKeys(database, { range, revision, signal }), nameOf),
+    groupKeysBy(liveKeys(database, { range, revision, signal }), (key) => nameOf(key.toString('latin1'))),
   );
   context.print.snapshotList(groups);
 }

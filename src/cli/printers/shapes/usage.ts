@@ -1,5 +1,5 @@
 import { utf8DecodeStrict } from '../../../base/index.ts';
-import type { Usage, UsageRow } from '../usage.ts';
+import type { Usage, UsageRow } from '../../../operations/usage/index.ts';
 import { type Field, type Shape, Struct } from './struct.ts';
 
 /**

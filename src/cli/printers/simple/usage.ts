@@ -1,7 +1,7 @@
 import { formatSize } from '../../../base/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
-import type { Usage, UsageRow } from '../usage.ts';
+import type { Usage, UsageRow } from '../../../operations/usage/index.ts';
 import { usageName } from '../usage-rows.ts';
 
 /** Prints a line per row: `150 kB, 300, /registry/events/`. On a terminal, the columns are aligned and have bars. */
@@ -12,6 +12,9 @@ export function usagePrinter({ out, hex, columns }: PrinterOptions): Pick<Printe
       print((sink) => (columns === undefined ? writePlain(sink, usage, hex) : writeAligned(sink, usage, hex, columns))),
   };
 }
+
+/** At least 1. There may be more numbers than a call takes arguments. */
+const maxOf = (numbers: readonly number[]): number => numbers.reduce((a, b) => Math.max(a, b), 1);
 
 const linesOf = ({ rows, total }: Usage): readonly UsageRow[] => (total === undefined ? rows : [...rows, total]);
 
@@ -25,7 +28,7 @@ function writePlain(sink: Sink, usage: Usage, isHex: boolean): void {
 
 function writeAligned(sink: Sink, usage: Usage, isHex: boolean, columns: number): void {
   const lines = linesOf(usage).map((row) => ({ row, cells: cellsOf(row) }));
-  const widths = lines[0]?.cells.map((_, at) => Math.max(...lines.map(({ cells }) => cells[at]?.length ?? 0))) ?? [];
+  const widths = lines[0]?.cells.map((_, at) => maxOf(lines.map(({ cells }) => cells[at]?.length ?? 0))) ?? [];
   const barOf = barsOf(usage, columns);
   for (const { row, cells } of lines) {
     const aligned = cells.map((cell, at) => cell.padStart(widths[at] ?? 0));
@@ -49,7 +52,7 @@ const enoughColumns = 60;
 /** Returns a function that draws a row's share of the total, or of the largest row; as a cell, or none. */
 function barsOf({ rows, total }: Usage, columns: number): (row: UsageRow) => readonly string[] {
   if (columns < enoughColumns || rows.length < 2) return () => [];
-  const whole = Math.max(1, ...(total === undefined ? rows : [total]).map(amountOf));
+  const whole = maxOf((total === undefined ? rows : [total]).map(amountOf));
   return (row) => {
     const length = row === total ? 0 : Math.round((barColumns * amountOf(row)) / whole);
     return ['█'.repeat(length).padEnd(barColumns)];

@@ -1,8 +1,6 @@
-import type { KeyValue } from '../../../wire/index.ts';
-import type { Usage, UsageRow } from '../../printers/usage.ts';
-
-/** Returns the name of a key's group, with one character for each byte; undefined for a key that is in none. */
-export type GroupOf = (key: Buffer) => string | undefined;
+import type { KeyValueReader } from '../../wire/key-value-reader.ts';
+import type { GroupOf } from './grouping.ts';
+import type { Usage, UsageRow } from './usage.ts';
 
 interface Tally {
   keys: number;
@@ -23,23 +21,37 @@ export class UsageCounter {
     this.#hasHistory = hasHistory;
   }
 
-  add({ key, value }: Pick<KeyValue, 'key' | 'value'>): void {
-    this.addKey(Buffer.from(key.buffer, key.byteOffset, key.length), value.length);
+  add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: KeyValueReader): void {
+    this.addKey(Buffer.from(bytes.buffer, bytes.byteOffset + keyStart, keyEnd - keyStart), valueEnd - valueStart);
   }
 
   /** Counts a key as it is now. */
   addKey(key: Buffer, valueSize: number): void {
-    const tally = this.#tallyOf(key);
+    const tally = this.#tallyOf(key.toString('latin1'));
     tally.keys++;
     tally.bytes += key.length + valueSize;
   }
 
-  /** Counts a revision of a key, be it the present one or not. */
+  /** Counts any revision of a key, including the current one. */
   addRecord(key: Buffer, valueSize: number): void {
-    this.#tallyOf(key).recordBytes += key.length + valueSize;
+    this.#tallyOf(key.toString('latin1')).recordBytes += key.length + valueSize;
   }
 
-  #tallyOf(key: Buffer): Tally {
+  /** Merges groups that are prefixes into shorter ones. */
+  regroup(groupOf: GroupOf): UsageCounter {
+    const merged = new UsageCounter(groupOf, this.#hasHistory);
+    for (const [name = '', tally] of this.#groups) addTally(merged.#tallyOf(name), tally);
+    return merged;
+  }
+
+  /** Returns the bytes of each group, with its history if that is counted. */
+  sizes(): { readonly name: string; readonly size: number }[] {
+    return [...this.#groups].flatMap(([name, { bytes, recordBytes }]) =>
+      name === undefined ? [] : [{ name, size: Math.max(bytes, recordBytes) }],
+    );
+  }
+
+  #tallyOf(key: string): Tally {
     const name = this.#groupOf(key);
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
@@ -56,9 +68,7 @@ export class UsageCounter {
     const total = { keys: 0, bytes: 0, recordBytes: 0 };
     const rows: UsageRow[] = [];
     for (const [name, tally] of this.#groups) {
-      total.keys += tally.keys;
-      total.bytes += tally.bytes;
-      total.recordBytes += tally.recordBytes;
+      addTally(total, tally);
       // Like files in the directory that `du` is asked about, keys below no further prefix are only in the total.
       if (name === undefined && of === 'prefix') continue;
       rows.push(this.#row(name === undefined ? undefined : Buffer.from(name, 'latin1'), tally));
@@ -71,6 +81,12 @@ export class UsageCounter {
   #row(name: Uint8Array | undefined, { keys, bytes, recordBytes }: Tally): UsageRow {
     return { name, keys, bytes, ...(this.#hasHistory && { historyBytes: recordBytes - bytes }) };
   }
+}
+
+function addTally(sum: Tally, { keys, bytes, recordBytes }: Tally): void {
+  sum.keys += keys;
+  sum.bytes += bytes;
+  sum.recordBytes += recordBytes;
 }
 
 const sizeOf = ({ bytes = 0, historyBytes = 0 }: UsageRow): number => bytes + historyBytes;

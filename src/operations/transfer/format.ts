@@ -10,18 +10,22 @@
  * `key64` and `value64` are base64, for bytes that are not UTF-8. All other text is ASCII with JSON's escapes, because
  * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds.
  */
+import { isUtf8 } from 'node:buffer';
 import {
   type JsonObject,
   type JsonValue,
   parseJson,
   TextError,
-  utf8DecodeStrict,
   utf8Encode,
-} from '../../../base/index.ts';
+} from '../../base/index.ts';
+import { KeyValueReader } from '../../wire/key-value-reader.ts';
+import type { PackedKeyValues } from '../../wire/packed-range.ts';
 
-const formatVersion = 1;
+const FORMAT_VERSION = 1;
+/** etcd grants no longer lease. */
+const MAX_TTL = 9_000_000_000n;
 
-export interface ExportHeader {
+interface ExportHeader {
   readonly clusterId: bigint;
   readonly revision: bigint;
   readonly keys: bigint;
@@ -37,19 +41,37 @@ export interface Entry {
 }
 
 export const headerLine = ({ clusterId, revision, keys, isDecoded = false }: ExportHeader): string =>
-  `{"etcdctl":${formatVersion},"cluster_id":"${clusterId.toString(16)}","revision":${revision},"keys":${keys}${isDecoded ? ',"decoded":true' : ''}}\n`;
+  `{"etcdctl":${FORMAT_VERSION},"cluster_id":"${clusterId.toString(16)}","revision":${revision},"keys":${keys}${isDecoded ? ',"decoded":true' : ''}}\n`;
 
-export const entryLine = ({ key, value, ttl }: Entry): string =>
-  `{${bytesField('key', key)},${bytesField('value', value)}${ttl === undefined ? '' : `,"ttl":${ttl}`}}\n`;
+/** Returns the TTL to write for a lease ID; undefined for none. */
+export type TtlOf = (lease: bigint) => bigint | undefined;
+
+export function entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Uint8Array {
+  const pair = new KeyValueReader();
+  let page: Buffer | undefined;
+  let lines = '';
+  for (let index = 0; index < kvs.length; index++) {
+    kvs.read(index, pair);
+    page ??= Buffer.from(pair.bytes.buffer, pair.bytes.byteOffset, pair.bytes.length);
+    const key = bytesField(page, pair.keyStart, pair.keyEnd);
+    const value = bytesField(page, pair.valueStart, pair.valueEnd);
+    const ttl = pair.hasLease ? ttlOf(pair.lease) : undefined;
+    lines += `{"key${key},"value${value}${ttl === undefined ? '' : `,"ttl":${ttl}`}}\n`;
+  }
+  return Buffer.from(lines, 'latin1');
+}
 
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;
 
-function bytesField(name: string, bytes: Uint8Array): string {
-  const text = utf8DecodeStrict(bytes);
-  return text === undefined ? `"${name}64":"${Buffer.from(bytes).toString('base64')}"` : `"${name}":${ascii(text)}`;
-}
+const needsEscape = /[^ !#-[\]-~]/;
 
-const ascii = (text: string): string => escapeNonAscii(JSON.stringify(text));
+/** Returns what follows `"key` or `"value`. */
+function bytesField(page: Buffer, start: number, end: number): string {
+  const text = page.toString('latin1', start, end);
+  if (!needsEscape.test(text)) return `":"${text}"`;
+  const bytes = page.subarray(start, end);
+  return isUtf8(bytes) ? `":${escapeNonAscii(JSON.stringify(bytes.toString()))}` : `64":"${bytes.toString('base64')}"`;
+}
 
 /** Writes all characters of a JSON text that are not ASCII as JSON's escapes. */
 export const escapeNonAscii = (json: string): string =>
@@ -58,7 +80,7 @@ export const escapeNonAscii = (json: string): string =>
 /** @throws TextError why the first line of a file is not that of an export that can be read */
 export function checkHeader(text: string): void {
   if (text === '{' || text.startsWith('[')) {
-    throw new TextError('it has not one JSON object in each line, as jq writes them with -c');
+    throw new TextError('each line must be one JSON object, as jq writes them with -c');
   }
   const fields = objectOf(text);
   if (fields !== undefined && 'header' in fields) throw new TextError('it is the output of get, not of export');
@@ -66,8 +88,8 @@ export function checkHeader(text: string): void {
   if (typeof version !== 'bigint' && typeof version !== 'number') {
     throw new TextError('it does not begin with the first line of an export, {"etcdctl":1,…}');
   }
-  if (Number(version) !== formatVersion) {
-    throw new TextError(`it has version ${version} of the format, and this etcdctl reads version ${formatVersion}`);
+  if (Number(version) !== FORMAT_VERSION) {
+    throw new TextError(`it has version ${version} of the format, and this etcdctl reads version ${FORMAT_VERSION}`);
   }
   if (fields?.['decoded'] === true) {
     throw new TextError('its values are decoded, which is for reading: export again without --decode');
@@ -91,7 +113,7 @@ export function parseLine(text: string): Entry | bigint {
   if (typeof end === 'bigint') return end;
   const unknown = Object.keys(rest).find((name) => !/^(key|value)(64)?$/.test(name));
   if (unknown !== undefined) throw new TextError(`it has an unknown field ${JSON.stringify(unknown)}`);
-  if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n)) throw new TextError('ttl is not a number of seconds');
+  if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n || ttl > MAX_TTL)) throw new TextError('ttl is not a number of seconds');
   const key = bytesOf(rest, 'key');
   if (key.length === 0) throw new TextError('the key is empty');
   return { key, value: bytesOf(rest, 'value'), ttl };

@@ -1,18 +1,17 @@
-import { messageOf } from '../../../base/index.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { checkHeader, type Entry, parseLine } from '../export/format.ts';
+import { messageOf } from '../../base/index.ts';
+import { OperationError } from '../errors.ts';
+import { checkHeader, type Entry, parseLine } from './format.ts';
 import { type Chunks, type SavedLine, savedLines } from './saved-lines.ts';
 
 /**
  * Yields the keys of an export. Reads to the end, so that whoever has read all of them knows that the file is whole.
- * @throws {CliError} exit code 1 if the file is cut short, damaged, or of another tool
+ * @throws OperationError `invalid-export` if the file is cut short, damaged, or of another tool
  */
-export async function* readExport(chunks: Chunks): AsyncGenerator<Entry, undefined> {
+export function* readExport(chunks: Chunks): Generator<Entry, undefined> {
   let isFirst = true;
   let count = 0n;
   let end: bigint | undefined;
-  for await (const line of savedLines(chunks)) {
+  for (const line of savedLines(chunks)) {
     if (end !== undefined) throw fault(`line ${line.number} follows the end of the export`, oneByOne);
     if (isFirst) {
       isFirst = false;
@@ -39,7 +38,7 @@ function checkFirst({ text }: SavedLine): void {
   try {
     checkHeader(text);
   } catch (error) {
-    throw fault(`the input is no export that can be read: ${messageOf(error)}`, foreign);
+    throw fault(`not a valid export file: ${messageOf(error)}`, foreign);
   }
 }
 
@@ -54,7 +53,7 @@ function parsed({ number, text }: SavedLine): Entry | bigint {
 const again = 'hint: export again, or use another copy';
 const oneByOne = 'hint: import several exports one after the other';
 const foreign =
-  'hint: etcdctl export writes one; unpack a compressed one first; a snapshot is read by etcdctl snapshot get and restore';
+  'hint: etcdctl export writes one; unpack an archive first; a snapshot is read by etcdctl snapshot get and restore';
 
-const fault = (message: string, hint: string): CliError =>
-  new CliError(ExitCode.Error, message, { details: [hint, 'nothing was imported'] });
+const fault = (message: string, hint: string): OperationError =>
+  new OperationError('invalid-export', message, { details: [hint, 'nothing was imported'] });

@@ -1,5 +1,5 @@
-import type { KeyValue } from '../../../wire/index.ts';
-import type { UsageRow } from '../../printers/usage.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import type { UsageRow } from './usage.ts';
 
 /** What `top` ranks keys by: the size of key and value, or the number of changes since the key was created. */
 export type Rank = 'size' | 'versions';
@@ -25,7 +25,7 @@ export class LargestKeys {
     this.#order = rank === 'size' ? (a, b) => b.size - a.size : (a, b) => Number(b.version - a.version);
   }
 
-  add({ key, value, version }: KeyValue): void {
+  add({ key, value, version }: Pick<KeyValue, 'key' | 'value' | 'version'>): void {
     const entry = { key, size: key.length + value.length, version };
     if (this.#last !== undefined && this.#order(this.#last, entry) <= 0) return;
     // The key is copied, because it may be a view of a whole page.

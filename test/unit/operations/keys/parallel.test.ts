@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forEachParallel } from '../../../../src/cli/commands/parallel.ts';
+import { forEachParallel } from '../../../../src/operations/keys/parallel.ts';
 
 async function* count(to: number, end: { closed: boolean } = { closed: false }): AsyncGenerator<number> {
   try {

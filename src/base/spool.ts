@@ -1,0 +1,87 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { type File, FileError, type FileSystem, readFully, writeFully } from './files.ts';
+
+export interface SpoolOptions {
+  readonly files: FileSystem;
+  /** The directory for temporary files. */
+  readonly directory: string;
+  /** How much is held in memory before the file is used. */
+  readonly memoryBytes: number;
+}
+
+interface Extent {
+  readonly file: File;
+  readonly position: number;
+  readonly length: number;
+}
+
+/**
+ * A queue of chunks that overflows into a temporary file. The file has mode 0600 and is unlinked before the first write,
+ * so that not even a killed process leaves data behind. If it cannot be written, the chunks stay in memory.
+ */
+export class Spool implements Iterable<Uint8Array> {
+  readonly #options: SpoolOptions;
+  #chunks: (Uint8Array | Extent)[] = [];
+  #heldBytes = 0;
+  #file: File | undefined;
+  #fileBytes = 0;
+  #canSpill = true;
+
+  constructor(options: SpoolOptions) {
+    this.#options = options;
+  }
+
+  /** The caller must not modify the chunk afterwards. */
+  push(chunk: Uint8Array): void {
+    const isFull = this.#heldBytes + chunk.length > this.#options.memoryBytes;
+    const extent = isFull && this.#canSpill ? this.#spill(chunk) : undefined;
+    if (extent === undefined) this.#heldBytes += chunk.length;
+    this.#chunks.push(extent ?? chunk);
+  }
+
+  /** Removes the oldest chunk and returns it. @throws FileError */
+  shift(): Uint8Array | undefined {
+    const chunk = this.#chunks.shift();
+    if (chunk instanceof Uint8Array) this.#heldBytes -= chunk.length;
+    return chunk && load(chunk);
+  }
+
+  /** Yields the chunks without removing them. @throws FileError */
+  *[Symbol.iterator](): Generator<Uint8Array, undefined> {
+    for (const chunk of this.#chunks) yield load(chunk);
+  }
+
+  close(): void {
+    this.#chunks = [];
+    this.#canSpill = false;
+    this.#file?.close();
+    this.#file = undefined;
+  }
+
+  #spill(chunk: Uint8Array): Extent | undefined {
+    const { files, directory } = this.#options;
+    try {
+      if (this.#file === undefined) {
+        this.#file = files.open(join(directory, `etcdctl-${randomUUID()}`), 'create');
+        files.remove(this.#file.path);
+      }
+      const position = this.#fileBytes;
+      writeFully(this.#file, chunk, position);
+      this.#fileBytes += chunk.length;
+      return { file: this.#file, position, length: chunk.length };
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      this.#canSpill = false;
+      return undefined;
+    }
+  }
+}
+
+function load(chunk: Uint8Array | Extent): Uint8Array {
+  if (chunk instanceof Uint8Array) return chunk;
+  const { file, position, length } = chunk;
+  const bytes = new Uint8Array(length);
+  if (readFully(file, bytes, position) < length) throw new FileError('read', file.path, 'EIO', 'unexpected EOF');
+  return bytes;
+}

@@ -1,0 +1,82 @@
+import { compareBytes } from '../base/index.ts';
+
+/** Where a page ended, and how many keys it had. */
+interface Mark {
+  readonly key: Uint8Array;
+  readonly keys: number;
+}
+
+/** A window with less than this share of the wanted keys is a miss. */
+const MIN_FILL = 0.25;
+/** How much wider than estimated a window is, so that most pages are full. */
+const MARGIN = 1.2;
+/** The growth of the window after a miss, once it is wider than all that has been read. */
+const GAP_GROWTH = 15n;
+const MAX_MISSES = 32;
+/** The bytes of a window's end after the first that differs from its start. */
+const PRECISION_BYTES = 24;
+
+/**
+ * Chooses the range end of each page. Whatever the limit, etcd walks its index to the range end to count the keys, so
+ * pages that all end where the range ends cost quadratic time.
+ *
+ * Keys are treated as numbers. The next window is as wide as the last pages were. After a window with few keys, it is as
+ * wide as the last 2, 4, 8 … pages together, which soon includes a gap like the one to be crossed. A wrong estimate costs
+ * time only: the caller always continues where the last answer ended.
+ */
+export class RangeWindows {
+  readonly #rangeEnd: Uint8Array;
+  readonly #marks: Mark[];
+  #wanted = 0;
+  #misses = 0;
+
+  constructor(firstKey: Uint8Array, rangeEnd: Uint8Array) {
+    this.#rangeEnd = rangeEnd;
+    // The key is copied, because it may be a view of a whole page.
+    this.#marks = [{ key: Uint8Array.from(firstKey), keys: 1 }];
+  }
+
+  /** Records an answer with `keys` of the `count` keys in its window. `next` is the position after the last of them. */
+  record(next: Uint8Array | undefined, keys: number, count: bigint): void {
+    if (next !== undefined) this.#marks.push({ key: next, keys });
+    this.#misses = count < this.#wanted * MIN_FILL ? this.#misses + 1 : 0;
+  }
+
+  /** Returns the end of a window with about `wanted` keys: above `start`, and at most the range end. */
+  endFrom(start: Uint8Array, wanted: number): Uint8Array {
+    this.#wanted = wanted;
+    if (this.#misses > MAX_MISSES) return this.#rangeEnd;
+    const length = Math.max(start.length, ...this.#marks.slice(-3).map(({ key }) => key.length)) + 1;
+    const from = toNumber(start, length);
+    const width = this.#misses === 0 ? this.#recentWidth(length) : this.#gapWidth(from, length);
+    const digits = (from + width + 1n).toString(16).padStart(2 * length, '0');
+    if (digits.length > 2 * length) return this.#rangeEnd;
+    const exact = Buffer.from(digits, 'hex');
+    const end = exact.subarray(0, exact.findIndex((byte, at) => byte !== (start[at] ?? 0)) + PRECISION_BYTES);
+    return isBeforeEnd(end, this.#rangeEnd) ? end : this.#rangeEnd;
+  }
+
+  /** Takes the denser of the last two pages, because one of them may have crossed a gap. */
+  #recentWidth(length: number): bigint {
+    const recent = this.#marks.slice(-3);
+    const [first = 0n, second = first] = recent.slice(1).map(({ key, keys }, at) => {
+      const span = toNumber(key, length) - toNumber(recent[at]?.key ?? key, length);
+      return (span * BigInt(Math.ceil(this.#wanted * MARGIN))) / BigInt(keys);
+    });
+    return first < second ? first : second;
+  }
+
+  #gapWidth(from: bigint, length: number): bigint {
+    const pages = 2 ** (this.#misses - 1);
+    const [mark] = this.#marks.slice(-1 - pages);
+    const span = mark === undefined ? from : from - toNumber(mark.key, length);
+    return pages > this.#marks.length ? span * GAP_GROWTH : span;
+  }
+}
+
+/** Whether a key is below a range end, of which a zero byte means "to the last key". */
+export const isBeforeEnd = (key: Uint8Array, end: Uint8Array): boolean =>
+  (end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0;
+
+/** Reads a key as a big-endian number of `length` bytes, cut or padded with zeros. */
+const toNumber = (key: Uint8Array, length: number): bigint => BigInt(`0x${Buffer.concat([key], length).toString('hex')}`);

@@ -1,0 +1,42 @@
+import { concatBytes } from '../base/index.ts';
+import { Spool, type SpoolOptions } from '../base/spool.ts';
+import { type PackedKeyValues, packedRange } from '../wire/packed-range.ts';
+
+/**
+ * Fetches pages as fast as the server sends them, however slowly they are consumed, so that their revision is not
+ * compacted while the consumer works. A failure is thrown after the pages before it.
+ */
+export async function* readAhead(
+  pages: AsyncIterable<PackedKeyValues>,
+  options: SpoolOptions,
+): AsyncGenerator<PackedKeyValues, undefined> {
+  const spool = new Spool(options);
+  const state: { isDone: boolean; wake?: () => void } = { isDone: false };
+  const fetchAll = async (): Promise<void> => {
+    try {
+      for await (const page of pages) {
+        if (state.isDone) return;
+        spool.push(concatBytes(page.encoded()));
+        state.wake?.();
+      }
+    } finally {
+      state.isDone = true;
+      state.wake?.();
+    }
+  };
+  const fetching = fetchAll();
+  // Prevents an unhandled rejection while the consumer is behind.
+  fetching.catch(() => undefined);
+  try {
+    for (;;) {
+      const page = spool.shift();
+      if (page !== undefined) yield packedRange.decode(page).kvs;
+      else if (state.isDone) break;
+      else await new Promise<void>((resolve) => void (state.wake = resolve));
+    }
+    await fetching;
+  } finally {
+    state.isDone = true;
+    spool.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** list/: lists the levels of the key space, without reading values or the keys below the listed prefixes. */
+export { type ListEntry, listKeys, type ListOptions } from './list-keys.ts';

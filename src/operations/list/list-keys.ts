@@ -1,0 +1,112 @@
+import { compareBytes, equalBytes, prefixEnd } from '../../base/index.ts';
+import { keyAfter, type PageOfKeys, type ReadRange, readPage } from '../../client/pages.ts';
+import { isBeforeEnd, RangeWindows } from '../../client/range-windows.ts';
+import { prefixLength } from '../../snapshot/read/key-groups.ts';
+import { prefixRange } from '../keys/prefix.ts';
+
+export interface ListOptions {
+  readonly prefix: Uint8Array;
+  /** Separates the levels of a key. If it is empty, every key is listed. */
+  readonly delimiter: Uint8Array;
+  /** The number of levels in a name below the prefix; Infinity lists every key. Default: 1. */
+  readonly depth?: number;
+  /** Default: the latest. */
+  readonly revision?: bigint;
+  /** Whether the keys of each prefix are counted, which costs a request for each large one. */
+  readonly counts: boolean;
+}
+
+export interface ListEntry {
+  /** A whole key, or a prefix that ends with the delimiter. */
+  readonly name: Uint8Array;
+  /** Whether there are longer keys that begin with the name and are not listed. */
+  readonly isPrefix: boolean;
+  /** Undefined without `counts`. */
+  readonly keys: number | undefined;
+}
+
+interface ListPage {
+  /** The same in all pages. */
+  readonly revision: bigint;
+  readonly entries: readonly ListEntry[];
+}
+
+/** Reading this many keys costs about as much as one request, so that smaller prefixes are not skipped. */
+const KEYS_PER_ENTRY = 128;
+const MAX_PAGE_KEYS = 8192;
+/** The server counts this many keys in about the time of one request. */
+const FEW_KEYS = 5000n;
+
+/**
+ * Yields the names below a prefix in key order, all at one revision. There is at least one page, and pages may be empty.
+ * @throws the errors of `read`
+ */
+export async function* listKeys(read: ReadRange<PageOfKeys>, options: ListOptions): AsyncGenerator<ListPage, undefined> {
+  const whole = prefixRange(options.prefix);
+  let { revision = 0n } = options;
+  let range = whole;
+  let limit = KEYS_PER_ENTRY;
+  let windows: RangeWindows | undefined;
+  let lastSkipped = 0n;
+  const countKeys = async (key: Uint8Array, range_end: Uint8Array): Promise<bigint> =>
+    (await read({ key, range_end, revision, count_only: true })).count;
+  for (;;) {
+    const { header, kvs, more, count } = (await readPage(read, { revision, keys_only: true }, range, limit)).response;
+    revision ||= header?.revision ?? 0n;
+    const reachesEnd = equalBytes(range.range_end, whole.range_end);
+    const groups = groupPage(kvs, options);
+    const last = groups.at(-1);
+    const after = last && (last.isLevel ? prefixEnd(last.name) : keyAfter(last.name));
+    const isInside = after === undefined || endsBefore(after, range.range_end);
+    const isCut = more || !(isInside || reachesEnd);
+    if (after && last.isLevel && isCut && (options.counts || !last.isPrefix)) {
+      // The server walks over all keys that it counts. If the window is probably little more than this prefix, it is
+      // cheaper to count the others.
+      lastSkipped =
+        isInside && count < 2n * lastSkipped
+          ? count - BigInt(kvs.length - last.keys) - (await countKeys(after, range.range_end))
+          : await countKeys(last.name, after);
+      last.keys = Number(lastSkipped);
+      last.isPrefix ||= last.keys > 1;
+    }
+    yield {
+      revision,
+      entries: groups.map(({ name, isPrefix, keys }) => ({ name, isPrefix, keys: options.counts ? keys : undefined })),
+    };
+    const key = after && isCut ? after : range.range_end;
+    if (!endsBefore(key, whole.range_end)) return;
+    windows ??= new RangeWindows(kvs.at(0)?.key ?? key, whole.range_end);
+    windows.record(after, kvs.length, count);
+    if (more) limit = Math.min(groups.length * KEYS_PER_ENTRY, MAX_PAGE_KEYS);
+    range = { key, range_end: reachesEnd && count <= FEW_KEYS ? whole.range_end : windows.endFrom(key, limit) };
+  }
+}
+
+/** Compares two range ends. A zero byte is the highest. */
+const endsBefore = (a: Uint8Array, b: Uint8Array): boolean => compareBytes(a, Uint8Array.of(0)) > 0 && isBeforeEnd(a, b);
+
+interface Group {
+  readonly name: Buffer;
+  /** Whether the name stands for all keys that begin with it. */
+  readonly isLevel: boolean;
+  isPrefix: boolean;
+  keys: number;
+}
+
+function groupPage(kvs: PageOfKeys, { prefix, delimiter, depth = 1 }: ListOptions): Group[] {
+  const grouping = { skip: prefix.length, delimiter, depth };
+  const groups: Group[] = [];
+  let group: Group | undefined;
+  for (const kv of kvs) {
+    const key = Buffer.from(kv.key.buffer, kv.key.byteOffset, kv.key.length);
+    const length = depth === Number.POSITIVE_INFINITY ? undefined : prefixLength(key, grouping);
+    const name = key.subarray(0, length);
+    if (group === undefined || !equalBytes(group.name, name)) {
+      group = { name, isLevel: length !== undefined, isPrefix: false, keys: 0 };
+      groups.push(group);
+    }
+    group.keys++;
+    group.isPrefix = key.length > name.length;
+  }
+  return groups;
+}

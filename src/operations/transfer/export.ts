@@ -1,0 +1,80 @@
+import type { SpoolOptions } from '../../base/spool.ts';
+import { isCompacted, readPages } from '../../client/pages.ts';
+import { readAhead } from '../../client/read-ahead.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import { KeyValueReader } from '../../wire/key-value-reader.ts';
+import type { PackedKeyValues } from '../../wire/packed-range.ts';
+import { OperationError } from '../errors.ts';
+import { openKeyReader, prefixRange, type ReadDependencies } from '../keys/index.ts';
+import { endLine, entryLines, headerLine, type TtlOf } from './format.ts';
+import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
+
+/** Formats a page with decoded values. */
+export type DecodedLines = (kvs: readonly KeyValue[], ttlOf: TtlOf) => Promise<string>;
+
+interface ExportDependencies extends ReadDependencies {
+  readonly write: (chunk: string | Uint8Array) => void;
+  /** Holds the pages that arrive while leases are read. */
+  readonly spool: SpoolOptions;
+  /** Default: values as they are stored. */
+  readonly decodedLines?: DecodedLines | undefined;
+}
+
+export interface ExportOptions {
+  readonly prefix: Uint8Array;
+  /** 0 means the latest. */
+  readonly revision: bigint;
+  /** Whether to read, with a warning, if no member is current. */
+  readonly allowStale?: boolean;
+}
+
+/**
+ * Writes the keys of a prefix at one revision. After a failure the last line is missing, so that `import` refuses it.
+ * @throws OperationError `not-current`, `compacted`, `incomplete`
+ */
+export async function exportKeys(dependencies: ExportDependencies, options: ExportOptions): Promise<void> {
+  try {
+    await writeKeys(dependencies, options);
+  } catch (cause) {
+    if (!isCompacted(cause)) throw cause;
+    throw new OperationError('compacted', 'the revision to export has been compacted', {
+      details: ['hint: run it again, without --rev or with a later one; what was written is incomplete'],
+      cause,
+    });
+  }
+}
+
+async function writeKeys(dependencies: ExportDependencies, { prefix, revision, allowStale }: ExportOptions): Promise<void> {
+  const { write, spool, decodedLines, onProgress } = dependencies;
+  const range = prefixRange(prefix);
+  const reader = await openKeyReader(dependencies, range.key, allowStale);
+  const read = await readPages(reader.range, { ...range, revision });
+  const ttls = new LeaseTtls((ID) => reader.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds)));
+  // A key whose lease expired during the export must not stay for ever. An old revision is exported to get such keys back.
+  const ttlOf: TtlOf = (lease) => (lease === 0n ? undefined : (ttls.of(lease) ?? (revision > 0n ? undefined : EXPIRED_TTL)));
+  const clusterId = read.header?.cluster_id ?? 0n;
+  write(headerLine({ clusterId, revision: read.revision, keys: read.count, isDecoded: decodedLines !== undefined }));
+  let done = 0;
+  for await (const kvs of readAhead(read.pages, spool)) {
+    await ttls.load(leasesOf(kvs));
+    write(decodedLines === undefined ? entryLines(kvs, ttlOf) : await decodedLines([...kvs], ttlOf));
+    done += kvs.length;
+    onProgress?.(done, Number(read.count));
+  }
+  if (done < read.count) {
+    throw new OperationError('incomplete', `the server sent ${done} of ${read.count} keys`, {
+      details: ['hint: the cluster was restored meanwhile, or its members differ: run etcdctl doctor --hash'],
+    });
+  }
+  write(endLine(BigInt(done)));
+}
+
+function leasesOf(kvs: PackedKeyValues): bigint[] {
+  const pair = new KeyValueReader();
+  const leases: bigint[] = [];
+  for (let index = 0; index < kvs.length; index++) {
+    kvs.read(index, pair);
+    if (pair.hasLease) leases.push(pair.lease);
+  }
+  return leases;
+}

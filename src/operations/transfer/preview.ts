@@ -1,0 +1,51 @@
+import { equalBytes } from '../../base/index.ts';
+import type { CallBounds, Client } from '../../client/index.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import { sendInBatches } from './batches.ts';
+import type { Entry } from './format.ts';
+import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
+
+/** How a key of the export compares with the store. A key with another TTL, or a lease on one side only, differs. */
+export type Finding =
+  | { readonly kind: 'equal' }
+  | {
+      readonly kind: 'new' | 'differs';
+      readonly modRevision: bigint;
+      /** The key's lease, if it has the exported TTL. It is kept, because its owner may be renewing it. */
+      readonly lease?: bigint;
+    };
+
+// Shared, because an export can have millions of keys.
+const isNew: Finding = { kind: 'new', modRevision: 0n };
+const isEqual: Finding = { kind: 'equal' };
+
+/** Compares all keys with the store. Returns a finding for each, in the order of the export. */
+export async function preview(
+  { kv, lease }: Client,
+  bounds: () => CallBounds,
+  entries: Iterable<Entry>,
+  onCompared: (done: number) => void,
+): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  const ttls = new LeaseTtls((ID) => lease.leaseTimeToLive({ ID }, bounds()));
+  await sendInBatches(entries, {
+    sizeOf: ({ key, value }) => key.length + value.length,
+    send: async (batch) => {
+      const { responses } = await kv.txn({ success: batch.map(({ key }) => ({ request_range: { key } })) }, bounds());
+      const stored = responses.map((response) => response.response_range?.kvs[0]);
+      await ttls.load(stored.map((pair) => pair?.lease ?? 0n));
+      findings.push(...batch.map((entry, at) => findingOf(entry, stored[at], ttls)));
+      onCompared(findings.length);
+    },
+  });
+  return findings;
+}
+
+function findingOf({ value, ttl }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {
+  if (stored === undefined) return isNew;
+  const { lease, mod_revision: modRevision } = stored;
+  // No lease has EXPIRED_TTL, because a server raises it to its minimum.
+  const hasSameTtl = lease === 0n ? ttl === undefined : ttl === EXPIRED_TTL || ttl === (ttls.of(lease) ?? 0n);
+  if (!hasSameTtl) return { kind: 'differs', modRevision };
+  return equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision, lease };
+}

@@ -1,0 +1,134 @@
+import { quote } from '../../base/index.ts';
+import type { CallBounds, Client } from '../../client/index.ts';
+import {
+  type Compare,
+  Compare_CompareResult,
+  Compare_CompareTarget,
+  type Init,
+  type KeyValue,
+  type RequestOp,
+} from '../../wire/index.ts';
+import { OperationError } from '../errors.ts';
+import { sendInBatches } from './batches.ts';
+
+export interface GuardedChange {
+  readonly key: Uint8Array;
+  /** Undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
+  /** The mod revision that the key must still have; 0 if it must not exist. */
+  readonly modRevision: bigint;
+  /** An existing lease for the key. */
+  readonly lease?: bigint | undefined;
+  /** Without `lease`: the TTL of a lease to grant. */
+  readonly ttl?: bigint | undefined;
+}
+
+interface WriteDependencies {
+  readonly client: Client;
+  readonly bounds: () => CallBounds;
+  /** Called after each transaction, with its number of keys. */
+  readonly onWritten?: (count: number, revision: bigint) => void;
+}
+
+type Changes = AsyncIterable<GuardedChange> | Iterable<GuardedChange>;
+
+/** The tags, lengths and numbers of a compare and a put. */
+const OP_OVERHEAD_BYTES = 50;
+/** A put needs at most this much more in a transaction without compares than alone. */
+const TXN_OVERHEAD_BYTES = 10;
+
+const sizeOf = ({ key, value }: GuardedChange): number => 2 * key.length + (value?.length ?? 0) + OP_OVERHEAD_BYTES;
+
+const compareOf = ({ key, modRevision }: GuardedChange): Init<Compare> => ({
+  key,
+  target: Compare_CompareTarget.MOD,
+  result: Compare_CompareResult.EQUAL,
+  mod_revision: modRevision,
+});
+
+const requestOf = ({ key, value, lease = 0n }: GuardedChange): Init<RequestOp> =>
+  value === undefined ? { request_delete_range: { key } } : { request_put: { key, value, lease } };
+
+const conflict = (details: readonly string[] = []): OperationError =>
+  new OperationError('conflict', 'another client modified a key', { details });
+
+/**
+ * Finds a missing permission, an alarm or a value that is too large, without changing a key: a server checks both
+ * branches of a transaction, and without compares it never executes `failure`.
+ * @throws ClientError
+ */
+export async function checkWritable({ client, bounds }: WriteDependencies, changes: Changes): Promise<void> {
+  const probe = async (batch: readonly GuardedChange[], valueEnd: number): Promise<void> => {
+    const failure = batch.map(({ key, value }) => requestOf({ key, value: value?.subarray(0, valueEnd), modRevision: 0n }));
+    await client.kv.txn({ failure }, bounds());
+  };
+  let largest: GuardedChange | undefined;
+  await sendInBatches(changes, {
+    sizeOf,
+    send: (batch) => {
+      for (const change of batch) if (largest === undefined || sizeOf(change) > sizeOf(largest)) largest = change;
+      return probe(batch, 0);
+    },
+  });
+  if (largest !== undefined) await probe([largest], -TXN_OVERHEAD_BYTES);
+}
+
+/**
+ * Writes changes in transactions that fit the server's limits, each only if none of its keys was modified or deleted.
+ * @throws OperationError `conflict`, `history-changed`; earlier transactions stay applied
+ */
+export async function writeGuarded(dependencies: WriteDependencies, changes: Changes): Promise<void> {
+  const { client, bounds, onWritten } = dependencies;
+  // Leases are granted with their transaction, so that none expires before it.
+  const leases = new Map<bigint, bigint>();
+  const withLease = async (change: GuardedChange): Promise<GuardedChange> => {
+    const { ttl } = change;
+    if (ttl === undefined || change.lease !== undefined) return change;
+    const lease = leases.get(ttl) ?? (await client.lease.leaseGrant({ TTL: ttl }, bounds())).ID;
+    leases.set(ttl, lease);
+    return { ...change, lease };
+  };
+  let reached = 0n;
+  const written = (count: number, revision = 0n): void => {
+    if (revision < reached) {
+      throw new OperationError('history-changed', `the revision went back from ${reached} to ${revision}`, {
+        details: ['the cluster was restored or wiped, and may have lost keys that were already written'],
+      });
+    }
+    reached = revision;
+    leases.clear();
+    onWritten?.(count, revision);
+  };
+  await sendInBatches(changes, {
+    sizeOf,
+    send: async (batch) => {
+      const success: Init<RequestOp>[] = [];
+      for (const change of batch) success.push(requestOf(await withLease(change)));
+      const { succeeded, header } = await client.kv.txn({ compare: batch.map(compareOf), success }, bounds());
+      if (!succeeded) throw conflict();
+      written(batch.length, header?.revision);
+    },
+    sendAlone: async (change) => written(1, await writeAlone(dependencies, await withLease(change))),
+  });
+}
+
+/**
+ * Writes a key that leaves no room for a compare. It is checked before the write, and in the history after it: a change
+ * of another client in between is put back. Returns the revision of the write.
+ */
+async function writeAlone({ client: { kv }, bounds }: WriteDependencies, change: GuardedChange): Promise<bigint> {
+  const { key, value, lease = 0n, modRevision } = change;
+  const readAt = async (revision: bigint): Promise<KeyValue | undefined> =>
+    (await kv.range({ key, revision }, bounds())).kvs[0];
+  const isExpected = (found: KeyValue | undefined): boolean => (found?.mod_revision ?? 0n) === modRevision;
+  if (!isExpected(await readAt(0n))) throw conflict();
+  const { header } = await (value === undefined ? kv.deleteRange({ key }, bounds()) : kv.put({ key, value, lease }, bounds()));
+  const revision = header?.revision ?? 0n;
+  const previous = await readAt(revision - 1n);
+  if (isExpected(previous)) return revision;
+  const undo = { key, value: previous?.value, lease: previous?.lease, modRevision: value === undefined ? 0n : revision };
+  await kv.txn({ compare: [compareOf(undo)], success: [requestOf(undo)] }, bounds()).catch(() => {
+    throw conflict([`its change of ${quote(key)} was overwritten; get --rev=${revision - 1n} shows it`]);
+  });
+  throw conflict();
+}

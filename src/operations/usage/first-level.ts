@@ -1,0 +1,53 @@
+/** Without a prefix, `du` skips the levels that all keys share. On a Kubernetes cluster it begins below `/registry/`. */
+import { prefixEnd } from '../../base/index.ts';
+import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import { hasPrefix, prefixRange } from '../keys/index.ts';
+import type { UsageCounter } from './counter.ts';
+import { byPrefix } from './grouping.ts';
+
+/** Single keys beside the prefixes, such as Kubernetes' compact_rev_key, are few. */
+const FEW_KEYS = 8n;
+/** A level is skipped only if the prefixes below it have at least this share of its bytes. */
+const MIN_LISTED_SHARE = 0.9;
+
+/** Returns how many levels from the top have only one prefix, so that keys need not be counted in finer groups. */
+export async function countSharedLevels(read: ReadRange<PageOfKeys>, delimiter: Uint8Array): Promise<number> {
+  const few = { keys_only: true, limit: FEW_KEYS };
+  let prefix: Uint8Array = new Uint8Array(0);
+  const { kvs } = await read({ ...prefixRange(prefix), ...few });
+  for (let levels = 0; ; levels++) {
+    const next = levelIn(kvs, prefix, delimiter);
+    if (next === undefined) return levels;
+    const others = await read({ key: prefixEnd(next), range_end: prefixEnd(prefix), ...few });
+    if (others.more || levelIn(others.kvs, prefix, delimiter) !== undefined) return levels;
+    prefix = next;
+  }
+}
+
+/** Returns the first name below a prefix that ends with a delimiter. */
+function levelIn(kvs: PageOfKeys, prefix: Uint8Array, delimiter: Uint8Array): Uint8Array | undefined {
+  for (const { key } of kvs) {
+    const at = Buffer.from(key).indexOf(delimiter, prefix.length);
+    if (at >= 0 && hasPrefix(key, prefix)) return key.subarray(0, at + delimiter.length);
+  }
+  return undefined;
+}
+
+/** Merges the groups into those `depth` levels below the shared ones, of which at most `maxLevels` are skipped. */
+export function skipSharedLevels(
+  counter: UsageCounter,
+  { delimiter, depth }: { readonly delimiter: Uint8Array; readonly depth: number },
+  maxLevels: number,
+): UsageCounter {
+  const sizesBelow = (skip: number) => counter.regroup(byPrefix({ skip, delimiter, depth: 1 })).sizes();
+  let skip = 0;
+  let groups = sizesBelow(0);
+  for (let level = 0; level < maxLevels; level++) {
+    const [only] = groups;
+    if (only === undefined || groups.length > 1) break;
+    groups = sizesBelow(only.name.length);
+    if (groups.reduce((sum, { size }) => sum + size, 0) < only.size * MIN_LISTED_SHARE) break;
+    skip = only.name.length;
+  }
+  return counter.regroup(byPrefix({ skip, delimiter, depth }));
+}
