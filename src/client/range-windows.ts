@@ -79,4 +79,5 @@ export const isBeforeEnd = (key: Uint8Array, end: Uint8Array): boolean =>
   (end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0;
 
 /** Reads a key as a big-endian number of `length` bytes, cut or padded with zeros. */
-const toNumber = (key: Uint8Array, length: number): bigint => BigInt(`0x${Buffer.concat([key], length).toString('hex')}`);
+const toNumber = (key: Uint8Array, length: number): bigint =>
+  BigInt(`0x${Buffer.concat([key], length).toString('hex')}`);

@@ -24,7 +24,14 @@ function options(values: FlagValues<typeof flags>, invocation: Invocation): Opti
   if (more.length > 0) throw badArgs('du takes one prefix as argument, or none');
   const by = groupingOf(values.by, invocation, ['depth', 'delimiter']);
   const { delimiter, history } = values;
-  return { prefix: keyBytes(prefix), by, depth: Math.max(0, values.depth), delimiter: keyBytes(delimiter), history, allowStale: allowsStale(values.consistency) };
+  return {
+    prefix: keyBytes(prefix),
+    by,
+    depth: Math.max(0, values.depth),
+    delimiter: keyBytes(delimiter),
+    history,
+    allowStale: allowsStale(values.consistency),
+  };
 }
 
 async function run(context: Context, request: Options): Promise<void> {
@@ -38,7 +45,15 @@ async function withHistory(context: Context, request: Options): Promise<Usage> {
   const { withKeys } = await import('./snapshot/key-space.ts');
   return readWithProgress(
     context,
-    (dependencies) => measureHistory({ ...dependencies, clock: systemClock, withDatabase: (path, work) => withKeys(context, { path, timeout: 0 }, work) }, request),
+    (dependencies) =>
+      measureHistory(
+        {
+          ...dependencies,
+          clock: systemClock,
+          withDatabase: (path, work) => withKeys(context, { path, timeout: 0 }, work),
+        },
+        request,
+      ),
     progressBar(context.io, 'snapshot', formatSize),
   );
 }

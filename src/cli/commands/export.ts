@@ -14,7 +14,8 @@ async function run(context: Context, { values, ...options }: Options): Promise<v
   const { io, settings } = context;
   const { format } = settings;
   if (format !== 'simple' && format !== 'json') throw badFeature(`${format} not supported as output format`);
-  const decodedLines = values.form === 'decoded' ? await (await import('./export/decoded.ts')).decodedLines(values) : undefined;
+  const decodedLines =
+    values.form === 'decoded' ? await (await import('./export/decoded.ts')).decodedLines(values) : undefined;
   await withSpooledOutput(io, (out) => {
     const output = { write: (chunk: string | Uint8Array) => out.write(chunk), spool: spoolOptions(io), decodedLines };
     // A progress bar would be mixed with the keys.
@@ -38,7 +39,12 @@ Keys with a lease have its time to live. With --decode, the file is for reading 
   options: ({ rev, consistency, ...flags }, { args, given }): Options => {
     const [prefix = '', ...more] = args;
     if (more.length > 0) throw badArgs('export takes one prefix as argument, or none');
-    return { prefix: keyBytes(prefix), allowStale: allowsStale(consistency), revision: rev > 0n ? rev : 0n, values: valueOptions(flags, given) };
+    return {
+      prefix: keyBytes(prefix),
+      allowStale: allowsStale(consistency),
+      revision: rev > 0n ? rev : 0n,
+      values: valueOptions(flags, given),
+    };
   },
   run,
 });

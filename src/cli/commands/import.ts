@@ -21,7 +21,8 @@ interface Options extends ImportOptions {
 async function run(context: Context, options: Options): Promise<void> {
   const { io } = context;
   const { path } = options;
-  if (path === '-' && io.stdin.isTty) throw badArgs('import reads a file, or an export from stdin, which is a terminal');
+  if (path === '-' && io.stdin.isTty)
+    throw badArgs('import reads a file, or an export from stdin, which is a terminal');
   // The input is read several times. A file is copied too, because it may change after it has been checked.
   const input = new Spool(spoolOptions(io));
   try {
@@ -47,7 +48,8 @@ async function importFrom(context: Context, input: Spool, options: Options): Pro
   try {
     if (!options.dryRun) await applyImport(dependencies, plan).finally(() => bars.writing.clear());
   } catch (error) {
-    if (written !== undefined) context.note(`${written} keys were imported; the same command with --resume goes on from there`);
+    if (written !== undefined)
+      context.note(`${written} keys were imported; the same command with --resume goes on from there`);
     throw error;
   }
   context.print.imported({ ...plan.report, isDryRun: options.dryRun });
@@ -58,7 +60,11 @@ export const command = defineCommand({
   usage: '[options] [file]',
   long: `Write the keys of an export, from a file or stdin. The whole export is checked and compared with the store before
 anything is written, and no change that somebody else makes meanwhile is lost.`,
-  examples: ['etcdctl import keys.jsonl', 'etcdctl import keys.jsonl --if-exists=replace --dry-run', 'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/'],
+  examples: [
+    'etcdctl import keys.jsonl',
+    'etcdctl import keys.jsonl --if-exists=replace --dry-run',
+    'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/',
+  ],
   flags: {
     fromPrefix: string('', 'import only the keys that begin with this'),
     toPrefix: string('', 'put this in the place of --from-prefix (the same by default)'),
@@ -72,8 +78,7 @@ anything is written, and no change that somebody else makes meanwhile is lost.`,
     const [path = '-', ...more] = args;
     if (more.length > 0) throw badArgs('import takes one file as argument, or reads stdin');
     const ifExists = policies.find((name) => name === flags.ifExists);
-    if (ifExists === undefined)
-      throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
+    if (ifExists === undefined) throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
     return {
       path,
       fromPrefix: keyBytes(flags.fromPrefix),

@@ -2,6 +2,7 @@ import { type CallBounds, type Client, ClientError } from '../../client/index.ts
 import { isTooLarge, type ReadRange } from '../../client/pages.ts';
 import { StatusCode } from '../../grpc/index.ts';
 import type { PackedKeyValues } from '../../wire/packed-range.ts';
+import { connectTo } from '../cluster/connections.ts';
 import { pickCurrentMember } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../errors.ts';
@@ -88,5 +89,5 @@ export async function connectToCurrent(
   const { endpoint, isCurrent, warnings } = await pickCurrentMember(access, { key, discover: false });
   if (!isCurrent) return access.client();
   for (const warning of warnings) onWarning(warning);
-  return access.connect({ endpoints: [endpoint] });
+  return connectTo(access, endpoint);
 }

@@ -41,7 +41,10 @@ const FEW_KEYS = 5000n;
  * Yields the names below a prefix in key order, all at one revision. There is at least one page, and pages may be empty.
  * @throws the errors of `read`
  */
-export async function* listKeys(read: ReadRange<PageOfKeys>, options: ListOptions): AsyncGenerator<ListPage, undefined> {
+export async function* listKeys(
+  read: ReadRange<PageOfKeys>,
+  options: ListOptions,
+): AsyncGenerator<ListPage, undefined> {
   const whole = prefixRange(options.prefix);
   let { revision = 0n } = options;
   let range = whole;
@@ -83,7 +86,8 @@ export async function* listKeys(read: ReadRange<PageOfKeys>, options: ListOption
 }
 
 /** Compares two range ends. A zero byte is the highest. */
-const endsBefore = (a: Uint8Array, b: Uint8Array): boolean => compareBytes(a, Uint8Array.of(0)) > 0 && isBeforeEnd(a, b);
+const endsBefore = (a: Uint8Array, b: Uint8Array): boolean =>
+  compareBytes(a, Uint8Array.of(0)) > 0 && isBeforeEnd(a, b);
 
 interface Group {
   readonly name: Buffer;

@@ -44,14 +44,18 @@ export async function exportKeys(dependencies: ExportDependencies, options: Expo
   }
 }
 
-async function writeKeys(dependencies: ExportDependencies, { prefix, revision, allowStale }: ExportOptions): Promise<void> {
+async function writeKeys(
+  dependencies: ExportDependencies,
+  { prefix, revision, allowStale }: ExportOptions,
+): Promise<void> {
   const { write, spool, decodedLines, onProgress } = dependencies;
   const range = prefixRange(prefix);
   const reader = await openKeyReader(dependencies, range.key, allowStale);
   const read = await readPages(reader.range, { ...range, revision });
   const ttls = new LeaseTtls((ID) => reader.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds)));
   // A key whose lease expired during the export must not stay for ever. An old revision is exported to get such keys back.
-  const ttlOf: TtlOf = (lease) => (lease === 0n ? undefined : (ttls.of(lease) ?? (revision > 0n ? undefined : EXPIRED_TTL)));
+  const ttlOf: TtlOf = (lease) =>
+    lease === 0n ? undefined : (ttls.of(lease) ?? (revision > 0n ? undefined : EXPIRED_TTL));
   const clusterId = read.header?.cluster_id ?? 0n;
   write(headerLine({ clusterId, revision: read.revision, keys: read.count, isDecoded: decodedLines !== undefined }));
   let done = 0;

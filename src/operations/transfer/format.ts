@@ -11,13 +11,7 @@
  * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds.
  */
 import { isUtf8 } from 'node:buffer';
-import {
-  type JsonObject,
-  type JsonValue,
-  parseJson,
-  TextError,
-  utf8Encode,
-} from '../../base/index.ts';
+import { type JsonObject, type JsonValue, parseJson, TextError, utf8Encode } from '../../base/index.ts';
 import { KeyValueReader } from '../../wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../wire/packed-range.ts';
 
@@ -113,7 +107,8 @@ export function parseLine(text: string): Entry | bigint {
   if (typeof end === 'bigint') return end;
   const unknown = Object.keys(rest).find((name) => !/^(key|value)(64)?$/.test(name));
   if (unknown !== undefined) throw new TextError(`it has an unknown field ${JSON.stringify(unknown)}`);
-  if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n || ttl > MAX_TTL)) throw new TextError('ttl is not a number of seconds');
+  if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n || ttl > MAX_TTL))
+    throw new TextError('ttl is not a number of seconds');
   const key = bytesOf(rest, 'key');
   if (key.length === 0) throw new TextError('the key is empty');
   return { key, value: bytesOf(rest, 'value'), ttl };

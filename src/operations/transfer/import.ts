@@ -56,7 +56,12 @@ export async function planImport(
   }
   const [first = prefixRange(options.toPrefix)] = entries();
   const client = await connectToCurrent(access, first.key, onWarning);
-  const findings = await preview(client, () => access.freshBounds(), entries(), (done) => onProgress('comparing', done, total));
+  const findings = await preview(
+    client,
+    () => access.freshBounds(),
+    entries(),
+    (done) => onProgress('comparing', done, total),
+  );
   const report = reportOf(findings, options);
   function* changes(): Generator<GuardedChange, undefined> {
     let at = 0;
@@ -118,7 +123,8 @@ function countUnsortedKeys(entries: Iterable<Entry>): number {
   const seen = new Set<string>();
   for (const { key } of entries) {
     const text = Buffer.from(key).toString('latin1');
-    if (seen.has(text)) throw new OperationError('invalid-export', `the export has ${quote(key)} twice: nothing was imported`);
+    if (seen.has(text))
+      throw new OperationError('invalid-export', `the export has ${quote(key)} twice: nothing was imported`);
     seen.add(text);
   }
   return seen.size;
@@ -131,12 +137,19 @@ function reportOf(findings: readonly Finding[], { ifExists }: ImportOptions): Im
   return { added: counts.new, replaced: counts.differs - skipped, equal: counts.equal, skipped };
 }
 
-function refusalOf({ added, replaced, equal }: ImportReport, { ifExists, resume }: ImportOptions): OperationError | undefined {
+function refusalOf(
+  { added, replaced, equal }: ImportReport,
+  { ifExists, resume }: ImportOptions,
+): OperationError | undefined {
   const count = resume ? replaced : replaced + equal;
   if (ifExists !== 'fail' || count === 0) return undefined;
   const how = resume ? ' with other values or leases' : '';
   const hint = resume ? '' : '; --resume continues an interrupted import';
-  return new OperationError('exists', `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`, {
-    details: [`hint: --if-exists=skip leaves them as they are, --if-exists=replace replaces them${hint}`],
-  });
+  return new OperationError(
+    'exists',
+    `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`,
+    {
+      details: [`hint: --if-exists=skip leaves them as they are, --if-exists=replace replaces them${hint}`],
+    },
+  );
 }

@@ -1,5 +1,4 @@
 /** transfer/: export and import of keys, and guarded writes under unknown server limits. */
-export { sendInBatches } from './batches.ts';
 export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
 export { escapeNonAscii } from './format.ts';
 export { applyImport, type ImportOptions, type ImportReport, planImport } from './import.ts';

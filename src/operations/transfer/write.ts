@@ -59,7 +59,9 @@ const conflict = (details: readonly string[] = []): OperationError =>
  */
 export async function checkWritable({ client, bounds }: WriteDependencies, changes: Changes): Promise<void> {
   const probe = async (batch: readonly GuardedChange[], valueEnd: number): Promise<void> => {
-    const failure = batch.map(({ key, value }) => requestOf({ key, value: value?.subarray(0, valueEnd), modRevision: 0n }));
+    const failure = batch.map(({ key, value }) =>
+      requestOf({ key, value: value?.subarray(0, valueEnd), modRevision: 0n }),
+    );
     await client.kv.txn({ failure }, bounds());
   };
   let largest: GuardedChange | undefined;
@@ -122,11 +124,18 @@ async function writeAlone({ client: { kv }, bounds }: WriteDependencies, change:
     (await kv.range({ key, revision }, bounds())).kvs[0];
   const isExpected = (found: KeyValue | undefined): boolean => (found?.mod_revision ?? 0n) === modRevision;
   if (!isExpected(await readAt(0n))) throw conflict();
-  const { header } = await (value === undefined ? kv.deleteRange({ key }, bounds()) : kv.put({ key, value, lease }, bounds()));
+  const { header } = await (value === undefined
+    ? kv.deleteRange({ key }, bounds())
+    : kv.put({ key, value, lease }, bounds()));
   const revision = header?.revision ?? 0n;
   const previous = await readAt(revision - 1n);
   if (isExpected(previous)) return revision;
-  const undo = { key, value: previous?.value, lease: previous?.lease, modRevision: value === undefined ? 0n : revision };
+  const undo = {
+    key,
+    value: previous?.value,
+    lease: previous?.lease,
+    modRevision: value === undefined ? 0n : revision,
+  };
   await kv.txn({ compare: [compareOf(undo)], success: [requestOf(undo)] }, bounds()).catch(() => {
     throw conflict([`its change of ${quote(key)} was overwritten; get --rev=${revision - 1n} shows it`]);
   });

@@ -19,6 +19,7 @@ export async function countDatabase(
 ): Promise<void> {
   const { eachRecord, liveKeys } = await import('../../snapshot/index.ts');
   const range = { start: prefix, end: prefix.every((byte) => byte === 0xff) ? undefined : prefixEnd(prefix) };
-  for await (const { key, valueSize } of liveKeys(database, { range, revision, signal })) counter.addKey(key, valueSize);
+  for await (const { key, valueSize } of liveKeys(database, { range, revision, signal }))
+    counter.addKey(key, valueSize);
   if (history) await eachRecord(database, { range, signal }, (key, valueSize) => counter.addRecord(key, valueSize));
 }

@@ -62,7 +62,10 @@ export async function measureHistory(dependencies: HistoryDependencies, options:
   const reader = await openKeyReader(dependencies, prefixRange(prefix).key, allowStale);
   // The live keys do not tell which levels the deleted ones share.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;
-  const counter = new UsageCounter(await grouperOf(by, { skip: prefix.length, delimiter, depth: shared + depth }), true);
+  const counter = new UsageCounter(
+    await grouperOf(by, { skip: prefix.length, delimiter, depth: shared + depth }),
+    true,
+  );
   await dependencies.withDatabase(download(reader, dependencies), (database, signal) =>
     countDatabase(database, { prefix, revision: 0n, history: true, signal }, counter),
   );

@@ -24,15 +24,15 @@ const flags = {
 const shownPrefixes = 5;
 
 async function largestPrefixes(context: Context): Promise<string[]> {
-  const { measureUsage } = await import('../usage/measure.ts');
+  const { measureUsage } = await import('../../../operations/usage/index.ts');
+  const { readDependencies } = await import('../key-reading.ts');
   const everything = {
     prefix: keyBytes(''),
     by: 'prefix',
     depth: 1,
     delimiter: keyBytes('/'),
-    history: false,
   } as const;
-  const { rows } = await measureUsage(context, everything);
+  const { rows } = await measureUsage(readDependencies(context), everything);
   return rows.slice(0, shownPrefixes).map((row) => {
     const { bytes = 0, keys = 0 } = row;
     return `${formatSize(bytes)} in ${keys} keys under ${usageName(row, 'prefix', false)}`;

@@ -6,12 +6,12 @@ import { readEncryptionConfig } from '../values/encryption-config.ts';
 import type { ValueOptions } from '../values/flags.ts';
 
 /** Returns what makes the lines of `export --decode`: each is an entry of `get --decode -w json`, with the `ttl`. */
-export async function decodedLines({
-  encryptionConfig,
-}: ValueOptions): Promise<DecodedLines> {
+export async function decodedLines({ encryptionConfig }: ValueOptions): Promise<DecodedLines> {
   const encryption = await readEncryptionConfig(encryptionConfig);
   return async (kvs, ttlOf) => {
     const decode = await decoderFor(kvs, encryption);
-    return kvs.map((kv) => `${escapeNonAscii(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) }))}\n`).join('');
+    return kvs
+      .map((kv) => `${escapeNonAscii(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) }))}\n`)
+      .join('');
   };
 }

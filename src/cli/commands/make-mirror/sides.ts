@@ -1,30 +1,19 @@
 import { ClientError } from '../../../client/index.ts';
-
-export type Side = 'source' | 'destination';
+import type { SideError } from '../../../operations/mirror/index.ts';
 
 /** Adds to a client error which of the two clusters it concerns. */
-export function failureAt(side: Side, error: unknown): unknown {
-  if (!(error instanceof ClientError)) return error;
-  const words = side === 'destination' ? inDestinationFlags : (text: string): string => text;
+export function explainSide({ side, cause: error }: SideError): ClientError {
+  const reword = side === 'destination' ? inDestinationFlags : (text: string): string => text;
   const explanations = error.explanations.map(({ endpoint, cause, hint }) => ({
     ...(endpoint !== undefined && { endpoint }),
-    cause: words(cause),
-    ...(hint !== undefined && { hint: words(hint) }),
+    cause: reword(cause),
+    ...(hint !== undefined && { hint: reword(hint) }),
   }));
   return new ClientError(error.kind, error.message, {
     ...(error.code !== undefined && { code: error.code }),
     explanations: [{ cause: `this is about the ${side}` }, ...explanations],
     cause: error,
   });
-}
-
-/** Awaits a call to one of the two clusters. @throws the error from `failureAt` if the call fails */
-export async function at<T>(side: Side, answer: Promise<T>): Promise<T> {
-  try {
-    return await answer;
-  } catch (error) {
-    throw failureAt(side, error);
-  }
 }
 
 const renamedFlags = /--(cert|key|cacert|user|password|insecure-transport)\b(?: \(ETCDCTL_[A-Z_]+\))?/g;

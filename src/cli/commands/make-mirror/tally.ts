@@ -1,15 +1,16 @@
+import type { MirrorProgress } from '../../../operations/mirror/index.ts';
 import type { Context } from '../../context.ts';
 import { progressBar, type ProgressBar } from '../../progress.ts';
 import { type StatusLine, statusLine } from '../../status-line.ts';
 
-const reportEveryMs = 30_000;
+const REPORT_INTERVAL_MS = 30_000;
 const grouped = (count: number): string => count.toLocaleString('en');
 
 /**
  * Counts copied changes. Like etcdctl, prints the running total to stdout every 30 seconds. On a
  * terminal, also shows the progress on stderr.
  */
-export class Tally {
+export class Tally implements MirrorProgress {
   readonly #print: Context['print'];
   readonly #bar: ProgressBar;
   readonly #line: StatusLine;
@@ -21,7 +22,7 @@ export class Tally {
     this.#print = print;
     this.#bar = progressBar(io, 'copying keys');
     this.#line = statusLine(io);
-    this.#timer = setInterval(() => this.#report(), reportEveryMs);
+    this.#timer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
   }
 
   /** Records that one of `total` keys has been copied. */
@@ -31,7 +32,7 @@ export class Tally {
   }
 
   /** Records that changes have been applied to the destination. */
-  repeated(operations: number): void {
+  applied(operations: number): void {
     this.#operations += operations;
   }
 

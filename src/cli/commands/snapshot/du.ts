@@ -43,7 +43,9 @@ async function printUsage(context: Context, options: Options): Promise<void> {
   const { prefix, by, history, revision, depth } = options;
   const { countDatabase, grouperOf, UsageCounter } = await import('../../../operations/usage/index.ts');
   const counter = new UsageCounter(await grouperOf(by, { ...options, skip: prefix.length }), history);
-  await withKeys(context, options, (database, signal) => countDatabase(database, { prefix, revision, history, signal }, counter));
+  await withKeys(context, options, (database, signal) =>
+    countDatabase(database, { prefix, revision, history, signal }, counter),
+  );
   context.print.usage(counter.usage(by, prefix, depth));
 }
 

@@ -1,0 +1,77 @@
+import { compareBytes, equalBytes } from '../../base/index.ts';
+import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
+import { forEachParallel } from '../keys/index.ts';
+import type { Rename } from './rename.ts';
+import type { Keys, Side } from './side.ts';
+import type { Mirror } from './types.ts';
+
+/** Enough to hide the network and disk latency of the destination. */
+const MAX_CONCURRENT_WRITES = 64;
+
+export interface Change {
+  readonly key: Uint8Array;
+  /** Undefined for a key to delete. */
+  readonly value: Uint8Array | undefined;
+}
+
+/** A key on both sides; undefined where it does not exist. */
+export interface Pair {
+  /** The name at the destination. */
+  readonly key: Uint8Array;
+  readonly original?: KeyValue;
+  readonly copy?: KeyValue;
+}
+
+export const isEqual = ({ original, copy }: Pair): boolean =>
+  original !== undefined && copy !== undefined && equalBytes(original.value, copy.value);
+
+export async function applyChange(destination: Side, { key, value }: Change): Promise<void> {
+  await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
+    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value }, bounds),
+  );
+}
+
+/** Puts the current keys of the source, and returns the revision at which they were read. */
+export async function copyKeys({ source, destination, rename, progress }: Mirror): Promise<bigint> {
+  const { revision, count, keys } = await source.read();
+  // Only the first key can lack a name, and then no other one is started.
+  async function* changes(): AsyncGenerator<Change, undefined> {
+    for await (const { key, value } of keys) yield { key: rename(key), value };
+  }
+  await forEachParallel(changes(), MAX_CONCURRENT_WRITES, async (change) => {
+    await applyChange(destination, change);
+    progress.copied(Number(count));
+  });
+  progress.reached(revision, revision);
+  return revision;
+}
+
+/** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
+export async function align({ destination, rename, progress }: Mirror, originals: Keys): Promise<void> {
+  await forEachParallel(pairs(originals, await destination.read(), rename), MAX_CONCURRENT_WRITES, async (pair) => {
+    if (isEqual(pair)) return;
+    await applyChange(destination, { key: pair.key, value: pair.original?.value });
+    if (pair.copy === undefined) progress.copied(Number(originals.count));
+    else progress.applied(1);
+  });
+  progress.reached(originals.revision, originals.revision);
+}
+
+/** Merges two lists in key order. A new prefix leaves the order as it is. */
+export async function* pairs(originals: Keys, { keys: copies }: Keys, rename: Rename): AsyncGenerator<Pair, undefined> {
+  const next = async (): Promise<KeyValue | undefined> => (await copies.next()).value;
+  try {
+    let copy = await next();
+    for await (const original of originals.keys) {
+      const key = rename(original.key);
+      for (; copy !== undefined && compareBytes(copy.key, key) < 0; copy = await next()) yield { key: copy.key, copy };
+      if (copy !== undefined && equalBytes(copy.key, key)) {
+        yield { key, original, copy };
+        copy = await next();
+      } else yield { key, original };
+    }
+    for (; copy !== undefined; copy = await next()) yield { key: copy.key, copy };
+  } finally {
+    await copies.return(undefined);
+  }
+}

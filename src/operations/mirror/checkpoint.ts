@@ -1,0 +1,107 @@
+import { dirname } from 'node:path';
+import {
+  decodeSavedText,
+  type FileSystem,
+  formatJson,
+  type JsonValue,
+  messageOf,
+  parseJson,
+  readBytes,
+  replacePrivateText,
+} from '../../base/index.ts';
+import { OperationError } from '../errors.ts';
+import type { Position } from './position.ts';
+
+/** Version 1 has no `version` field, and only the identity and `revision`. */
+const FORMAT_VERSION = 2n;
+
+/** What a mirror copies, and where to: cluster IDs and prefixes in hexadecimal. */
+export type MirrorIdentity = Readonly<Record<'source' | 'destination' | 'prefix' | 'dest_prefix', string>>;
+
+export interface Checkpoint {
+  /** The revision of the source that was completely copied; 0 if there is none yet. */
+  readonly revision: bigint;
+  /** The revision at which the destination was equal to it. Undefined in version 1. */
+  readonly destRevision: bigint | undefined;
+  /** How far the clusters were seen to be. */
+  readonly source: Position;
+  readonly destination: Position | undefined;
+}
+
+export class CheckpointFile {
+  readonly #files: FileSystem;
+  readonly #path: string;
+  #isLinkDurable = false;
+
+  constructor(files: FileSystem, path: string) {
+    this.#files = files;
+    this.#path = path;
+  }
+
+  /**
+   * Returns undefined if there is no file yet.
+   * @throws OperationError `invalid-checkpoint` if the file is damaged or has another identity
+   */
+  read(identity: Partial<MirrorIdentity>): Checkpoint | undefined {
+    if (this.#files.stat(this.#path) === undefined) return undefined;
+    const fields = this.#fields();
+    const number = (name: string): bigint => {
+      const value = fields.get(name);
+      if (typeof value !== 'bigint') throw this.#refusal(`has no ${name}`);
+      return value;
+    };
+    if (fields.has('version') && number('version') !== FORMAT_VERSION) {
+      throw this.#refusal(`has version ${number('version')}, and this etcdctl reads up to ${FORMAT_VERSION}`);
+    }
+    for (const [name, value] of Object.entries(identity)) {
+      if (fields.get(name) !== value)
+        throw this.#refusal(`is of another mirror: its ${name.replace('_', ' ')} differs`);
+    }
+    const revision = number('revision');
+    if (revision < 0n) throw this.#refusal('has no revision');
+    if (!fields.has('version')) {
+      return { revision, destRevision: undefined, source: { revision, indexLead: -revision }, destination: undefined };
+    }
+    return {
+      revision,
+      destRevision: fields.has('dest_revision') ? number('dest_revision') : undefined,
+      source: { revision: number('source_seen'), indexLead: number('source_index_lead') },
+      destination: { revision: number('dest_seen'), indexLead: number('dest_index_lead') },
+    };
+  }
+
+  /** Replaces the file atomically. @throws FileError */
+  write(identity: MirrorIdentity, checkpoint: Checkpoint & { readonly destination: Position }): void {
+    const { revision, destRevision, source, destination } = checkpoint;
+    const fields = {
+      version: FORMAT_VERSION,
+      ...identity,
+      source_seen: source.revision,
+      source_index_lead: source.indexLead,
+      dest_seen: destination.revision,
+      dest_index_lead: destination.indexLead,
+      dest_revision: destRevision,
+      revision,
+    };
+    replacePrivateText(this.#files, this.#path, `${formatJson(fields)}\n`);
+    // After a power loss, any checkpoint of this run will do.
+    if (!this.#isLinkDurable) this.#files.syncDirectory(dirname(this.#path));
+    this.#isLinkDurable = true;
+  }
+
+  #fields(): ReadonlyMap<string, JsonValue> {
+    try {
+      return new Map(Object.entries(parseJson(decodeSavedText(readBytes(this.#files, this.#path))) ?? {}));
+    } catch (error) {
+      throw this.#refusal(`cannot be read: ${messageOf(error)}`);
+    }
+  }
+
+  #refusal(problem: string): OperationError {
+    return new OperationError('invalid-checkpoint', `the checkpoint ${this.#path} ${problem}`, {
+      details: [
+        'hint: name another file; a destination that has keys then needs --resync, which deletes what the source lacks',
+      ],
+    });
+  }
+}

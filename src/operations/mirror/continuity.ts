@@ -1,0 +1,118 @@
+/** Decides whether both clusters continue the history of a checkpoint. A restored or wiped cluster keeps its ID. */
+import { concatBytes, equalBytes, quote } from '../../base/index.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import { OperationError } from '../errors.ts';
+import { isEqual, type Pair, pairs } from './align.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { type Observation, setback } from './position.ts';
+import type { Keys, Side, SideName } from './side.ts';
+import type { Mirror } from './types.ts';
+
+/** Whether the destination is now exactly what the source was at a revision, so that later changes can be replayed. */
+export async function isCopyOf({ source, destination, rename }: Mirror, revision: bigint): Promise<boolean> {
+  if (revision === 0n || !(await source.hasRevision(revision))) return false;
+  for await (const pair of pairs(await source.read(revision), await destination.read(), rename)) {
+    if (!isEqual(pair)) return false;
+  }
+  return true;
+}
+
+/** Returns what shows that a cluster is behind the checkpoint, if anything does. */
+export function findSetback(checkpoint: Checkpoint, now: Readonly<Record<SideName, Observation>>): string | undefined {
+  for (const side of ['source', 'destination'] as const) {
+    const problem = setback(checkpoint[side], now[side]);
+    if (problem !== undefined) return `the ${side} ${problem}`;
+  }
+  return undefined;
+}
+
+export const historyChanged = (evidence: string, cause = 'it was restored, wiped or replaced'): OperationError =>
+  new OperationError('history-changed', `${evidence}: the mirror has stopped`, {
+    details: [
+      `${cause}; the destination may have the only copy of some keys`,
+      'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
+      'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+    ],
+  });
+
+const keyDiffers = (key: Uint8Array): OperationError =>
+  historyChanged(
+    `source and destination disagree about ${quote(key)} at the checkpoint`,
+    'one of them was restored, wiped or replaced, or another client wrote to the destination',
+  );
+
+/**
+ * Compares what both sides still know of their keys at the checkpoint, when they were equal.
+ * @throws OperationError `history-changed` if they disagree, or if nothing is left to compare and keys would be lost
+ */
+export async function checkKeys(mirror: Mirror, checkpoint: Checkpoint): Promise<void> {
+  if (await isConfirmed(mirror, checkpoint)) return;
+  if (await somePair(mirror, (pair) => pair.copy !== undefined && !isEqual(pair))) {
+    throw historyChanged(
+      'the source has none of the keys that were mirrored',
+      'they were deleted, or a cluster was wiped or replaced: no history is left to tell',
+    );
+  }
+}
+
+async function isConfirmed(mirror: Mirror, { revision, destRevision }: Checkpoint): Promise<boolean> {
+  const { source, destination } = mirror;
+  if (revision === 0n) return somePair(mirror, ({ original, copy }) => original !== undefined && copy !== undefined);
+  if (destRevision !== undefined)
+    return agree(mirror, await pastOf(source, revision), await pastOf(destination, destRevision));
+  // Version 1: an interrupted run may have copied later changes, so only the keys without one are compared.
+  const copies = await destination.read();
+  const originals = { keys: await source.read(), revision, isExact: false };
+  const hasWitness = await agree(mirror, originals, { keys: copies, revision: copies.revision, isExact: true });
+  if (!(await source.hasRevision(revision))) return hasWitness;
+  await checkStrays(mirror, revision);
+  return true;
+}
+
+async function somePair({ source, destination, rename }: Mirror, test: (pair: Pair) => boolean): Promise<boolean> {
+  for await (const pair of pairs(await source.read(), await destination.read(), rename)) if (test(pair)) return true;
+  return false;
+}
+
+/** Refuses a key of the destination that the source neither had at the revision nor has now. */
+async function checkStrays({ source, destination, rename }: Mirror, revision: bigint): Promise<void> {
+  for await (const { key, original } of pairs(await source.read(revision), await destination.read(), rename)) {
+    if (original !== undefined) continue;
+    const name = concatBytes([source.prefix, key.subarray(destination.prefix.length)]);
+    if ((await source.count({ key: name })) === 0n) throw keyDiffers(key);
+  }
+}
+
+/** A side at an earlier revision. If that is compacted, the current keys tell part of it. */
+interface Past {
+  readonly keys: Keys;
+  readonly revision: bigint;
+  readonly isExact: boolean;
+}
+
+async function pastOf(side: Side, revision: bigint): Promise<Past> {
+  const isExact = await side.hasRevision(revision);
+  return { keys: await side.read(isExact ? revision : undefined), revision, isExact };
+}
+
+/** Returns undefined if it is not known. */
+function existed(kv: KeyValue | undefined, { revision, isExact }: Past): boolean | undefined {
+  if (kv !== undefined && kv.create_revision <= revision) return true;
+  return isExact ? false : undefined;
+}
+
+const pastValue = (kv: KeyValue | undefined, { revision }: Past): Uint8Array | undefined =>
+  kv !== undefined && kv.mod_revision <= revision ? kv.value : undefined;
+
+/** Returns whether anything could be compared. @throws OperationError at the first difference */
+async function agree({ rename }: Mirror, source: Past, destination: Past): Promise<boolean> {
+  let hasCompared = source.isExact && destination.isExact;
+  for await (const { key, original, copy } of pairs(source.keys, destination.keys, rename)) {
+    const [wasAtSource, wasCopied] = [existed(original, source), existed(copy, destination)];
+    if (wasAtSource === undefined || wasCopied === undefined) continue;
+    const [value, copied] = [pastValue(original, source), pastValue(copy, destination)];
+    if (wasAtSource !== wasCopied || (value && copied && !equalBytes(value, copied))) throw keyDiffers(key);
+    hasCompared = true;
+  }
+  return hasCompared;
+}

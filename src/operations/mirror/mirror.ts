@@ -1,0 +1,98 @@
+import { isCompacted } from '../../client/pages.ts';
+import { OperationError } from '../errors.ts';
+import { connectToCurrent, isTransient, prefixRange } from '../keys/index.ts';
+import { copyKeys } from './align.ts';
+import { CheckpointFile } from './checkpoint.ts';
+import { checkedRename } from './rename.ts';
+import { Session } from './session.ts';
+import { Side, SideError, type SideName, withSideLabel } from './side.ts';
+import type { Mirror, MirrorDependencies, MirrorOptions } from './types.ts';
+import { applyUpdate, watchSource } from './updates.ts';
+
+const RETRY_MS = 1000;
+
+/**
+ * Runs a mirror. Returns only with `once`.
+ * @throws SideError, OperationError, FileError
+ */
+export async function runMirror(dependencies: MirrorDependencies, options: MirrorOptions): Promise<void> {
+  if (options.checkpoint !== undefined) return runWithCheckpoint(dependencies, options, options.checkpoint);
+  const mirror = await connect(dependencies, options);
+  const startRevision = options.revision > 1n ? options.revision : (await copyKeys(mirror)) + 1n;
+  if (options.once) return;
+  for await (const update of watchSource(mirror, startRevision)) {
+    // Fails if the source has gone back: the watch would wait in silence for the old revision.
+    if (update.created) await mirror.source.header().catch(throwUnlessTemporary);
+    await applyUpdate(mirror, update);
+  }
+  throw new OperationError('watch-ended', 'the watch of the source has ended');
+}
+
+async function runWithCheckpoint(
+  dependencies: MirrorDependencies,
+  options: MirrorOptions,
+  path: string,
+): Promise<void> {
+  const { files, sleep, onWarning } = dependencies;
+  const file = new CheckpointFile(files, path);
+  let { resync } = options;
+  let lock: ReturnType<MirrorDependencies['tryLock']>;
+  let lastWarning: string | undefined;
+  const runSession = async (): Promise<void> => {
+    const mirror = await connect(dependencies, options);
+    lock ??= lockCheckpoint(dependencies, path);
+    const session = await Session.open(mirror, file);
+    const canFollow = await session.check(resync, onWarning);
+    // The user has agreed to the clusters as they are now, not to a later restore.
+    resync = false;
+    if (options.once || !canFollow) await session.align();
+    lastWarning = undefined;
+    if (!options.once) await session.follow();
+  };
+  try {
+    if (options.once) return await runSession();
+    for (;;) {
+      const failure = await runSession().catch(throwUnlessTemporary);
+      if (!failure) continue;
+      const warning = `a request to the ${failure.side} failed, still trying: ${failure.cause.summary()}`;
+      if (warning !== lastWarning) onWarning(warning);
+      lastWarning = warning;
+      await sleep(RETRY_MS);
+    }
+  } finally {
+    lock?.release();
+  }
+}
+
+function throwUnlessTemporary(error: unknown): SideError {
+  if (error instanceof SideError && (isTransient(error.cause) || isCompacted(error.cause))) return error;
+  throw error;
+}
+
+/** Of two mirrors, the slower one would overwrite newer values. The lock has its own file, which is never replaced. */
+function lockCheckpoint({ files, tryLock }: MirrorDependencies, path: string): ReturnType<typeof tryLock> {
+  const lockPath = `${path}.lock`;
+  files.open(lockPath, 'replace').close();
+  const lock = tryLock(lockPath);
+  if (lock === undefined) throw new OperationError('locked', `another mirror is using the checkpoint ${path}`);
+  return lock;
+}
+
+async function connect(dependencies: MirrorDependencies, options: MirrorOptions): Promise<Mirror> {
+  const { spool, progress, sleep, onWarning } = dependencies;
+  const hasCheckpoint = options.checkpoint !== undefined;
+  // Like Go's, a plain mirror uses all endpoints, and each request waits until its cluster can be reached.
+  const isPlain = !options.once && !hasCheckpoint;
+  const open = async (name: SideName, prefix: Uint8Array): Promise<Side> => {
+    const access = dependencies[name];
+    const client = await withSideLabel(
+      name,
+      isPlain ? access.client() : connectToCurrent(access, prefixRange(prefix).key, onWarning),
+    );
+    return new Side(name, { client, prefix, spool, bounds: () => (isPlain ? {} : access.freshBounds()) });
+  };
+  const destination = await open('destination', options.destPrefix);
+  const source = await open('source', options.prefix);
+  const rename = await checkedRename(source, destination, hasCheckpoint);
+  return { source, destination, rename, maxTxnOps: options.maxTxnOps, progress, sleep };
+}

@@ -1,0 +1,49 @@
+import type { StatusResponse } from '../../wire/index.ts';
+import { isDenied, requestFailure } from '../cluster/index.ts';
+import type { Side } from './side.ts';
+
+/** Two numbers that never decrease within one history of a cluster. */
+export interface Position {
+  readonly revision: bigint;
+  /**
+   * A lower bound of the raft index minus the revision. Each revision takes a log entry, and a restore begins a new
+   * log. So this shows a restore even if the revision was bumped, or has passed the old one again.
+   */
+  readonly indexLead: bigint;
+}
+
+export interface Observation extends Position {
+  readonly clusterId: bigint;
+  /** The upper bound; undefined if it is not known. */
+  readonly maxIndexLead: bigint | undefined;
+}
+
+/** Index and revision cannot be read atomically, so the index is read before and after the revision. */
+export async function observe(side: Side): Promise<Observation> {
+  const before = await statusOf(side);
+  const { cluster_id: clusterId = 0n, member_id: member, revision = 0n } = (await side.header()) ?? {};
+  const after = await statusOf(side);
+  const index = after?.header?.member_id === member ? after?.raftIndex : undefined;
+  return {
+    clusterId,
+    revision,
+    indexLead: (before?.raftAppliedIndex ?? 0n) - revision,
+    maxIndexLead: index ? index - revision : undefined,
+  };
+}
+
+/** Returns undefined if the user may not read it. */
+const statusOf = (side: Side): Promise<StatusResponse | undefined> =>
+  side.call(({ maintenance }, bounds) =>
+    maintenance.status(bounds).catch((error: unknown) => {
+      if (isDenied(requestFailure(error))) return undefined;
+      throw error;
+    }),
+  );
+
+/** Returns why a cluster cannot have come from an earlier position; undefined if it can. */
+export function setback(earlier: Position | undefined, { revision, maxIndexLead }: Observation): string | undefined {
+  if (earlier === undefined) return undefined;
+  if (revision < earlier.revision) return `went back from revision ${earlier.revision} to ${revision}`;
+  return (maxIndexLead ?? earlier.indexLead) < earlier.indexLead ? 'has begun a new raft log' : undefined;
+}

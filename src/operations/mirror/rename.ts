@@ -1,0 +1,69 @@
+import { concatBytes, quote } from '../../base/index.ts';
+import { OperationError } from '../errors.ts';
+import { hasPrefix, prefixRange } from '../keys/index.ts';
+import type { Side } from './side.ts';
+
+/** Maps a key of the source to its name at the destination. */
+export type Rename = (key: Uint8Array) => Uint8Array;
+
+/** Seconds; the lease is revoked at once, unless the mirror is killed. */
+const PROBE_TTL = 60n;
+
+/**
+ * Returns the mapping of keys, which never lets a mirror change its own source.
+ * @param ownsDestination whether keys that the source lacks are deleted
+ * @throws OperationError `overlap`
+ */
+export async function checkedRename(source: Side, destination: Side, ownsDestination: boolean): Promise<Rename> {
+  const rename = replacePrefix(source.prefix, destination.prefix);
+  const writesInside = hasPrefix(destination.prefix, source.prefix);
+  const overlaps = writesInside || hasPrefix(source.prefix, destination.prefix);
+  // Also shows that both clusters answer, even if there is nothing to copy.
+  const hasSameId = (await clusterId(destination)) === (await clusterId(source));
+  if (!overlaps || !hasSameId || !(await sharesLeases(source, destination))) return rename;
+  const overlap = new OperationError(
+    'overlap',
+    `the prefixes ${quote(source.prefix)} and ${quote(destination.prefix)} overlap in the same cluster`,
+    {
+      details: [
+        'the mirror would change its own source',
+        'hint: give a --dest-prefix outside --prefix, or another cluster',
+      ],
+    },
+  );
+  if (writesInside || ownsDestination) throw overlap;
+  // Copying /a/b/ to /a/ is harmless, except for the keys of /a/b/b/.
+  const nested = concatBytes([source.prefix, source.prefix.subarray(destination.prefix.length)]);
+  if ((await source.count(prefixRange(nested))) > 0n) throw overlap;
+  return (key) => {
+    if (hasPrefix(key, nested)) throw overlap;
+    return rename(key);
+  };
+}
+
+/** An empty transaction needs no permission: the user of the destination may be allowed only to write. */
+const clusterId = async (side: Side): Promise<bigint | undefined> =>
+  (await side.call(({ kv }, bounds) => kv.txn({}, bounds))).header?.cluster_id;
+
+/** Clusters that were started with the same flags have the same ID. Only the same cluster has the same new lease. */
+async function sharesLeases(source: Side, destination: Side): Promise<boolean> {
+  const { ID } = await destination.call(({ lease }, bounds) => lease.leaseGrant({ TTL: PROBE_TTL }, bounds));
+  try {
+    // After a linearizable read, the member has applied the grant.
+    await source.header();
+    return (await source.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds))).grantedTTL > 0n;
+  } finally {
+    await destination.call(({ lease }, bounds) => lease.leaseRevoke({ ID }, bounds));
+  }
+}
+
+/** @throws OperationError if the new name would be empty: etcd's message, with the key as a detail */
+const replacePrefix =
+  (prefix: Uint8Array, destination: Uint8Array): Rename =>
+  (key) => {
+    const renamed = concatBytes([destination, key.subarray(prefix.length)]);
+    if (renamed.length > 0) return renamed;
+    throw new OperationError('empty-key', 'etcdserver: key is not provided', {
+      details: [`the key ${quote(key)} of the source has no name left without its prefix`, 'hint: give --dest-prefix'],
+    });
+  };

@@ -1,0 +1,133 @@
+import { hexOf } from '../../base/index.ts';
+import { OperationError } from '../errors.ts';
+import { align } from './align.ts';
+import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
+import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
+import { type Observation, observe, setback } from './position.ts';
+import type { SideName } from './side.ts';
+import type { Mirror } from './types.ts';
+import { applyUpdate, watchSource } from './updates.ts';
+
+/** How often an idle mirror checks both clusters. */
+const CHECK_INTERVAL_MS = 2000;
+
+type Observations = Record<SideName, Observation>;
+type Copied = Pick<Checkpoint, 'revision' | 'destRevision'>;
+
+const nothingCopied: Copied = { revision: 0n, destRevision: undefined };
+
+/** The work of a mirror with a checkpoint, from a check of both histories until a connection is lost. */
+export class Session {
+  readonly #mirror: Mirror;
+  readonly #file: CheckpointFile;
+  readonly #seen: Observations;
+  #copied = nothingCopied;
+
+  private constructor(mirror: Mirror, file: CheckpointFile, seen: Observations) {
+    this.#mirror = mirror;
+    this.#file = file;
+    this.#seen = seen;
+  }
+
+  static async open(mirror: Mirror, file: CheckpointFile): Promise<Session> {
+    return new Session(mirror, file, {
+      source: await observe(mirror.source),
+      destination: await observe(mirror.destination),
+    });
+  }
+
+  /**
+   * Checks that the destination may be changed. Returns whether it can follow the source without `align`.
+   * @throws OperationError `invalid-checkpoint`, `not-empty`, `history-changed`
+   */
+  async check(resync: boolean, onWarning: (text: string) => void): Promise<boolean> {
+    const mirror = this.#mirror;
+    // Even with `resync`, the file of another mirror is not overwritten.
+    const checkpoint = this.#file.read(resync ? this.#prefixes() : this.#identity());
+    if (resync) return false;
+    const isEmpty = (await mirror.destination.count()) === 0n;
+    if (checkpoint === undefined) {
+      if (isEmpty) return false;
+      throw new OperationError('not-empty', 'the destination has keys already: nothing was copied', {
+        details: [
+          'there is no checkpoint yet, and a mirror with one deletes what the source does not have',
+          'hint: give a --dest-prefix without keys, or --resync to let the mirror delete and replace them',
+        ],
+      });
+    }
+    if (await isCopyOf(mirror, checkpoint.revision)) {
+      this.#save({ revision: checkpoint.revision, destRevision: mirror.destination.revision });
+      return true;
+    }
+    const evidence = findSetback(checkpoint, this.#seen);
+    if (isEmpty) {
+      if (evidence !== undefined) onWarning(`${evidence}; the destination is empty, so all keys are copied again`);
+      return false;
+    }
+    if (evidence !== undefined) throw historyChanged(evidence);
+    await checkKeys(mirror, checkpoint);
+    this.#copied = checkpoint;
+    return false;
+  }
+
+  /** Makes the destination equal to the source. */
+  async align(): Promise<void> {
+    const { source, destination } = this.#mirror;
+    const originals = await source.read();
+    // Records what may have been copied if the run is killed, and finds a full disk before the first change.
+    this.#save(this.#copied);
+    await align(this.#mirror, originals);
+    this.#save({ revision: originals.revision, destRevision: destination.revision });
+  }
+
+  /** Applies the changes of the source. Returns when the histories have to be checked again. */
+  async follow(): Promise<void> {
+    const mirror = this.#mirror;
+    const stop = new AbortController();
+    const end = (): void => stop.abort();
+    // The next session reports the cause, if it lasts.
+    this.#monitor(stop.signal).then(end, end);
+    try {
+      for await (const update of watchSource(mirror, this.#copied.revision + 1n, stop.signal)) {
+        if (update.created || update.compactRevision > 0n) return;
+        const revision = await applyUpdate(mirror, update);
+        if (revision !== undefined) this.#save({ revision, destRevision: mirror.destination.revision });
+      }
+    } finally {
+      end();
+    }
+  }
+
+  /** Returns or throws when a cluster has gone back or does not answer. A watch shows neither. */
+  async #monitor(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      await this.#mirror.sleep(CHECK_INTERVAL_MS, signal);
+      if (signal.aborted) return;
+      for (const side of ['source', 'destination'] as const) {
+        const now = await observe(this.#mirror[side]);
+        if (setback(this.#seen[side], now) !== undefined) return;
+        this.#seen[side] = now;
+      }
+    }
+  }
+
+  #save(copied: Copied): void {
+    const position = (side: SideName) => ({ ...this.#seen[side], revision: this.#mirror[side].revision });
+    this.#file.write(this.#identity(), { ...copied, source: position('source'), destination: position('destination') });
+    this.#copied = copied;
+  }
+
+  #identity() {
+    const { source, destination } = this.#seen;
+    return {
+      source: source.clusterId.toString(16),
+      destination: destination.clusterId.toString(16),
+      ...this.#prefixes(),
+    };
+  }
+
+  #prefixes() {
+    const { source, destination } = this.#mirror;
+    return { prefix: hexOf(source.range.key), dest_prefix: hexOf(destination.range.key) };
+  }
+}

@@ -1,0 +1,126 @@
+import type { SpoolOptions } from '../../base/spool.ts';
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { eachKey, isCompacted, readPages } from '../../client/pages.ts';
+import { readAhead } from '../../client/read-ahead.ts';
+import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
+import { OperationError } from '../errors.ts';
+import { prefixRange } from '../keys/index.ts';
+
+export type SideName = 'source' | 'destination';
+
+/** A request to one of the two clusters failed. */
+export class SideError extends Error {
+  readonly side: SideName;
+  override readonly cause: ClientError;
+
+  constructor(side: SideName, cause: ClientError) {
+    super(cause.message);
+    this.side = side;
+    this.cause = cause;
+  }
+}
+
+/** @throws SideError instead of a ClientError */
+export async function withSideLabel<T>(side: SideName, answer: Promise<T>): Promise<T> {
+  try {
+    return await answer;
+  } catch (error) {
+    throw error instanceof ClientError ? new SideError(side, error) : error;
+  }
+}
+
+export interface Keys {
+  readonly revision: bigint;
+  readonly count: bigint;
+  readonly keys: AsyncGenerator<KeyValue, undefined>;
+}
+
+interface SideOptions {
+  readonly client: Client;
+  readonly prefix: Uint8Array;
+  readonly bounds: () => CallBounds;
+  readonly spool: SpoolOptions;
+}
+
+/** One of the two clusters, with the mirror's prefix in it. */
+export class Side {
+  readonly name: SideName;
+  readonly client: Client;
+  readonly prefix: Uint8Array;
+  readonly range: ReturnType<typeof prefixRange>;
+  /** The highest revision that the cluster has reported. */
+  revision = 0n;
+  readonly #options: SideOptions;
+
+  constructor(name: SideName, options: SideOptions) {
+    this.name = name;
+    this.client = options.client;
+    this.prefix = options.prefix;
+    this.range = prefixRange(options.prefix);
+    this.#options = options;
+  }
+
+  call<T>(request: (client: Client, bounds: CallBounds) => Promise<T>): Promise<T> {
+    return withSideLabel(this.name, request(this.client, this.#options.bounds()));
+  }
+
+  /**
+   * Sends a write or a linearizable read, whose revision cannot be below an earlier one.
+   * @throws OperationError `history-changed`
+   */
+  async kv<T extends { readonly header: ResponseHeader | undefined }>(
+    request: (kv: Client['kv'], bounds: CallBounds) => Promise<T>,
+  ): Promise<T> {
+    const before = this.revision;
+    const response = await this.call(({ kv }, bounds) => request(kv, bounds));
+    const revision = response.header?.revision ?? before;
+    if (revision < before) {
+      throw new OperationError('history-changed', `the ${this.name} went back from revision ${before} to ${revision}`, {
+        details: [
+          'it was restored, wiped or replaced',
+          'hint: check which side has the data you need, then start the mirror again',
+        ],
+      });
+    }
+    this.saw(revision);
+    return response;
+  }
+
+  saw(revision: bigint): void {
+    if (revision > this.revision) this.revision = revision;
+  }
+
+  /** Makes a linearizable read of no data. */
+  async header(revision = 0n): Promise<ResponseHeader | undefined> {
+    return (await this.kv((kv, bounds) => kv.range({ key: this.range.key, count_only: true, revision }, bounds)))
+      .header;
+  }
+
+  async count(range: { readonly key: Uint8Array } = this.range): Promise<bigint> {
+    return (await this.kv((kv, bounds) => kv.range({ ...range, count_only: true }, bounds))).count;
+  }
+
+  /** Whether the keys can be read at a revision. */
+  async hasRevision(revision: bigint): Promise<boolean> {
+    if (revision > this.revision) return false;
+    try {
+      await this.header(revision);
+      return true;
+    } catch (error) {
+      if (error instanceof SideError && isCompacted(error.cause)) return false;
+      throw error;
+    }
+  }
+
+  /** Reads all keys of the prefix, by default at the latest revision. */
+  async read(at?: bigint): Promise<Keys> {
+    const { revision, count, pages } = await readPages(
+      (page) => this.kv((kv, bounds) => kv.packedRange(page, bounds)),
+      {
+        ...this.range,
+        ...(at !== undefined && { revision: at }),
+      },
+    );
+    return { revision, count, keys: eachKey(readAhead(pages, this.#options.spool)) };
+  }
+}

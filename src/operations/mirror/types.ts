@@ -1,0 +1,50 @@
+import type { FileSystem } from '../../base/index.ts';
+import type { SpoolOptions } from '../../base/spool.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import type { Rename } from './rename.ts';
+import type { Side } from './side.ts';
+
+export interface MirrorOptions {
+  readonly prefix: Uint8Array;
+  readonly destPrefix: Uint8Array;
+  /** If above 1, starts at this revision and skips the initial copy. */
+  readonly revision: bigint;
+  /** 0: no limit. */
+  readonly maxTxnOps: number;
+  readonly once: boolean;
+  /** The path of the checkpoint file. */
+  readonly checkpoint: string | undefined;
+  /** Makes the destination equal to the source, whatever their histories. */
+  readonly resync: boolean;
+}
+
+export interface MirrorProgress {
+  /** One of `total` keys has been copied. */
+  copied(total: number): void;
+  /** Changes have been applied to the destination. */
+  applied(changes: number): void;
+  /** The destination has all changes up to `revision`; `latest` is the latest known revision of the source. */
+  reached(revision: bigint, latest: bigint): void;
+}
+
+export interface MirrorDependencies {
+  readonly source: ClusterAccess;
+  readonly destination: ClusterAccess;
+  readonly files: FileSystem;
+  /** Locks an existing file exclusively. Returns undefined if another process holds the lock. */
+  readonly tryLock: (path: string) => { release(): void } | undefined;
+  /** Holds the pages of the source while the destination is slower. */
+  readonly spool: SpoolOptions;
+  /** Returns early when the signal is aborted. */
+  readonly sleep: (durationMs: number, signal?: AbortSignal) => Promise<void>;
+  readonly progress: MirrorProgress;
+  readonly onWarning: (text: string) => void;
+}
+
+/** A mirror that is connected to both clusters. */
+export interface Mirror extends Pick<MirrorDependencies, 'progress' | 'sleep'> {
+  readonly source: Side;
+  readonly destination: Side;
+  readonly rename: Rename;
+  readonly maxTxnOps: number;
+}
