@@ -32,8 +32,8 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
   readonly waits?: boolean | ((options: Options, settings: Settings) => boolean);
   /** `ETCDCTL_*` variables that the command itself reads. */
   readonly variables?: readonly string[];
-  /** Completion candidates for the positional arguments; `contexts` for the names of the user's contexts. */
-  readonly completions?: readonly string[] | 'contexts';
+  /** Completion candidates for the positional arguments: words, the user's contexts, or the cluster's keys. */
+  readonly completions?: readonly string[] | 'contexts' | 'keys';
   options(flags: FlagValues<Specs>, invocation: Invocation): Options | Promise<Options>;
   /** Returns the exit code; undefined means 0. */
   run(context: Context, options: Options): Promise<number | void>;

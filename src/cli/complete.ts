@@ -3,6 +3,7 @@ import { findPath } from './commands/help.ts';
 import { type FlagSpec, type FlagSpecs, flagName, splitCommand, UnknownCommandError } from './flags/index.ts';
 import { globalFlags } from './globals.ts';
 import type { Io } from './io.ts';
+import type { OpenClient } from './live-context.ts';
 import { helpFlag, inheritedFlags, shownInheritedFlags } from './program.ts';
 
 /**
@@ -12,6 +13,8 @@ import { helpFlag, inheritedFlags, shownInheritedFlags } from './program.ts';
 const directives = {
   Default: 0,
   NoFileComp: 4,
+  // No space follows a prefix of keys.
+  'NoSpace, ShellCompDirectiveNoFileComp': 6,
 } as const;
 
 interface Candidate {
@@ -31,14 +34,26 @@ const nothing: Completion = { candidates: [], directive: 'Default' };
  * its description, and the directive on the last line.
  * @param words the command line so far; the last word is the one to complete and may be empty
  */
-export async function complete(tool: CommandNode, words: readonly string[], io: Io, withAbout: boolean): Promise<void> {
-  const { candidates, directive } = await completionOf(tool, words.slice(0, -1), words.at(-1) ?? '', io);
+export async function complete(
+  tool: CommandNode,
+  words: readonly string[],
+  io: Io,
+  withAbout: boolean,
+  openClient?: OpenClient,
+): Promise<void> {
+  const { candidates, directive } = await completionOf(tool, words.slice(0, -1), words.at(-1) ?? '', io, openClient);
   const lines = candidates.map(({ word, about }) => (withAbout && about ? `${word}\t${about}\n` : `${word}\n`));
   io.stdout.write(`${lines.join('')}:${directives[directive]}\n`);
   io.stderr.write(`Completion ended with directive: ShellCompDirective${directive}\n`);
 }
 
-async function completionOf(tool: CommandNode, before: readonly string[], typed: string, io: Io): Promise<Completion> {
+async function completionOf(
+  tool: CommandNode,
+  before: readonly string[],
+  typed: string,
+  io: Io,
+  openClient: OpenClient | undefined,
+): Promise<Completion> {
   const found = find(tool, before);
   if (found === undefined) return nothing;
   const { path, command } = found;
@@ -54,9 +69,19 @@ async function completionOf(tool: CommandNode, before: readonly string[], typed:
   if (typed.startsWith('-')) return { candidates: flagCandidates(shown, before, typed), directive: 'NoFileComp' };
   if (command.name === 'help') return children(findPath(tool, found.args)?.at(-1), typed);
   if (command.children !== undefined) return children(command, typed);
+  if (leaf?.completions === 'keys') {
+    const { completeKeys } = await import('./complete-keys.ts');
+    return keyCompletion(await completeKeys(io, { flags: known, args: found.args, typed }, openClient));
+  }
   const words = leaf?.completions === 'contexts' ? await contextNames(io) : leaf?.completions;
   const fitting = words?.filter((word) => word.startsWith(typed));
   return fitting === undefined ? nothing : { candidates: fitting.map((word) => ({ word })), directive: 'NoFileComp' };
+}
+
+function keyCompletion(keys: readonly string[]): Completion {
+  if (keys.length === 0) return nothing;
+  const directive = keys.some((key) => key.endsWith('/')) ? 'NoSpace, ShellCompDirectiveNoFileComp' : 'NoFileComp';
+  return { candidates: keys.map((word) => ({ word })), directive };
 }
 
 async function contextNames(io: Io): Promise<readonly string[]> {

@@ -23,8 +23,13 @@ import { reportError } from './report.ts';
 import { withUsageHint } from './usage-hint.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
-async function answerCompletion(io: Io, tool: CommandNode, [command, ...words]: readonly string[]): Promise<number> {
-  await (await import('./complete.ts')).complete(tool, words, io, command !== '__completeNoDesc');
+async function answerCompletion(
+  io: Io,
+  tool: CommandNode,
+  [command, ...words]: readonly string[],
+  openClient?: OpenClient,
+): Promise<number> {
+  await (await import('./complete.ts')).complete(tool, words, io, command !== '__completeNoDesc', openClient);
   return ExitCode.Success;
 }
 
@@ -53,7 +58,8 @@ export async function main(
   let path: readonly CommandNode[] = [tool];
   const notices = new Notices(io.stderr);
   try {
-    if (argv[0]?.startsWith('__complete') === true && argv.length > 1) return await answerCompletion(io, tool, argv);
+    if (argv[0]?.startsWith('__complete') === true && argv.length > 1)
+      return await answerCompletion(io, tool, argv, openClient);
     const found = splitCommand(tool, argv, (node) => flagsDuringLookup(tool, node));
     path = found.path;
     const { load } = found.command;

@@ -40,10 +40,13 @@ export async function withSpooledOutput<T>(
     spool.push(typeof chunk === 'string' ? Buffer.from(chunk) : chunk);
     draining ??= Promise.resolve().then(drain);
   };
-  const result = await work({ write, isTty, columns }).finally(async () => {
+  let result: T;
+  try {
+    result = await work({ write, isTty, columns });
+  } finally {
     await draining;
     spool.close();
-  });
+  }
   if (failures.length > 0) throw failures[0];
   return result;
 }

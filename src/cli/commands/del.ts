@@ -83,6 +83,7 @@ async function run(context: Context, options: Options): Promise<void> {
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
   examples: ['etcdctl del /app/name', 'etcdctl del /app/ --prefix --dry-run', 'etcdctl del /app/ --prefix --prev-kv'],
+  completions: 'keys',
   flags: { ...delFlags, dryRun: bool(false, 'print how many keys would be deleted, and with --prev-kv which') },
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['del'],

@@ -60,6 +60,7 @@ async function withHistory(context: Context, request: Options): Promise<Usage> {
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  completions: 'keys',
   mutatesCluster: false,
   long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
 namespace or kind of Kubernetes' objects. The keys are read from a follower in small pages, all at one revision.

@@ -26,6 +26,7 @@ async function run(context: Context, { values, ...options }: Options): Promise<v
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  completions: 'keys',
   mutatesCluster: false,
   long: `Write the keys below a prefix, or all, to stdout as JSON Lines, all of one revision. import reads them.
 Keys with a lease have its time to live. With --decode, the file is for reading only.`,

@@ -136,6 +136,7 @@ async function run(context: Context, options: Options): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
+  completions: 'keys',
   mutatesCluster: false,
   flags: { ...getFlags, ...objectFlags, mustExist },
   prints: ({ values }) => [rangeMethod(values)],

@@ -93,6 +93,7 @@ async function refuseBroken(value: Uint8Array): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] <key> <value> (<value> can also be given from stdin)',
+  completions: 'keys',
   flags: putFlags,
   mutatesCluster: true,
   prints: () => ['put'],

@@ -36,6 +36,7 @@ async function run(context: Context, request: Options): Promise<void> {
 
 export const command = defineCommand({
   usage: '[options] [prefix]',
+  completions: 'keys',
   mutatesCluster: false,
   long: `Show the keys under a prefix that are largest, or were changed most often. The keys are read from a follower in small
 pages, all at one revision.`,

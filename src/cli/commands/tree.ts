@@ -70,6 +70,7 @@ const cluster = inGroup('cluster', [
 const concurrency = inGroup('concurrency', [
   leaf('elect', 'Take part in an election or observe it', () => import('./elect.ts')),
   leaf('lock', 'Hold a lock until interrupted, or while a command runs', () => import('./lock.ts')),
+  leaf('ls', 'List one level of keys, or a tree', () => import('./ls.ts')),
 ]);
 
 const auth = inGroup('auth', [

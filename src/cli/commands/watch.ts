@@ -40,6 +40,7 @@ export const command = defineCommand({
     'etcdctl watch /app/config -- systemctl reload app',
     'etcdctl watch /app/migrated --until=exists --timeout=1m',
   ],
+  completions: 'keys',
   mutatesCluster: false,
   flags,
   waits: true,

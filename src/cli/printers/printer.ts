@@ -12,6 +12,7 @@ import type {
   SnapshotStatus,
   Verification,
 } from '../../snapshot/index.ts';
+import type { ListedGroup } from './listed-group.ts';
 import type * as pb from '../../wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import type { ContextEntry } from '../contexts/entry.ts';
@@ -83,7 +84,7 @@ export interface Printer {
   /** May be called several times with parts of the result. `table` prints one table per call. */
   snapshotDiff(changes: readonly KeyChange[]): void;
   /** May be called several times with parts of the result. */
-  snapshotList(groups: readonly KeyGroup[]): void;
+  snapshotList(groups: readonly ListedGroup[]): void;
   /** May be called several times with parts of the result. */
   snapshotUsage(groups: readonly KeyGroup[]): void;
   /** Prints the hash of a file's history. `endpointHashKv` prints the hashes of members. */

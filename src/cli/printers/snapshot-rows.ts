@@ -1,13 +1,6 @@
 import { formatSize } from '../../base/index.ts';
-import type {
-  KeyChange,
-  KeyGroup,
-  KvHash,
-  LiveKey,
-  RestoredMember,
-  SnapshotStatus,
-  Verification,
-} from '../../snapshot/index.ts';
+import type { KeyChange, KvHash, LiveKey, RestoredMember, SnapshotStatus, Verification } from '../../snapshot/index.ts';
+import type { ListedGroup } from './listed-group.ts';
 import type { Rows } from './rows.ts';
 import { changedKey, changeKind, keyText } from './stored.ts';
 import { hex } from './text.ts';
@@ -59,13 +52,12 @@ export const changeRows = (changes: readonly KeyChange[], isHex: boolean): Rows 
 const sideCells = (key: LiveKey | undefined): string[] =>
   key === undefined ? ['', ''] : [String(key.modRevision), formatSize(key.valueSize)];
 
-export const groupRows = (groups: readonly KeyGroup[], isHex: boolean): Rows => ({
-  head: ['NAME', 'KEYS', 'SIZE', 'MOD REVISION'],
+export const groupRows = (groups: readonly ListedGroup[], isHex: boolean): Rows => ({
+  head: ['NAME', 'KEYS', ...(groups.every(({ bytes }) => bytes !== undefined) ? ['SIZE', 'MOD REVISION'] : [])],
   rows: groups.map(({ name, keys, bytes, modRevision }) => [
     groupName(name, isHex),
     String(keys),
-    formatSize(bytes),
-    String(modRevision),
+    ...(bytes === undefined ? [] : [formatSize(bytes), String(modRevision)]),
   ]),
 });
 

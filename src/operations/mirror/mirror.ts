@@ -20,9 +20,15 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
   const mirror = await connect(dependencies, options);
   const startRevision = options.revision > 1n ? options.revision : (await copyKeys(mirror)) + 1n;
   if (options.once) return;
-  for await (const update of watchSource(mirror, startRevision)) {
-    // Fails if the source has gone back: the watch would wait in silence for the old revision.
-    if (update.created) await mirror.source.header().catch(throwUnlessTemporary);
+  for await (const update of watchSource(mirror, startRevision, { endOnRestore: true })) {
+    if (update.isRestored) {
+      throw new OperationError('history-changed', update.cancelReason, {
+        details: [
+          'this is about the source',
+          'hint: save the destination with etcdctl export before you start the mirror again',
+        ],
+      });
+    }
     await applyUpdate(mirror, update);
   }
   throw new OperationError('watch-ended', 'the watch of the source has ended');

@@ -88,7 +88,10 @@ export class Session {
     // The next session reports the cause, if it lasts.
     this.#monitor(stop.signal).then(end, end);
     try {
-      for await (const update of watchSource(mirror, this.#copied.revision + 1n, stop.signal)) {
+      for await (const update of watchSource(mirror, this.#copied.revision + 1n, {
+        yieldResumed: true,
+        signal: stop.signal,
+      })) {
         if (update.created || update.compactRevision > 0n) return;
         const revision = await applyUpdate(mirror, update);
         if (revision !== undefined) this.#save({ revision, destRevision: mirror.destination.revision });

@@ -1,4 +1,4 @@
-import type { WatchUpdate } from '../../client/index.ts';
+import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType, type Init, type RequestOp } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
 import { sendInBatches } from '../transfer/batches.ts';
@@ -7,16 +7,12 @@ import type { Rename } from './rename.ts';
 import { SideError, withSideLabel } from './side.ts';
 import type { Mirror } from './types.ts';
 
-/** Yields the changes of the source, and an update with `created` whenever the watch has reconnected. */
 export const watchSource = (
   { source }: Mirror,
   startRevision: bigint,
-  signal?: AbortSignal,
+  options: Parameters<WatchApi['watch']>[1],
 ): AsyncIterable<WatchUpdate> =>
-  source.client.watch.watch(
-    { key: source.range.key, rangeEnd: source.range.range_end, startRevision },
-    { yieldResumed: true, ...(signal && { signal }) },
-  );
+  source.client.watch.watch({ key: source.range.key, rangeEnd: source.range.range_end, startRevision }, options);
 
 /**
  * Applies each revision in one transaction, so that its changes stay atomic; in several if it exceeds `maxTxnOps` or a

@@ -77,9 +77,14 @@ export async function checkWritable({ client, bounds }: WriteDependencies, chang
 
 /**
  * Writes changes in transactions that fit the server's limits, each only if none of its keys was modified or deleted.
+ * @param limits those of the first transaction; by default etcd's
  * @throws OperationError `conflict`, `history-changed`; earlier transactions stay applied
  */
-export async function writeGuarded(dependencies: WriteDependencies, changes: Changes): Promise<void> {
+export async function writeGuarded(
+  dependencies: WriteDependencies,
+  changes: Changes,
+  limits: { readonly maxItems?: number; readonly maxBytes?: number } = {},
+): Promise<void> {
   const { client, bounds, onWritten } = dependencies;
   // Leases are granted with their transaction, so that none expires before it.
   const leases = new Map<bigint, bigint>();
@@ -102,6 +107,7 @@ export async function writeGuarded(dependencies: WriteDependencies, changes: Cha
     onWritten?.(count, revision);
   };
   await sendInBatches(changes, {
+    ...limits,
     sizeOf,
     send: async (batch) => {
       const success: Init<RequestOp>[] = [];

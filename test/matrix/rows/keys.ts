@@ -20,6 +20,9 @@ export const keyRows: Rows = {
   'etcdctl du /app/': reading(({ out, before }) =>
     expect(out).toMatch(new RegExp(`B, ${countOf(before)}, (total|/app/)\n$`)),
   ),
+  'etcdctl ls /app/ --recursive': reading(({ out, before }) =>
+    expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
+  ),
   'etcdctl top /app/ --limit=1': reading(({ out, before }) =>
     expect(out.includes('/app/large')).toBe('/app/large' in before),
   ),

@@ -39,60 +39,6 @@ async function keysOf(pages: AsyncIterable<readonly KeyValue[]>): Promise<string
   return keys;
 }
 
-/** A member that also counts the keys up to the end of the range, as etcd does for every request. */
-function countingMember(keys: readonly string[]) {
-  const sorted = keys.toSorted();
-  let counted = 0;
-  const from = (bytes: Uint8Array | undefined): number => {
-    const text = Buffer.from(bytes ?? []).toString('latin1');
-    const at = sorted.findIndex((key) => key >= text);
-    return at < 0 ? sorted.length : at;
-  };
-  const read: ReadRange = async ({ key, range_end: end, limit = 0n }) => {
-    const first = from(key);
-    const last = end?.length === 1 && end[0] === 0 ? sorted.length : from(end);
-    counted += last - first;
-    const names = sorted.slice(first, Math.min(last, first + Number(limit)));
-    const kvs = names.map((name) => ({
-      key: Buffer.from(name, 'latin1'),
-      value: new Uint8Array(0),
-      create_revision: 1n,
-      mod_revision: 1n,
-      version: 1n,
-      lease: 0n,
-    }));
-    return { header, kvs, more: first + kvs.length < last, count: BigInt(last - first) };
-  };
-  return { read, sorted, counted: () => counted };
-}
-
-describe('readPages of many keys', () => {
-  const numbers = (prefix: string, length: number): string[] =>
-    Array.from({ length }, (_, n) => `${prefix}${String(n).padStart(5, '0')}`);
-
-  it.each([
-    ['numbered keys', numbers('/k', 40_000)],
-    [
-      'kinds of different size',
-      [...numbers('/a/', 3), ...numbers('/b/x/', 15_000), ...numbers('/b/y/', 15_000), ...numbers('/c/', 9000)],
-    ],
-    ['keys with the last byte', numbers('\xff\xff', 30_000)],
-  ])('yields %s once, and lets the server count few of them again and again', async (_, keys) => {
-    const { read, sorted, counted } = countingMember(keys);
-    const { pages } = await readPages(read, all);
-    const found: string[] = [];
-    for await (const { key } of eachKey(pages)) found.push(Buffer.from(key).toString('latin1'));
-    expect(found).toEqual(sorted);
-    if (!keys[0]?.startsWith('\xff')) expect(counted()).toBeLessThan((keys.length * keys.length) / 1000 / 4);
-  });
-
-  it('keeps to the end of the range', async () => {
-    const { read, sorted } = countingMember([...numbers('/a/', 25_000), ...numbers('/b/', 10)]);
-    const { pages } = await readPages(read, { key: Buffer.from('/a/'), range_end: Buffer.from('/a/24990') });
-    expect(await keysOf(pages)).toEqual(sorted.slice(0, 24_990));
-  });
-});
-
 describe('readPages', () => {
   it('yields every key once, in order, all at the revision of the first page', async () => {
     const { client, read, keys } = member(Array.from({ length: 3000 }, () => 10));

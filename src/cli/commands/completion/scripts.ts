@@ -4,7 +4,7 @@ export type Shell = (typeof shells)[number];
 /*
  * Each script passes the words typed so far to `<tool> __complete`. The response has one candidate
  * per line, followed by a tab and its description, and ends with a line `:<directive>`, where 4
- * means not to complete file names.
+ * means not to complete file names, and 6 also to add no space.
  */
 
 const bash = (tool: string): string => `# bash completion for ${tool}
@@ -24,6 +24,8 @@ __${tool}_complete() {
     done < <("\${COMP_WORDS[0]}" __completeNoDesc "\${words[@]}" 2>/dev/null)
     if ((\${#COMPREPLY[@]} == 0 && directive != 4)); then
         compopt -o default 2>/dev/null
+    elif ((directive == 6)); then
+        compopt -o nospace 2>/dev/null
     fi
 }
 
@@ -41,10 +43,13 @@ _${tool}() {
     while IFS= read -r line; do
         case $line in
         :*) directive=\${line#:} ;;
-        *) candidates+=("\${\${line%%$'\\t'*}//:/\\\\:}\${\${line#*$'\\t'}:+:\${line#*$'\\t'}}") ;;
+        *$'\\t'*) candidates+=("\${\${line%%$'\\t'*}//:/\\\\:}\${\${line#*$'\\t'}:+:\${line#*$'\\t'}}") ;;
+        *) candidates+=("\${line//:/\\\\:}") ;;
         esac
     done < <("\${words[1]}" __complete "\${(@)words[2,CURRENT]}" 2>/dev/null)
-    if ((\${#candidates} > 0)); then
+    if ((directive == 6)); then
+        _describe '${tool}' candidates -S ''
+    elif ((\${#candidates} > 0)); then
         _describe '${tool}' candidates
     elif ((directive != 4)); then
         _files
@@ -65,7 +70,7 @@ function __${tool}_candidates
 end
 
 function __${tool}_wants_files
-    test (__${tool}_candidates)[-1] != ':4'
+    test (__${tool}_candidates)[-1] = ':0'
 end
 
 complete -c ${tool} -f -a "(__${tool}_candidates | string match -v ':*')"

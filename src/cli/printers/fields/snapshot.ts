@@ -1,5 +1,6 @@
 import { quote } from '../../../base/index.ts';
-import type { KeyChange, KeyGroup } from '../../../snapshot/index.ts';
+import type { KeyChange } from '../../../snapshot/index.ts';
+import type { ListedGroup } from '../listed-group.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { changeKind, readKeyValue } from '../stored.ts';
 import { writeKv } from './kv.ts';
@@ -9,7 +10,7 @@ type Methods = `snapshot${'Status' | 'Verify' | 'Restore' | 'Diff' | 'List' | 'U
 
 export function snapshotPrinter(options: PrinterOptions): Pick<Printer, Methods> {
   const print = printPage(options);
-  const printGroups = (groups: readonly KeyGroup[]): void =>
+  const printGroups = (groups: readonly ListedGroup[]): void =>
     print((page) => {
       for (const group of groups) writeGroup(page, group);
     });
@@ -66,11 +67,11 @@ function writeChange(page: Page, change: KeyChange): void {
   page.end();
 }
 
-function writeGroup(page: Page, { name, isPrefix, keys, bytes, modRevision }: KeyGroup): void {
+function writeGroup(page: Page, { name, isPrefix, keys, bytes, modRevision }: ListedGroup): void {
   page.quoted('Name', name);
   page.field('Prefix', isPrefix);
-  page.field('Keys', keys);
-  page.field('Size', bytes);
-  page.field('ModRevision', modRevision);
+  if (keys !== undefined) page.field('Keys', keys);
+  if (bytes !== undefined) page.field('Size', bytes);
+  if (modRevision !== undefined) page.field('ModRevision', modRevision);
   page.end();
 }

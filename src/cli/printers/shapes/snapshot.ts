@@ -1,14 +1,8 @@
-import type {
-  KeyChange,
-  KeyGroup,
-  KvHash,
-  RestoredMember,
-  SnapshotStatus,
-  Verification,
-} from '../../../snapshot/index.ts';
+import type { KeyChange, KvHash, RestoredMember, SnapshotStatus, Verification } from '../../../snapshot/index.ts';
+import type { ListedGroup } from '../listed-group.ts';
 import { changedKey, changeKind, readKeyValue } from '../stored.ts';
 import { hex } from '../text.ts';
-import { type Field, type Shape, Struct } from './struct.ts';
+import { type Field, given, type Shape, Struct } from './struct.ts';
 
 export const snapshotShape = ({ hash, revision, liveKeys, totalSize, version }: SnapshotStatus): Shape =>
   new Struct([
@@ -69,11 +63,11 @@ export function changeShape(change: KeyChange): Shape {
   return new Struct(fields);
 }
 
-export const groupShape = ({ name, isPrefix, keys, bytes, modRevision }: KeyGroup): Shape =>
+export const groupShape = ({ name, isPrefix, keys, bytes, modRevision }: ListedGroup): Shape =>
   new Struct([
     ['name', name],
     ['prefix', isPrefix],
-    ['keys', keys],
-    ['size', bytes],
-    ['modRevision', modRevision],
+    ...given('keys', keys),
+    ...given('size', bytes),
+    ...given('modRevision', modRevision),
   ]);

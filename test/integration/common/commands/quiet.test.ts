@@ -24,6 +24,7 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   put: '$E put a 1; echo value | $E put b',
   get: '$E get a; $E get nothing',
   du: '$E du; $E du --by kind --history',
+  ls: '$E ls; $E ls --tree',
   top: '$E top; $E top --by versions',
   export: '$E export >keys.jsonl',
   import: '$E import keys.jsonl --if-exists skip',

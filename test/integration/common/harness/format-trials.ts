@@ -72,6 +72,7 @@ export const etcdctlTrials = ({
     row: ['PUT', ...kvRow(`a-${format}`, '1')],
   },
   du: { line: `du a-${format}`, yaml: {}, row: [`a-${format}`, '1', '8 B'] },
+  ls: { line: `ls a-${format}`, yaml: {}, row: [`a-${format}`, any] },
   top: { line: `top a-${format}`, yaml: [{}], row: [`a-${format}`, any] },
   import: {
     line: 'import',

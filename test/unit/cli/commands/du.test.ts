@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import type { Init, RangeRequest } from '../../../../src/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, type Stubs, stream } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
 import { History } from '../../snapshot/history.ts';
 import { databaseOf, withDigest } from './offline/scratch.ts';
 
 const header = { revision: 9n, member_id: 1n };
+const status = { header, leader: 1n };
 
 const store: readonly (readonly [key: string, value: string, version: bigint])[] = [
   ['/registry/cert-manager.io/certificates/shop/tls', '{}', 1n],
@@ -32,7 +32,8 @@ function range({ key, range_end: end, limit = 0n, keys_only: keysOnly }: Init<Ra
   return { header, kvs, more: kvs.length < found.length, count: BigInt(found.length) };
 }
 
-const member = (): FakeClient => fakeClient({ kv: { range: Array.from({ length: 20 }, () => range) } });
+const member = (): FakeClient =>
+  fakeClient({ maintenance: { status }, kv: { range: Array.from({ length: 20 }, () => range) } });
 
 describe('du', () => {
   it.each([
@@ -84,7 +85,7 @@ describe('du', () => {
     keys.commit([['/registry/leases/node/a', undefined]]);
     const database = withDigest(databaseOf(keys));
     const snapshot = stream([{ blob: database.subarray(0, 5000) }, { blob: database.subarray(5000) }]);
-    const client = fakeClient({ maintenance: { snapshot } });
+    const client = fakeClient({ maintenance: { status, snapshot }, kv: { range } });
     expect(await runCli(['du', '--by=kind', '--history'], client)).toMatchObject({
       code: 0,
       out: '24 B, 1, 28 B history, pods\n0 B, 0, 47 B history, leases\n24 B, 1, 75 B history, total\n',
@@ -93,7 +94,7 @@ describe('du', () => {
 
   it.each([
     [['a', 'b'], 'du takes one prefix as argument, or none'],
-    [['--by=pod'], 'unknown --by "pod": there are prefix, namespace, kind'],
+    [['--by=pod'], 'unknown --by "pod": must be prefix, namespace or kind'],
     [['--by=kind', '--depth=2'], '--depth is for prefixes, not for --by=kind'],
   ])('%j ends with 128', async (argv, message) => {
     expect(await runCli(['du', ...argv], undefined)).toMatchObject({ code: 128, out: '', err: `Error: ${message}\n` });
@@ -113,13 +114,16 @@ describe('top', () => {
   ])('%j', async (argv, out) => {
     const client = member();
     expect(await runCli(['top', ...argv], client)).toMatchObject({ code: 0, out, err: '' });
-    expect(client.requests('kv.range')).toMatchObject([{ keys_only: argv.includes('--by=versions') }]);
+    expect(client.requests('kv.range')).toMatchObject([
+      { count_only: true },
+      { keys_only: argv.includes('--by=versions') },
+    ]);
   });
 
   it('finds the largest of many', async () => {
     const sizes = Array.from({ length: 2000 }, (_, n) => (n * 7919) % 2003);
     const kvs = sizes.map((size, n) => ({ key: Buffer.from(`k${1000 + n}`), value: new Uint8Array(size) }));
-    const client = fakeClient({ kv: { range: { header, kvs, count: 2000n } } });
+    const client = fakeClient({ maintenance: { status }, kv: { range: { header, kvs, count: 2000n } } });
     const { out } = await runCli(['top', '--limit=7', '-w', 'json'], client);
     const found: readonly { readonly bytes: number }[] = JSON.parse(out);
     expect(found.map(({ bytes }) => bytes - 5)).toEqual(sizes.toSorted((a, b) => b - a).slice(0, 7));
@@ -127,56 +131,9 @@ describe('top', () => {
 
   it.each([
     [['a', 'b'], 'top takes one prefix as argument, or none'],
-    [['--by=age'], 'unknown --by "age": there are size, versions'],
+    [['--by=age'], 'unknown --by "age": must be size or versions'],
     [['--limit=0'], '--limit has to be 1 or more'],
   ])('%j ends with 128', async (argv, message) => {
     expect(await runCli(['top', ...argv], undefined)).toMatchObject({ code: 128, out: '', err: `Error: ${message}\n` });
-  });
-});
-
-describe('reading a whole range', () => {
-  const compacted = new ClientError('rpc', 'etcdserver: mvcc: required revision has been compacted', { code: 11 });
-  const page = { header, kvs: [{ key: Buffer.from('a'), value: Buffer.from('1') }], more: true, count: 2n };
-  const later = { header: { revision: 12n }, kvs: [{ key: Buffer.from('b') }], count: 1n };
-
-  it('starts again once if the revision is compacted meanwhile', async () => {
-    const client = fakeClient({ kv: { range: [page, compacted, later] } });
-    expect(await runCli(['du', '--depth=0'], client)).toMatchObject({ code: 0, out: '1 B, 1, total\n', err: '' });
-    expect(client.requests('kv.range')).toMatchObject([{ limit: 8n }, { revision: 9n }, { limit: 8n }]);
-    expect(client.requests('kv.range')[2]).not.toHaveProperty('revision');
-  });
-
-  it('gives up at the second compaction, and reports it', async () => {
-    const client = fakeClient({ kv: { range: [page, compacted, page, compacted] } });
-    expect(await runCli(['top'], client)).toMatchObject({
-      code: 1,
-      out: '',
-      err: 'Error: the history was compacted twice while the keys were read\n  hint: ask for a smaller prefix; du --history reads a snapshot, which a compaction does not end\n',
-    });
-  });
-
-  const unreachable = new ClientError('rpc', 'context deadline exceeded');
-  const status = (id: bigint, raftAppliedIndex: bigint, isLearner = false): Stubs => ({
-    maintenance: { status: { header: { member_id: id }, leader: 1n, raftAppliedIndex, isLearner } },
-    kv: { range: { header, count: 0n } },
-  });
-
-  it.each<[string, Readonly<Record<string, Stubs>>, string]>([
-    ['the follower that has applied most', { a: status(1n, 99n), b: status(2n, 70n), c: status(3n, 80n) }, 'c'],
-    ['the leader rather than a learner', { a: status(4n, 99n, true), b: status(1n, 99n) }, 'b'],
-    ['a member that answers', { a: { maintenance: { status: unreachable } }, b: status(1n, 9n) }, 'b'],
-    ['the only endpoint, unasked', { a: { kv: { range: { header, count: 0n } } } }, 'a'],
-  ])('is left to %s', async (_, stubs, chosen) => {
-    const clients: (readonly [ClientConfig, FakeClient])[] = [];
-    const open = (config: ClientConfig): Client => {
-      const client = fakeClient(stubs[config.endpoints.join()] ?? {});
-      clients.push([config, client]);
-      return client;
-    };
-    const argv = ['top', `--endpoints=${Object.keys(stubs).join()}`];
-    expect(await runCli(argv, open)).toMatchObject({ code: 0, err: '' });
-    const readers = clients.filter(([, client]) => client.requests('kv.range').length > 0);
-    expect(readers.map(([{ endpoints }]) => endpoints)).toEqual([[chosen]]);
-    expect(readers[0]?.[0].maxReceiveBytes).toBe(32 * 1024 * 1024);
   });
 });

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
-import { type CliRun, runCli } from '../../../support/cli.ts';
+import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
+import { KeyStore } from '../../../support/key-store.ts';
 
 const status = { maintenance: { status: {} } };
 const header = { cluster_id: 0xabcn, revision: 7n };
@@ -82,72 +83,23 @@ describe('export', () => {
   });
 });
 
-/** Imports into an empty store. */
-async function importing(content: string | Uint8Array, ...flags: string[]): Promise<CliRun & { puts: unknown[] }> {
-  const path = join(directory, 'keys.jsonl');
-  writeFileSync(path, content);
-  const found = { header, responses: [{ response_range: {} }, { response_range: {} }, { response_range: {} }] };
-  const client = fakeClient({ kv: { txn: [found, { succeeded: true }] }, lease: { leaseGrant: { ID: 9n } } });
-  const run = await runCli(['import', path, ...flags], client);
-  return { ...run, puts: client.requests('kv.txn').slice(1) };
-}
-
-const put = (key: Uint8Array, value: Uint8Array, lease = 0n) => ({ request_put: { key, value, lease } });
-const puts = [
-  put(utf8('/a'), utf8('grün\r\n')),
-  put(utf8('/b'), Uint8Array.of(0xff, 0), 9n),
-  put(Uint8Array.of(0xff), utf8('')),
-];
-const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
-
 describe('import', () => {
-  it.each([
-    ['as it was written', whole],
-    ['with CRLF and a byte order mark', `\ufeff${whole.replaceAll('\n', '\r\n')}`],
-    ['in UTF-16, as PowerShell writes it', utf16(`\ufeff${whole}`)],
-    ['in UTF-16 with the high byte first', utf16(`\ufeff${whole}`).swap16()],
-    ['without the last line end', whole.trimEnd()],
-    ['with numbers that another program wrote', whole.replace('":1,', '":1.0,')],
-    ['with empty lines', `${whole}\n\n`],
-  ])('reads a file %s', async (_title, content) => {
-    const run = await importing(content);
-    expect(run).toMatchObject({ code: 0, out: '+ 3 ~ 0 = 0\n', err: '' });
-    expect(run.puts).toMatchObject([{ success: puts }]);
+  it('writes nothing with --dry-run, and fails as the import would', async () => {
+    const store = new KeyStore();
+    const run = (...flags: string[]) => runCli(['import', ...flags], store.client, { stdin: whole });
+    expect(await run('--dry-run')).toMatchObject({ code: 0, out: '+ 3 ~ 0 = 0\n' });
+    expect([store.revision, store.ttls.size]).toEqual([1n, 0]);
+    expect(await run()).toMatchObject({ code: 0, out: '+ 3 ~ 0 = 0\n', err: '' });
+    expect(await run('--dry-run')).toMatchObject({ code: 1, out: '+ 0 ~ 0 = 3\n' });
   });
 
-  it('writes only if nobody else has written since the comparison', async () => {
-    const { puts: requests } = await importing(whole);
-    const compare = { key: utf8('/a'), target: 2, result: 2, mod_revision: 8n };
-    expect(requests).toMatchObject([{ compare: [compare, {}, {}] }]);
-  });
-
-  it.each([
-    ['', 'the export is empty'],
-    [lines.slice(0, 3).join('\n'), 'the export was cut short after 2 keys'],
-    [whole.slice(0, 90), 'line 2 of the export is damaged or cut short: invalid JSON'],
-    [whole.replace(`${lines[1]}\n`, ''), 'the export has 2 keys, and its last line says 3'],
-    [whole + whole, 'line 6 follows the end of the export'],
-    [
-      whole.replace('"value"', '"valu"'),
-      'line 2 of the export is damaged or cut short: it has an unknown field "valu"',
-    ],
-    [whole.replace('/wA=', '/wA'), 'value64 is not base64'],
-    [whole.replace('"/b"', '"/a"'), 'the export has "/a" twice'],
-    [whole.replace('"ttl":30', '"ttl":"30"'), 'ttl is not a number of seconds'],
-    [whole.replace('":1,', '":2,'), 'it has version 2 of the format, and this etcdctl reads version 1'],
-    ['{"header":{"revision":7},"kvs":[]}\n', 'it is the output of get, not of export'],
-    [lines.map((line) => line.replace('{', '{\n')).join('\n'), 'it has not one JSON object in each line'],
-    [`[${lines.join()}]`, 'it has not one JSON object in each line'],
-    ['/a\n1\n', 'it does not begin with the first line of an export'],
-    [Buffer.from('1f8b0800', 'hex'), 'line 1 is not UTF-8'],
-    [Buffer.from(whole.replace('\\u00fc', 'ü'), 'latin1'), 'line 2 is not UTF-8'],
-    [utf16(`\ufeff${whole}`).subarray(0, -1), 'the file is not UTF-16LE'],
-  ])('refuses %j before anything is sent', async (content, message) => {
-    const path = join(directory, 'bad.jsonl');
-    writeFileSync(path, content);
-    const run = await runCli(['import', path], undefined);
-    expect(run).toMatchObject({ code: 1, out: '', err: expect.stringContaining(message) });
-    expect(run.err).toMatch(/^Error: .*\n(?: {2}.*\n)*$/);
+  it('writes the file as it was checked', async () => {
+    const path = join(directory, 'keys.jsonl');
+    writeFileSync(path, whole);
+    const store = new KeyStore();
+    store.before = () => writeFileSync(path, whole.replace('/a', '/z'));
+    expect(await runCli(['import', path], store.client)).toMatchObject({ code: 0 });
+    expect(Object.keys(store.keys())).toEqual(['/a', '/b', '\xff']);
   });
 
   it('names a file that does not exist', async () => {

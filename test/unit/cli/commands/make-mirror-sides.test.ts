@@ -35,7 +35,7 @@ describe('failures', () => {
     ],
     [
       'a destination that refuses a put',
-      { from: source({ range: one }), to: fakeClient({ kv: { put: denied } }) },
+      { from: source({ range: one }), to: fakeClient({ kv: { txn: {}, put: denied } }) },
       'etcdserver: permission denied\n  this is about the destination\n  the user may not do this\n  hint: check --dest-user and the destination argument\n',
     ],
   ])('name their side: %s', async (_name, clusters, err) => {
@@ -109,6 +109,7 @@ describe('make-mirror refuses', () => {
       ['a', '--dest-prefix=p', '--no-dest-prefix'],
       '`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one',
     ],
+    [['a', '--resync'], '`--resync` needs `--checkpoint`'],
     [['a', '--dest-cert='], 'empty string is passed to --dest-cert option'],
     [['a', '--dest-key='], 'empty string is passed to --dest-key option'],
     [['a', '--dest-cacert='], 'empty string is passed to --dest-cacert option'],

@@ -38,6 +38,7 @@ describe('the base copy', () => {
     let most = 0;
     const to = fakeClient({
       kv: {
+        txn: {},
         put: async () => {
           most = Math.max(most, (running += 1));
           await new Promise((resolve) => setImmediate(resolve));
@@ -77,7 +78,7 @@ describe('names at the destination', () => {
     await mirror([...words, '--rev=7'], { from: source({}, updates), to });
     const change = { success: [{ request_put: { key: bytes(renamed), value: bytes('v') } }] };
     expect(to.requests('kv.put')).toEqual([pair(renamed, 'v')]);
-    expect(to.requests('kv.txn')).toEqual([change, change]);
+    expect(to.requests('kv.txn')).toEqual([{}, change, {}, change]);
   });
 
   it('are bytes', async () => {
@@ -124,7 +125,7 @@ describe('following', () => {
       broken,
     ];
     await mirror(['--rev=7', '--max-txn-ops=2'], { from: source({}, updates), to });
-    expect(sent).toEqual(['ab', 'c', 'd', 'e']);
+    expect(sent).toEqual(['', 'ab', 'c', 'd', 'e']);
   });
 });
 
@@ -182,6 +183,7 @@ describe('a page', () => {
     });
     const to = fakeClient({
       kv: {
+        txn: {},
         put: ({ key }) => {
           order.push(`put ${text(key)}`);
           return {};

@@ -35,7 +35,7 @@ export const putEvent = (revision: bigint, key: string, value = ''): Event => ({
 export const broken = { canceled: true, cancelReason: 'enough' };
 
 export const source = (kv: NonNullable<Stubs['kv']>, updates: WatchItems = [broken]): FakeClient =>
-  fakeClient({ kv, watch: { watch: stream(updates) } });
+  fakeClient({ kv: { txn: { header: { cluster_id: 1n } }, ...kv }, watch: { watch: stream(updates) } });
 
 /** A destination that takes everything. */
 export const destination = (): FakeClient => fakeClient({ kv: { put: () => ({}), txn: () => ({ succeeded: true }) } });

@@ -1,0 +1,71 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { runCli } from '../../../support/cli.ts';
+import { KeyStore } from '../../../support/key-store.ts';
+
+const member = () => new KeyStore({ '/a/': '', '/a/x/1': '', '/a/y/1': '', '/b': '' }).client;
+const never = (): Promise<never> => new Promise(() => undefined);
+
+describe('ls', () => {
+  it.each([
+    ['/', '/a/\n/b\n'],
+    ['/ --rev=2 --timeout=1000h', '/a/\n'],
+    ['-r /a/', '/a/\n/a/x/1\n/a/y/1\n'],
+    ['/a/x --delimiter= --hex', '\\x2f\\x61\\x2f\\x78\\x2f\\x31\n'],
+    ['/ --tree', '/a/ (3)\n├── .\n├── x/ (1)\n│   └── 1\n└── y/ (1)\n    └── 1\n/b\n'],
+    ['--tree --depth=2', '/ (4)\n├── a/ (3)\n└── b\n'],
+    ['-w json', '{"name":"Lw==","prefix":true,"keys":4}\n'],
+    ['-w fields', '"Name" : "/"\n"Prefix" : true\n"Keys" : 4\n\n'],
+    ['/none/', ''],
+  ])('%s', async (line, out) => {
+    expect(await runCli(['ls', ...line.split(' ')], member())).toMatchObject({ code: 0, out, err: '' });
+  });
+
+  it.each(['-r', '--tree', '-w=table'])('escapes keys on a terminal with %s', async (flag) => {
+    const { out } = await runCli(['ls', flag], new KeyStore({ '\x1b[9m/\x1b[9m': '' }).client, { tty: true });
+    expect(out).toContain('\\x1b[9m');
+    expect(out).not.toContain('\x1b[9m');
+  });
+
+  it.each(['a b', '--depth=2', '--tree -r', '--by=kind --tree', '--timeout=-1s'])('refuses %s', async (line) => {
+    expect(await runCli(['ls', ...line.split(' ')], undefined)).toMatchObject({ code: 128 });
+  });
+
+  it('ends after --timeout without a server', async () => {
+    expect(await runCli(['ls', '--timeout=1ms'], never)).toMatchObject({
+      code: 1,
+      err: 'Error: the list is not complete after 1ms\n',
+    });
+  });
+});
+
+describe('completion of keys', () => {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+  afterEach(() => void vi.useRealTimers());
+
+  it.each([
+    ['get /', '/a/\n/b\n:6\n'],
+    ['del --prefix /a/x/', '/a/x/1\n:4\n'],
+    ['put /b /', ':0\n'],
+    ['get --user=root /', ':0\n'],
+  ])('%s', async (line, out) => {
+    const run = await runCli(['__complete', ...line.split(' ')], member());
+    expect([run.out, run.io.prompts]).toEqual([out, []]);
+  });
+
+  it('connects as the command would, and offers nothing that a shell interprets', async () => {
+    const { client } = new KeyStore({ '$(x)': '', 'a b': '', 'a\n': '', '--yes': '', ':4': '', '\xff': '', ok: '' });
+    const run = await runCli(['__complete', '--endpoints=127.0.0.1:1', 'get', ''], client, {
+      env: { ETCDCTL_USER: 'a:b' },
+    });
+    expect(run).toMatchObject({ out: 'ok\n:4\n', configs: [{ endpoints: ['127.0.0.1:1'], user: { name: 'a' } }] });
+  });
+
+  it('gives up in silence after 300 ms', async () => {
+    const run = await runCli(['__complete', 'get', ''], () => vi.advanceTimersByTimeAsync(300).then(never));
+    expect(run).toMatchObject({
+      code: 0,
+      out: ':0\n',
+      err: 'Completion ended with directive: ShellCompDirectiveDefault\n',
+    });
+  });
+});

@@ -1,0 +1,88 @@
+import { describe, expect, it, vi } from 'vitest';
+import {
+  type ListEntry,
+  listKeys,
+  listKubernetes,
+  type ListOptions,
+  listTree,
+} from '../../../../src/operations/list/index.ts';
+import { countingIndex } from '../../../support/counting-index.ts';
+import { bytes, text } from '../../../support/key-store.ts';
+
+const all = { prefix: bytes(''), delimiter: bytes('/'), counts: true };
+const shown = ({ name, isPrefix, keys }: ListEntry): string => `${text(name)}${isPrefix ? '*' : ''}=${keys}`;
+const numbered = (prefix: string, length: number): string[] => Array.from({ length }, (_, n) => `${prefix}${1000 + n}`);
+
+async function list(keys: readonly string[], options: Partial<ListOptions> = {}) {
+  const index = countingIndex(keys);
+  const read = vi.fn<typeof index.read>(index.read);
+  const names: string[] = [];
+  for await (const { entries } of listKeys(read, { ...all, ...options })) names.push(...entries.map(shown));
+  return { names, cost: index.cost, requests: read.mock.calls.flat() };
+}
+
+describe('listKeys', () => {
+  it.each<[Partial<ListOptions>, string]>([
+    [{}, 'a=1 a/*=3 b/=1'],
+    [{ counts: false }, 'a=undefined a/*=undefined b/=undefined'],
+    [{ prefix: bytes('a/') }, 'a/=1 a/x/*=2'],
+    [{ depth: 2 }, 'a=1 a/=1 a/x/*=2 b/=1'],
+    [{ depth: Number.POSITIVE_INFINITY }, 'a=1 a/=1 a/x/1=1 a/x/2=1 b/=1'],
+    [{ prefix: bytes('z') }, ''],
+  ])('lists few keys with one request (%#)', async (options, expected) => {
+    const { names, requests } = await list(['a', 'a/', 'a/x/1', 'a/x/2', 'b/'], options);
+    expect(names.join(' ')).toBe(expected);
+    expect(requests).toMatchObject([{ keys_only: true }]);
+  });
+
+  it.each([true, false])('skips large prefixes, at one revision (counts: %s)', async (counts) => {
+    const folders = ['f1/', 'f2/', 'f3/', 'f4/'];
+    const { names, cost, requests } = await list([...folders.flatMap((name) => numbered(name, 1500)), 'f3', 'f30'], {
+      counts,
+    });
+    const expected = 'f1/*=1500 f2/*=1500 f3=1 f3/*=1500 f30=1 f4/*=1500';
+    expect(names.join(' ')).toBe(counts ? expected : expected.replaceAll(/=\d+/g, '=undefined'));
+    expect(cost.sent).toBeLessThan(800);
+    expect(cost.walked).toBeLessThan(counts ? 17_000 : 14_000);
+    expect(new Set(requests.slice(1).map(({ revision }) => revision))).toEqual(new Set([1n]));
+  });
+
+  it.each([
+    ['b/1', 'b/*'],
+    ['c', 'b/'],
+  ])('knows whether the last key of a page is a prefix, before %s', async (next, name) => {
+    const { names } = await list([...numbered('a/', 127), 'b/', next], { counts: false });
+    expect(names[1]).toBe(`${name}=undefined`);
+  });
+
+  it('reads single keys in growing pages', async () => {
+    const { names, requests } = await list(numbered('k', 300), { revision: 7n });
+    expect(names).toEqual(numbered('k', 300).map((name) => `${name}=1`));
+    expect(requests).toMatchObject([
+      { limit: 128n, revision: 7n },
+      { limit: 8192n, revision: 7n, range_end: bytes('\0') },
+    ]);
+  });
+
+  it('ends at the highest prefix', async () => {
+    expect((await list(numbered('\xff', 130), { delimiter: bytes('\xff') })).names).toEqual(['\xff*=130']);
+  });
+});
+
+it('listTree descends to a depth, at one revision', async () => {
+  const read = vi.fn<ReturnType<typeof countingIndex>['read']>(countingIndex(['a/', 'a/x/1', 'b']).read);
+  const lines: string[] = [];
+  for await (const entry of listTree(read, { ...all, depth: 2 }))
+    lines.push(`${shown(entry)} ${entry.parentLength} ${entry.isLast.join()}`);
+  expect(lines).toEqual(['a/*=2 0 false', 'a/=1 2 false,false', 'a/x/*=1 2 false,true', 'b=1 0 true']);
+  expect(read.mock.calls.flat()).toMatchObject([{ revision: 0n }, { revision: 1n }]);
+});
+
+it('listKubernetes counts by namespace', async () => {
+  const index = countingIndex(['/registry/pods/shop/a', '/registry/secrets/db/a', '/registry/secrets/shop/a', 'x']);
+  const read = vi.fn<typeof index.read>(index.read);
+  const names: string[] = [];
+  for await (const entry of listKubernetes(read, { ...all, revision: 5n }, 'namespace')) names.push(shown(entry));
+  expect(names).toEqual(['db*=1', 'shop*=2']);
+  expect(read.mock.calls.flat()).toMatchObject([{ keys_only: true, revision: 5n }]);
+});

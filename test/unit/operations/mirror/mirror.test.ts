@@ -1,0 +1,176 @@
+import { describe, expect, it } from 'vitest';
+import { bytes, denied, KeyStore, refusalOf, unavailable } from '../../../support/key-store.ts';
+import { afterFirstRun, copied, original, scene, watchEnded } from './scene.ts';
+
+const plain = { checkpoint: undefined };
+
+describe('a mirror', () => {
+  it('keeps other keys without a checkpoint, and refuses them with a new one', async () => {
+    const { to, run, progress } = scene(undefined, new KeyStore({ 'q/z': 'theirs' }));
+    expect(await refusalOf(run())).toEqual([
+      'not-empty',
+      'the destination has keys already: nothing was copied',
+      'there is no checkpoint yet, and a mirror with one deletes what the source does not have',
+      'hint: give a --dest-prefix without keys, or --resync to let the mirror delete and replace them',
+    ]);
+    await run(plain);
+    expect(to.keys()).toEqual({ ...copied, 'q/z': 'theirs' });
+    expect(progress.copied.mock.calls).toEqual([[3], [3], [3]]);
+    expect(progress.reached.mock.calls).toEqual([[4n, 4n]]);
+  });
+
+  it('writes only what differs', async () => {
+    const { from, to, run, progress, checkpoint, warnings } = await afterFirstRun();
+    from.put({ 'p/b': 'new' });
+    from.del('p/c');
+    await run();
+    expect(to.keys()).toEqual({ 'q/a': '1', 'q/b': 'new' });
+    expect([progress.copied.mock.calls.length, progress.applied.mock.calls, warnings]).toEqual([3, [[1], [1]], []]);
+    expect(checkpoint()).toEqual({
+      version: 2,
+      source: 'abc',
+      destination: 'abc',
+      prefix: '702f',
+      dest_prefix: '712f',
+      source_seen: 6,
+      source_index_lead: 4,
+      dest_seen: 6,
+      dest_index_lead: 4,
+      dest_revision: 6,
+      revision: 6,
+    });
+  });
+
+  it('has a durable checkpoint before the first write', async () => {
+    const { to, files, run } = scene();
+    files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+    await expect(run()).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect(to.keys()).toEqual({});
+    files.fault = () => undefined;
+    to.before = (method) => (method === 'put' ? denied() : undefined);
+    await expect(run()).rejects.toMatchObject({ side: 'destination', message: 'etcdserver: permission denied' });
+    expect(Buffer.from(files.crash().bytes('/cp')).toString()).toMatch(/"revision":0}\n$/);
+  });
+
+  it('refuses a second run at the same time', async () => {
+    const { from, run, follow, locks } = scene();
+    let second: unknown;
+    from.onIdle = [async () => void (second = [await refusalOf(run()), [...locks]])];
+    await follow();
+    expect(second).toEqual([['locked', 'another mirror is using the checkpoint /cp'], ['/cp.lock']]);
+    expect(locks.size).toBe(0);
+  });
+
+  it('replays each revision since the checkpoint', async () => {
+    const { from, to, follow, progress } = await afterFirstRun();
+    from.put({ 'p/a': 'x' });
+    from.putAtOnce({ 'p/a': 'y', 'p/b': 'y' });
+    from.onIdle = [() => ({ isProgressNotify: true })];
+    expect(await follow()).toEqual(watchEnded);
+    expect([to.revision, progress.applied.mock.calls]).toEqual([6n, [[1], [2]]]);
+    expect(progress.reached.mock.calls).toEqual([
+      [4n, 4n],
+      [6n, 6n],
+    ]);
+  });
+
+  it.each([
+    [{}, 0, 1n],
+    [{}, 3, 2n],
+    [{ maxTxnOps: 2 }, 128, 2n],
+    [{ maxRequestBytes: 250 }, 128, 2n],
+    [{ maxRequestBytes: 107 }, 128, 4n],
+  ])('splits a revision for a server with %j and --max-txn-ops=%i', async (limits, maxTxnOps, writes) => {
+    const { from, to, follow } = scene();
+    Object.assign(to, limits);
+    const value = 'v'.repeat(100);
+    from.putAtOnce({ 'p/1': value, 'p/2': value, 'p/3': value, 'p/4': value });
+    expect(await follow({ ...plain, maxTxnOps, revision: 5n })).toEqual(watchEnded);
+    expect([Object.keys(to.keys()), to.revision - 1n]).toEqual([['q/1', 'q/2', 'q/3', 'q/4'], writes]);
+  });
+
+  it('outlasts a compacted watch and an outage, unless it runs once', async () => {
+    const { from, to, run, follow, warnings } = scene();
+    let failures = 4;
+    to.before = (method) => (method === 'status' && failures-- > 0 ? unavailable() : undefined);
+    await expect(run()).rejects.toThrow('no leader');
+    from.onIdle = [() => ({ canceled: true, compactRevision: 1n }), () => from.del('p/a')];
+    expect(await follow()).toEqual(watchEnded);
+    expect(to.keys()).toEqual({ 'q/b': '2', 'q/c': '3' });
+    expect(warnings).toEqual(['a request to the destination failed, still trying: etcdserver: no leader']);
+  });
+
+  it('names the side that ends it', async () => {
+    const { from, to, run } = scene();
+    from.onIdle = [() => ({ canceled: true, error: denied() })];
+    await expect(run({ once: false })).rejects.toMatchObject({ side: 'source' });
+    from.onIdle = [() => void (to.before = denied), () => from.del('p/a')];
+    await expect(run({ once: false })).rejects.toMatchObject({ side: 'destination' });
+  });
+
+  it('ends without a checkpoint when the source is restored', async () => {
+    const { from, follow } = scene();
+    from.onIdle = [() => ({ canceled: true, isRestored: true, cancelReason: 'restored' })];
+    expect(await follow({ ...plain, revision: 1n })).toEqual([
+      'history-changed',
+      'restored',
+      'this is about the source',
+      'hint: save the destination with etcdctl export before you start the mirror again',
+    ]);
+    expect(from.client.calls.at(-1)?.args).toMatchObject([{ startRevision: 5n }, { endOnRestore: true }]);
+  });
+
+  it('writes nothing if a key would have no name', async () => {
+    const { to, run } = scene(new KeyStore({ 'p/': '', ...original }));
+    expect(await refusalOf(run({ ...plain, destPrefix: bytes('') }))).toEqual([
+      'empty-key',
+      'etcdserver: key is not provided',
+      'the key "p/" of the source has no name left without its prefix',
+      'hint: give --dest-prefix',
+    ]);
+    expect(to.keys()).toEqual({});
+  });
+});
+
+describe('prefixes that overlap', () => {
+  it.each([
+    ['p/', plain, {}],
+    ['p/copy/', plain, {}],
+    ['p', {}, {}],
+    ['p', plain, { 'p//a': '' }],
+    ['', plain, { 'p/p/a': '' }],
+  ])('are refused in one cluster: p/ to %j (%#)', async (prefix, options, more) => {
+    const store = new KeyStore({ ...original, ...more });
+    expect(await refusalOf(scene(store, store).run({ ...options, destPrefix: bytes(prefix) }))).toEqual([
+      'overlap',
+      `the prefixes "p/" and "${prefix}" overlap in the same cluster`,
+      'the mirror would change its own source',
+      'hint: give a --dest-prefix outside --prefix, or another cluster',
+    ]);
+    expect([store.keys(), store.ttls.size]).toEqual([{ ...original, ...more }, 0]);
+  });
+
+  it('are accepted until a key would be written into the source', async () => {
+    const store = new KeyStore({ 'p/a': '1' });
+    store.onIdle = [() => store.put({ 'p/p/a': '2' })];
+    expect(await scene(store, store).follow({ ...plain, destPrefix: bytes('') })).toContain('overlap');
+    expect(store.keys()).toEqual({ a: '1', 'p/a': '1', 'p/p/a': '2' });
+  });
+
+  it.each([
+    [0xabcn, 1],
+    [1n, 0],
+  ])('are accepted in another cluster with the ID %i', async (clusterId, probes) => {
+    const { to, run } = scene();
+    to.clusterId = clusterId;
+    await run({ destPrefix: bytes('p/') });
+    expect(to.keys()).toEqual(original);
+    expect(to.client.requests('lease.leaseGrant')).toHaveLength(probes);
+  });
+
+  it('are not those side by side', async () => {
+    const store = new KeyStore(original);
+    await scene(store, store).run();
+    expect(store.keys()).toEqual({ ...original, ...copied });
+  });
+});

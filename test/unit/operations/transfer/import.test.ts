@@ -1,0 +1,221 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { applyImport, type ImportOptions, planImport } from '../../../../src/operations/transfer/index.ts';
+import { bytes, denied, KeyStore, refusalOf } from '../../../support/key-store.ts';
+
+const fileOf = (...entries: object[]): string =>
+  [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => `${JSON.stringify(line)}\n`).join('');
+const abc = fileOf({ key: 'a', value: '1' }, { key: 'b', value: '2' }, { key: 'c', value: '3' });
+const replace = { ifExists: 'replace' } as const;
+
+async function importInto(
+  store: KeyStore,
+  file: string | Uint8Array,
+  options: Partial<ImportOptions> = {},
+  dependencies = store.reading(),
+) {
+  const content = Buffer.from(file);
+  const chunks = [content.subarray(0, 1), content.subarray(1, 20), content.subarray(20)];
+  const plan = await planImport(dependencies, chunks, {
+    fromPrefix: bytes(''),
+    toPrefix: bytes(''),
+    ifExists: 'fail',
+    resume: false,
+    ...options,
+  });
+  await applyImport(dependencies, plan);
+  return Object.values(plan.report);
+}
+
+describe('import', () => {
+  it('reads an export of an earlier release', async () => {
+    const store = new KeyStore();
+    await importInto(store, readFileSync('test/unit/operations/transfer/testdata/export-v1.jsonl'));
+    expect(store.keys()).toEqual({
+      '/bin': '\xff\0',
+      '/empty': '',
+      '/lock': 'held@600',
+      '/text': 'gr\xc3\xbcn "x"\r\n',
+      '/\xfe': '\\',
+    });
+  });
+
+  it.each([
+    ['skip', [1, 0, 1, 1], 'old', 1],
+    ['replace', [1, 1, 1, 0], '2', 2],
+  ] as const)('with --if-exists=%s', async (ifExists, report, b, total) => {
+    const store = new KeyStore({ a: '1', b: 'old' });
+    const dependencies = store.reading();
+    expect(await importInto(store, abc, { ifExists }, dependencies)).toEqual(report);
+    expect(store.keys()).toEqual({ a: '1', b, c: '3' });
+    expect(dependencies.onProgress.mock.calls).toEqual([
+      ['comparing', 3, 3],
+      ['writing', 0, total],
+      ['writing', total, total],
+    ]);
+  });
+
+  it('refuses existing keys, and with --resume those that differ', async () => {
+    const store = new KeyStore({ a: '1', b: 'old' });
+    const hint = 'hint: --if-exists=skip leaves them as they are, --if-exists=replace replaces them';
+    expect(await refusalOf(importInto(store, abc))).toEqual([
+      'exists',
+      '2 of the 3 keys exist: nothing was imported',
+      `${hint}; --resume continues an interrupted import`,
+    ]);
+    expect(await refusalOf(importInto(store, abc, { resume: true }))).toEqual([
+      'exists',
+      '1 of the 3 keys exist with other values or leases: nothing was imported',
+      hint,
+    ]);
+    store.del('b');
+    expect(await importInto(store, abc, { resume: true })).toEqual([2, 0, 1, 0]);
+  });
+
+  it.each([
+    ['v', 0n, 30, 'v@30', 1, 1],
+    ['v', 30n, undefined, 'v', 1, 0],
+    ['v', 30n, 60, 'v@60', 1, 1],
+    ['v', 30n, 30, 'v@30', 0, 0],
+    ['v', 2n, 1, 'v@2', 0, 0],
+    ['old', 30n, 30, 'v@30', 1, 0],
+  ])('over %s with TTL %i restores the TTL %s', async (value, stored, ttl, result, replaced, grants) => {
+    const store = new KeyStore();
+    store.put({ a: value }, stored && store.grant(stored));
+    expect(await importInto(store, fileOf({ key: 'a', value: 'v', ttl }), replace)).toEqual([
+      0,
+      replaced,
+      1 - replaced,
+      0,
+    ]);
+    expect(store.keys()).toEqual({ a: result });
+    expect(store.client.requests('lease.leaseGrant')).toHaveLength(grants);
+  });
+
+  it.each<[(store: KeyStore) => void, object]>([
+    [(store) => store.del('b'), {}],
+    [(store) => store.put({ b: 'theirs' }), { b: 'theirs' }],
+    [(store) => store.put({ c: 'theirs' }), { b: 'old', c: 'theirs' }],
+  ])("keeps another client's change (%#)", async (change, keys) => {
+    const store = new KeyStore({ b: 'old' });
+    store.before = (_, request) => ('compare' in request ? change(store) : undefined);
+    expect(await refusalOf(importInto(store, abc, replace))).toEqual([
+      'conflict',
+      'import stopped: another client modified a key',
+    ]);
+    expect(store.keys()).toEqual(keys);
+  });
+
+  it('finds a value that is too large before the first write', async () => {
+    const store = Object.assign(new KeyStore(), { maxRequestBytes: 100, maxTxnOps: 1 });
+    const file = fileOf({ key: 'a', value: '' }, { key: 'b', value: 'v'.repeat(120) }, { key: 'c', value: '' });
+    await expect(importInto(store, file)).rejects.toThrow('request is too large');
+    expect(store.keys()).toEqual({});
+  });
+
+  it("passes on the server's error", async () => {
+    const store = new KeyStore();
+    const error = denied();
+    store.before = (_, request) => ('compare' in request ? error : undefined);
+    await expect(importInto(store, abc)).rejects.toBe(error);
+  });
+
+  it('selects and renames keys, in any order', async () => {
+    const store = new KeyStore();
+    const file = fileOf({ key: 'p/b', value: '2' }, { key: 'x', value: '' }, { key: 'p/a', value: '1', ttl: 9e9 });
+    await importInto(store, file, { fromPrefix: bytes('p/'), toPrefix: bytes('q/') });
+    expect(store.keys()).toEqual({ 'q/a': '1@9000000000', 'q/b': '2' });
+    expect(await refusalOf(importInto(store, file, { fromPrefix: bytes('z') }))).toEqual([
+      'invalid-prefix',
+      'no key of the export begins with "z"',
+    ]);
+    expect(await refusalOf(importInto(store, file, { fromPrefix: bytes('x') }))).toEqual([
+      'invalid-prefix',
+      'the key "x" has no name left: nothing was imported',
+      'hint: give --to-prefix',
+    ]);
+    expect(await importInto(store, fileOf())).toEqual([0, 0, 0, 0]);
+  });
+});
+
+const utf16 = (content: string): Buffer => Buffer.from(content, 'utf16le');
+const invalid = (message: string, hint = 'export again, or use another copy'): string[] => [
+  message,
+  `hint: ${hint}`,
+  'nothing was imported',
+];
+const damaged = (problem: string): string[] => invalid(`line 2 of the export is damaged or cut short: ${problem}`);
+const foreign = (problem: string): string[] =>
+  invalid(
+    `not a valid export file: ${problem}`,
+    'etcdctl export writes one; unpack an archive first; a snapshot is read by etcdctl snapshot get and restore',
+  );
+
+describe('an export file', () => {
+  it.each([
+    ['with CRLF and a byte order mark', `\ufeff${abc.replaceAll('\n', '\r\n')}`],
+    ['in UTF-16, as PowerShell writes it', utf16(`\ufeff${abc}`)],
+    ['in UTF-16BE', utf16(`\ufeff${abc}`).swap16()],
+    ['in UTF-16 without a mark', utf16(abc)],
+    ['in UTF-16BE without a mark', utf16(abc).swap16()],
+    ['without the last line end', abc.trimEnd()],
+    ['with numbers that another program wrote', abc.replace(':1}', ':1.0}')],
+    ['with empty lines', `\n${abc}\n\n`],
+  ])('is read %s', async (_, file) => {
+    const store = new KeyStore();
+    await importInto(store, file);
+    expect(store.keys()).toEqual({ a: '1', b: '2', c: '3' });
+  });
+
+  const noHeader = foreign('it does not begin with the first line of an export, {"etcdctl":1,…}');
+  const notLines = foreign('each line must be one JSON object, as jq writes them with -c');
+  const saveHint = 'hint: save the file as UTF-8, or export again';
+  it.each<[string | Uint8Array, string[]]>([
+    ['', invalid('the export is empty', 'did the command that wrote it fail?')],
+    [abc.replace('{"end":3}', ''), invalid('the export was cut short after 3 keys')],
+    [
+      abc.replace(':3}', ':4}'),
+      invalid(
+        'the export has 3 keys, and its last line says 4',
+        'if lines were added or removed on purpose, the last line has to be {"end":3}',
+      ),
+    ],
+    [abc + abc, invalid('line 6 follows the end of the export', 'import several exports one after the other')],
+    [abc.replace('"b"', '"a"'), ['the export has "a" twice: nothing was imported']],
+    [abc.replace('"c"', '"a"'), ['the export has "a" twice: nothing was imported']],
+    ...['[]', 'null', '1'].map((line): [string, string[]] => [
+      `{"etcdctl":1}\n${line}`,
+      damaged('it is not an object'),
+    ]),
+    ...['keys', 'mykey'].map((name): [string, string[]] => [
+      fileOf({ [name]: '' }),
+      damaged(`it has an unknown field "${name}"`),
+    ]),
+    ...['30', 0, 9e9 + 1].map((ttl): [string, string[]] => [
+      fileOf({ ttl }),
+      damaged('ttl is not a number of seconds'),
+    ]),
+    [fileOf({ key: '' }), damaged('the key is empty')],
+    [fileOf({ key: 'a' }), damaged('it needs either value or value64')],
+    [fileOf({ key: 'a', key64: 'YQ==' }), damaged('it needs either key or key64')],
+    [fileOf({ key64: '/wA' }), damaged('key64 is not base64')],
+    [fileOf({ key: 1 }), damaged('key is not text')],
+    ['{"etcdctl":2}', foreign('it has version 2 of the format, and this etcdctl reads version 1')],
+    [
+      '{"etcdctl":1,"decoded":true}',
+      foreign('its values are decoded, which is for reading: export again without --decode'),
+    ],
+    ['{"header":{}}', foreign('it is the output of get, not of export')],
+    ['{\n}', notLines],
+    ['[{}]', notLines],
+    ['/a\n1\n', noHeader],
+    [Buffer.from('1f8b0800', 'hex'), ['the input is compressed with gzip', 'hint: unpack it first']],
+    [Buffer.from('28b52ffd00', 'hex'), ['the input is compressed with zstd', 'hint: unpack it first']],
+    [Buffer.from(fileOf({ key: 'ü' }), 'latin1'), ['line 2 is not UTF-8', saveHint]],
+    [utf16(abc).subarray(0, -1), ['the file is not UTF-16LE', saveHint]],
+  ])('is refused before any request (%#)', async (file, refusal) => {
+    const store = new KeyStore();
+    expect(await refusalOf(importInto(store, file))).toEqual(['invalid-export', ...refusal]);
+    expect(store.client.calls).toEqual([]);
+  });
+});

@@ -1,0 +1,109 @@
+import { describe, expect, it } from 'vitest';
+import { sendInBatches } from '../../../../src/operations/transfer/batches.ts';
+import { checkWritable, writeGuarded } from '../../../../src/operations/transfer/index.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
+
+const writing = ({ client }: KeyStore) => ({ client, bounds: () => ({}) });
+const change = (key: string, value?: string, modRevision = 0n) => ({
+  key: bytes(key),
+  value: value === undefined ? undefined : bytes(value),
+  modRevision,
+});
+const conflict = ['conflict', 'another client modified a key'];
+
+describe('sendInBatches', () => {
+  it.each([
+    'etcdserver: too many operations in txn request',
+    'etcdserver: request is too large',
+    'grpc: received message larger than max (9 vs. 8)',
+  ])('halves the batches after %j', async (message) => {
+    const sent: string[] = [];
+    const send = async (batch: readonly string[]): Promise<void> => {
+      sent.push(batch.join(''));
+      if (batch.length > 2) throw rpcError(message, 3);
+    };
+    await sendInBatches('abcdefg', { sizeOf: () => 10, send, maxBytes: 40 });
+    expect(sent).toEqual(['abcd', 'ab', 'cd', 'ef', 'g']);
+  });
+
+  it.each(['a', 'ab'])('never repeats %j after another failure', async (items) => {
+    let calls = 0;
+    const send = (): Promise<void> => Promise.reject(rpcError(`timeout ${++calls}`, 14));
+    await expect(sendInBatches(items, { sizeOf: () => 1, send, sendAlone: send })).rejects.toThrow('timeout 1');
+  });
+});
+
+describe('guarded writes', () => {
+  it('are checked without values, except the largest', async () => {
+    const store = new KeyStore({ b: '' });
+    await checkWritable(writing(store), [change('a', 'v'.repeat(12)), change('b')]);
+    expect(store.client.requests('kv.txn')).toMatchObject([
+      {
+        failure: [
+          { request_put: { key: bytes('a'), value: bytes('') } },
+          { request_delete_range: { key: bytes('b') } },
+        ],
+      },
+      { failure: [{ request_put: { value: bytes('vv') } }] },
+    ]);
+    expect(store.keys()).toEqual({ b: '' });
+  });
+
+  it('grant one lease for each TTL and transaction', async () => {
+    const store = new KeyStore({ d: '' });
+    const leased = ['a', 'b', 'c'].map((key) => ({ ...change(key, 'v'), ttl: 9n }));
+    await writeGuarded(writing(store), [...leased, change('d', undefined, 2n)], { maxBytes: 106 });
+    expect([store.keys(), store.ttls.size, store.revision]).toEqual([{ a: 'v@9', b: 'v@9', c: 'v@9' }, 2, 4n]);
+  });
+
+  it('stop if the cluster is wiped midway', async () => {
+    const store = new KeyStore({ x: '' });
+    const dependencies = { ...writing(store), onWritten: () => store.replace() };
+    expect(await refusalOf(writeGuarded(dependencies, [change('a', ''), change('b', '')], { maxItems: 1 }))).toEqual([
+      'history-changed',
+      'the revision went back from 3 to 2',
+      'the cluster was restored or wiped, and may have lost keys that were already written',
+    ]);
+  });
+});
+
+describe('a key that leaves no room for a compare', () => {
+  const large = 'v'.repeat(95);
+  const limits = { maxRequestBytes: 100 };
+
+  it('is written and deleted', async () => {
+    const store = Object.assign(new KeyStore({ [large]: '' }), limits);
+    await checkWritable(writing(store), [change('a', large)]);
+    await writeGuarded(writing(store), [change('a', large), change(large, undefined, 2n)]);
+    expect(store.keys()).toEqual({ a: large });
+  });
+
+  it('is not written after a change', async () => {
+    const store = Object.assign(new KeyStore({ a: 'theirs' }), limits);
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict);
+    expect(store.revision).toBe(2n);
+  });
+
+  it.each<[(store: KeyStore) => void, object]>([
+    [(store) => store.del('a'), {}],
+    [(store) => store.put({ a: 'theirs' }, store.grant(9n)), { a: 'theirs@9' }],
+  ])('gets back a change made just before the put (%#)', async (meddle, keys) => {
+    const store = Object.assign(new KeyStore({ a: 'old' }), limits);
+    store.before = (method) => (method === 'put' ? meddle(store) : undefined);
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large, 2n)]))).toEqual(conflict);
+    expect(store.keys()).toEqual(keys);
+  });
+
+  it.each<[(store: KeyStore) => Error | void, string[], string]>([
+    [denied, ['its change of "a" was overwritten; get --rev=2 shows it'], large],
+    [(store) => store.put({ a: 'later' }), [], 'later'],
+  ])('reports a change that cannot be put back (%#)', async (atUndo, details, a) => {
+    const store = Object.assign(new KeyStore(), limits);
+    store.before = (method) => {
+      if (method === 'put') store.put({ a: 'theirs' });
+      return method === 'txn' && store.revision > 1n ? atUndo(store) : undefined;
+    };
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual([...conflict, ...details]);
+    expect(store.keys()).toEqual({ a });
+  });
+});
