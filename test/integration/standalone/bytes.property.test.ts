@@ -47,10 +47,10 @@ const INVALID = ['fffe', 'eda080', 'edb280', 'c080', 'e282', 'f4908080', 'e4'].m
 
 function randomBytes(random: Random, size: number, isArgument: boolean): Buffer {
   const bytes = Buffer.alloc(size, 'x');
-  const pieces = random.pick([TEXT, [...TEXT, ...INVALID], undefined]);
+  const pieces = random.pick([TEXT, [...TEXT, ...INVALID], []]);
   const lowest = isArgument ? 1 : 0;
   for (let at = 0; at < size - 3; ) {
-    if (pieces === undefined) bytes[at++] = lowest + random.below(256 - lowest);
+    if (pieces.length === 0) bytes[at++] = lowest + random.below(256 - lowest);
     else for (const byte of random.pick(pieces)) bytes[at++] = byte;
   }
   return bytes;
@@ -92,7 +92,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** Node cannot pass invalid UTF-8 to a child, so bash does. */
 const bash = (script: string, argv: readonly string[]): Promise<RunResult> =>
   run({
-    argv: ['bash', '-c', script, 'bash', ...argv],
+    argv: ['bash', '--norc', '-c', script, 'bash', ...argv],
     cwd: directory,
     env: { PATH: process.env.PATH },
     timeoutMs: 50_000,
