@@ -22,6 +22,7 @@ const kv = inGroup('kv', [
     leaf('timetolive', "Show a lease's remaining time and keys", () => import('./lease/timetolive.ts')),
   ]),
   leaf('put', 'Write a key', () => import('./put.ts')),
+  leaf('rollback', 'Bring keys back to an earlier revision or to a snapshot', () => import('./rollback.ts')),
   leaf('top', 'Show the largest or most often changed keys', () => import('./top.ts')),
   leaf('txn', 'Run several requests as one transaction', () => import('./txn.ts')),
   leaf('watch', 'Print changes to keys or prefixes as they happen', () => import('./watch.ts')),

@@ -130,6 +130,7 @@ function refusingPrinter(refuse: () => never): Printer {
     doctor: refuse,
     moveLeader: refuse,
     alarmResolution: refuse,
+    rollback: refuse,
     imported: refuse,
     alarm: refuse,
     downgradeValidate: refuse,

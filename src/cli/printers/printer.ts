@@ -20,6 +20,7 @@ import type { DoctorReport } from '../../operations/doctor/index.ts';
 import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
 import type { ImportReport } from './import-report.ts';
 import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';
+import type { RollbackReport } from './rollback.ts';
 import type { StatusColumn } from './status-columns.ts';
 import type { Usage } from '../../operations/usage/index.ts';
 
@@ -107,6 +108,8 @@ export interface Printer {
   alarmResolution(resolution: AlarmResolution): void;
   /** The end of `import`. */
   imported(report: ImportReport): void;
+  /** The text formats print the plan and the result with `line` instead. */
+  rollback(report: RollbackReport): void;
 
   authStatus(response: pb.AuthStatusResponse): void;
   userAdd(user: string, response: pb.AuthUserAddResponse): void;

@@ -22,7 +22,7 @@ type Supported = Omit<
   | 'defrag'
   | 'replacement'
   | 'alarmResolution'
-  | 'imported'
+  | 'imported' | 'rollback'
   | 'usage'
   | `snapshot${string}`
   | `endpoint${string}`

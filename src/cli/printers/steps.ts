@@ -10,7 +10,7 @@ export function stepsPrinter({
   out,
 }: Pick<PrinterOptions, 'out'>): Pick<
   Printer,
-  'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported'
+  'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback'
 > {
   return {
     outcome: (text) => out.write(text),
@@ -24,6 +24,7 @@ export function stepsPrinter({
       out.write('nothing was done (--dry-run)\n');
     },
     alarmResolution: () => undefined,
+    rollback: () => undefined,
     imported: ({ added, replaced, equal, skipped }) =>
       out.write(`+ ${added} ~ ${replaced} = ${equal}${skipped > 0 ? `, ${skipped} skipped` : ''}\n`),
   };

@@ -23,7 +23,7 @@ import {
   verificationShape,
 } from './snapshot.ts';
 import { replacementShape } from './replacement.ts';
-import type { Shape } from './struct.ts';
+import { type Shape, Struct } from './struct.ts';
 import { usageShape } from './usage.ts';
 
 /** Responses that are not printed as trees, or not by both formats. */
@@ -79,6 +79,7 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     doctor: (report) => emit(doctorShape(report)),
     moveLeader: third,
     alarmResolution: (resolution) => emit(alarmResolutionShape(resolution)),
+    rollback: (report) => emit(new Struct(Object.entries(report))),
     imported: (report) => emit(importShape(report)),
     alarm: emit,
     downgradeValidate: emit,

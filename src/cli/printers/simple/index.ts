@@ -12,7 +12,7 @@ import { usagePrinter } from './usage.ts';
 
 export function simplePrinter(
   options: PrinterOptions,
-): Omit<Printer, 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | `decoded${string}`> {
+): Omit<Printer, 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback' | `decoded${string}`> {
   return {
     ...kvPrinter(options),
     ...leasePrinter(options),

@@ -1,4 +1,4 @@
-import { formatSize } from '../../../base/index.ts';
+import { formatSize, printable } from '../../../base/index.ts';
 import { usagePercent } from '../../../operations/alarms/report.ts';
 import type { DefragMember, DefragReport } from '../../../operations/defrag/report.ts';
 import type { Facts, Printer } from '../printer.ts';
@@ -6,7 +6,7 @@ import { alarmTypeName, hex } from '../text.ts';
 import type { Listing } from './draw.ts';
 import type { Show } from './show.ts';
 
-type Methods = 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'snapshotSaved';
+type Methods = 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback' | 'snapshotSaved';
 
 /** The ends of commands that do more than one request. */
 export function jobTables(show: Show): Pick<Printer, Methods> {
@@ -38,6 +38,15 @@ export function jobTables(show: Show): Pick<Printer, Methods> {
           ...spaceOf(member),
         ]),
       });
+    },
+    rollback: ({ changes, skipped, permanent, transactions, revision, undo }) => {
+      const rows = [
+        ...changes.map(({ change, key }) => [change, printable(key)]),
+        ...skipped.map(({ reason, key }) => [`skipped: ${reason}`, printable(key)]),
+        ...permanent.map((key) => ['permanent: lease-expired', printable(key)]),
+      ];
+      show({ head: ['CHANGE', 'KEY'], rows, texts: ['KEY'] });
+      show(factTable({ transactions, revision, undo }));
     },
     imported: ({ added, replaced, equal, skipped }) => show(factTable({ added, replaced, equal, skipped })),
     snapshotSaved: ({ path, size, revision, keys, sha256, removed }) =>

@@ -108,7 +108,7 @@ const writes =
   lease revoke 1; lock a; make-mirror 127.1.0.1:2379; member add a --peer-urls=http://127.0.0.1:1; member promote 1;
   member remove 1; member replace a --peer-urls=http://127.0.0.1:1;
   member update 1 --peer-urls=http://127.0.0.1:1; move-leader 1; put a b; role add a;
-  role delete a; role grant-permission a read k; role revoke-permission a k; txn; user add a:b; user delete a;
+  role delete a; role grant-permission a read k; role revoke-permission a k; rollback --undo-rev=2; txn; user add a:b; user delete a;
   user grant-role a b; user passwd a; user revoke-role a b`.split(/;\s+/);
 
 const isReading =

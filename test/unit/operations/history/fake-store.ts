@@ -30,7 +30,7 @@ export class FakeStore {
           lease: BigInt(lease),
           version,
           mod_revision: this.revision,
-          create_revision: 0n,
+          create_revision: this.revision,
         });
       }
     }

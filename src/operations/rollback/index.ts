@@ -1,0 +1,8 @@
+/**
+ * rollback/: brings a range of keys back to an earlier state with ordinary writes. `planRollback` only reads.
+ * `applyRollback` writes a key only if it is unchanged since the plan. A new plan continues an interrupted rollback.
+ */
+export { applyRollback, type RollbackResult } from './apply.ts';
+export { type Change, changeKind } from './changes.ts';
+export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
+export type { RollbackTarget } from './targets.ts';

@@ -1,0 +1,80 @@
+import { type JsonObject, prefixEnd } from '../../base/index.ts';
+import { decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
+import type { Store } from '../history/index.ts';
+import { type Change, nameOf } from './changes.ts';
+
+/** Undefined if the key does not exist or is not an object of Kubernetes. */
+export type StoredObject = JsonObject | 'unreadable' | undefined;
+
+/** Kubernetes' objects before and after a rollback. Keys are relative to the API server's prefix. */
+export class Registry {
+  readonly #store: Store;
+  readonly #root: string;
+  readonly #changes: ReadonlyMap<string, Change>;
+  readonly #encryption: EncryptionConfig | undefined;
+  readonly #listed = new Map<string, Uint8Array>();
+
+  constructor(store: Store, root: string, changes: readonly Change[], encryption: EncryptionConfig | undefined) {
+    this.#store = store;
+    this.#root = root;
+    this.#changes = new Map(changes.map((change) => [nameOf(change.key), change]));
+    this.#encryption = encryption;
+  }
+
+  /** Returns the keys with a prefix that exist before or after the rollback. */
+  async list(prefix: string): Promise<string[]> {
+    const start = this.#bytes(prefix);
+    for await (const page of this.#store.pagesAt({ key: start, range_end: prefixEnd(start) }, this.#store.revision)) {
+      for (const { key, value } of page) this.#listed.set(nameOf(key), value);
+    }
+    const names = [...this.#listed.keys(), ...this.#changes.keys()].filter((name) => name.startsWith(this.#root + prefix));
+    return [...new Set(names)].map((name) => name.slice(this.#root.length));
+  }
+
+  change(key: string): Change | undefined {
+    return this.#changes.get(this.#root + key);
+  }
+
+  async before(key: string): Promise<StoredObject> {
+    const { client, revision, bounds } = this.#store;
+    const value = this.#listed.get(this.#root + key) ?? (await client.kv.range({ key: this.#bytes(key), revision }, bounds())).kvs[0]?.value;
+    return this.#decode(key, value);
+  }
+
+  after(key: string): Promise<StoredObject> {
+    const change = this.change(key);
+    return change ? this.#decode(key, change.value) : this.before(key);
+  }
+
+  #bytes(key: string): Uint8Array {
+    return Buffer.from(this.#root + key, 'latin1');
+  }
+
+  async #decode(key: string, value: Uint8Array | undefined): Promise<StoredObject> {
+    if (value === undefined) return undefined;
+    const entry = { key: this.#bytes(key), value };
+    const decoded = (await decoderFor([entry], this.#encryption))(entry);
+    if (decoded.type === 'kubernetes') return decoded.value;
+    return decoded.type === 'encrypted' || decoded.type === 'damaged' ? 'unreadable' : undefined;
+  }
+}
+
+/** Returns the value at a path such as `metadata.uid`. */
+export function field(object: unknown, path: string): unknown {
+  let value = object;
+  for (const name of path.split('.')) value = Reflect.get(Object(value), name);
+  return value;
+}
+
+export function textField(object: unknown, path: string): string {
+  const value = field(object, path);
+  return typeof value === 'string' ? value : '';
+}
+
+/** Returns the keys that an owner may have. A reference tells neither its plural nor whether it has a namespace. */
+export function ownerKeys(owner: unknown, namespace: string): string[] {
+  const plural = `${textField(owner, 'kind').toLowerCase().replace(/(?<![aeiou])y$/, 'ie').replace(/(s|x|ch|sh)$/, '$1e')}s`;
+  const [group] = textField(owner, 'apiVersion').split('/');
+  const name = textField(owner, 'name');
+  return [plural, `${group}/${plural}`].flatMap((resource) => [`${resource}/${namespace}/${name}`, `${resource}/${name}`]);
+}

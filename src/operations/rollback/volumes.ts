@@ -1,0 +1,103 @@
+/**
+ * Kubernetes erases a volume with the reclaim policy Delete or Recycle as soon as it sees that the volume's claim is
+ * gone. So no state that a rollback writes may have such a volume without its claim, not even between two transactions.
+ */
+import { printable } from '../../base/index.ts';
+import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import { OperationError } from '../errors.ts';
+import type { Store } from '../history/index.ts';
+import { type Change, nameOf } from './changes.ts';
+import { field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
+
+export interface VolumeOptions {
+  /** Report volumes at risk as warnings, instead of refusing the rollback. */
+  readonly allowVolumeDeletion: boolean;
+  readonly encryption: EncryptionConfig | undefined;
+}
+
+/** The API server's `--etcd-prefix`: what precedes a volume or a claim, or the default. */
+const ROOT = /^.*?\/(?=persistentvolume(?:claim)?s\/)|^\/registry\//;
+const PHASE = { disarm: 0, other: 1, claim: 2, volume: 3 };
+
+/** Orders changes so that they are safe for volumes. @throws OperationError `unsafe-volumes` if the result is not */
+export async function protectVolumes(
+  store: Store,
+  changes: readonly Change[],
+  { allowVolumeDeletion, encryption }: VolumeOptions,
+): Promise<{ ordered: readonly Change[]; warnings: string[] }> {
+  const roots = new Set(changes.flatMap(({ key }) => ROOT.exec(nameOf(key))?.[0] ?? []));
+  if (roots.size === 0) return { ordered: changes, warnings: [] };
+  const phases = new Map<Change, number>();
+  const risks: string[] = [];
+  for (const root of roots) {
+    const registry = new Registry(store, root, changes, encryption);
+    const volumes = await registry.list('persistentvolumes/');
+    const claims = (await registry.list('persistentvolumeclaims/')).flatMap((key) => registry.change(key) ?? []);
+    for (const claim of claims) phases.set(claim, PHASE.claim);
+    for (const key of volumes) {
+      const change = registry.change(key);
+      const volume = await registry.after(key);
+      if (change) phases.set(change, change.modRevision > 0n && !isErasable(volume) ? PHASE.disarm : PHASE.volume);
+      const isUnknown = volume === 'unreadable' && (change !== undefined || claims.length > 0);
+      const risk = isUnknown ? 'it cannot be decoded (see --encryption-config)' : await riskOf(registry, key, volume);
+      if (risk !== undefined) risks.push(printable(`${root}${key}: ${risk}`));
+    }
+  }
+  if (risks.length > 0 && !allowVolumeDeletion) {
+    throw new OperationError('unsafe-volumes', 'Kubernetes could delete the data of volumes: nothing was changed', {
+      details: [...risks, 'hint: roll back claims and their owners first, or set the reclaim policy to Retain; --allow-volume-deletion accepts the risk'],
+    });
+  }
+  const phaseOf = (change: Change): number => phases.get(change) ?? PHASE.other;
+  // Namespaces and owners are usually older than the objects that depend on them.
+  const ordered = changes.toSorted((a, b) => phaseOf(a) - phaseOf(b) || Number(a.createRevision - b.createRevision));
+  const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';
+  return { ordered, warnings: changes.length > 1 ? [...risks, advice] : risks };
+}
+
+const claimUid = (volume: StoredObject): string => textField(volume, 'spec.claimRef.uid');
+const isErasable = (volume: StoredObject): boolean =>
+  claimUid(volume) !== '' && ['Delete', 'Recycle'].includes(textField(volume, 'spec.persistentVolumeReclaimPolicy'));
+const isTerminating = (object: StoredObject): boolean => textField(object, 'metadata.deletionTimestamp') !== '';
+
+async function riskOf(registry: Registry, key: string, volume: StoredObject): Promise<string | undefined> {
+  if (!isErasable(volume)) return undefined;
+  const namespace = textField(volume, 'spec.claimRef.namespace');
+  const claim = `persistentvolumeclaims/${namespace}/${textField(volume, 'spec.claimRef.name')}`;
+  const isWritten = registry.change(key) !== undefined;
+  if (isWritten && textField(volume, 'status.phase') === 'Released') return 'it would be Released';
+  const current = await registry.before(key);
+  if (isErasable(current) && claimUid(current) !== claimUid(volume)) return 'it is bound to another claim now';
+  const namespaceKey = `namespaces/${namespace}`;
+  if ([key, claim, namespaceKey].some((each) => registry.change(each)) && isTerminating(await registry.after(namespaceKey))) {
+    return `the namespace ${namespace} of its claim would be terminating`;
+  }
+  const lost = await findLost(registry, namespace, { keys: [claim], uid: claimUid(volume), isAffected: isWritten }, new Set());
+  return lost && `it depends on ${lost}, which would be missing, terminating or unreadable`;
+}
+
+interface Reference {
+  /** Where the object may be stored. */
+  readonly keys: readonly string[];
+  readonly uid: string;
+  /** Whether the rollback writes an object that depends on this one. */
+  readonly isAffected: boolean;
+}
+
+/** Follows a claim and its owners, because the garbage collector deletes an object whose owner is gone. */
+async function findLost(registry: Registry, namespace: string, reference: Reference, seen: Set<string>): Promise<string | undefined> {
+  const { keys, uid } = reference;
+  if (seen.has(uid)) return undefined;
+  seen.add(uid);
+  const isAffected = reference.isAffected || keys.some((key) => registry.change(key));
+  const candidates = await Promise.all(keys.map((key) => registry.after(key)));
+  const object = candidates.find((each) => textField(each, 'metadata.uid') === uid);
+  if (object === undefined || isTerminating(object)) return isAffected ? keys[0] : undefined;
+  const owners = field(object, 'metadata.ownerReferences');
+  for (const owner of Array.isArray(owners) ? owners : []) {
+    const next = { keys: ownerKeys(owner, namespace), uid: textField(owner, 'uid'), isAffected };
+    const lost = await findLost(registry, namespace, next, seen);
+    if (lost !== undefined) return lost;
+  }
+  return undefined;
+}

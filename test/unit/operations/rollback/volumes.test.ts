@@ -1,0 +1,70 @@
+import { expect, it } from 'vitest';
+import { planRollback } from '../../../../src/operations/rollback/index.ts';
+import { ownerKeys } from '../../../../src/operations/rollback/registry.ts';
+import { ALL, FakeStore, text } from '../history/fake-store.ts';
+
+const PV = '/registry/persistentvolumes/v';
+const PVC = '/registry/persistentvolumeclaims/n/c';
+const SET = '/registry/statefulsets/n/s';
+const NS = '/registry/namespaces/n';
+const object = (key: string, metadata: object, more = {}) => `${key}=${JSON.stringify({ apiVersion: 'v1', kind: 'K', metadata, ...more })}`;
+const volume = (policy = 'Delete', uid = 'c1', phase = 'Bound') =>
+  object(PV, {}, { spec: { persistentVolumeReclaimPolicy: policy, claimRef: { namespace: 'n', name: 'c', uid } }, status: { phase } });
+const claim = (more = {}) => object(PVC, { uid: 'c1', ...more });
+const owned = { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 's', uid: 's1' }] };
+const set = object(SET, { uid: 's1', ...owned });
+const terminating = { deletionTimestamp: 'now' };
+const encrypted = `${PV}=k8s:enc:aescbc:v1:key:data`;
+const lost = (key: string) => `it depends on ${key.slice('/registry/'.length)}, which would be missing, terminating or unreadable`;
+
+/** Plans to undo the changes `since`. */
+function plan(before: readonly string[], since: readonly string[], allowVolumeDeletion = false) {
+  const store = new FakeStore().write(...before, since.join(' '));
+  const target = { kind: 'undo', revision: store.revision } as const;
+  return planRollback({ access: store.access() }, { range: ALL, target, dropExpiredLeases: false, allowVolumeDeletion, encryption: undefined });
+}
+
+it.each([
+  ['a volume without its claim', [volume()], [PV], lost(PVC)],
+  ['a recycled volume whose claim has another UID', [volume('Recycle'), claim({ uid: 'c2' })], [PV], lost(PVC)],
+  ['the deletion of a bound claim', [volume()], [claim()], lost(PVC)],
+  ['a terminating claim', [volume(), claim(terminating)], [PV, PVC], lost(PVC)],
+  ['a claim without its owner', [volume(), claim(owned)], [PVC], lost(SET)],
+  ['the deletion of an owner', [volume(), claim(owned)], [set], lost(SET)],
+  ['a released volume', [volume('Delete', 'c1', 'Released'), claim()], [PV], 'it would be Released'],
+  ['a rebound volume', [volume(), claim()], [volume('Delete', 'c2'), claim({ uid: 'c2' })], 'it is bound to another claim now'],
+  ['a terminating namespace', [volume(), claim(), object(NS, terminating)], [PVC], 'the namespace n of its claim would be terminating'],
+  ['an encrypted volume', [encrypted], [PV], 'it cannot be decoded (see --encryption-config)'],
+  ['a claim beside an encrypted volume', [encrypted], [claim()], 'it cannot be decoded (see --encryption-config)'],
+])('refuses %s', async (_what, before, since, risk) => {
+  await expect(plan(before, since)).rejects.toMatchObject({
+    reason: 'unsafe-volumes', message: 'Kubernetes could delete the data of volumes: nothing was changed',
+    details: [`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')] });
+  expect((await plan(before, since, true)).warnings).toContain(`${PV}: ${risk}`);
+});
+
+it('finds volumes under another prefix', async () => {
+  const moved = (line: string) => line.replace('/registry/', '/kubernetes.io/');
+  await expect(plan([moved(volume())], [moved(PV)])).rejects.toThrow('could delete');
+  await expect(plan([moved(volume())], [moved(claim())])).rejects.toThrow('could delete');
+});
+
+it.each([
+  ['objects by age, then claims, then volumes', [volume(), claim(owned), set, '/registry/pods/n/p=1'], [PV, PVC, SET, '/registry/pods/n/p'], [SET, '/registry/pods/n/p', PVC, PV]],
+  ['the deletion of a volume before that of its claim', [], [volume(), claim()], [PV, PVC]],
+  ['Retain before the deletion of the claim', [volume('Retain')], [volume(), claim()], [PV, PVC]],
+  ['Delete after the claim', [volume(), claim()], [volume('Retain'), PVC], [PVC, PV]],
+  ['a retained volume after its claim', [volume('Retain'), claim()], [PV, PVC], [PVC, PV]],
+  ['an unbound volume', [volume('Delete', '')], [PV], [PV]],
+  ['a value that is no object', [`${PV}=text`], [PV], [PV]],
+  ['keys unrelated to a released volume', [volume('Delete', 'c1', 'Released'), object(NS, terminating)], [set], [SET]],
+  ['keys unrelated to an encrypted volume', [encrypted, claim()], [set], [SET]],
+])('writes %s', async (_what, before, since, order) => {
+  const { changes, warnings } = await plan(before, since);
+  expect(changes.map(({ key }) => text(key))).toEqual(order);
+  expect(warnings).toEqual(order.length > 1 ? [expect.stringContaining('stop kube-controller-manager')] : []);
+});
+
+it.each([['Policy', 'policies'], ['Gateway', 'gateways'], ['Prometheus', 'prometheuses'], ['System', 'systems']])('finds an owner of kind %s', (kind, plural) => {
+  expect(ownerKeys({ apiVersion: 'g/v1', kind, name: 'o' }, 'n')).toEqual([`${plural}/n/o`, `${plural}/o`, `g/${plural}/n/o`, `g/${plural}/o`]);
+});
