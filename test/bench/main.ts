@@ -22,6 +22,7 @@ import { processBench } from './process.ts';
 import { Report } from './report.ts';
 import type { Results } from './results.ts';
 import { salvageBench } from './salvage.ts';
+import { rollbackBench } from './rollback.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
 import { watchDelayBench } from './watch-delay.ts';
 
@@ -33,6 +34,7 @@ const parts: Readonly<Record<string, Part>> = {
   client: clientBench,
   bulk: bulkBench,
   objects: objectsBench,
+  rollback: rollbackBench,
   offline: offlineBench,
   salvage: salvageBench,
   server: processBench,

@@ -22,6 +22,9 @@ their disks are gone.
 
      ${tool} snapshot restore now.db --as m1 --data-dir /var/lib/etcd --replace
 
+   If etcd runs with --wal-dir, add that flag: its old log would undo the restore. Begin on a host that
+   still has its data, and run the commands that it prints on the others.
+
    Names and peer URLs come from the snapshot. If they have changed, say so on every host:
 
      --peer m2=https://10.0.0.9:2380     m2 has another peer URL now, or is a new member
@@ -31,7 +34,7 @@ their disks are gone.
 
      etcdctl endpoint health --cluster --wait=2m
 
-What the survivor had not received before the loss is lost. The revision is raised by 1000000000, and all
+What the survivor had not received before the loss is lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that clients which watch (Kubernetes' controllers) read everything anew.
 Old data stays in /var/lib/etcd.old-<time>: delete it when the cluster works.
 

@@ -37,6 +37,25 @@ export const keyRows: Rows = {
     waits: true,
     prepare: () => ({ goal: ({ out }) => expect(out).toBe('held\n') }),
   },
+  'etcdctl history /app/ --prefix -w json': {
+    ...reading(({ out, before }) => {
+      const events: { type?: number; kv: { key: string; value: string } }[] = JSON.parse(out).Events ?? [];
+      const latest = [...new Map(events.toReversed().map((event) => [event.kv.key, event])).values()];
+      expect(keysOf(latest.filter(({ type }) => !type).map(({ kv }) => kv))).toEqual(under('/app/', before));
+    }),
+    needs: ['quorum', 'disk'],
+    choosesMember: true,
+  },
+  'etcdctl rollback /app/ --prefix --yes': {
+    needs: ['quorum', 'endpoints', 'space', 'history'],
+    changes: 'keys',
+    writes: '/app/',
+    prepare: ({ past }) => ({
+      args: `--to-rev=${past.revision}`,
+      goal: ({ after }) => expect(under('/app/', after)).toEqual(under('/app/', past.keys)),
+      safety: ({ before, after }) => expect(Object.keys(before).filter((key) => after[key] !== before[key] && after[key] !== past.keys[key])).toEqual([]),
+    }),
+  },
   'etcdctl import --if-exists=replace': {
     needs: ['quorum', 'endpoints', 'space'],
     changes: 'keys',

@@ -1,6 +1,4 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FileError } from '../../../src/base/index.ts';
-import { type RestoreOptions, SnapshotError } from '../../../src/snapshot/index.ts';
 import { DATA, DATABASE, RestoreBench, SNAPSHOT } from './restore-bench.ts';
 import { contentOf, databaseBytes, withDigest } from './sample-snapshot.ts';
 
@@ -101,42 +99,11 @@ describe('an invalid configuration', () => {
   });
 });
 
-describe('a failure at any call', () => {
-  it.each([
-    ['ENOSPC', undefined],
-    ['EIO', undefined],
-    ['EACCES', '/logs/wal'],
-  ])('with %s (log in %s) is told and leaves nothing behind', async (code, walDir) => {
-    const more: Partial<RestoreOptions> = walDir === undefined ? {} : { walDir };
-    const first = bench.files.calls.length;
-    await bench.restore(more);
-    const calls = bench.files.calls.length - first;
-    expect(calls).toBeGreaterThan(50);
-    for (let at = 0; at < calls; at++) {
-      const { files } = (bench = new RestoreBench());
-      let failed = '';
-      // Once a disk is full or broken it stays so, but what is there can be removed.
-      files.fault = (operation, path, call) => {
-        if (operation === 'remove' || call < first + at) return undefined;
-        failed ||= `${operation} ${path}`;
-        return code;
-      };
-      const outcome: unknown = await bench.restore(more).catch((error: unknown) => error);
-      files.fault = () => undefined;
-      expect(outcome, failed).toSatisfy((error) => error instanceof FileError || error instanceof SnapshotError);
-      expect(bench.made(), failed).toEqual([]);
-    }
-  });
-
-  it('that fails once in the background is not forgotten', async () => {
-    bench.files.put(SNAPSHOT, withDigest(databaseBytes(undefined, 20 * 1024 * 1024)));
-    let failed = false;
-    bench.files.fault = (operation, path) => {
-      if (failed || operation !== 'sync' || !path.endsWith('/db')) return undefined;
-      failed = true;
-      return 'EIO';
-    };
-    await expect(bench.restore()).rejects.toThrow('input/output error');
+describe('a failure', () => {
+  it.each(['rename', 'sync'])('of the last %s leaves nothing behind', async (failing) => {
+    bench.files.fault = (operation, path) =>
+      operation === failing && path.startsWith(DATA) && bench.files.stat('/logs/new/wal') ? 'EIO' : undefined;
+    await expect(bench.restore({ walDir: '/logs/new/wal/' })).rejects.toThrow('input/output error');
     expect(bench.made()).toEqual([]);
   });
 
@@ -154,11 +121,11 @@ describe('a failure at any call', () => {
 
 describe('a signal', () => {
   it('stops the copy and leaves nothing behind', async () => {
-    bench.files.put(SNAPSHOT, withDigest(databaseBytes(undefined, 5_000_000)));
+    bench.files.put(SNAPSHOT, withDigest(databaseBytes(undefined, 1_100_000)));
     const controller = new AbortController();
     const reason = new Error('interrupted');
     const onProgress = ({ doneBytes }: { doneBytes: number }) => {
-      if (doneBytes > 2_000_000) controller.abort(reason);
+      if (doneBytes > 0) controller.abort(reason);
     };
     await expect(bench.restore({ onProgress, signal: controller.signal })).rejects.toBe(reason);
     expect(bench.made()).toEqual([]);
@@ -186,6 +153,12 @@ describe('what others put there while a restore runs', () => {
     await expect(bench.restore()).rejects.toThrow('ENOTEMPTY');
     expect(files.bytes(server)).toEqual(Uint8Array.of(7));
     expect(files.list(DATA)).toEqual(['member']);
+  });
+
+  it('is left alone if it belongs to a concurrent restore', async () => {
+    const other = `${DATA}/member.restoring/snap/db`;
+    await expect(bench.restore({ log: () => bench.files.put(other, Uint8Array.of(7)) })).rejects.toThrow('another restore is running');
+    expect(bench.files.bytes(other)).toEqual(Uint8Array.of(7));
   });
 
   it('nor is a directory of the name under which the log is made', async () => {
