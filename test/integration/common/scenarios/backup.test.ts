@@ -27,7 +27,8 @@ describeTogether('snapshot save --dir', {}, (scene) => {
   const save = async (...flags: string[]): Promise<string> => {
     const argv = ['snapshot', 'save', `--dir=${directory}`, `--endpoints=${scene.cluster.endpoints.join()}`, ...flags];
     const { code, out, err } = await runCli(argv, openClient);
-    expect({ code, err }).toEqual({ code: 0, err: '' });
+    const warning = expect.stringMatching(/^Warning: \S+-r1.db is damaged.*\n$/);
+    expect({ code, err }).toEqual({ code: 0, err: flags.length > 0 ? warning : '' });
     return out.trim();
   };
 

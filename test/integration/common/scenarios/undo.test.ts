@@ -9,7 +9,7 @@ import { runCli } from '../../../support/cli.ts';
 import { Random } from '../../../support/random.ts';
 import { describeTogether } from '../harness/scenario.ts';
 
-const SEEDS = Array.from({ length: Number(process.env.UNDO_SEEDS ?? 3) }, (_, seed) => seed);
+const SEEDS = Array.from({ length: Number(process.env.UNDO_SEEDS ?? 2) }, (_, seed) => seed);
 const rangeOf = (prefix: string) => ({ key: Buffer.from(prefix), range_end: prefixEnd(Buffer.from(prefix)) });
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 

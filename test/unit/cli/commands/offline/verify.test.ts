@@ -30,7 +30,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     expect(piped).toMatchObject({ code: 0, out: expect.stringMatching(told), err: '' });
     expect(scratch.names()).toEqual(before);
     const dataDir = await dataDirectory(scratch, `data-${tool}`, database);
-    expect(await verify(dataDir)).toMatchObject({ code: 0, out: expect.stringMatching(/^sound: no digest, /) });
+    expect(await verify(dataDir)).toMatchObject({ code: 0, out: expect.stringMatching(/^sound: no digest, /), err: expect.stringContaining('not the write-ahead log') });
     expect((await verify(file, '-w', 'json')).out).toMatch(/^\{"sound":true,"digest":"matches",/);
   });
 
@@ -41,15 +41,15 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     const wrong = await verify(scratch.put('wrong.db', damaged(value, 'old digest')), '-w', 'json');
     expect(wrong.code).toBe(1);
     expect(wrong.out).toMatch(/^\{"sound":false,"digest":"differs",.*"problemCount":0,"problems":\[\]\}\n$/);
-    expect(wrong.err).toBe(`Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n`);
+    expect(wrong.err).toBe(`Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n  hint: use another copy, or recover its data with \`etcdutl salvage\`\n`);
 
     const broken = await verify(scratch.put('broken.db', damaged(record, 'new digest')));
     expect(broken.code).toBe(1);
     expect(broken.out).toMatch(/^damaged: digest matches, .* [1-9]\d* problems?\n.+\n/);
-    expect(broken.err).toMatch(/ is damaged: [1-9]\d* problems? found\n$/);
+    expect(broken.err).toMatch(/ is damaged: [1-9]\d* problems? found\n/);
 
     const both = await verify(scratch.put('both.db', damaged(record, 'old digest')));
-    expect(both.err).toMatch(/ is damaged: its digest differs, [1-9]\d* problems? found\n$/);
+    expect(both.err).toMatch(/ is damaged: its digest differs, [1-9]\d* problems? found\n/);
   });
 
   it('reports files that cannot be opened', async () => {
