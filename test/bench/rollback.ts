@@ -17,10 +17,14 @@ export async function rollbackBench(report: Report, release: EtcdRelease): Promi
     const cluster = await startCluster({ release, flags: ['--unsafe-no-fsync'] });
     try {
       const connection = [`--endpoints=${cluster.endpoints.join()}`, '--command-timeout=100s'];
-      const run = (...args: string[]): string => execFileSync(subject('etcdctl'), [...connection, ...args], { encoding: 'utf8' });
+      const run = (...args: string[]): string =>
+        execFileSync(subject('etcdctl'), [...connection, ...args], { encoding: 'utf8' });
       const file = join(directory, 'keys.jsonl');
       const pairs = Array.from({ length: keys }, (_, i) => ({ key: `/k/${keys + i}`, value: 'v'.repeat(VALUE_BYTES) }));
-      writeFileSync(file, [{ etcdctl: 1 }, ...pairs, { end: keys }].map((line) => `${JSON.stringify(line)}\n`).join(''));
+      writeFileSync(
+        file,
+        [{ etcdctl: 1 }, ...pairs, { end: keys }].map((line) => `${JSON.stringify(line)}\n`).join(''),
+      );
       run('import', file);
       const { revision } = JSON.parse(run('get', 'x', '-w', 'json')).header;
       const contender = (name: string, ...args: string[]) => ({
@@ -31,7 +35,10 @@ export async function rollbackBench(report: Report, release: EtcdRelease): Promi
       });
       report.section(`etcdctl rollback of ${keys} deleted keys`, { goal: 'no slower than import', summary: 'page' });
       report.note(`Values have ${VALUE_BYTES} bytes.`);
-      const contenders = [contender('import', file), contender('rollback', '/k/', '--prefix', `--to-rev=${revision}`, '--yes')];
+      const contenders = [
+        contender('import', file),
+        contender('rollback', '/k/', '--prefix', `--to-rev=${revision}`, '--yes'),
+      ];
       report.compare(await inTurn(contenders, 3, { warmUps: 0 }));
     } finally {
       await cluster.stop();

@@ -1,6 +1,12 @@
 import { once } from 'node:events';
 import { printable } from '../../base/index.ts';
-import { applyRollback, planRollback, type RollbackPlan, type RollbackResult, type RollbackTarget } from '../../operations/rollback/index.ts';
+import {
+  applyRollback,
+  planRollback,
+  type RollbackPlan,
+  type RollbackResult,
+  type RollbackTarget,
+} from '../../operations/rollback/index.ts';
 import { clusterAccess } from '../cluster-access.ts';
 import { defineCommand } from '../command.ts';
 import { canAsk, confirm } from '../confirm.ts';
@@ -22,7 +28,9 @@ async function rollBack(context: Context, options: Options, signal: AbortSignal)
   const plan = await makePlan(context, options, signal);
   for (const warning of plan.warnings) context.note(`Warning: ${warning}`);
   const planned = rollbackReport(plan);
-  const lines = planLines(planned, settings.hex, options.dryRun ? Number.POSITIVE_INFINITY : MAX_LISTED_CHANGES).join('\n');
+  const lines = planLines(planned, settings.hex, options.dryRun ? Number.POSITIVE_INFINITY : MAX_LISTED_CHANGES).join(
+    '\n',
+  );
   if (options.dryRun || plan.changes.length === 0) {
     print.line(`${lines}\nnothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
     print.rollback(planned);
@@ -30,7 +38,9 @@ async function rollBack(context: Context, options: Options, signal: AbortSignal)
   }
   if (settings.yes || !canAsk(io)) print.line(lines);
   if (!settings.yes && !canAsk(io)) {
-    throw new CliError(ExitCode.Error, 'not confirmed: nothing was done', { details: ['hint: without a terminal, add --yes'] });
+    throw new CliError(ExitCode.Error, 'not confirmed: nothing was done', {
+      details: ['hint: without a terminal, add --yes'],
+    });
   }
   signal.throwIfAborted();
   await Promise.race([confirm(io, settings.yes, { text: `${lines}\nApply these changes?` }), once(signal, 'abort')]);
@@ -48,8 +58,12 @@ async function makePlan(context: Context, options: Options, signal: AbortSignal)
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const dropExpiredLeases = options.expiredLeases === 'permanent';
   const plan = (target: RollbackTarget): Promise<RollbackPlan> =>
-    planRollback({ access: clusterAccess(context), signal }, { range, target, dropExpiredLeases, allowVolumeDeletion, encryption });
-  if (from === '') return plan(undoRev > 0n ? { kind: 'undo', revision: undoRev } : { kind: 'revision', revision: toRev });
+    planRollback(
+      { access: clusterAccess(context), signal },
+      { range, target, dropExpiredLeases, allowVolumeDeletion, encryption },
+    );
+  if (from === '')
+    return plan(undoRev > 0n ? { kind: 'undo', revision: undoRev } : { kind: 'revision', revision: toRev });
   const { liveKeys, verifySnapshot } = await import('../../snapshot/index.ts');
   return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
     // A key that damage hides would be deleted from the cluster.
@@ -69,18 +83,25 @@ function apply(context: Context, plan: RollbackPlan, undo: string): Promise<Roll
   let isFirst = true;
   return applyRollback(plan, (written) => {
     // Now, because the process may be killed before it has finished.
-    if (isFirst && written < total) context.note(`this takes several transactions; if it stops, run it again, or undo it: ${undo}`);
+    if (isFirst && written < total)
+      context.note(`this takes several transactions; if it stops, run it again, or undo it: ${undo}`);
     isFirst = false;
     bar.update(written, total);
   }).finally(() => bar.clear());
 }
 
 /** Exit code 0 means that every key has the requested state. */
-function requireComplete({ skipped }: RollbackPlan, { expiredLeases }: Options, concurrent: readonly Uint8Array[]): void {
+function requireComplete(
+  { skipped }: RollbackPlan,
+  { expiredLeases }: Options,
+  concurrent: readonly Uint8Array[],
+): void {
   const count = (wanted: string): number => skipped.filter(({ reason }) => reason === wanted).length;
   const expired = expiredLeases === 'fail' ? count('lease-expired') : 0;
   const details = [
-    ...(expired > 0 ? [`keys whose lease is gone: ${expired}; choose --expired-leases=skip or --expired-leases=permanent`] : []),
+    ...(expired > 0
+      ? [`keys whose lease is gone: ${expired}; choose --expired-leases=skip or --expired-leases=permanent`]
+      : []),
     ...(count('modified') > 0 ? [`keys that were modified later: ${count('modified')}; --to-rev overwrites them`] : []),
     ...concurrent.map((key) => `another client modified ${printable(key)} during the rollback`),
   ];
@@ -91,13 +112,17 @@ export const command = defineCommand({
   usage: '[options] <key> [range_end]',
   long: `Bring keys back to an earlier revision or to a snapshot, or revert one revision. It shows the plan and asks;
 scripts need --yes. It never overwrites a change made after the plan, and can be run again if it was interrupted.`,
-  examples: ['etcdctl rollback --undo-rev 1042', 'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run', 'etcdctl rollback /app/config --from backup.db --yes'],
+  examples: [
+    'etcdctl rollback --undo-rev 1042',
+    'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run',
+    'etcdctl rollback /app/config --from backup.db --yes',
+  ],
   flags,
   mutatesCluster: ({ dryRun }: Options) => !dryRun,
   prints: () => ['rollback'],
   options,
   run: (context, given) => {
-const signal = context.io.interrupts();
-return orInterrupted(signal, () => rollBack(context, given, signal));
-},
+    const signal = context.io.interrupts();
+    return orInterrupted(signal, () => rollBack(context, given, signal));
+  },
 });

@@ -22,7 +22,8 @@ type Supported = Omit<
   | 'defrag'
   | 'replacement'
   | 'alarmResolution'
-  | 'imported' | 'rollback'
+  | 'imported'
+  | 'rollback'
   | 'usage'
   | `snapshot${string}`
   | `endpoint${string}`

@@ -17,7 +17,10 @@ export interface RollbackResult {
 const SINGLE_TXN = { maxItems: 8192, maxBytes: 16_000_000 };
 
 /** @throws ClientError before the first write; OperationError `incomplete` from then on */
-export async function applyRollback(plan: RollbackPlan, onProgress?: (writtenKeys: number) => void): Promise<RollbackResult> {
+export async function applyRollback(
+  plan: RollbackPlan,
+  onProgress?: (writtenKeys: number) => void,
+): Promise<RollbackResult> {
   const { store, changes } = plan;
   let { revision } = store;
   let transactions = 0;
@@ -32,13 +35,21 @@ export async function applyRollback(plan: RollbackPlan, onProgress?: (writtenKey
   try {
     await writeGuarded({ ...store, onWritten }, changes, changes.length <= SINGLE_TXN.maxItems ? SINGLE_TXN : {});
     const isOnlyWriter = revision - store.revision === BigInt(transactions);
-    return { transactions, revision, concurrent: isOnlyWriter || !plan.coversRange ? [] : await concurrentKeys(plan, revision) };
+    return {
+      transactions,
+      revision,
+      concurrent: isOnlyWriter || !plan.coversRange ? [] : await concurrentKeys(plan, revision),
+    };
   } catch (error) {
     const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
-    throw new OperationError('incomplete', `rollback stopped after ${written} of ${changes.length} keys: ${messageOf(error)}`, {
-      details: [...causes, 'hint: run it again to see what remains'],
-      cause: error,
-    });
+    throw new OperationError(
+      'incomplete',
+      `rollback stopped after ${written} of ${changes.length} keys: ${messageOf(error)}`,
+      {
+        details: [...causes, 'hint: run it again to see what remains'],
+        cause: error,
+      },
+    );
   }
 }
 

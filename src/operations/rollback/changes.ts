@@ -29,13 +29,19 @@ export const isSame = (a: Version | undefined, b: Version | undefined): boolean 
   a && b ? a.lease === b.lease && equalBytes(a.value, b.value) : a === b;
 
 /** Visits each key that is in any of the states, in order, with its version in each. Holds one page per state. */
-export async function joinByKey(states: readonly Pages[], visit: (key: Uint8Array, versions: (Version | undefined)[]) => void): Promise<void> {
+export async function joinByKey(
+  states: readonly Pages[],
+  visit: (key: Uint8Array, versions: (Version | undefined)[]) => void,
+): Promise<void> {
   const cursors = states.map((pages) => new PageCursor(pages));
   for (;;) {
     for (const cursor of cursors) while (cursor.needsPage) await cursor.nextPage();
     const [key] = cursors.flatMap(({ head }) => (head ? [head.key] : [])).sort(compareBytes);
     if (key === undefined) return;
-    visit(key, cursors.map((cursor) => cursor.take(key)));
+    visit(
+      key,
+      cursors.map((cursor) => cursor.take(key)),
+    );
   }
 }
 

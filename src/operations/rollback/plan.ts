@@ -46,7 +46,15 @@ export async function planRollback(
     const lease = wanted?.lease ?? 0n;
     const lacksOnlyLease = current?.lease === 0n && wanted !== undefined && equalBytes(current.value, wanted.value);
     const isModified = isUndo && !isSame(current, undone);
-    differences.push({ key, value: wanted && Buffer.from(wanted.value), lease, modRevision: current?.mod_revision ?? 0n, createRevision: wanted?.create_revision ?? 0n, lacksOnlyLease, isModified });
+    differences.push({
+      key,
+      value: wanted && Buffer.from(wanted.value),
+      lease,
+      modRevision: current?.mod_revision ?? 0n,
+      createRevision: wanted?.create_revision ?? 0n,
+      lacksOnlyLease,
+      isModified,
+    });
   });
   const expired = await expiredLeases(store, differences);
   const changes: Change[] = [];
@@ -64,7 +72,15 @@ export async function planRollback(
     } else skipped.push({ key, reason: 'lease-expired' });
   }
   const { ordered, warnings } = await protectVolumes(store, changes, options);
-  return { store, range, coversRange: !isUndo, changes: ordered, skipped, permanent, warnings: [...store.warnings, ...warnings] };
+  return {
+    store,
+    range,
+    coversRange: !isUndo,
+    changes: ordered,
+    skipped,
+    permanent,
+    warnings: [...store.warnings, ...warnings],
+  };
 }
 
 async function expiredLeases({ client, bounds }: Store, changes: readonly Change[]): Promise<Set<bigint>> {

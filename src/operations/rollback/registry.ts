@@ -27,7 +27,9 @@ export class Registry {
     for await (const page of this.#store.pagesAt({ key: start, range_end: prefixEnd(start) }, this.#store.revision)) {
       for (const { key, value } of page) this.#listed.set(nameOf(key), value);
     }
-    const names = [...this.#listed.keys(), ...this.#changes.keys()].filter((name) => name.startsWith(this.#root + prefix));
+    const names = [...this.#listed.keys(), ...this.#changes.keys()].filter((name) =>
+      name.startsWith(this.#root + prefix),
+    );
     return [...new Set(names)].map((name) => name.slice(this.#root.length));
   }
 
@@ -37,7 +39,9 @@ export class Registry {
 
   async before(key: string): Promise<StoredObject> {
     const { client, revision, bounds } = this.#store;
-    const value = this.#listed.get(this.#root + key) ?? (await client.kv.range({ key: this.#bytes(key), revision }, bounds())).kvs[0]?.value;
+    const value =
+      this.#listed.get(this.#root + key) ??
+      (await client.kv.range({ key: this.#bytes(key), revision }, bounds())).kvs[0]?.value;
     return this.#decode(key, value);
   }
 
@@ -73,8 +77,14 @@ export function textField(object: unknown, path: string): string {
 
 /** Returns the keys that an owner may have. A reference tells neither its plural nor whether it has a namespace. */
 export function ownerKeys(owner: unknown, namespace: string): string[] {
-  const plural = `${textField(owner, 'kind').toLowerCase().replace(/(?<![aeiou])y$/, 'ie').replace(/(s|x|ch|sh)$/, '$1e')}s`;
+  const plural = `${textField(owner, 'kind')
+    .toLowerCase()
+    .replace(/(?<![aeiou])y$/, 'ie')
+    .replace(/(s|x|ch|sh)$/, '$1e')}s`;
   const [group] = textField(owner, 'apiVersion').split('/');
   const name = textField(owner, 'name');
-  return [plural, `${group}/${plural}`].flatMap((resource) => [`${resource}/${namespace}/${name}`, `${resource}/${name}`]);
+  return [plural, `${group}/${plural}`].flatMap((resource) => [
+    `${resource}/${namespace}/${name}`,
+    `${resource}/${name}`,
+  ]);
 }

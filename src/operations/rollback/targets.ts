@@ -20,7 +20,10 @@ export function targetStates(store: Store, range: KeyRange, target: RollbackTarg
   // Revision 1 is the empty store, and etcd reads revision 0 as the current one.
   const first = isUndo ? 2n : 1n;
   if (revision < first || revision > store.revision) {
-    throw new OperationError('invalid-revision', `invalid revision ${revision}: must be from ${first} to the current one, ${store.revision}`);
+    throw new OperationError(
+      'invalid-revision',
+      `invalid revision ${revision}: must be from ${first} to the current one, ${store.revision}`,
+    );
   }
   return (isUndo ? [revision - 1n, revision] : [revision]).map((each) => pastPages(store, range, each));
 }

@@ -45,7 +45,10 @@ export async function protectVolumes(
   }
   if (risks.length > 0 && !allowVolumeDeletion) {
     throw new OperationError('unsafe-volumes', 'Kubernetes could delete the data of volumes: nothing was changed', {
-      details: [...risks, 'hint: roll back claims and their owners first, or set the reclaim policy to Retain; --allow-volume-deletion accepts the risk'],
+      details: [
+        ...risks,
+        'hint: roll back claims and their owners first, or set the reclaim policy to Retain; --allow-volume-deletion accepts the risk',
+      ],
     });
   }
   const phaseOf = (change: Change): number => phases.get(change) ?? PHASE.other;
@@ -69,10 +72,18 @@ async function riskOf(registry: Registry, key: string, volume: StoredObject): Pr
   const current = await registry.before(key);
   if (isErasable(current) && claimUid(current) !== claimUid(volume)) return 'it is bound to another claim now';
   const namespaceKey = `namespaces/${namespace}`;
-  if ([key, claim, namespaceKey].some((each) => registry.change(each)) && isTerminating(await registry.after(namespaceKey))) {
+  if (
+    [key, claim, namespaceKey].some((each) => registry.change(each)) &&
+    isTerminating(await registry.after(namespaceKey))
+  ) {
     return `the namespace ${namespace} of its claim would be terminating`;
   }
-  const lost = await findLost(registry, namespace, { keys: [claim], uid: claimUid(volume), isAffected: isWritten }, new Set());
+  const lost = await findLost(
+    registry,
+    namespace,
+    { keys: [claim], uid: claimUid(volume), isAffected: isWritten },
+    new Set(),
+  );
   return lost && `it depends on ${lost}, which would be missing, terminating or unreadable`;
 }
 
@@ -85,7 +96,12 @@ interface Reference {
 }
 
 /** Follows a claim and its owners, because the garbage collector deletes an object whose owner is gone. */
-async function findLost(registry: Registry, namespace: string, reference: Reference, seen: Set<string>): Promise<string | undefined> {
+async function findLost(
+  registry: Registry,
+  namespace: string,
+  reference: Reference,
+  seen: Set<string>,
+): Promise<string | undefined> {
   const { keys, uid } = reference;
   if (seen.has(uid)) return undefined;
   seen.add(uid);

@@ -79,7 +79,10 @@ export const fileRows: Rows = {
     (out, keys) => expect(keysOf(JSON.parse(out).kvs)).toEqual(keys),
     '/',
   ),
-  'etcdutl snapshot history': printing((out) => expect(out).toMatch(/^revision \d+: DELETE \/app\/gone\n/), '/app/gone'),
+  'etcdutl snapshot history': printing(
+    (out) => expect(out).toMatch(/^revision \d+: DELETE \/app\/gone\n/),
+    '/app/gone',
+  ),
   'etcdutl snapshot ls --recursive': printing((out, keys) =>
     expect(out.trimEnd().split('\n')).toEqual(Object.keys(keys)),
   ),

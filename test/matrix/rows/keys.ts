@@ -53,7 +53,10 @@ export const keyRows: Rows = {
     prepare: ({ past }) => ({
       args: `--to-rev=${past.revision}`,
       goal: ({ after }) => expect(under('/app/', after)).toEqual(under('/app/', past.keys)),
-      safety: ({ before, after }) => expect(Object.keys(before).filter((key) => after[key] !== before[key] && after[key] !== past.keys[key])).toEqual([]),
+      safety: ({ before, after }) =>
+        expect(
+          Object.keys(before).filter((key) => after[key] !== before[key] && after[key] !== past.keys[key]),
+        ).toEqual([]),
     }),
   },
   'etcdctl import --if-exists=replace': {

@@ -48,5 +48,4 @@ describe('a failure at any call', () => {
     await expect(bench.restore()).rejects.toThrow('input/output error');
     expect(bench.made()).toEqual([]);
   });
-
 });

@@ -157,7 +157,9 @@ describe('what others put there while a restore runs', () => {
 
   it('is left alone if it belongs to a concurrent restore', async () => {
     const other = `${DATA}/member.restoring/snap/db`;
-    await expect(bench.restore({ log: () => bench.files.put(other, Uint8Array.of(7)) })).rejects.toThrow('another restore is running');
+    await expect(bench.restore({ log: () => bench.files.put(other, Uint8Array.of(7)) })).rejects.toThrow(
+      'another restore is running',
+    );
     expect(bench.files.bytes(other)).toEqual(Uint8Array.of(7));
   });
 

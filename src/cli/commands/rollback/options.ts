@@ -11,7 +11,10 @@ export const flags = {
   undoRev: int64(0n, 'revert only what this revision changed; without a key, in all keys'),
   from: string('', 'make the keys equal to those in this snapshot or data directory'),
   dryRun: bool(false, 'print the plan and change nothing'),
-  expiredLeases: string('fail', 'keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)'),
+  expiredLeases: string(
+    'fail',
+    'keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
+  ),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;
@@ -22,16 +25,20 @@ export interface Options extends FlagValues<typeof flags>, Pick<Invocation, 'arg
 
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const isUndo = given.has('undoRev');
-  if (isUndo === (given.has('toRev') || given.has('from'))) throw badArgs('rollback needs either --undo-rev, or --to-rev or --from');
+  if (isUndo === (given.has('toRev') || given.has('from')))
+    throw badArgs('rollback needs either --undo-rev, or --to-rev or --from');
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
   if (isUndo && values.undoRev < 2n) throw badArgs('--undo-rev must be at least 2');
   if (given.has('from') && values.from === '') throw badArgs('--from needs a filename');
-  if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases)) throw badArgs('--expired-leases must be fail, skip or permanent');
-  if (args.length > 2 || (args.length === 0 && !isUndo)) throw badArgs('rollback needs a key and an optional range_end');
+  if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
+    throw badArgs('--expired-leases must be fail, skip or permanent');
+  if (args.length > 2 || (args.length === 0 && !isUndo))
+    throw badArgs('rollback needs a key and an optional range_end');
   const [key = '', ...rangeEnd] = args;
   const { fromKey } = values;
   const prefix = values.prefix || (args.length === 0 && !fromKey);
-  if (Number(prefix) + Number(fromKey) + rangeEnd.length > 1) throw badArgs('give only one of --prefix, --from-key and range_end');
+  if (Number(prefix) + Number(fromKey) + rangeEnd.length > 1)
+    throw badArgs('give only one of --prefix, --from-key and range_end');
   if (key === '' && !prefix && !fromKey) throw badArgs('the key is empty: add --prefix for all keys');
   return { ...values, range: keyRange(key, { prefix, fromKey }, rangeEnd[0]), args, given };
 }

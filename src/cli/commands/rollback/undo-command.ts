@@ -5,7 +5,19 @@ import { shellWord } from '../../shell-word.ts';
 import type { Options } from './options.ts';
 
 /** The connection flags without secrets. */
-const REPEATED = ['context', 'endpoints', 'discoverySrv', 'discoverySrvName', 'insecureDiscovery', 'insecureTransport', 'insecureSkipTlsVerify', 'cacert', 'cert', 'key', 'user'];
+const REPEATED = [
+  'context',
+  'endpoints',
+  'discoverySrv',
+  'discoverySrvName',
+  'insecureDiscovery',
+  'insecureTransport',
+  'insecureSkipTlsVerify',
+  'cacert',
+  'cert',
+  'key',
+  'user',
+];
 
 /** Returns the command line that reverts a rollback on the same cluster. Without `result`, it reverts any part of it. */
 export function undoCommand(options: Options, plan: RollbackPlan, result?: RollbackResult): string {
@@ -18,7 +30,9 @@ export function undoCommand(options: Options, plan: RollbackPlan, result?: Rollb
   const args = options.args.length > 0 ? options.args : [commonPrefix(plan)];
   const scope = options.args.length === 0 || options.prefix ? ['--prefix'] : options.fromKey ? ['--from-key'] : [];
   const dash = args.some((arg) => arg.startsWith('-')) ? ['--'] : [];
-  return ['etcdctl', 'rollback', ...connection, ...target.map(String), ...scope, ...dash, ...args].map(shellWord).join(' ');
+  return ['etcdctl', 'rollback', ...connection, ...target.map(String), ...scope, ...dash, ...args]
+    .map(shellWord)
+    .join(' ');
 }
 
 function commonPrefix({ changes }: RollbackPlan): string {

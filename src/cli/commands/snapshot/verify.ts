@@ -36,7 +36,9 @@ function damaged(path: string, { digest, problemCount }: Verification): CliError
     ...(digest === 'differs' ? ['its digest differs'] : []),
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),
   ];
-  return new CliError(ExitCode.Error, `${path} is damaged: ${what.join(', ')}`, { details: ['hint: use another copy, or recover its data with `etcdutl salvage`'] });
+  return new CliError(ExitCode.Error, `${path} is damaged: ${what.join(', ')}`, {
+    details: ['hint: use another copy, or recover its data with `etcdutl salvage`'],
+  });
 }
 
 export const command = defineCommand({

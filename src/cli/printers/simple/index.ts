@@ -12,7 +12,10 @@ import { usagePrinter } from './usage.ts';
 
 export function simplePrinter(
   options: PrinterOptions,
-): Omit<Printer, 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback' | `decoded${string}`> {
+): Omit<
+  Printer,
+  'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback' | `decoded${string}`
+> {
   return {
     ...kvPrinter(options),
     ...leasePrinter(options),

@@ -6,7 +6,15 @@ import { alarmTypeName, hex } from '../text.ts';
 import type { Listing } from './draw.ts';
 import type { Show } from './show.ts';
 
-type Methods = 'outcome' | 'line' | 'defrag' | 'replacement' | 'alarmResolution' | 'imported' | 'rollback' | 'snapshotSaved';
+type Methods =
+  | 'outcome'
+  | 'line'
+  | 'defrag'
+  | 'replacement'
+  | 'alarmResolution'
+  | 'imported'
+  | 'rollback'
+  | 'snapshotSaved';
 
 /** The ends of commands that do more than one request. */
 export function jobTables(show: Show): Pick<Printer, Methods> {

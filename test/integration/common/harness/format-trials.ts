@@ -71,8 +71,16 @@ export const etcdctlTrials = ({
     yaml: { Events: [{ type: 'PUT', kv: { key: `a-${format}`, value: '1' } }] },
     row: ['PUT', ...kvRow(`a-${format}`, '1')],
   },
-  history: { line: `history a-${format}`, yaml: { Events: [{ type: 'PUT' }] }, row: ['PUT', ...kvRow(`a-${format}`, '1')] },
-  rollback: { line: `rollback a-${format} --to-rev ${revision} --dry-run`, yaml: { changes: [{ change: 'removed', key: `a-${format}` }] }, row: ['0', digits, ''] },
+  history: {
+    line: `history a-${format}`,
+    yaml: { Events: [{ type: 'PUT' }] },
+    row: ['PUT', ...kvRow(`a-${format}`, '1')],
+  },
+  rollback: {
+    line: `rollback a-${format} --to-rev ${revision} --dry-run`,
+    yaml: { changes: [{ change: 'removed', key: `a-${format}` }] },
+    row: ['0', digits, ''],
+  },
   du: { line: `du a-${format}`, yaml: {}, row: [`a-${format}`, '1', '8 B'] },
   ls: { line: `ls a-${format}`, yaml: {}, row: [`a-${format}`, any] },
   top: { line: `top a-${format}`, yaml: [{}], row: [`a-${format}`, any] },
@@ -175,7 +183,11 @@ export const etcdctlTrials = ({
     yaml: {},
     row: ['CHANGE', 'KEY', 'OLD REVISION', 'OLD SIZE', 'NEW REVISION', 'NEW SIZE'],
   },
-  'snapshot history': { line: `snapshot history ${directory}/${format}.db a-${format}`, yaml: { Events: [{ type: 'PUT' }] }, row: ['PUT', ...kvRow(`a-${format}`, '1')] },
+  'snapshot history': {
+    line: `snapshot history ${directory}/${format}.db a-${format}`,
+    yaml: { Events: [{ type: 'PUT' }] },
+    row: ['PUT', ...kvRow(`a-${format}`, '1')],
+  },
   'snapshot get': {
     line: `snapshot get ${directory}/${format}.db a-${format}`,
     yaml: { kvs: [{ key: `a-${format}`, value: '1' }] },

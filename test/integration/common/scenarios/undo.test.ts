@@ -27,9 +27,15 @@ async function writeHistory(client: Client, root: string, random: Random) {
     const side = random.pick(['a', 'a', 'a', 'b']);
     const group = `${root}${side}${random.below(6)}`;
     const puts = Array.from({ length: random.pick([0, 1, 20, 128]) }, (_, i) => ({
-      request_put: { key: Buffer.concat([Buffer.from(group), Uint8Array.of(2 * i)]), value: Buffer.alloc(random.below(3), step), lease: random.pick([0n, ID]) },
+      request_put: {
+        key: Buffer.concat([Buffer.from(group), Uint8Array.of(2 * i)]),
+        value: Buffer.alloc(random.below(3), step),
+        lease: random.pick([0n, ID]),
+      },
     }));
-    const { header, responses } = await client.kv.txn({ success: puts.length > 0 ? puts : [{ request_delete_range: rangeOf(group) }] });
+    const { header, responses } = await client.kv.txn({
+      success: puts.length > 0 ? puts : [{ request_delete_range: rangeOf(group) }],
+    });
     if (side === 'a') events += puts.length || Number(responses[0]!.response_delete_range!.deleted);
     revisions.push(header!.revision);
   }
@@ -50,7 +56,11 @@ const dying: typeof openClient = async (config) => {
 
 describeTogether('history and rollback', {}, (scene) => {
   const run = (line: string, options = {}, open = openClient) =>
-    runCli([`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...line.split(' ')], open, options);
+    runCli(
+      [`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...line.split(' ')],
+      open,
+      options,
+    );
   async function snapshot(): Promise<string> {
     const directory = mkdtempSync(join(tmpdir(), 'undo-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -66,7 +76,9 @@ describeTogether('history and rollback', {}, (scene) => {
     const file = await snapshot();
     const live = JSON.parse((await run(`history ${prefix} --prefix --diff -w json`)).out).Events;
     expect(live).toHaveLength(events);
-    expect(JSON.parse((await run(`snapshot history ${file} ${prefix} --prefix --diff -w json`)).out).Events).toEqual(live);
+    expect(JSON.parse((await run(`snapshot history ${file} ${prefix} --prefix --diff -w json`)).out).Events).toEqual(
+      live,
+    );
     const outside = (await raw.kv.range(rangeOf(`/${seed}/b`))).kvs;
     for (const mode of ['interrupted', 'file', 'undone']) {
       const revision = random.pick(revisions);
@@ -91,12 +103,21 @@ describeTogether('history and rollback', {}, (scene) => {
     const line = `rollback --undo-rev ${revision}`;
     const plan = '- "ask\\x1b"\n0 to create, 0 to change, 1 to delete\n';
     expect(await run(line)).toMatchObject({ code: 1, out: plan });
-    expect(await run(`${line} --dry-run --yes`)).toMatchObject({ code: 0, out: `${plan}nothing was changed (--dry-run)\n` });
+    expect(await run(`${line} --dry-run --yes`)).toMatchObject({
+      code: 0,
+      out: `${plan}nothing was changed (--dry-run)\n`,
+    });
     expect(await run(line, { tty: true, stdin: 'n\n' })).toMatchObject({ code: 1, err: expect.stringContaining(plan) });
     writeFileSync(file, Buffer.concat([readFileSync(file).subarray(0, -32), Buffer.alloc(32)]));
-    expect(await run(`rollback ask --prefix --from ${file} --yes`)).toMatchObject({ code: 1, err: expect.stringContaining('is damaged') });
+    expect(await run(`rollback ask --prefix --from ${file} --yes`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('is damaged'),
+    });
     expect(await stateOf(client.raw, 'ask')).toHaveLength(1);
-    expect(await run(line, { tty: true, stdin: 'y\n' })).toMatchObject({ code: 0, out: expect.not.stringContaining('\u001b') });
+    expect(await run(line, { tty: true, stdin: 'y\n' })).toMatchObject({
+      code: 0,
+      out: expect.not.stringContaining('\u001b'),
+    });
     expect(await stateOf(client.raw, 'ask')).toEqual([]);
   });
 
@@ -109,7 +130,10 @@ describeTogether('history and rollback', {}, (scene) => {
     const out = expect.stringContaining('! l: skipped, its lease is gone');
     expect(await run(line)).toMatchObject({ code: 1, out });
     expect(await run(`${line} --expired-leases=skip`)).toMatchObject({ code: 0, out });
-    expect(await run(`${line} --expired-leases=permanent`)).toMatchObject({ code: 0, out: expect.stringContaining('! l: becomes permanent') });
+    expect(await run(`${line} --expired-leases=permanent`)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('! l: becomes permanent'),
+    });
     expect(await stateOf(raw, 'l')).toEqual(['6c  0']);
   });
 

@@ -12,14 +12,20 @@ it.each([
   ['a b --prefix --to-rev=2', 'only one of'],
   ['a --to-rev=2 --expired-leases=x', 'must be fail, skip or permanent'],
 ])('rollback refuses %s', async (line, message) => {
-  expect(await runCli(['rollback', ...line.split(' ')], undefined)).toMatchObject({ code: 128, err: expect.stringContaining(message) });
+  expect(await runCli(['rollback', ...line.split(' ')], undefined)).toMatchObject({
+    code: 128,
+    err: expect.stringContaining(message),
+  });
 });
 
 it('prints an undo command for the same cluster and only the affected prefix, without the password', async () => {
   const store = new FakeStore().write('/x/a=1 /x/b=1', '/x/a /x/b');
   store.maxOps = 1;
   const client = await store.access().client();
-  const { out, err } = await runCli(['rollback', '--undo-rev=3', '--yes', '--endpoints=127.0.0.1:1', '--user=u:secret'], () => client);
+  const { out, err } = await runCli(
+    ['rollback', '--undo-rev=3', '--yes', '--endpoints=127.0.0.1:1', '--user=u:secret'],
+    () => client,
+  );
   const undo = ': etcdctl rollback --endpoints=127.0.0.1:1 --user=u --to-rev 3 --prefix /x/\n';
   expect([out, err]).toEqual([expect.stringContaining(undo), expect.stringContaining(undo)]);
 });

@@ -7,21 +7,33 @@ const PV = '/registry/persistentvolumes/v';
 const PVC = '/registry/persistentvolumeclaims/n/c';
 const SET = '/registry/statefulsets/n/s';
 const NS = '/registry/namespaces/n';
-const object = (key: string, metadata: object, more = {}) => `${key}=${JSON.stringify({ apiVersion: 'v1', kind: 'K', metadata, ...more })}`;
+const object = (key: string, metadata: object, more = {}) =>
+  `${key}=${JSON.stringify({ apiVersion: 'v1', kind: 'K', metadata, ...more })}`;
 const volume = (policy = 'Delete', uid = 'c1', phase = 'Bound') =>
-  object(PV, {}, { spec: { persistentVolumeReclaimPolicy: policy, claimRef: { namespace: 'n', name: 'c', uid } }, status: { phase } });
+  object(
+    PV,
+    {},
+    {
+      spec: { persistentVolumeReclaimPolicy: policy, claimRef: { namespace: 'n', name: 'c', uid } },
+      status: { phase },
+    },
+  );
 const claim = (more = {}) => object(PVC, { uid: 'c1', ...more });
 const owned = { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 's', uid: 's1' }] };
 const set = object(SET, { uid: 's1', ...owned });
 const terminating = { deletionTimestamp: 'now' };
 const encrypted = `${PV}=k8s:enc:aescbc:v1:key:data`;
-const lost = (key: string) => `it depends on ${key.slice('/registry/'.length)}, which would be missing, terminating or unreadable`;
+const lost = (key: string) =>
+  `it depends on ${key.slice('/registry/'.length)}, which would be missing, terminating or unreadable`;
 
 /** Plans to undo the changes `since`. */
 function plan(before: readonly string[], since: readonly string[], allowVolumeDeletion = false) {
   const store = new FakeStore().write(...before, since.join(' '));
   const target = { kind: 'undo', revision: store.revision } as const;
-  return planRollback({ access: store.access() }, { range: ALL, target, dropExpiredLeases: false, allowVolumeDeletion, encryption: undefined });
+  return planRollback(
+    { access: store.access() },
+    { range: ALL, target, dropExpiredLeases: false, allowVolumeDeletion, encryption: undefined },
+  );
 }
 
 it.each([
@@ -32,14 +44,26 @@ it.each([
   ['a claim without its owner', [volume(), claim(owned)], [PVC], lost(SET)],
   ['the deletion of an owner', [volume(), claim(owned)], [set], lost(SET)],
   ['a released volume', [volume('Delete', 'c1', 'Released'), claim()], [PV], 'it would be Released'],
-  ['a rebound volume', [volume(), claim()], [volume('Delete', 'c2'), claim({ uid: 'c2' })], 'it is bound to another claim now'],
-  ['a terminating namespace', [volume(), claim(), object(NS, terminating)], [PVC], 'the namespace n of its claim would be terminating'],
+  [
+    'a rebound volume',
+    [volume(), claim()],
+    [volume('Delete', 'c2'), claim({ uid: 'c2' })],
+    'it is bound to another claim now',
+  ],
+  [
+    'a terminating namespace',
+    [volume(), claim(), object(NS, terminating)],
+    [PVC],
+    'the namespace n of its claim would be terminating',
+  ],
   ['an encrypted volume', [encrypted], [PV], 'it cannot be decoded (see --encryption-config)'],
   ['a claim beside an encrypted volume', [encrypted], [claim()], 'it cannot be decoded (see --encryption-config)'],
 ])('refuses %s', async (_what, before, since, risk) => {
   await expect(plan(before, since)).rejects.toMatchObject({
-    reason: 'unsafe-volumes', message: 'Kubernetes could delete the data of volumes: nothing was changed',
-    details: [`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')] });
+    reason: 'unsafe-volumes',
+    message: 'Kubernetes could delete the data of volumes: nothing was changed',
+    details: [`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')],
+  });
   expect((await plan(before, since, true)).warnings).toContain(`${PV}: ${risk}`);
 });
 
@@ -50,7 +74,12 @@ it('finds volumes under another prefix', async () => {
 });
 
 it.each([
-  ['objects by age, then claims, then volumes', [volume(), claim(owned), set, '/registry/pods/n/p=1'], [PV, PVC, SET, '/registry/pods/n/p'], [SET, '/registry/pods/n/p', PVC, PV]],
+  [
+    'objects by age, then claims, then volumes',
+    [volume(), claim(owned), set, '/registry/pods/n/p=1'],
+    [PV, PVC, SET, '/registry/pods/n/p'],
+    [SET, '/registry/pods/n/p', PVC, PV],
+  ],
   ['the deletion of a volume before that of its claim', [], [volume(), claim()], [PV, PVC]],
   ['Retain before the deletion of the claim', [volume('Retain')], [volume(), claim()], [PV, PVC]],
   ['Delete after the claim', [volume(), claim()], [volume('Retain'), PVC], [PVC, PV]],
@@ -65,6 +94,16 @@ it.each([
   expect(warnings).toEqual(order.length > 1 ? [expect.stringContaining('stop kube-controller-manager')] : []);
 });
 
-it.each([['Policy', 'policies'], ['Gateway', 'gateways'], ['Prometheus', 'prometheuses'], ['System', 'systems']])('finds an owner of kind %s', (kind, plural) => {
-  expect(ownerKeys({ apiVersion: 'g/v1', kind, name: 'o' }, 'n')).toEqual([`${plural}/n/o`, `${plural}/o`, `g/${plural}/n/o`, `g/${plural}/o`]);
+it.each([
+  ['Policy', 'policies'],
+  ['Gateway', 'gateways'],
+  ['Prometheus', 'prometheuses'],
+  ['System', 'systems'],
+])('finds an owner of kind %s', (kind, plural) => {
+  expect(ownerKeys({ apiVersion: 'g/v1', kind, name: 'o' }, 'n')).toEqual([
+    `${plural}/n/o`,
+    `${plural}/o`,
+    `g/${plural}/n/o`,
+    `g/${plural}/o`,
+  ]);
 });

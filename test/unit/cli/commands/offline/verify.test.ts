@@ -30,7 +30,11 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     expect(piped).toMatchObject({ code: 0, out: expect.stringMatching(told), err: '' });
     expect(scratch.names()).toEqual(before);
     const dataDir = await dataDirectory(scratch, `data-${tool}`, database);
-    expect(await verify(dataDir)).toMatchObject({ code: 0, out: expect.stringMatching(/^sound: no digest, /), err: expect.stringContaining('not the write-ahead log') });
+    expect(await verify(dataDir)).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/^sound: no digest, /),
+      err: expect.stringContaining('not the write-ahead log'),
+    });
     expect((await verify(file, '-w', 'json')).out).toMatch(/^\{"sound":true,"digest":"matches",/);
   });
 
@@ -41,7 +45,9 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     const wrong = await verify(scratch.put('wrong.db', damaged(value, 'old digest')), '-w', 'json');
     expect(wrong.code).toBe(1);
     expect(wrong.out).toMatch(/^\{"sound":false,"digest":"differs",.*"problemCount":0,"problems":\[\]\}\n$/);
-    expect(wrong.err).toBe(`Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n  hint: use another copy, or recover its data with \`etcdutl salvage\`\n`);
+    expect(wrong.err).toBe(
+      `Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n  hint: use another copy, or recover its data with \`etcdutl salvage\`\n`,
+    );
 
     const broken = await verify(scratch.put('broken.db', damaged(record, 'new digest')));
     expect(broken.code).toBe(1);
