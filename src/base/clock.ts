@@ -1,3 +1,5 @@
+import { MAX_TIMER_MS } from './deadline.ts';
+
 /** Work that a timer does again and again, at a fixed interval. */
 export interface Repetition {
   readonly everyMs: number;
@@ -28,9 +30,6 @@ export interface Clock {
 
 /** Returns the seconds since `sinceMs`, an earlier result of `nowMs`. */
 export const secondsSince = (clock: Clock, sinceMs: number): number => (clock.nowMs() - sinceMs) / 1000;
-
-/** The longest delay of setTimeout. A longer one would fire at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 const { hrtime } = process;
 

@@ -60,6 +60,8 @@ export interface Io {
   interrupts(): AbortSignal;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
+  /** Whether an interactive shell started the process, and not a script, `ssh -t` or `kubectl exec`. */
+  isShellJob?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
 }

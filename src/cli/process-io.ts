@@ -1,4 +1,4 @@
-import { fstatSync, write, writeSync } from 'node:fs';
+import { fstatSync, readFileSync, write, writeSync } from 'node:fs';
 import process from 'node:process';
 import { builtins, fileError } from '../base/index.ts';
 import { interruptExitCodes } from './exit-codes.ts';
@@ -23,6 +23,7 @@ export function processIo(env: Io['env'] = process.env): Io {
     },
     interrupts,
     runChild,
+    isShellJob,
     endsWithCommand: true,
   };
 }
@@ -120,6 +121,20 @@ function processInput(): Input {
     [Symbol.asyncIterator]: () => (process.stdin as AsyncIterable<Uint8Array>)[Symbol.asyncIterator](),
     readSecret: async (prompt) => (await import('./secret.ts')).readSecret(prompt),
   };
+}
+
+/** A shell with job control makes each command the leader of a process group within the shell's session. */
+function isShellJob(): boolean {
+  try {
+    const stat = readFileSync('/proc/self/stat', 'latin1');
+    const [, , group, session] = stat
+      .slice(stat.lastIndexOf(')') + 2)
+      .split(' ')
+      .map(Number);
+    return group === process.pid && session !== process.pid;
+  } catch {
+    return false; // there is no /proc
+  }
 }
 
 let interruption: AbortController | undefined;

@@ -1,6 +1,7 @@
 import process from 'node:process';
 import type { Readable } from 'node:stream';
 import { ReadStream } from 'node:tty';
+import { rawText, rawTextBytes } from '../base/index.ts';
 
 /**
  * Prompts on stdout and reads one line from stdin without echo, like etcdctl's password prompts. On
@@ -26,16 +27,16 @@ async function readLine(input: Readable, isRaw: boolean): Promise<string> {
   let typed: number[] = [];
   for (;;) {
     const chunk = await nextChunk(input);
-    if (chunk === undefined) return Buffer.from(typed).toString();
+    if (chunk === undefined) return rawText(Buffer.from(typed));
     for (const [index, byte] of chunk.entries()) {
       if (byte === key.newline || (isRaw && byte === key.enter)) {
         // The rest of the chunk belongs to the next prompt.
         if (index + 1 < chunk.length) input.unshift(chunk.subarray(index + 1));
-        return Buffer.from(typed).toString();
+        return rawText(Buffer.from(typed));
       }
       if (!isRaw) typed.push(byte);
       else if (byte === key.interrupt) process.kill(process.pid, 'SIGINT');
-      else if (byte === key.endOfFile) return Buffer.from(typed).toString();
+      else if (byte === key.endOfFile) return rawText(Buffer.from(typed));
       else if (byte === key.killLine) typed = [];
       else if (byte === key.backspace || byte === key.del) typed = withoutLastCharacter(typed);
       else typed.push(byte);
@@ -44,7 +45,13 @@ async function readLine(input: Readable, isRaw: boolean): Promise<string> {
 }
 
 const withoutLastCharacter = (bytes: readonly number[]): number[] =>
-  Array.from(Buffer.from(Array.from(Buffer.from(bytes).toString()).slice(0, -1).join('')));
+  Array.from(
+    rawTextBytes(
+      Array.from(rawText(Buffer.from(bytes)))
+        .slice(0, -1)
+        .join(''),
+    ),
+  );
 
 function readChunk(input: Readable): Buffer | undefined {
   const chunk: unknown = input.read();

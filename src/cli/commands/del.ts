@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeleteRangeRequest } from '../../wire/index.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, type Invocation } from '../command.ts';
 import { canAsk } from '../confirm.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';
@@ -62,6 +62,8 @@ export async function warnOfRange(context: Context, options: DelOptions): Promis
 
 interface Options extends DelOptions {
   readonly dryRun: boolean;
+  readonly flags: DelFlags;
+  readonly invocation: Invocation;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
@@ -77,7 +79,12 @@ async function run(context: Context, options: Options): Promise<void> {
   // Scripts for Go's etcdctl also run on terminals, so only a protected context asks.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./del/confirm.ts')).confirmRange(context, request);
-  context.print.del(await kv.deleteRange(request, context.freshBounds()));
+  const response = await kv.deleteRange(request, context.freshBounds());
+  context.print.del(response);
+  if (request.range_end.length > 0 && response.deleted > 0n && response.header && context.io.stderr.isTty) {
+    const { showUndoHint } = await import('./del/undo-hint.ts');
+    showUndoHint(context, options.flags, options.invocation, response.header.revision);
+  }
 }
 
 export const command = defineCommand({
@@ -87,6 +94,11 @@ export const command = defineCommand({
   flags: { ...delFlags, dryRun: bool(false, 'print how many keys would be deleted, and with --prev-kv which') },
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['del'],
-  options: (flags, { args }): Options => ({ ...delOptions(flags, args), dryRun: flags.dryRun }),
+  options: (flags, invocation): Options => ({
+    ...delOptions(flags, invocation.args),
+    dryRun: flags.dryRun,
+    flags,
+    invocation,
+  }),
   run,
 });

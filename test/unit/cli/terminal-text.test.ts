@@ -7,6 +7,7 @@ import { createPrinter } from '../../../src/cli/printers/index.ts';
 import { reportError } from '../../../src/cli/report.ts';
 import { defaultSettings } from '../../../src/cli/settings.ts';
 import { statusLine } from '../../../src/cli/status-line.ts';
+import type { KeyGroup } from '../../../src/snapshot/index.ts';
 import { fakeIo } from '../../support/fake-io.ts';
 
 const name = 'é\u001b[9m\r\u009b\u202e';
@@ -32,4 +33,14 @@ it('errors, notes, questions and progress are escaped on a terminal', async () =
   line.show(name);
   line.clear();
   expect(io.err().split(escaped).length - 1).toBe(6);
+});
+
+it.each([
+  [{ tty: true, columns: 80 }, `"${escaped}"\n`],
+  [{}, `${name}\n`],
+])('snapshot ls escapes keys only on a terminal: %j', async (options, out) => {
+  const io = fakeIo(options);
+  const print = await createPrinter(io, defaultSettings, ['snapshotList']);
+  print.snapshotList([{ name: Buffer.from(name) } as KeyGroup]);
+  expect(io.out()).toBe(out);
 });

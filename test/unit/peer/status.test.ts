@@ -47,3 +47,17 @@ describe('whether a peer can be reached', () => {
     expect(told.length).toBeLessThan(10);
   });
 });
+
+it('logs streams with the message and fields of etcd', () => {
+  const events: unknown[] = [];
+  const status = new PeerStatus(
+    new VirtualClock(),
+    (event) => events.push(event),
+    new PeerMetrics(new Metrics(), 1n, 2n),
+    1n,
+    2n,
+  );
+  status.logStream('established', 'reader', 'msgapp');
+  const fields = { 'stream-reader-type': 'stream MsgApp v2', 'local-member-id': '1', 'remote-peer-id': '2' };
+  expect(events).toEqual([{ level: 'info', message: 'established TCP streaming connection with remote peer', fields }]);
+});

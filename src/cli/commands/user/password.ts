@@ -1,4 +1,4 @@
-import { messageOf } from '../../../base/index.ts';
+import { messageOf, rawText } from '../../../base/index.ts';
 import { badArgs } from '../../errors.ts';
 import type { Io } from '../../io.ts';
 
@@ -28,12 +28,12 @@ async function ask(io: Io, prompt: string): Promise<string> {
  * may be empty by mistake.
  */
 export async function readPasswordWord(io: Io): Promise<string> {
-  let text = '';
+  const chunks: Uint8Array[] = [];
   for await (const chunk of io.stdin) {
-    text += Buffer.from(chunk).toString();
-    if (text.includes('\n')) break;
+    chunks.push(chunk);
+    if (chunk.includes(0x0a)) break;
   }
-  const word = /^[^\S\n]*(\S+)/.exec(text)?.[1] ?? '';
+  const word = /^[^\S\n]*(\S+)/.exec(rawText(Buffer.concat(chunks)))?.[1] ?? '';
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
   return word;
 }

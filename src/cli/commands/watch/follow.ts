@@ -18,8 +18,9 @@ export async function follow(
   { spec, exec }: WatchOrder,
   { print, needsPrevious }: UpdatePrinter,
   isLast: (update: WatchUpdate) => boolean = () => false,
+  options?: Parameters<WatchApi['watch']>[1],
 ): Promise<void> {
-  for await (const update of watch.watch(needsPrevious ? { ...spec, prevKv: true } : spec)) {
+  for await (const update of watch.watch(needsPrevious ? { ...spec, prevKv: true } : spec, options)) {
     if (update.canceled) noteCancellation(context, update);
     if (update.isProgressNotify) context.print.outcome(`progress notify: ${update.header?.revision ?? 0n}\n`);
     await print(update);

@@ -48,12 +48,19 @@ export async function watchUntil(
     if (isReached()) return;
     state = until === 'exists' ? 'there is no such key' : 'the key is still there';
     const spec = { ...order.spec, startRevision: header.revision + 1n };
-    await follow(context, watch, { ...order, spec }, printer, ({ events }) =>
-      events.some((event, index) => {
-        keys += changeOf(event);
-        // No client sees the state between two events of one transaction.
-        return events[index + 1]?.kv?.mod_revision !== event.kv?.mod_revision && isReached();
-      }),
+    await follow(
+      context,
+      watch,
+      { ...order, spec },
+      printer,
+      ({ events }) =>
+        events.some((event, index) => {
+          keys += changeOf(event);
+          // No client sees the state between two events of one transaction.
+          return events[index + 1]?.kv?.mod_revision !== event.kv?.mod_revision && isReached();
+        }),
+      // After a restore the count is wrong, and the revision may never come.
+      { endOnRestore: true, readAt: header },
     );
     if (!isReached()) throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
   };

@@ -1,21 +1,23 @@
-import { formatSize, hexEscape, printable } from '../../../base/index.ts';
+import { formatSize, printable } from '../../../base/index.ts';
 import type { RestoredMember, Verification } from '../../../snapshot/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import type { Rows } from '../rows.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { keptRows } from '../saved-snapshot.ts';
 import { offlineHashRows, snapshotRows } from '../snapshot-rows.ts';
-import { changedKey, changeKind, changeMarks } from '../stored.ts';
+import { changedKey, changeKind, changeMarks, keyText } from '../stored.ts';
 
 type Methods =
   | `snapshot${'Saved' | 'Files' | 'Status' | 'Verify' | 'Restore' | 'Diff' | 'List' | 'Usage'}`
   | 'offlineHashKv';
 
-export function snapshotPrinter({ out, hex }: PrinterOptions): Pick<Printer, Methods> {
+export function snapshotPrinter(options: PrinterOptions): Pick<Printer, Methods> {
+  const { out, hex } = options;
   const print = printTo(out);
   const sayRows = ({ rows }: Rows): void => rows.forEach((row) => out.write(`${row.join(', ')}\n`));
-  /** Writes a name and a newline. The name is printed as raw bytes unless `--hex` is set. */
-  const name = (sink: Sink, bytes: Uint8Array): void => (hex ? sink.text(`${hexEscape(bytes)}\n`) : sink.line(bytes));
+  /** Writes a name and a newline. Files and pipes get its raw bytes, unless `--hex` is set. */
+  const name = (sink: Sink, bytes: Uint8Array): void =>
+    hex || options.columns !== undefined ? sink.text(`${keyText(bytes, hex)}\n`) : sink.line(bytes);
   return {
     snapshotSaved: ({ path }) => out.write(`${path}\n`),
     snapshotFiles: (list) => sayRows(keptRows(list)),

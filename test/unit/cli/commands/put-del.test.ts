@@ -105,6 +105,16 @@ describe('del', () => {
     expect(await runCli(['del', '', flag], client, { tty: true })).toMatchObject({ code: 0, out: '3\n', err: '' });
   });
 
+  it.each([
+    [true, "to undo: etcdctl rollback --endpoints=127.0.0.1:1 --user=me --undo-rev 7 --prefix -- '-a b'\n"],
+    [false, ''],
+  ])('shows how to undo it only in an interactive shell: %s', async (isJob, err) => {
+    const client = fakeClient({ kv: { deleteRange: { deleted: 3n, header: { revision: 7n } } } });
+    const io = { ...fakeIo({ tty: true }), isShellJob: () => isJob };
+    const argv = ['del', '--endpoints=127.0.0.1:1', '--user=me:secret', '--prefix', '--', '-a b'];
+    expect(await runCli(argv, client, { io })).toMatchObject({ code: 0, out: '3\n', err });
+  });
+
   const ask = 'This deletes 348 keys';
   it.each([
     [['/r/', '--prefix'], 'y\n', `${ask} under "/r/" on prod. Go on? [y/N] `],
