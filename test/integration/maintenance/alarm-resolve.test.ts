@@ -103,10 +103,9 @@ describe.each(lastOrEach(kinds))('alarm resolve on $name', (kind) => {
   );
 
   it(
-    'compacts while a member is down, and stops before it defragments another',
+    'changes nothing while a member is down',
     async () => {
       await fill(() => 'one');
-      const { header } = await client.kv.range({ key: Buffer.from('one'), count_only: true });
       await servers.kill(2);
       await until(() =>
         put('any', 1).then(
@@ -117,7 +116,7 @@ describe.each(lastOrEach(kinds))('alarm resolve on $name', (kind) => {
       const { exitCode, out, err } = await resolve('--command-timeout=1s', '-w', 'json');
       expect(exitCode).toBe(1);
       expect(err).toContain(`${servers.names[2]} does not answer`);
-      expect(JSON.parse(out)).toMatchObject({ compacted_revision: Number(header!.revision), ok: false });
+      expect(JSON.parse(out)).toEqual({ alarms: expect.any(Array), ok: false });
     },
     TEST_MS,
   );
