@@ -75,7 +75,7 @@ export async function objectsBench(report: Report, release: EtcdRelease): Promis
 }
 
 /** The server does not wait for its disk: the tools are measured. */
-async function onServer(
+export async function onServer(
   release: EtcdRelease,
   work: (endpoint: string, client: Client) => Promise<void>,
 ): Promise<void> {
@@ -94,7 +94,7 @@ async function onServer(
 const clientOf = (endpoint: string): Promise<Client> =>
   openClient({ ...defaultSettings.client, endpoints: [endpoint] }, { warn: () => {} });
 
-const at = (endpoint: string, ...words: readonly string[]): string[] => [
+export const at = (endpoint: string, ...words: readonly string[]): string[] => [
   '--endpoints',
   endpoint,
   '--command-timeout=100s',
@@ -210,7 +210,12 @@ async function mirror({ report, tools, endpoint }: Scene, release: EtcdRelease):
 type Put = { readonly key: Uint8Array; readonly value: Uint8Array };
 
 /** Writes keys, some at once, in transactions of `size`. */
-async function fill(client: Client, count: number, put: (index: number) => Put, size: number = BATCH): Promise<void> {
+export async function fill(
+  client: Client,
+  count: number,
+  put: (index: number) => Put,
+  size: number = BATCH,
+): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
     while (next < count) {

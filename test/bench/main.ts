@@ -13,6 +13,7 @@ import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
 import { inMemoryBench } from './in-memory.ts';
+import { keySpaceBench } from './key-space.ts';
 import { kubernetesBench } from './kubernetes.ts';
 import { libraryBench } from './library.ts';
 import { buildOf, machineName, Quiet } from './machine.ts';
@@ -33,6 +34,7 @@ const parts: Readonly<Record<string, Part>> = {
   standalone: standaloneBench,
   client: clientBench,
   bulk: bulkBench,
+  keys: keySpaceBench,
   objects: objectsBench,
   rollback: rollbackBench,
   offline: offlineBench,

@@ -74,9 +74,11 @@ export class Session {
   async align(): Promise<void> {
     const { source, destination } = this.#mirror;
     const originals = await source.read();
+    await this.#checkPositions();
     // Records what may have been copied if the run is killed, and finds a full disk before the first change.
     this.#save(this.#copied);
     await align(this.#mirror, originals);
+    await this.#checkPositions();
     this.#save({ revision: originals.revision, destRevision: destination.revision });
   }
 
@@ -101,16 +103,22 @@ export class Session {
     }
   }
 
-  /** Returns or throws when a cluster has gone back or does not answer. A watch shows neither. */
+  /** Throws when a cluster has gone back or does not answer. A watch shows neither. */
   async #monitor(signal: AbortSignal): Promise<void> {
     for (;;) {
       await this.#mirror.sleep(CHECK_INTERVAL_MS, signal);
       if (signal.aborted) return;
-      for (const side of ['source', 'destination'] as const) {
-        const now = await observe(this.#mirror[side]);
-        if (setback(this.#seen[side], now) !== undefined) return;
-        this.#seen[side] = now;
-      }
+      await this.#checkPositions();
+    }
+  }
+
+  /** @throws OperationError `history-changed` if a cluster has gone back during this session */
+  async #checkPositions(): Promise<void> {
+    for (const side of ['source', 'destination'] as const) {
+      const now = await observe(this.#mirror[side]);
+      const problem = setback(this.#seen[side], now);
+      if (problem !== undefined) throw historyChanged(`the ${side} ${problem}`);
+      this.#seen[side] = now;
     }
   }
 

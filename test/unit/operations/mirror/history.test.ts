@@ -185,6 +185,16 @@ describe('a mirror with a checkpoint', () => {
     ]);
   });
 
+  it.each([
+    ['range', {}],
+    ['put', copied],
+  ])('notices a restore during a %s of the copy', async (during, keys) => {
+    const { from, to, run } = scene();
+    to.before = (method) => void (method === during && (from.raftIndex = 1n));
+    expect(await refusalOf(run())).toEqual(stopped('the source has begun a new raft log'));
+    expect(to.keys()).toEqual(keys);
+  });
+
   it('completes an interrupted first copy, but not from another history', async () => {
     const { from, to, run } = scene();
     to.before = (method) => (method === 'put' && to.revision === 3n ? new Error('killed') : undefined);
