@@ -159,7 +159,7 @@ describe('finding a command', () => {
     ],
     [
       ['l', 'foo'],
-      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tlock\n\nRun \'etcdctl --help\' for usage.\n',
+      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tlock\n\tls\n\nRun \'etcdctl --help\' for usage.\n',
     ],
     [['lease', 'bogus'], 'unknown command "bogus" for "etcdctl lease"\nRun \'etcdctl lease --help\' for usage.\n'],
     [['help', 'bogus'], "unknown help topic: bogus\nRun 'etcdctl --help' for usage.\n"],
