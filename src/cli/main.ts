@@ -114,7 +114,7 @@ async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyComma
   };
   const settings = { ...defaultSettings, ...own };
   const { createPrinter } = await import('./printers/index.ts');
-  const print = await createPrinter(io, settings, responses);
+  const print = await createPrinter(io, settings, responses, true);
   const context = new LiveContext(io, settings, print, run.openClient, false, run.notices);
   return (await command.run(context, options)) ?? ExitCode.Success;
 }
@@ -162,7 +162,7 @@ async function runOnline(
   const flags = merged as unknown as GlobalValues;
   const settings = await resolveSettings(io, notices, { flags, set }, typed);
   const { createPrinter } = await import('./printers/index.ts');
-  const print = await createPrinter(io, settings, command.prints?.(options) ?? []);
+  const print = await createPrinter(io, settings, command.prints?.(options) ?? [], values['dryRun'] === true);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   const context = new LiveContext(io, settings, print, openClient, waits, notices);
   const mutation =

@@ -15,17 +15,23 @@ export interface FormatPrinter {
 /**
  * Creates the printer for a command.
  * @param wanted the responses that the command will print
+ * @param isOwn Go's etcdctl lacks this command line, so it need not print raw bytes on a terminal
  * @throws {CliError} exit code 4 if the format does not support one of `wanted`
  */
 export async function createPrinter(
   io: Pick<Io, 'stdout' | 'stderr' | 'env'>,
   settings: Pick<Settings, 'format' | 'hex'>,
   wanted: readonly PrinterMethod[],
+  isOwn = false,
 ): Promise<Printer> {
+  const { format } = settings;
+  const hasOwnText = isOwn || wanted.some((method) => method.startsWith('decoded') || method === 'endpointColumns');
+  const isColouredText = wanted.some((method) => coloured.includes(method));
+  const escapes = (format === 'json' || (format === 'simple' && hasOwnText && !isColouredText)) && io.stdout.isTty;
   const layout = io.env['ETCDCTL_LAYOUT'] || '3.7';
   const options: PrinterOptions = {
     isOldLayout: layout !== '3.7',
-    out: io.stdout,
+    out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
     err: io.stderr,
     hex: settings.hex,
     // A getter, because checking for a terminal takes a millisecond and only tables need the width.
@@ -33,7 +39,7 @@ export async function createPrinter(
       return io.stdout.columns;
     },
     // Only states of health have colours, so other commands need not load chalk.
-    ...(wanted.some((method) => coloured.includes(method)) && isColoured(io) && { paint: await paintFor(io) }),
+    ...(isColouredText && isColoured(io) && { paint: await paintFor(io) }),
   };
   const { printer, supports } = await openFormat(settings.format, options, wanted);
   if (!wanted.every(supports)) throw unsupported(settings.format);

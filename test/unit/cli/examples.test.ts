@@ -27,7 +27,9 @@ async function validate([program, ...argv]: readonly string[]): Promise<string> 
   const found = splitCommand(tool, argv, (node) => ({ ...tool.persistentFlags, ...node.persistentFlags }));
   const command = await found.command.load!();
   await runProgram(found.path, command, found.args, async ({ values, invocation }) => {
-    expect(Object.keys(values)).toEqual(expect.arrayContaining(Object.keys(command.flags)));
+    // Commander derives these keys from the names of the flags.
+    const keys = Object.entries(command.flags).flatMap(([key, spec]) => (spec.default === undefined ? [] : key));
+    expect(Object.keys(values)).toEqual(expect.arrayContaining(keys));
     const options = await command.options(values, invocation);
     await createPrinter(
       fakeIo(),

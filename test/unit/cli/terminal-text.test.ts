@@ -8,6 +8,8 @@ import { reportError } from '../../../src/cli/report.ts';
 import { defaultSettings } from '../../../src/cli/settings.ts';
 import { statusLine } from '../../../src/cli/status-line.ts';
 import type { KeyGroup } from '../../../src/snapshot/index.ts';
+import { runCli } from '../../support/cli.ts';
+import { fakeClient } from '../../support/fake-client.ts';
 import { fakeIo } from '../../support/fake-io.ts';
 
 const name = 'é\u001b[9m\r\u009b\u202e';
@@ -43,4 +45,16 @@ it.each([
   const print = await createPrinter(io, defaultSettings, ['snapshotList']);
   print.snapshotList([{ name: Buffer.from(name) } as KeyGroup]);
   expect(io.out()).toBe(out);
+});
+
+it.each([
+  ['get k --decode', escaped],
+  ['del k --dry-run --prev-kv', escaped],
+  ['get k --decode -w json', String.raw`\u001b[9m\r\u009b\u202e`],
+  ['get k', name],
+])('%s escapes keys on a terminal, unless Go has the command line', async (line, expected) => {
+  const client = fakeClient({
+    kv: { range: { count: 1n, kvs: [{ key: Buffer.from(name), value: Buffer.from('v') }] } },
+  });
+  expect((await runCli(line.split(' '), client, { tty: true })).out).toContain(expected);
 });

@@ -1,0 +1,17 @@
+import { escapeControls, unprintable } from '../../base/index.ts';
+import type { Writer } from './printer.ts';
+
+/** JSON allows DEL, C1 controls and direction marks in its strings. As \u escapes they have the same value. */
+const escapeJson = (text: string): string =>
+  text.replace(/[^\n -~]/g, (unit) =>
+    unprintable.test(unit) ? `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}` : unit,
+  );
+
+/** Escapes the control characters in everything that a printer writes to a terminal. Invalid UTF-8 becomes U+FFFD. */
+export function escapingWriter(out: Writer, format: string): Writer {
+  const escape = format === 'json' ? escapeJson : escapeControls;
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  return {
+    write: (chunk) => out.write(escape(typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true }))),
+  };
+}
