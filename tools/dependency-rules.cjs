@@ -73,6 +73,8 @@ const packagesOf = {
   'cli-table3': ['cli'],
   'js-yaml': ['cli', 'embed', 'kubernetes', 'process'],
   etcd3: ['client', 'embed'],
+  '@noble/ciphers': ['kubernetes'],
+  diff: ['cli'],
   bcryptjs: ['auth'],
   jose: ['auth'],
   '@peculiar/x509': ['pki'],

@@ -4,8 +4,12 @@
  * Nothing here talks to a cluster.
  */
 export { type DecodedValue, type Decoder, decoderFor, isKubernetes } from './value.ts';
-export { isBrokenByLines } from './line-breaks.ts';
-export { type Manifest, manifestOf } from './manifest.ts';
+export { whyUnreadable } from './unreadable.ts';
+export { groupKindOf, nameOf, textAt } from './fields.ts';
+export { manifestOf } from './manifest/manifest.ts';
+export { namespaceOmissions, whyNotRestorable } from './manifest/omissions.ts';
+export { inCreationOrder } from './manifest/order.ts';
+export { namesDefinition, namesResource } from './resource-names.ts';
 export { type EncryptionConfig, parseEncryptionConfig } from './encryption/config.ts';
 export { decryptValue, type Decryption, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
-export { parseRegistryKey, type RegistryKey } from './registry-keys.ts';
+export { definitionsPath, parseRegistryKey, type RegistryKey, registryRoots, rootOf } from './registry-keys.ts';

@@ -8,7 +8,12 @@ export interface RegistryKey {
 }
 
 /** Kubernetes' own prefix (unless `--etcd-prefix` was given), and the two of OpenShift. */
-const roots: readonly string[] = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
+export const registryRoots: readonly string[] = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
+
+export const rootOf = (key: string): string | undefined => registryRoots.find((root) => key.startsWith(root));
+
+/** Where CustomResourceDefinitions are under a root. */
+export const definitionsPath = 'apiextensions.k8s.io/customresourcedefinitions/';
 
 /** Resources whose keys have another name than they: Kubernetes kept its oldest names on disk. */
 const renamed: ReadonlyMap<string, string> = new Map([
@@ -35,7 +40,7 @@ const renamedPairs: ReadonlyMap<string, string> = new Map([
  * apiregistration.k8s.io. Returns undefined for any other key.
  */
 export function parseRegistryKey(key: string): RegistryKey | undefined {
-  const root = roots.find((prefix) => key.startsWith(prefix));
+  const root = rootOf(key);
   if (root === undefined) return undefined;
   const [first = '', second = '', ...others] = key.slice(root.length).split('/');
   const pair = renamedPairs.get(`${first}/${second}`);

@@ -1,6 +1,7 @@
 import { type JsonObject, type JsonValue, messageOf, parseJson, utf8DecodeStrict } from '../base/index.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
 import { decryptValue, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
+import { isObject } from './fields.ts';
 
 /** What a value is. `type` is what users see as `value_type`. */
 export type DecodedValue =
@@ -95,6 +96,3 @@ const ofJson = (value: JsonValue): DecodedValue =>
   isObject(value) && typeof value['apiVersion'] === 'string' && typeof value['kind'] === 'string'
     ? { type: 'kubernetes', value }
     : { type: 'json', value };
-
-const isObject = (value: JsonValue): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

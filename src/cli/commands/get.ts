@@ -1,3 +1,4 @@
+import type { Selection } from '../../operations/objects/index.ts';
 import { type Init, type RangeRequest, RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -7,7 +8,8 @@ import { bool, type FlagValues, int64, string } from '../flags/index.ts';
 import { printOne, printRange } from './get-range.ts';
 import { mergeRangeStream } from './get-stream.ts';
 import { keyRange } from './ranges.ts';
-import { objectFlags, objectOptions, type ValueOptions } from './values/flags.ts';
+import { objectFlags, objectOptions, selectionOf, selectsObjects, type ValueOptions } from './values/flags.ts';
+import type { PrintRange } from './values/print.ts';
 import { isPlain, rangeMethod, rangePrinter } from './values/printer.ts';
 
 export const getFlags = {
@@ -115,33 +117,52 @@ function checkBounds(name: string, min: bigint, max: bigint): void {
 interface Options extends GetOptions {
   readonly mustExist: boolean;
   readonly values: ValueOptions;
+  readonly selection: Selection | undefined;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
   const { format } = context.settings;
   if (options.countOnly && format !== 'fields') throw badArgs('--count-only is only for `--write-out=fields`');
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
-  const print = await rangePrinter(context, options.values, options);
-  let found: boolean;
+  const found =
+    options.selection !== undefined || options.values.form === 'manifest'
+      ? await getObjects(context, options)
+      : await getRange(context, options, await rangePrinter(context, options.values, options));
+  if (options.mustExist && !found) throw noSuchKey();
+}
+
+async function getRange(context: Context, options: Options, print: PrintRange): Promise<boolean> {
   if (options.stream) {
     const { kv } = await context.client();
     const response = await mergeRangeStream(kv.rangeStream(options.request, context.bounds));
-    found = await printOne(response, options.request, { print });
-  } else {
-    const plain = isPlain(context, options.values.form) ? options : undefined;
-    found = await printRange(context, options.request, { print, plain });
+    return printOne(response, options.request, { print });
   }
-  if (options.mustExist && !found) throw noSuchKey();
+  const plain = isPlain(context, options.values.form) ? options : undefined;
+  return printRange(context, options.request, { print, plain });
+}
+
+async function getObjects(context: Context, options: Options): Promise<boolean> {
+  const { clusterSource } = await import('./get-objects.ts');
+  const { printObjects } = await import('./values/objects.ts');
+  const source = clusterSource(context, options.request, (print) => getRange(context, options, print));
+  return printObjects(context, source, { ...options, limit: options.request.limit ?? 0n });
 }
 
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
   completions: 'keys',
+  examples: [
+    'etcdctl get /app/config',
+    'etcdctl get /app/ --prefix --keys-only',
+    'etcdctl get --namespace shop --kind deployments,services --decode',
+    'etcdctl get --namespace shop --manifest --rev 4711 | kubectl apply --server-side --force-conflicts -f -',
+  ],
   mutatesCluster: false,
   flags: { ...getFlags, ...objectFlags, mustExist },
   prints: ({ values }) => [rangeMethod(values)],
   options: (flags, { args, given }): Options => ({
-    ...getOptions(flags, args),
+    ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
+    selection: selectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
     mustExist: flags.mustExist,
     values: objectOptions(flags, given),
   }),

@@ -2,8 +2,7 @@ import { messageOf, parseInt64 } from '../../base/index.ts';
 import type { Init, PutRequest } from '../../wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { badArgs, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { badArgs } from '../errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
 import { readAll } from '../input.ts';
 import { keyBytes } from './ranges.ts';
@@ -65,38 +64,41 @@ export function putRequest(options: PutOptions, value: Uint8Array): Init<PutRequ
   };
 }
 
-async function run(context: Context, options: PutOptions): Promise<void> {
-  const value = options.value === undefined ? await valueFromStdin(context) : new Uint8Array();
+async function run(context: Context, options: PutOptions & { readonly encryptionConfig: string }): Promise<void> {
+  const value = options.value === undefined ? await valueFromStdin(context) : keyBytes(options.value);
+  if (options.encryptionConfig !== '' || mayBeKubernetes(options.key, value)) {
+    const { checkObject } = await import('./put-check.ts');
+    await checkObject(context, keyBytes(options.key), value, options.encryptionConfig);
+  }
   const { kv } = await context.client();
   context.print.put(await kv.put(putRequest(options, value), context.bounds));
 }
+
+/** Spares other puts the loading of Kubernetes' formats. */
+const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
+  /^\/(registry|kubernetes\.io|openshift\.io)\//.test(key) || Buffer.from(value.subarray(0, 3)).toString() === 'k8s';
 
 async function valueFromStdin(context: Context): Promise<Uint8Array> {
   if (context.io.stdin.isTty && context.io.stderr.isTty)
     context.note('reading the value from the terminal; end it with Ctrl-D');
   const value = await readAll(context.io.stdin);
   if (value.length === 0) throw badArgs(needsValue);
-  if (Buffer.from(value.subarray(0, 4)).toString() === 'k8s\0') await refuseBroken(value);
   return value;
-}
-
-/** Kubernetes' API server could not read the object, and then no list of its kind either. */
-async function refuseBroken(value: Uint8Array): Promise<void> {
-  const { isBrokenByLines } = await import('../../kubernetes/index.ts');
-  if (!(await isBrokenByLines(value))) return;
-  throw new CliError(
-    ExitCode.InvalidInput,
-    'this object would be unreadable for Kubernetes: a line break was added on the way; use --raw',
-    { details: ['etcdctl get <key> --raw prints a value without one; with kubectl exec use -i without -t'] },
-  );
 }
 
 export const command = defineCommand({
   usage: '[options] <key> <value> (<value> can also be given from stdin)',
   completions: 'keys',
-  flags: putFlags,
+  examples: ['etcdctl put /app/mode fast', 'etcdctl put /app/config < config.json'],
+  flags: {
+    ...putFlags,
+    encryptionConfig: string(
+      '',
+      'refuse an encrypted Kubernetes object unless this EncryptionConfiguration decrypts it',
+    ),
+  },
   mutatesCluster: true,
   prints: () => ['put'],
-  options: (flags, { args }) => putOptions(flags, args),
+  options: (flags, { args }) => ({ ...putOptions(flags, args), encryptionConfig: flags.encryptionConfig }),
   run,
 });

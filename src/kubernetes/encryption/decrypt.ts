@@ -1,7 +1,7 @@
 import { createDecipheriv, type KeyObject } from 'node:crypto';
+import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import { quote } from '../../base/index.ts';
 import type { EncryptionConfig, KeyProvider } from './config.ts';
-import { openSecretbox } from './secretbox.ts';
 
 /** Who encrypted a value, as its prefix says: `k8s:enc:aescbc:v1:key1:`. */
 export interface EncryptedBy {
@@ -73,7 +73,9 @@ const ciphers: Readonly<Record<KeyProvider, Cipher>> = {
       return Buffer.concat([decipher.update(payload.subarray(12, -16)), decipher.final()]);
     }),
   secretbox: (payload, secret) =>
-    payload.length < 24 ? undefined : openSecretbox(payload.subarray(24), payload.subarray(0, 24), secret.export()),
+    orUndefined(() =>
+      asBuffer(xsalsa20poly1305(secret.export(), payload.subarray(0, 24)).decrypt(payload.subarray(24))),
+    ),
 };
 
 const isCipher = (provider: string): provider is KeyProvider => Object.hasOwn(ciphers, provider);
@@ -83,7 +85,7 @@ const bitsOf = (secret: KeyObject): '128' | '192' | '256' => {
   return symmetricKeySize === 16 ? '128' : symmetricKeySize === 24 ? '192' : '256';
 };
 
-/** node:crypto throws if the payload is too short, or does not fit the key. */
+/** A cipher throws if the payload is too short, or does not fit the key. */
 function orUndefined(decipher: () => Buffer): Buffer | undefined {
   try {
     return decipher();

@@ -1,3 +1,4 @@
+import type { Selection } from '../../../operations/objects/index.ts';
 import type { Database, KeyRange } from '../../../snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../wire/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
@@ -7,7 +8,7 @@ import type { FlagValues } from '../../flags/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
 import { getFlags, mustExist, noSuchKey } from '../get.ts';
 import { keyRange } from '../ranges.ts';
-import { objectFlags, objectOptions, type ValueOptions } from '../values/flags.ts';
+import { objectFlags, objectOptions, selectionOf, selectsObjects, type ValueOptions } from '../values/flags.ts';
 import type { PrintRange } from '../values/print.ts';
 import { rangeMethod, rangePrinter } from '../values/printer.ts';
 import { storedRange, withKeys } from './key-space.ts';
@@ -38,12 +39,13 @@ interface Options extends SourceOptions {
   readonly valueOnly: boolean;
   readonly mustExist: boolean;
   readonly values: ValueOptions;
+  readonly selection: Selection | undefined;
 }
 
 /** Validates the arguments with the same messages as `get`. */
 function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const [path, key, rangeEnd, ...more] = args;
-  if (path === undefined || key === undefined || more.length > 0) {
+  if (path === undefined || (key === undefined && !selectsObjects(given)) || more.length > 0) {
     throw badArgs('snapshot get needs a filename and a key as arguments, and an optional argument as range_end');
   }
   if (values.prefix && values.fromKey) {
@@ -55,10 +57,12 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (rangeEnd !== undefined && (values.prefix || values.fromKey)) {
     throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
   }
+  const range = keyRange(key ?? '', values, rangeEnd);
   return {
     path,
     timeout: values.timeout,
-    range: storedRange(keyRange(key, values, rangeEnd)),
+    range: storedRange(range),
+    selection: selectionOf(values, given, key === undefined ? undefined : range),
     revision: values.rev > 0n ? values.rev : 0n,
     limit: values.limit > 0n ? values.limit : 0n,
     keysOnly: values.keysOnly,
@@ -73,9 +77,27 @@ async function run(context: Context, options: Options): Promise<void> {
   const { format } = context.settings;
   if (options.countOnly && format !== 'fields') throw badArgs('--count-only is only for `--write-out=fields`');
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
+  if (options.selection !== undefined || options.values.form === 'manifest') {
+    await withKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
+    return;
+  }
   const printRange = await rangePrinter(context, options.values, options);
-  const isStreamed = format === 'simple' && !['manifest', 'raw'].includes(options.values.form);
+  const isStreamed = format === 'simple' && options.values.form !== 'raw';
   await withKeys(context, options, (database, signal) => print(database, options, { printRange, isStreamed }, signal));
+}
+
+async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
+  const { snapshotStore } = await import('./object-store.ts');
+  const { printObjects } = await import('../values/objects.ts');
+  const header = await headerOf(database);
+  const source = {
+    store: snapshotStore(database, options.revision, signal),
+    current: undefined,
+    header: () => header,
+    readRange: (printRange: PrintRange) => print(database, options, { printRange, isStreamed: false }, signal),
+  };
+  const found = await printObjects(context, source, options);
+  if (options.mustExist && !found) throw noSuchKey();
 }
 
 interface Target {
@@ -135,6 +157,11 @@ export const command = defineCommand({
   usage: '[options] <filename|data-dir> <key> [range_end]',
   long: `Read a key or a range of keys from a snapshot or data directory, without a server.
 The database of a member that was killed may lack the last changes, which are in its write-ahead log.`,
+  examples: [
+    'etcdutl snapshot get monday.db /app/ --prefix',
+    'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest | kubectl create -f -',
+    'etcdutl snapshot get monday.db --namespace shop --manifest | kubectl apply --server-side --force-conflicts -f -',
+  ],
   flags,
   offline: true,
   prints: ({ values }) => [rangeMethod(values)],

@@ -1,5 +1,6 @@
+import type { Selection } from '../../../operations/objects/index.ts';
 import { badArgs } from '../../errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts';
 
 /** The flags of all commands that print values. */
 export const valueFlags = {
@@ -10,7 +11,9 @@ export const valueFlags = {
 /** The flags of commands that read values at once. */
 export const objectFlags = {
   ...valueFlags,
-  manifest: bool(false, 'print objects as kubectl takes them: without status, IDs, revisions and managed fields'),
+  manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
+  namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional'),
+  kind: stringSlice([], 'only Kubernetes objects of these kinds, named as for kubectl; the key is then optional'),
   raw: bool(false, 'print the bytes of one value and nothing else'),
 } as const;
 
@@ -45,4 +48,28 @@ export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): V
     throw badArgs('--raw prints a value as it is stored, so --encryption-config has no use');
   if (manifest || raw) return { form: manifest ? 'manifest' : 'raw', encryptionConfig };
   return valueOptions(flags, given);
+}
+
+export const selectsObjects = (given: ReadonlySet<string>): boolean => given.has('namespace') || given.has('kind');
+
+/** Validates --namespace and --kind. An empty value, as from an unset variable, must not select everything. */
+export function selectionOf(
+  { namespace, kind: kinds, manifest }: ObjectFlags,
+  given: ReadonlySet<string>,
+  range: Selection['range'],
+): Selection | undefined {
+  if (!selectsObjects(given)) return undefined;
+  if (given.has('namespace') && !/^[a-z\d][a-z\d-]*$/.test(namespace)) {
+    throw badArgs('--namespace must be the name of one Kubernetes namespace');
+  }
+  if (given.has('kind') && (kinds.length === 0 || kinds.includes(''))) throw badArgs('--kind must not be empty');
+  if (
+    ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev', 'stream'].some((name) =>
+      given.has(name),
+    )
+  ) {
+    throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
+  }
+  if (manifest && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
+  return { range, namespace: namespace === '' ? undefined : namespace, kinds };
 }

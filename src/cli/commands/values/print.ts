@@ -1,12 +1,11 @@
-import { decoderFor, type EncryptionConfig, isKubernetes, manifestOf } from '../../../kubernetes/index.ts';
+import { decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
 import type { WatchUpdate } from '../../../client/index.ts';
-import type { KeyValue, RangeResponse } from '../../../wire/index.ts';
+import type { RangeResponse } from '../../../wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import type { GetPrintOptions } from '../../printers/index.ts';
-import { keyText } from '../../printers/stored.ts';
-import type { ValueOptions } from './flags.ts';
+import type { ValueForm, ValueOptions } from './flags.ts';
 import { readEncryptionConfig } from './encryption-config.ts';
 
 /** Prints a response, or a part of one. */
@@ -24,9 +23,17 @@ export async function objectPrinter(
   { form, encryptionConfig }: ValueOptions,
   how: GetPrintOptions,
 ): Promise<PrintRange> {
+  return decodingPrinter(context, form, how, await readEncryptionConfig(encryptionConfig));
+}
+
+/** As `objectPrinter`, with the encryption configuration already read. Manifests are printed by objects.ts. */
+export function decodingPrinter(
+  context: Context,
+  form: ValueForm,
+  how: GetPrintOptions,
+  encryption: EncryptionConfig | undefined,
+): PrintRange {
   if (form === 'raw') return rawPrinter(context);
-  const encryption = await readEncryptionConfig(encryptionConfig);
-  if (form === 'manifest') return (response) => printManifests(context, response.kvs, encryption);
   return async (response) => {
     if (form === 'auto' && !response.kvs.some(({ value }) => isKubernetes(value)))
       return context.print.get(response, how);
@@ -52,24 +59,6 @@ function rawPrinter({ io, settings }: Context): PrintRange {
 
 const failure = (message: string, details: readonly string[] = []): CliError =>
   new CliError(ExitCode.Error, message, { details });
-
-async function printManifests(
-  context: Context,
-  kvs: readonly KeyValue[],
-  encryption: EncryptionConfig | undefined,
-): Promise<void> {
-  if (kvs.length === 0) throw failure('no such key');
-  const decode = await decoderFor(kvs, encryption);
-  // All of them before the first is printed, so that kubectl gets nothing if one fails.
-  const manifests = kvs.map((kv) => {
-    const { object, problem, warnings } = manifestOf(decode(kv));
-    const key = keyText(kv.key, false);
-    if (object === undefined) throw failure(`${key}: ${problem}`);
-    for (const warning of warnings) context.note(`Warning: ${key}: ${warning}`);
-    return object;
-  });
-  context.print.decodedManifests(manifests);
-}
 
 /** See `updatePrinter`. */
 export async function objectUpdatePrinter(

@@ -1,5 +1,7 @@
-/** Above this number of pairs of lines, all lines between the first and the last change count as changed. */
-const mostPairs = 1_000_000;
+import { diffArrays } from 'diff';
+
+/** The search is quadratic in the number of changed lines. With more than these, all lines count as changed. */
+const MAX_EDITS = 2000;
 
 type Side = '-' | '+';
 
@@ -52,46 +54,16 @@ function levelOf(line = ''): number {
 }
 
 function changesOf(before: readonly string[], after: readonly string[]): Change[] {
-  let start = 0;
-  while (start < before.length && start < after.length && before[start] === after[start]) start++;
-  let [beforeEnd, afterEnd] = [before.length, after.length];
-  while (beforeEnd > start && afterEnd > start && before[beforeEnd - 1] === after[afterEnd - 1]) {
-    beforeEnd--;
-    afterEnd--;
-  }
-  const common = commonLengths(before.slice(start, beforeEnd), after.slice(start, afterEnd));
-  const changes: Change[] = [];
-  let [i, j] = [start, start];
-  while (i < beforeEnd || j < afterEnd) {
-    if (i < beforeEnd && j < afterEnd && before[i] === after[j] && common !== undefined) {
-      i++;
-      j++;
-    } else if (
-      j === afterEnd ||
-      (i < beforeEnd && (common?.(i + 1 - start, j - start) ?? 1) >= (common?.(i - start, j + 1 - start) ?? 0))
-    ) {
-      changes.push({ side: '-', at: i++ });
-    } else {
-      changes.push({ side: '+', at: j++ });
-    }
-  }
-  return changes;
+  const parts = diffArrays([...before], [...after], { maxEditLength: MAX_EDITS });
+  if (parts === undefined) return [...run('-', 0, before.length), ...run('+', 0, after.length)];
+  let [beforeAt, afterAt] = [0, 0];
+  return parts.flatMap(({ added, removed, count }) => {
+    const changes = removed ? run('-', beforeAt, count) : added ? run('+', afterAt, count) : [];
+    if (!added) beforeAt += count;
+    if (!removed) afterAt += count;
+    return changes;
+  });
 }
 
-/** Returns the length of the longest common subsequence of what follows two indices; undefined for long texts. */
-function commonLengths(
-  before: readonly string[],
-  after: readonly string[],
-): ((i: number, j: number) => number) | undefined {
-  const width = after.length + 1;
-  if ((before.length + 1) * width > mostPairs) return undefined;
-  const lengths = new Uint32Array((before.length + 1) * width);
-  const lengthAt = (i: number, j: number): number => lengths[i * width + j] ?? 0;
-  for (let i = before.length - 1; i >= 0; i--) {
-    for (let j = after.length - 1; j >= 0; j--) {
-      lengths[i * width + j] =
-        before[i] === after[j] ? lengthAt(i + 1, j + 1) + 1 : Math.max(lengthAt(i + 1, j), lengthAt(i, j + 1));
-    }
-  }
-  return lengthAt;
-}
+const run = (side: Side, start: number, length: number): Change[] =>
+  Array.from({ length }, (_, offset) => ({ side, at: start + offset }));

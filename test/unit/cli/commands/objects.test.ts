@@ -156,7 +156,7 @@ describe('get --manifest', () => {
 
   it('warns of an owner', async () => {
     const { err } = await runCli(['get', 'x', '--manifest'], answering(kv('x', objectOf('Binding'))));
-    expect(err).toBe('Warning: x: it has an owner, and is deleted again if the owner is gone\n');
+    expect(err).toContain('Warning: x: the reference to its owner ä23/ä24 is removed\n');
   });
 
   it.each([

@@ -1,0 +1,22 @@
+import type { ReadRange } from '../../client/pages.ts';
+import { clusterStore } from '../../operations/objects/index.ts';
+import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
+import type { Context } from '../context.ts';
+import type { ObjectSource } from './values/objects.ts';
+
+/** The cluster as a source of Kubernetes objects, at the revision and with the consistency of `request`. */
+export function clusterSource(
+  context: Context,
+  { revision = 0n, serializable = false }: Init<RangeRequest>,
+  readRange: ObjectSource['readRange'],
+): ObjectSource {
+  let header: ResponseHeader | undefined;
+  const read: ReadRange = async (request) => {
+    const { kv } = await context.client();
+    const response = await kv.range({ ...request, serializable }, context.freshBounds());
+    header ??= response.header;
+    return response;
+  };
+  const current = revision > 0n ? clusterStore(read, 0n) : undefined;
+  return { store: clusterStore(read, revision), current, header: () => header, readRange };
+}

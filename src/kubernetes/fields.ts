@@ -1,0 +1,45 @@
+/** Access to objects of any kind and version. A field that is missing or has another type reads as empty. */
+import type { JsonObject, JsonValue } from '../base/index.ts';
+
+type Value = JsonValue | undefined;
+
+export const isObject = (value: Value): value is JsonObject =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+export const valueAt = (root: Value, ...path: readonly string[]): Value =>
+  path.reduce((value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined), root);
+
+export function textAt(root: Value, ...path: readonly string[]): string {
+  const value = valueAt(root, ...path);
+  return typeof value === 'string' ? value : '';
+}
+
+export function objectAt(root: Value, ...path: readonly string[]): JsonObject {
+  const value = valueAt(root, ...path);
+  return isObject(value) ? value : {};
+}
+
+export function objectsAt(root: Value, ...path: readonly string[]): JsonObject[] {
+  const value = valueAt(root, ...path);
+  return Array.isArray(value) ? value.filter(isObject) : [];
+}
+
+export function textsAt(root: Value, ...path: readonly string[]): string[] {
+  const value = valueAt(root, ...path);
+  return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
+}
+
+/** Removes fields from an object and returns them. */
+export function remove(object: JsonObject, ...names: readonly string[]): JsonObject {
+  const removed = Object.entries(object).filter(([name]) => names.includes(name));
+  for (const name of names) Reflect.deleteProperty(object, name);
+  return Object.fromEntries(removed);
+}
+
+export const nameOf = (object: Value): string => textAt(object, 'metadata', 'name');
+
+/** The kind with its API group, because custom resources reuse names: `Service`, `Service.serving.knative.dev`. */
+export function groupKindOf(object: Value): string {
+  const [group, version] = textAt(object, 'apiVersion').split('/');
+  return textAt(object, 'kind') + (version === undefined ? '' : `.${group}`);
+}

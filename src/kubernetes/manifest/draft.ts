@@ -1,0 +1,29 @@
+import type { JsonObject } from '../../base/index.ts';
+import { objectAt, objectsAt, remove, valueAt } from '../fields.ts';
+
+export interface ManifestOptions {
+  /** The CustomResourceDefinition of a custom resource. */
+  readonly definition?: JsonObject | undefined;
+  /** Whether applying a PersistentVolume detaches the existing one from its deleted claim. */
+  readonly rebind?: boolean;
+}
+
+/** A manifest in the making. */
+export interface Draft extends ManifestOptions {
+  /** The object as stored. */
+  readonly stored: JsonObject;
+  /** The copy that is edited, and its `spec`. */
+  readonly object: JsonObject;
+  readonly spec: JsonObject;
+  readonly warnings: string[];
+}
+
+export function removeAnnotations({ object }: Draft, ...names: readonly string[]): void {
+  remove(objectAt(object, 'metadata', 'annotations'), ...names);
+}
+
+/** Whether a client set a field of `spec`. Values that Kubernetes assigns have no entry in the managed fields. */
+export const isSetByClient = ({ stored }: Draft, ...path: readonly string[]): boolean =>
+  objectsAt(stored, 'metadata', 'managedFields').some(
+    (entry) => valueAt(entry, 'fieldsV1', 'f:spec', ...path) !== undefined,
+  );

@@ -1,0 +1,72 @@
+import type { JsonObject } from '../../base/index.ts';
+import { groupKindOf, nameOf, objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
+
+const isFinal = (condition: JsonObject): boolean =>
+  ['Complete', 'Failed'].includes(textAt(condition, 'type')) && condition['status'] === 'True';
+
+/** Whether a Job or Pod has run to its end. */
+export function isFinished(object: JsonObject): boolean {
+  const kind = groupKindOf(object);
+  if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textAt(object, 'status', 'phase'));
+  return kind === 'Job.batch' && objectsAt(object, 'status', 'conditions').some(isFinal);
+}
+
+/** Returns why an object must never be created from a manifest, if so. */
+export function whyNotRestorable(object: JsonObject): string | undefined {
+  const kind = groupKindOf(object);
+  const allocator = textAt(object, 'metadata', 'labels', 'ipaddress.kubernetes.io/managed-by');
+  const isInternal =
+    kind === 'RangeAllocation' ||
+    kind === 'StorageVersion.internal.apiserver.k8s.io' ||
+    // The leases of the API servers, under masterleases/.
+    (kind === 'Endpoints' && nameOf(object) === '') ||
+    (kind === 'IPAddress.networking.k8s.io' && allocator === 'ipallocator.k8s.io');
+  if (isInternal) return 'internal state of the API server';
+  if (kind === 'Pod' && 'kubernetes.io/config.mirror' in objectAt(object, 'metadata', 'annotations')) {
+    return 'created by the kubelet from a file on the node';
+  }
+  if (kind === 'VolumeAttachment.storage.k8s.io' && valueAt(object, 'status', 'attached') === true) {
+    return 'would attach a volume to its former node';
+  }
+  return undefined;
+}
+
+/** Kinds that any controller creates again. Other dependents of an operator, such as Secrets, may hold the only copy. */
+const disposableKinds: ReadonlySet<string> = new Set([
+  'Pod',
+  'ReplicaSet.apps',
+  'ControllerRevision.apps',
+  'EndpointSlice.discovery.k8s.io',
+]);
+
+function isControlled(object: JsonObject): boolean {
+  const kind = groupKindOf(object);
+  const owner = objectsAt(object, 'metadata', 'ownerReferences').find(({ controller }) => controller === true);
+  if (owner === undefined) return false;
+  if (kind === 'Job.batch') return groupKindOf(owner) === 'CronJob.batch';
+  // A Pod does not start while an ephemeral claim with the expected name belongs to nobody.
+  if (kind === 'PersistentVolumeClaim' || kind === 'ResourceClaim.resource.k8s.io') return groupKindOf(owner) === 'Pod';
+  return disposableKinds.has(kind);
+}
+
+/** Whether every new namespace gets the same object. */
+function isDefault(object: JsonObject): boolean {
+  const id = `${groupKindOf(object)}/${nameOf(object)}`;
+  if (id !== 'ServiceAccount/default') return id === 'ConfigMap/kube-root-ca.crt';
+  const fields = { ...object, ...objectAt(object, 'metadata') };
+  const settings = ['secrets', 'imagePullSecrets', 'automountServiceAccountToken', 'labels', 'annotations'];
+  return !settings.some((name) => name in fields);
+}
+
+/** Takes the objects of a namespace. The result says why one of them is not restored with the namespace, if so. */
+export function namespaceOmissions(objects: readonly JsonObject[]): (object: JsonObject) => string | undefined {
+  const services = objects.filter((object) => groupKindOf(object) === 'Service');
+  const withSelector = new Set(services.filter((service) => 'selector' in objectAt(service, 'spec')).map(nameOf));
+  return (object) => {
+    const kind = groupKindOf(object);
+    if (kind === 'Event' || kind === 'Event.events.k8s.io') return 'about the old objects';
+    if (isFinished(object)) return 'finished, and would run again';
+    const isDerived = kind === 'Endpoints' && withSelector.has(nameOf(object));
+    return isDerived || isControlled(object) || isDefault(object) ? 'created by a controller' : undefined;
+  };
+}

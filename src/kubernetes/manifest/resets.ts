@@ -1,0 +1,89 @@
+import { formatJson, type JsonObject, type JsonValue, parseJson } from '../../base/index.ts';
+import { objectAt, objectsAt, remove, textAt } from '../fields.ts';
+import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
+import { isFinished } from './omissions.ts';
+import { resetClaim, resetSnapshot, resetSnapshotContent, resetVolume } from './storage.ts';
+
+/** By kind: removes what the API server or a controller assigned to the old object. */
+export const resets: ReadonlyMap<string, (draft: Draft) => void> = new Map([
+  ['PersistentVolume', resetVolume],
+  ['PersistentVolumeClaim', resetClaim],
+  ['VolumeSnapshot.snapshot.storage.k8s.io', resetSnapshot],
+  ['VolumeSnapshotContent.snapshot.storage.k8s.io', resetSnapshotContent],
+  ['Job.batch', resetJob],
+  ['Pod', resetPod],
+  ['Secret', resetSecret],
+  ['Service', resetService],
+  ['ClusterRole.rbac.authorization.k8s.io', resetClusterRole],
+  ['HorizontalPodAutoscaler.autoscaling', resetAutoscaler],
+  ['CertificateSigningRequest.certificates.k8s.io', resetSigningRequest],
+  ['Deployment.apps', (draft) => removeAnnotations(draft, 'deployment.kubernetes.io/revision')],
+  ['DaemonSet.apps', (draft) => removeAnnotations(draft, 'deprecated.daemonset.template.generation')],
+]);
+
+function resetJob({ stored, object, spec, warnings }: Draft): void {
+  if (isFinished(stored)) {
+    spec['suspend'] = true;
+    warnings.push('the Job had finished, so it is suspended; set spec.suspend to false to run it again');
+  }
+  if (spec['manualSelector'] === true) return;
+  remove(spec, 'selector');
+  for (const labelled of [object, spec['template']]) {
+    remove(objectAt(labelled, 'metadata', 'labels'), 'controller-uid', 'batch.kubernetes.io/controller-uid');
+  }
+}
+
+function resetPod(draft: Draft): void {
+  const { spec } = draft;
+  if (isFinished(draft.stored)) draft.warnings.push('the Pod had finished, and will run again');
+  // Admission computes the first three and rejects other values. A new Pod cannot have ephemeral containers.
+  remove(spec, 'priority', 'preemptionPolicy', 'overhead', 'ephemeralContainers');
+  if (!isSetByClient(draft, 'f:nodeName')) remove(spec, 'nodeName');
+}
+
+function resetSecret(draft: Draft): void {
+  if (draft.object['type'] !== 'kubernetes.io/service-account-token') return;
+  // The token controller deletes a Secret that has another UID than its account. The token contains the UID too.
+  removeAnnotations(draft, 'kubernetes.io/service-account.uid');
+  remove(objectAt(draft.object, 'data'), 'token', 'ca.crt');
+  draft.warnings.push('Kubernetes issues a new token, or deletes the Secret if its ServiceAccount does not exist');
+}
+
+/** Addresses and ports that were allocated may belong to another Service by now. Those that the user chose stay. */
+function resetService(draft: Draft): void {
+  const { spec } = draft;
+  const applied = objectAt(lastApplied(draft.stored), 'spec');
+  const isChosen = (field: string): boolean => Boolean(applied[field]) || isSetByClient(draft, `f:${field}`);
+  const addresses = ['clusterIP', 'clusterIPs'];
+  if (spec['clusterIP'] !== 'None' && !addresses.some(isChosen)) remove(spec, ...addresses);
+  if (!isChosen('healthCheckNodePort')) remove(spec, 'healthCheckNodePort');
+  const appliedPorts = objectsAt(applied, 'ports').map((port) => Number(port['nodePort']));
+  for (const port of objectsAt(spec, 'ports')) {
+    const entry = `k:${formatJson({ port: port['port'], protocol: port['protocol'] })}`;
+    if (appliedPorts.includes(Number(port['nodePort']))) continue;
+    if (!isSetByClient(draft, 'f:ports', entry, 'f:nodePort')) remove(port, 'nodePort');
+  }
+}
+
+function lastApplied(object: JsonObject): JsonValue {
+  try {
+    return parseJson(textAt(object, 'metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'));
+  } catch {
+    return null;
+  }
+}
+
+function resetClusterRole({ object }: Draft): void {
+  if ('aggregationRule' in object) remove(object, 'rules');
+}
+
+/** autoscaling/v1 stores a part of the status in annotations. */
+function resetAutoscaler(draft: Draft): void {
+  const prefix = 'autoscaling.alpha.kubernetes.io';
+  removeAnnotations(draft, `${prefix}/conditions`, `${prefix}/current-metrics`);
+}
+
+function resetSigningRequest({ spec, warnings }: Draft): void {
+  remove(spec, 'username', 'uid', 'groups', 'extra');
+  warnings.push('it becomes a new request by the user who restores it');
+}

@@ -1,0 +1,96 @@
+/** The API server stores some kinds in a version that it does not serve. */
+import type { JsonObject } from '../../base/index.ts';
+import { objectAt, objectsAt, remove, textAt, valueAt } from '../fields.ts';
+import type { Draft } from './draft.ts';
+
+/** Versions, or kinds of a version, with the fields of v1. Every release since 1.21 that stores them serves v1. */
+const superseded: ReadonlySet<string> = new Set([
+  'apiregistration.k8s.io/v1beta1',
+  'batch/v1beta1',
+  'coordination.k8s.io/v1beta1 Lease',
+  'networking.k8s.io/v1beta1 IngressClass',
+  'node.k8s.io/v1beta1',
+  'rbac.authorization.k8s.io/v1beta1',
+  'resource.k8s.io/v1beta2 DeviceClass',
+  'resource.k8s.io/v1beta2 ResourceClaim',
+  'resource.k8s.io/v1beta2 ResourceClaimTemplate',
+  'resource.k8s.io/v1beta2 ResourceSlice',
+  'scheduling.k8s.io/v1beta1 PriorityClass',
+]);
+
+/** These have the fields of v1 too, but are also stored by releases that lack v1. */
+const graduated: ReadonlySet<string> = new Set([
+  'admissionregistration.k8s.io/v1beta1',
+  'certificates.k8s.io/v1beta1',
+  'flowcontrol.apiserver.k8s.io/v1beta3',
+  'networking.k8s.io/v1beta1 IPAddress',
+  'networking.k8s.io/v1beta1 ServiceCIDR',
+  'resource.k8s.io/v1beta1 DeviceClass',
+  'resource.k8s.io/v1beta2 DeviceTaintRule',
+  'storage.k8s.io/v1beta1',
+  'storagemigration.k8s.io/v1beta1',
+]);
+
+/** Converts the draft to a served version. Returns the reason if that is impossible. */
+export function convertToServedVersion(draft: Draft): string | undefined {
+  const { stored, object, definition } = draft;
+  const apiVersion = textAt(stored, 'apiVersion');
+  const [group = '', version = ''] = apiVersion.split('/');
+  if (definition !== undefined) return convertCustomResource(draft, group, version);
+  const isIn = (set: ReadonlySet<string>): boolean =>
+    set.has(apiVersion) || set.has(`${apiVersion} ${textAt(stored, 'kind')}`);
+  const stable = `${group}/v1`;
+  // The managed fields record the versions that clients used.
+  const used = objectsAt(stored, 'metadata', 'managedFields').map((entry) => entry['apiVersion']);
+  if (apiVersion === 'apiextensions.k8s.io/v1beta1') {
+    object['apiVersion'] = stable;
+    return convertDefinition(draft.spec);
+  }
+  if (isIn(superseded) || (isIn(graduated) && (used.length === 0 || used.includes(stable)))) {
+    object['apiVersion'] = stable;
+  } else if (/alpha|beta/.test(version)) {
+    draft.warnings.push(`it is stored as ${apiVersion}; if that version is not served, use kubectl convert or --raw`);
+  }
+  return undefined;
+}
+
+function convertCustomResource(draft: Draft, group: string, version: string): string | undefined {
+  const spec = objectAt(draft.definition, 'spec');
+  const served = objectsAt(spec, 'versions').filter((each) => each['served'] === true);
+  const same = served.find(({ name }) => name === version);
+  const target = same ?? served.find(({ storage }) => storage === true) ?? served[0];
+  if (target === undefined) return 'its CustomResourceDefinition serves no version; use --raw';
+  if (same === undefined && textAt(spec, 'conversion', 'strategy') === 'Webhook') {
+    return `the stored version ${version} is not served, and only a webhook can convert it; use --raw`;
+  }
+  draft.object['apiVersion'] = `${group}/${textAt(target, 'name')}`;
+  // Without the subresource, `status` is an ordinary field that may hold the user's data.
+  const { status } = draft.stored;
+  const hasSubresource = [spec, target].some((each) => valueAt(each, 'subresources', 'status') !== undefined);
+  if (status !== undefined && !hasSubresource) draft.object['status'] = status;
+  return undefined;
+}
+
+/** v1beta1 has settings that are equal in all versions at the top; v1 has them in each version. */
+function convertDefinition(spec: JsonObject): string | undefined {
+  const { validation, preserveUnknownFields } = remove(spec, 'version', 'validation', 'preserveUnknownFields');
+  if (preserveUnknownFields === true) {
+    return 'preserveUnknownFields of v1beta1 is invalid in v1, and without it custom resources lose fields; use --raw';
+  }
+  const shared = remove(spec, 'subresources', 'additionalPrinterColumns', 'selectableFields');
+  if (validation !== undefined) shared['schema'] = validation;
+  for (const version of objectsAt(spec, 'versions')) {
+    Object.assign(version, shared);
+    for (const column of objectsAt(version, 'additionalPrinterColumns')) rename(column, 'JSONPath', 'jsonPath');
+  }
+  const conversion = objectAt(spec, 'conversion');
+  const webhook = remove(conversion, 'webhookClientConfig', 'conversionReviewVersions');
+  rename(webhook, 'webhookClientConfig', 'clientConfig');
+  if (conversion['strategy'] === 'Webhook') conversion['webhook'] = webhook;
+  return undefined;
+}
+
+function rename(object: JsonObject, from: string, to: string): void {
+  const value = remove(object, from)[from];
+  if (value !== undefined) object[to] = value;
+}

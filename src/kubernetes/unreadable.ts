@@ -1,0 +1,102 @@
+/** One value that the API server cannot read makes every list of its kind fail. */
+import type { EncryptionConfig } from './encryption/config.ts';
+import { decryptValue, encryptedBy } from './encryption/decrypt.ts';
+import { ProtobufReader } from './protobuf-reader.ts';
+import { parseRegistryKey } from './registry-keys.ts';
+import { decoderFor, isKubernetes, isProtobuf } from './value.ts';
+
+const AES_BLOCK_BYTES = 16;
+/** Enough for a key and the start of its value. */
+const HEAD_BYTES = 4096;
+const addedLineBreak = 'a line break was added on the way';
+
+/** What shows damage in a ciphertext that may have any length. */
+interface Evidence {
+  readonly encryption: EncryptionConfig | undefined;
+  readonly currentValue: () => Promise<Uint8Array | undefined>;
+}
+
+/**
+ * Returns why the API server could not read a value that was copied from one of its objects. Other values pass, because
+ * other programs use keys under /registry/ too.
+ */
+export async function whyUnreadable(
+  key: Uint8Array,
+  bytes: Uint8Array,
+  evidence: Evidence,
+): Promise<string | undefined> {
+  const value = Buffer.from(bytes);
+  if (encryptedBy(value) !== undefined) return checkEncrypted(key, value, evidence);
+  const isObjectKey = parseRegistryKey(Buffer.from(key).toString()) !== undefined;
+  const decode = await decoderFor([{ key, value }]);
+  const decoded = decode({ key, value });
+  if (decoded.type === 'damaged' && (isObjectKey || isProtobuf(value))) {
+    if (withoutLineBreaks(value).some((each) => decode({ key, value: each }).type !== 'damaged')) return addedLineBreak;
+    return isObjectKey ? `it is damaged (${decoded.reason})` : undefined;
+  }
+  if (!isObjectKey || decoded.type === 'kubernetes') return undefined;
+  if (isGetOutput(value)) return 'it is the formatted output of get';
+  if (/^k8s\r?\n.{1,6}[\w./]*v\d/s.test(value.toString('latin1', 0, HEAD_BYTES)))
+    return 'a shell removed its zero bytes';
+  return decoded.type !== 'json' && isKubernetes(value) ? 'it is not valid JSON' : undefined;
+}
+
+/** What a value was before a tool printed a line break after it, or a terminal wrote `\r\n` for each `\n`. */
+function withoutLineBreaks(value: Buffer): Buffer[] {
+  const text = value.toString('latin1');
+  const lines = text.replaceAll('\r\n', '\n');
+  return [text.replace(/\n$/, ''), text.replace(/\r\n$/, ''), lines, lines.replace(/\n$/, '')]
+    .filter((each) => each !== text)
+    .map((each) => Buffer.from(each, 'latin1'));
+}
+
+/** How the output formats begin. */
+const formats: readonly RegExp[] = [
+  /^(\/.*\r?\n)?(---\r?\n)?(apiVersion: |kind: \w+\r?\napiVersion: |encrypted:\r?\n {2}provider: )/,
+  /^\{"header":\{.*"revision":/,
+  /^(---\r?\n)?header:\r?\n {2}(cluster_id|revision): /,
+  /^"ClusterID" : /,
+  /^(\\x2f(\\x[\da-f]{2})+\r?\n|\\x6b\\x38\\x73)/,
+  /^\+-[-+]+\r?\n\| +KEY /,
+  /^\n.*\/registry\/.*(k8s[\0:]|\{"apiVersion")/s,
+];
+
+function isGetOutput(value: Buffer): boolean {
+  const head = value.toString('latin1', 0, HEAD_BYTES);
+  if (head.startsWith('/') && isKubernetes(value.subarray(head.indexOf('\n') + 1))) return true;
+  return formats.some((format) => format.test(head));
+}
+
+async function checkEncrypted(key: Uint8Array, value: Buffer, evidence: Evidence): Promise<string | undefined> {
+  const originals = withoutLineBreaks(value);
+  if (!isWellFormed(value)) {
+    if (originals.some(isWellFormed)) return addedLineBreak;
+    return parseRegistryKey(Buffer.from(key).toString()) && 'the encrypted data has an invalid length';
+  }
+  const { encryption } = evidence;
+  if (encryption !== undefined && encryptedBy(value)?.provider !== 'kms') {
+    const { problem } = decryptValue(key, value, encryption);
+    const decrypts = (each: Buffer): boolean => decryptValue(key, each, encryption).problem === undefined;
+    return problem !== undefined && originals.some(decrypts) ? addedLineBreak : problem;
+  }
+  const current = originals.length === 0 ? undefined : await evidence.currentValue();
+  return current !== undefined && originals.some((each) => each.equals(current)) ? addedLineBreak : undefined;
+}
+
+/** aescbc has whole blocks, and KMS v2 a protobuf message. The other providers have no structure to check. */
+function isWellFormed(value: Buffer): boolean {
+  const header = /^k8s:enc:(aescbc:v1|kms:v2):[^:]+:/.exec(value.toString('latin1', 0, HEAD_BYTES));
+  if (header === null) return true;
+  const payload = value.subarray(header[0].length);
+  if (header[1] === 'aescbc:v1') {
+    // The name of the key may contain colons.
+    const nameEnd = payload.toString('latin1', 0, payload.length % AES_BLOCK_BYTES);
+    return nameEnd === '' || /^[\w.:-]+:$/.test(nameEnd);
+  }
+  try {
+    for (const reader = new ProtobufReader(payload); !reader.isDone; ) reader.skip(reader.tag().wire);
+    return true;
+  } catch {
+    return false;
+  }
+}

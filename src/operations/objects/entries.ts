@@ -1,0 +1,37 @@
+import { type JsonObject, printable } from '../../base/index.ts';
+import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import { OperationError } from '../errors.ts';
+import { keyOf } from './store.ts';
+
+/** A stored object. */
+export interface Entry {
+  readonly key: string;
+  readonly object: JsonObject;
+  /** Names the fields that could not be decoded. */
+  readonly notice: string | undefined;
+}
+
+export const refusal = (key: string, problem: string, ...details: readonly string[]): OperationError =>
+  new OperationError('not-restorable', `${printable(key)}: ${problem}`, { details });
+
+/** @throws {OperationError} unless every value is a readable object */
+export async function decodeEntries(
+  kvs: readonly KeyValue[],
+  encryption: EncryptionConfig | undefined,
+): Promise<Entry[]> {
+  const decode = await decoderFor(kvs, encryption);
+  return kvs.map((kv) => {
+    const decoded = decode(kv);
+    if (decoded.type !== 'kubernetes' || decoded.undecoded !== undefined) throw refusal(keyOf(kv), problemOf(decoded));
+    return { key: keyOf(kv), object: decoded.value, notice: decoded.notice };
+  });
+}
+
+function problemOf(decoded: DecodedValue): string {
+  if (decoded.type === 'kubernetes') return decoded.notice ?? 'unknown kind';
+  if (decoded.type === 'damaged') return `the object is damaged: ${decoded.reason}`;
+  if (decoded.type !== 'encrypted') return 'the value is no Kubernetes object';
+  const { provider, key } = decoded.value;
+  return decoded.reason ?? `the value is encrypted (${provider}, key ${key}): --encryption-config reads it`;
+}

@@ -1,0 +1,130 @@
+import { type JsonObject, printable } from '../../base/index.ts';
+import { ClientError } from '../../client/index.ts';
+import { StatusCode } from '../../grpc/index.ts';
+import {
+  decoderFor,
+  definitionsPath,
+  type EncryptionConfig,
+  groupKindOf,
+  inCreationOrder,
+  manifestOf,
+  nameOf,
+  namespaceOmissions,
+  parseRegistryKey,
+  rootOf,
+  textAt,
+  whyNotRestorable,
+} from '../../kubernetes/index.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import { decodeEntries, type Entry, refusal } from './entries.ts';
+import { keyOf, type ObjectStore } from './store.ts';
+import { boundVolumes, volumeKeyOf, volumesOf } from './volumes.ts';
+
+interface Dependencies {
+  /** Where the objects were read. */
+  readonly store: ObjectStore;
+  /** The current state of the cluster, if the objects are from its history. */
+  readonly current: ObjectStore | undefined;
+  readonly encryption: EncryptionConfig | undefined;
+}
+
+export interface Manifests {
+  /** In the order in which they can be created. */
+  readonly objects: readonly JsonObject[];
+  readonly omitted: readonly { readonly kind: string; readonly name: string; readonly reason: string }[];
+  readonly warnings: readonly string[];
+  /** Whether applying the objects resets the binding of existing volumes. */
+  readonly rebindsVolumes: boolean;
+}
+
+/**
+ * Makes the manifests of stored objects. A whole namespace gains the volumes of its claims, and loses what controllers
+ * create.
+ * @throws {OperationError} if an object cannot be read or restored safely, so that kubectl gets all or nothing
+ */
+export async function buildManifests(
+  { store, current, encryption }: Dependencies,
+  kvs: readonly KeyValue[],
+  { isWholeNamespace }: { readonly isWholeNamespace: boolean },
+): Promise<Manifests> {
+  const stored = await decodeEntries(kvs, encryption);
+  if (isWholeNamespace) refuseTerminating(stored);
+  const { kept, omitted } = partition(stored, isWholeNamespace);
+  const volumes = isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
+  const entries = [...kept, ...volumes];
+  const bound = current && (await boundVolumes(current, entries, encryption));
+  const rebound = new Set(volumes.filter(({ key }) => bound?.has(key) !== true));
+  const definitions = await readDefinitions(store, entries, encryption);
+  const keys = new Set(entries.map(({ key }) => key));
+  const warnings: string[] = [];
+  const objects = entries.map((entry) => {
+    const definition = definitions.get(definitionKeyOf(entry));
+    const manifest = manifestOf(entry.object, { definition, rebind: rebound.has(entry) });
+    if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
+    for (const warning of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
+      if (warning !== undefined) warnings.push(`${printable(entry.key)}: ${warning}`);
+    }
+    return manifest.object;
+  });
+  return { objects: inCreationOrder(objects), omitted, warnings, rebindsVolumes: rebound.size > 0 };
+}
+
+function refuseTerminating(entries: readonly Entry[]): void {
+  const namespace = entries.find(({ object }) => groupKindOf(object) === 'Namespace');
+  if (namespace === undefined || textAt(namespace.object, 'metadata', 'deletionTimestamp') === '') return;
+  throw refusal(
+    namespace.key,
+    'the namespace was already being deleted, so objects may be missing',
+    'use an earlier --rev or snapshot, or select what remains with --kind',
+  );
+}
+
+function partition(
+  entries: readonly Entry[],
+  isWholeNamespace: boolean,
+): Pick<Manifests, 'omitted'> & { kept: Entry[] } {
+  const whyOmitted = isWholeNamespace ? namespaceOmissions(entries.map(({ object }) => object)) : undefined;
+  const kept: Entry[] = [];
+  const omitted: Manifests['omitted'][number][] = [];
+  for (const entry of entries) {
+    const { key, object } = entry;
+    const reason = whyNotRestorable(object) ?? whyOmitted?.(object);
+    if (reason === undefined) kept.push(entry);
+    else omitted.push({ kind: textAt(object, 'kind'), name: nameOf(object) || key, reason });
+    if (omitted.length === entries.length) throw refusal(key, `cannot be restored: ${reason}`, '--decode prints it');
+  }
+  return { kept, omitted };
+}
+
+function definitionKeyOf({ key }: Entry): string | undefined {
+  const resource = parseRegistryKey(key)?.kind;
+  return resource?.includes('.') === true ? `${rootOf(key)}${definitionsPath}${resource}` : undefined;
+}
+
+/** A custom resource whose definition is missing or unreadable keeps its stored version. */
+async function readDefinitions(
+  store: ObjectStore,
+  entries: readonly Entry[],
+  encryption: EncryptionConfig | undefined,
+): Promise<Map<string | undefined, JsonObject>> {
+  const keys = new Set(entries.flatMap((entry) => definitionKeyOf(entry) ?? []));
+  const kvs = await store.lookUp(keys).catch((error: unknown) => {
+    if (error instanceof ClientError && error.code === StatusCode.PermissionDenied) return [];
+    throw error;
+  });
+  const decode = await decoderFor(kvs, encryption);
+  return new Map(
+    kvs.flatMap((kv) => {
+      const { type, value } = decode(kv);
+      return type === 'kubernetes' ? [[keyOf(kv), value]] : [];
+    }),
+  );
+}
+
+function dependencyWarning(entry: Entry, included: ReadonlySet<string | undefined>): string | undefined {
+  if (included.has(definitionKeyOf(entry)))
+    return 'kubectl rejects it if its definition is new; then repeat the command';
+  const volume = volumeKeyOf(entry);
+  if (volume === undefined || included.has(volume)) return undefined;
+  return `the claim stays Pending until ${printable(volume)} exists and has no spec.claimRef.uid of another claim`;
+}

@@ -1,0 +1,90 @@
+import { prefixEnd } from '../../base/index.ts';
+import {
+  decoderFor,
+  definitionsPath,
+  type EncryptionConfig,
+  nameOf,
+  namesDefinition,
+  namesResource,
+  parseRegistryKey,
+  registryRoots,
+  rootOf,
+} from '../../kubernetes/index.ts';
+import type { KeyValue } from '../../wire/index.ts';
+import type { KeyRange, ObjectStore } from './store.ts';
+
+export interface Selection {
+  /** Undefined: all keys of the API server. */
+  readonly range: KeyRange | undefined;
+  /** Selects the objects in it, and the Namespace itself. */
+  readonly namespace: string | undefined;
+  /** Names that kubectl accepts. Empty: all kinds. */
+  readonly kinds: readonly string[];
+}
+
+interface Options {
+  readonly keysOnly: boolean;
+  readonly encryption: EncryptionConfig | undefined;
+}
+
+const under = (prefix: string): KeyRange => ({ key: Buffer.from(prefix), range_end: prefixEnd(Buffer.from(prefix)) });
+
+/** Returns the selected pairs in key order, and the kinds of which no namespace has an object. */
+export async function selectObjects(
+  store: ObjectStore,
+  selection: Selection,
+  { keysOnly, encryption }: Options,
+): Promise<{ kvs: KeyValue[]; unknownKinds: string[] }> {
+  const { kvs, resources, root } = await scan(store, selection, keysOnly);
+  const unknownKinds: string[] = [];
+  const kinds: string[] = [];
+  let isComplete = true;
+  for (const kind of selection.kinds) {
+    let named = resources.filter((resource) => namesResource(kind, resource));
+    if (named.length === 0 && root !== undefined) {
+      named = await declaredAs(kind, await store.filter(under(root + definitionsPath), () => true, false), encryption);
+      isComplete &&= named.length === 0;
+    }
+    if (named.length === 0) unknownKinds.push(kind);
+    kinds.push(...named);
+  }
+  return { kvs: isComplete ? kvs : (await scan(store, { ...selection, kinds }, keysOnly)).kvs, unknownKinds };
+}
+
+/** Short names and irregular plurals of custom resources are only in their definitions. */
+async function declaredAs(
+  kind: string,
+  definitions: readonly KeyValue[],
+  encryption: EncryptionConfig | undefined,
+): Promise<string[]> {
+  const decode = await decoderFor(definitions, encryption);
+  return definitions
+    .map(decode)
+    .flatMap(({ type, value }) => (type === 'kubernetes' && namesDefinition(kind, value) ? [nameOf(value)] : []));
+}
+
+async function scan(
+  store: ObjectStore,
+  { range, namespace, kinds }: Selection,
+  keysOnly: boolean,
+): Promise<{ kvs: KeyValue[]; resources: string[]; root: string | undefined }> {
+  const isSelected = new Map<string, boolean>();
+  let root: string | undefined;
+  const matches = (key: string): boolean => {
+    const object = parseRegistryKey(key);
+    if (object === undefined) return false;
+    root ??= rootOf(key);
+    const isOfKind =
+      isSelected.get(object.kind) ?? (kinds.length === 0 || kinds.some((kind) => namesResource(kind, object.kind)));
+    isSelected.set(object.kind, isOfKind);
+    const itsNamespace = object.kind === 'namespaces' ? object.name : object.namespace;
+    return isOfKind && (namespace === undefined || namespace === itsNamespace);
+  };
+  const parts: KeyValue[][] = [];
+  for (const each of range === undefined ? registryRoots.map(under) : [range]) {
+    parts.push(await store.filter(each, matches, keysOnly));
+    // This is not OpenShift, whose prefixes the user may not be permitted to read.
+    if (root === registryRoots[0]) break;
+  }
+  return { kvs: parts.flat(), resources: [...isSelected.keys()], root };
+}

@@ -1,0 +1,122 @@
+/** A real API server and controller manager on loopback. There is no node, so no container runs. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { vi } from 'vitest';
+import { issueAuthority, writePair } from '../../support/pki.ts';
+import { lastingPorts } from '../../support/ports.ts';
+import { run } from '../../support/run.ts';
+
+const bin = process.env.KUBE_BIN ?? '';
+export const hasKubernetes =
+  bin !== '' && ['kube-apiserver', 'kube-controller-manager', 'kubectl'].every((name) => existsSync(join(bin, name)));
+
+export const eventually = <T>(check: () => Promise<T>): Promise<T> =>
+  vi.waitFor(check, { timeout: 150_000, interval: 1000 });
+
+export class ControlPlane {
+  readonly encryptionConfig: string;
+  readonly #directory: string;
+  readonly #children: ChildProcess[] = [];
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.encryptionConfig = join(directory, 'encryption.json');
+  }
+
+  async startApiServer(etcdUrl: string): Promise<void> {
+    const [port] = await lastingPorts(1);
+    const server = `https://127.0.0.1:${port}`;
+    await this.#writeFiles(server);
+    this.#start('kube-apiserver', [
+      `--etcd-servers=${etcdUrl}`,
+      `--secure-port=${port}`,
+      '--advertise-address=127.0.0.1',
+      '--endpoint-reconciler-type=none',
+      '--service-cluster-ip-range=127.96.0.0/16',
+      '--tls-cert-file=api.crt',
+      '--tls-private-key-file=api.key',
+      '--token-auth-file=tokens',
+      '--authorization-mode=RBAC',
+      `--service-account-issuer=${server}`,
+      '--service-account-key-file=accounts.key',
+      '--service-account-signing-key-file=accounts.key',
+      `--encryption-provider-config=${this.encryptionConfig}`,
+    ]);
+    await eventually(() => this.kubectl('get --raw /readyz')).catch((cause: unknown) => {
+      throw new Error(readFileSync(join(this.#directory, 'kube-apiserver.log'), 'utf8').slice(-2000), { cause });
+    });
+  }
+
+  startControllers(): void {
+    this.#start('kube-controller-manager', [
+      '--kubeconfig=kubeconfig',
+      '--secure-port=0',
+      '--leader-elect=false',
+      '--controllers=*,-node-lifecycle-controller',
+      '--flex-volume-plugin-dir=flex',
+      '--root-ca-file=ca.crt',
+      '--service-account-private-key-file=accounts.key',
+      '--pvclaimbinder-sync-period=1s',
+      '--kube-api-qps=200',
+    ]);
+  }
+
+  /** Returns stdout. Throws if kubectl fails, as it does when one object is rejected. */
+  async kubectl(line: string, input = ''): Promise<string> {
+    const { exitCode, stdout, stderr } = await run({
+      argv: [join(bin, 'kubectl'), '--kubeconfig=kubeconfig', ...line.split(' ')],
+      cwd: this.#directory,
+      env: { HOME: this.#directory },
+      stdin: { text: input },
+      timeoutMs: 150_000,
+    });
+    if (exitCode !== 0) throw new Error(`kubectl ${line}: ${stderr.toString()}`);
+    return stdout.toString();
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')));
+  }
+
+  #start(program: string, flags: readonly string[]): void {
+    const log = openSync(join(this.#directory, `${program}.log`), 'a');
+    const child = spawn(join(bin, program), ['--bind-address=127.0.0.1', ...flags], {
+      cwd: this.#directory,
+      env: {},
+      stdio: ['ignore', log, log],
+    });
+    closeSync(log);
+    this.#children.push(child);
+    process.once('exit', () => child.kill('SIGKILL'));
+  }
+
+  async #writeFiles(server: string): Promise<void> {
+    const authority = await issueAuthority('kubernetes');
+    await writePair(this.#directory, 'api', await authority.issue({ commonName: 'api', hosts: ['127.0.0.1'] }));
+    const token = randomBytes(16).toString('hex');
+    const keys = [{ name: 'key1', secret: randomBytes(32).toString('base64') }];
+    const files = {
+      'ca.crt': authority.cert,
+      'accounts.key': generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({
+        type: 'pkcs1',
+        format: 'pem',
+      }),
+      tokens: `${token},admin,1,system:masters\n`,
+      'encryption.json': JSON.stringify({
+        apiVersion: 'apiserver.config.k8s.io/v1',
+        kind: 'EncryptionConfiguration',
+        resources: [{ resources: ['secrets'], providers: [{ secretbox: { keys } }] }],
+      }),
+      kubeconfig: JSON.stringify({
+        'current-context': 'test',
+        contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
+        clusters: [{ name: 'test', cluster: { server, 'certificate-authority': 'ca.crt' } }],
+        users: [{ name: 'admin', user: { token } }],
+      }),
+    };
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(this.#directory, name), content);
+  }
+}

@@ -1,0 +1,196 @@
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { JsonObject } from '../../../src/base/index.ts';
+import { startCluster as startOwnCluster } from '../../../src/embed/index.ts';
+import { nameOf, objectAt, objectsAt, remove, textAt } from '../../../src/kubernetes/fields.ts';
+import { describeNewestEtcd } from '../../support/describe-etcd.ts';
+import { startCluster } from '../../support/etcd-server.ts';
+import { run } from '../../support/run.ts';
+import { subject } from '../../support/subject.ts';
+import { ControlPlane, eventually, hasKubernetes } from './control-plane.ts';
+
+const TIMEOUT_MS = 400_000;
+const apply = 'apply --server-side --force-conflicts -f -';
+const volumes = ['a', 'b', 'c'];
+const fixture = (name: string): string => readFileSync(new URL(`${name}.yaml`, import.meta.url), 'utf8');
+const document = (kind: string, name: string, rest: object): string =>
+  `---\n${JSON.stringify({ apiVersion: 'v1', kind, metadata: { name }, ...rest })}\n`;
+const namespaced = [
+  fixture('namespace'),
+  document('Secret', 'helm-release', { data: { release: randomBytes(900_000).toString('base64') } }),
+  ...Array.from({ length: 30 }, (_, n) => document('ConfigMap', `settings-${n}`, { data: { n: String(n) } })),
+].join('');
+
+interface Etcd {
+  readonly endpoints: readonly string[];
+  stop(): Promise<void>;
+}
+
+let directory: string;
+let etcd: Etcd;
+let plane: ControlPlane;
+
+if (hasKubernetes) {
+  describeNewestEtcd('Kubernetes, restored from the history of etcd', (release) =>
+    suite(() => startCluster({ release }), 'history'),
+  );
+  describe('Kubernetes on our server, restored from a snapshot', () => suite(() => startOwnCluster(), 'snapshot'));
+} else {
+  const reason = 'KUBE_BIN does not name a folder with kube-apiserver, kube-controller-manager and kubectl';
+  if (process.env.ETCD_REQUIRED === '1') throw new Error(reason);
+  process.stderr.write(`skipped the tests with a real control plane: ${reason}\n`);
+  it.skip(`restores objects: ${reason}`, () => undefined);
+}
+
+async function etcdctl(...args: string[]): Promise<string> {
+  const env = {
+    PATH: process.env.PATH,
+    HOME: directory,
+    ETCDCTL_ENDPOINTS: etcd.endpoints[0],
+    ETCDCTL_COMMAND_TIMEOUT: '60s',
+  };
+  const { exitCode, stdout, stderr } = await run({
+    argv: [subject('etcdctl'), ...args],
+    env,
+    cwd: directory,
+    timeoutMs: 90_000,
+  });
+  expect(exitCode, stderr.toString()).toBe(0);
+  return stdout.toString();
+}
+
+/** Returns the arguments that read manifests of the present state later. */
+async function mark(source: 'history' | 'snapshot'): Promise<string[]> {
+  const flags = ['--manifest', `--encryption-config=${plane.encryptionConfig}`];
+  if (source === 'history')
+    return ['get', `--rev=${JSON.parse(await etcdctl('get', 'x', '-w', 'json')).header.revision}`, ...flags];
+  await etcdctl('snapshot', 'save', 'saved.db');
+  return ['snapshot', 'get', 'saved.db', ...flags];
+}
+
+const list = async (what: string, input?: string): Promise<JsonObject[]> =>
+  JSON.parse(await plane.kubectl(`get ${what} -o json`, input)).items;
+
+/** An object without what Kubernetes assigns anew. */
+function content(object: JsonObject): unknown {
+  const spec = objectAt(object, 'spec');
+  const id = `${textAt(object, 'kind')}/${nameOf(object)}`;
+  const uid = textAt(object, 'metadata', 'uid');
+  if (id === 'Service/web') {
+    remove(spec, 'clusterIP', 'clusterIPs', 'healthCheckNodePort');
+    remove(objectsAt(spec, 'ports')[0] ?? {}, 'nodePort');
+  }
+  if (id === 'Secret/app-token') remove(object, 'data');
+  if (id !== 'Mouse/first') remove(object, 'status');
+  remove(spec, 'ephemeralContainers');
+  return JSON.parse(JSON.stringify({ ...object, metadata: id }).replaceAll(uid, 'UID'));
+}
+
+const bindings = (): Promise<string[]> =>
+  eventually(async () => {
+    const objects = await list('pvc,pv -n shop');
+    expect(objects.map((each) => textAt(each, 'status', 'phase'))).toEqual(Array(6).fill('Bound'));
+    return objects.map((each) => `${nameOf(each)} ${textAt(each, 'spec', 'volumeName')}`);
+  });
+
+async function createNamespace(): Promise<void> {
+  await plane.kubectl('create -f -', fixture('definition') + document('Namespace', 'shop', {}));
+  for (const name of volumes) {
+    const path = join(directory, name);
+    mkdirSync(path);
+    writeFileSync(join(path, 'file'), name);
+    const spec = {
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteOnce'],
+      hostPath: { path },
+      persistentVolumeReclaimPolicy: 'Delete',
+    };
+    await plane.kubectl('create -f -', document('PersistentVolume', name, { spec }));
+  }
+  plane.startControllers();
+  await eventually(() => plane.kubectl('get -n shop serviceaccount/default'));
+  await plane.kubectl('create -n shop -f -', namespaced);
+  await plane.kubectl('debug -n shop single --image=none --profile=general');
+}
+
+/** Waits until the garbage collector has handled an object that is newer than the restored ones. */
+async function awaitGarbageCollector(): Promise<void> {
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name: 'gone', uid: '1' }];
+  await plane.kubectl('create -f -', document('ConfigMap', '', { metadata: { name: 'orphan', ownerReferences } }));
+  await plane.kubectl('wait --for=delete configmap/orphan --timeout=120s');
+}
+
+function suite(start: () => Promise<Etcd>, source: 'history' | 'snapshot'): void {
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'control-plane-'));
+    plane = new ControlPlane(directory);
+    etcd = await start();
+    await plane.startApiServer(`http://${etcd.endpoints[0]?.replace('http://', '')}`);
+  }, TIMEOUT_MS);
+
+  afterAll(async () => {
+    await plane.stop();
+    await etcd.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('has a fixture for every kind that can be created', async () => {
+    const kinds = (await plane.kubectl('api-resources --verbs=create,list --no-headers')).match(/\w+$/gm) ?? [];
+    const fixtures = fixture('cluster') + fixture('namespace');
+    expect(kinds.filter((kind) => !fixtures.includes(`\nkind: ${kind}\n`))).toEqual(['Namespace', 'PersistentVolume']);
+  });
+
+  it('creates an equal object of every other kind', { timeout: TIMEOUT_MS }, () => restoresKinds(source));
+  it('restores a deleted namespace with one pipe', { timeout: TIMEOUT_MS }, () => restoresNamespace(source));
+}
+
+async function restoresKinds(source: 'history' | 'snapshot'): Promise<void> {
+  const objects = fixture('cluster');
+  await plane.kubectl('create -f -', objects);
+  const before = await list('-f -', objects);
+  const get = await mark(source);
+  await plane.kubectl('delete -f - --wait=false', objects);
+  const finalize = 'patch volumeattributesclass/gold --type=merge -p {"metadata":{"finalizers":null}}';
+  await plane.kubectl(finalize);
+  await plane.kubectl('delete -f - --ignore-not-found', objects);
+  const all = JSON.parse(
+    await etcdctl(...get, '-w', 'json', `--kind=${before.map((each) => textAt(each, 'kind')).join()}`),
+  );
+  const items = objectsAt(all, 'items').filter((item) =>
+    before.some((each) => each['kind'] === item['kind'] && nameOf(each) === nameOf(item)),
+  );
+  await plane.kubectl('create -f -', JSON.stringify({ ...all, items }));
+  expect((await list('-f -', objects)).map(content)).toEqual(before.map(content));
+  await plane.kubectl('delete -f - --wait=false', objects);
+}
+
+async function restoresNamespace(source: 'history' | 'snapshot'): Promise<void> {
+  await createNamespace();
+  const bound = await bindings();
+  const before = await list('-n shop -f -', namespaced);
+  expect(before.length).toBeGreaterThan(60);
+  expect(await etcdctl('get', '--kind=Mouse', '--keys-only')).toBe('/registry/example.test/mice/shop/first\n\n');
+  const get = await mark(source);
+  // The backup still has the policy Delete. Two volumes remain as Released; of the third only the files remain.
+  await plane.kubectl('patch pv a b c -p {"spec":{"persistentVolumeReclaimPolicy":"Retain"}}');
+  await plane.kubectl('delete namespace/shop pv/c');
+
+  await plane.kubectl(apply, await etcdctl(...get, '--namespace=shop'));
+
+  expect(await bindings()).toEqual(bound);
+  await awaitGarbageCollector();
+  expect((await list('-n shop -f -', namespaced)).map(content)).toEqual(before.map(content));
+  await eventually(async () => {
+    expect(await list('pods -n shop -l app=web')).toHaveLength(3);
+    expect(await plane.kubectl('get -n shop secret/app-token -o jsonpath={.data.token}')).not.toBe('');
+  });
+
+  // A repeated restore, with the command that stderr gives for a snapshot.
+  await plane.kubectl(apply, await etcdctl(...get, '--namespace=shop'));
+  if (source === 'snapshot') await plane.kubectl('annotate pvc --all -n shop pv.kubernetes.io/bind-completed-');
+  expect(await bindings()).toEqual(bound);
+  expect(volumes.map((name) => readFileSync(join(directory, name, 'file'), 'utf8'))).toEqual(volumes);
+}
