@@ -52,6 +52,7 @@ const otherEntries = [
   '^src/(base/spool|client/(range-windows|read-ahead)|snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
+  '^src/(client/tls-file|grpc/tunnel|kubernetes/fields)\\.ts$',
   '^src/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index has types and enum values. Codecs, JSON and errors are loaded by those who use them.

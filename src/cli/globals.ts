@@ -14,6 +14,9 @@ export const connectionSpecs = {
   password: string('', 'password for authentication (--user is then only the name)'),
   discoverySrv: string('', 'domain name to query for SRV records describing cluster endpoints', { short: 'd' }),
   discoverySrvName: string('', 'service name to query when using DNS discovery'),
+  kubePod: string('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it'),
+  kubeContext: string('', "kubectl's context for --kube-pod"),
+  kubeconfig: string('', "kubectl's configuration file for --kube-pod"),
 } as const;
 
 /** The flags that every command accepts. Only `etcdctl options` lists them; the help of other commands does not. */

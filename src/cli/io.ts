@@ -64,4 +64,6 @@ export interface Io {
   isShellJob?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
+  /** The program was started under the name `kubectl-etcdctl`. */
+  readonly isKubectlPlugin?: boolean;
 }

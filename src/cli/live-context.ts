@@ -19,7 +19,7 @@ export interface ClientNotices {
   onRetry?(explanations: readonly Explanation[]): void;
 }
 
-const openRealClient: OpenClient = async (config, notices) =>
+export const openRealClient: OpenClient = async (config, notices) =>
   (await import('../client/index.ts')).openClient(config, notices);
 
 /** The context for a real cluster. `close` closes all clients that the command opened. */
@@ -77,6 +77,8 @@ export class LiveContext implements Context {
     };
     const client = await this.#openClient(changedConfig(this.settings.client, changes), notices);
     this.#opened.push(client);
+    // The start of kubectl, which may include a login, does not count against --command-timeout.
+    if (this.settings.route !== undefined) this.#bounds = undefined;
     return client;
   }
 

@@ -14,7 +14,7 @@ import {
 } from './flags/index.ts';
 import type { GlobalValues } from './globals.ts';
 import type { Io } from './io.ts';
-import { LiveContext, type OpenClient } from './live-context.ts';
+import { LiveContext, type OpenClient, openRealClient } from './live-context.ts';
 import { Notices } from './notices.ts';
 import { defaultSettings, formatOf, type Settings } from './settings.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
@@ -164,7 +164,14 @@ async function runOnline(
   const { createPrinter } = await import('./printers/index.ts');
   const print = await createPrinter(io, settings, command.prints?.(options) ?? [], values['dryRun'] === true);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
-  const context = new LiveContext(io, settings, print, openClient, waits, notices);
+  const routed = await settings.route?.clientsFor(
+    path
+      .slice(1)
+      .map(({ name }) => name)
+      .join(' '),
+    openClient ?? openRealClient,
+  );
+  const context = new LiveContext(io, settings, print, routed ?? openClient, waits, notices);
   const mutation =
     typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
   const bypassed = mutation === true && !settings.context ? bypassedContext(io, invocation.given) : undefined;

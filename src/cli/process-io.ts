@@ -25,6 +25,9 @@ export function processIo(env: Io['env'] = process.env): Io {
     runChild,
     isShellJob,
     endsWithCommand: true,
+    isKubectlPlugin: [process.argv0, process.argv[1] ?? ''].some((path) =>
+      /(^|[/\\])kubectl-etcdctl(\.\w+)?$/.test(path),
+    ),
   };
 }
 

@@ -1,6 +1,7 @@
 import { formatMs } from '../base/index.ts';
 import type { ClientConfig, TlsFiles } from '../client/index.ts';
 import { chooseContext } from './contexts/choose.ts';
+import { kubeFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { variableName } from './environment.ts';
 import { badArgs } from './errors.ts';
@@ -19,7 +20,9 @@ export async function resolveSettings(
   source: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Promise<Settings> {
-  const name = chooseContext(io.env, typed);
+  // As a plugin, the tool follows kubectl's current context, not its own.
+  const isPlugin = io.isKubectlPlugin === true;
+  const name = chooseContext(isPlugin ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
   if (name !== '') {
     const { applyContext } = await import('./contexts/apply.ts');
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
@@ -28,12 +31,13 @@ export async function resolveSettings(
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable says how to connect');
   }
-  return settingsOf(io, notices, source);
+  const searches = isPlugin && !source.set.has('kubePod');
+  return settingsOf(io, notices, searches ? { ...source, flags: { ...source.flags, kubePod: 'auto' } } : source);
 }
 
 /**
  * Validates the flags. Prompts for a password if only a user name was given. Contacts no etcd server;
- * with --discovery-srv it sends DNS queries.
+ * with --discovery-srv it sends DNS queries, and with --kube-pod it runs kubectl.
  */
 export async function settingsOf(
   io: Io,
@@ -66,8 +70,19 @@ export async function settingsOf(
     commandTimeoutMs: flags.commandTimeout,
     hasExplicitTimeout: set.has('commandTimeout'),
     yes: flags.yes,
-    client,
+    ...(await routed(io, { flags, set }, client)),
   };
+}
+
+async function routed(
+  io: Io,
+  { flags, set }: SettingsSource,
+  client: ClientConfig,
+): Promise<Pick<Settings, 'client' | 'route'>> {
+  if (!kubeFlags.some((flag) => flags[flag] || set.has(flag))) return { client };
+  const { openRoute } = await import('./kubectl/route.ts');
+  const { endpoints: _, ...withoutEndpoints } = flags;
+  return openRoute(io, set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints, client);
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */
@@ -109,7 +124,7 @@ async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Pr
 }
 
 /** Flags that Go's etcdctl lacks. --debug shows them only if they are set. */
-const ownFlags: readonly string[] = ['context', 'yes'];
+const ownFlags: readonly string[] = [...kubeFlags, 'context', 'yes'];
 
 /** Prints the settings that --debug shows first: one line per variable name, with secrets masked. */
 function printEffective(io: Io, flags: GlobalValues): void {

@@ -2,6 +2,7 @@ import type { ClientConfig } from '../client/index.ts';
 import type { StoredContext } from './contexts/connection.ts';
 import { badFeature } from './errors.ts';
 import type { GlobalValues } from './globals.ts';
+import type { Route } from './kubectl/route.ts';
 import { type Format, formats } from './printers/printer.ts';
 
 /** The input for the settings: the global flags merged with the environment, and the names of those that were set. */
@@ -21,6 +22,8 @@ export interface Settings {
   /** Whether `--yes` answers the questions of `confirm`. */
   readonly yes: boolean;
   readonly client: ClientConfig;
+  /** Set if the connection goes through kubectl. */
+  readonly route?: Route;
   /** The context that the connection is from, if there is one. */
   readonly context?: StoredContext;
 }

@@ -1,3 +1,6 @@
+import type { Address, Tunnel } from '../grpc/index.ts';
+import type { Explanation } from './errors.ts';
+
 /** The configuration of a client, independent of its source. Durations are in milliseconds, sizes in bytes. */
 export interface ClientConfig {
   /** As the user wrote them: with or without scheme, `:2379`, `[::1]:2379`, `unix://path`. */
@@ -16,7 +19,19 @@ export interface ClientConfig {
   readonly jwt?: string;
   /** The environment variables HTTPS_PROXY and NO_PROXY (or in lower case), SSL_CERT_FILE and SSL_CERT_DIR, if set. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** Carries all connections, instead of the network and any proxy. */
+  readonly tunnel?: ClientTunnel | undefined;
 }
+
+export interface ClientTunnel extends Tunnel {
+  /** Gets ready to open one of the addresses without delay, and returns its index. Never rejects. */
+  prepare(addresses: readonly Address[]): Promise<number>;
+  /** Says why a connection was not opened, or was closed. */
+  explain(address: Address): Explanation;
+}
+
+/** The settings that every connection to a member needs, whatever its protocol. */
+export type Reach = { readonly [Name in 'tls' | 'variables' | 'tunnel']?: ClientConfig[Name] | undefined };
 
 /** Names of the TLS files, which are read when the client is opened. */
 export interface TlsFiles {

@@ -16,13 +16,15 @@ export class DiagnosticContext {
   }
 
   now(): Situation {
-    const { user, jwt, tls } = this.#config;
+    const { user, jwt, tls, variables, tunnel } = this.#config;
     return {
       endpoints: this.#endpoints.map((endpoint) => {
         const node = this.access.nodes.find((candidate) => candidate.endpoint === endpoint);
         return { endpoint, failure: node?.failure, isConnected: node?.isConnected ?? false };
       }),
       tls,
+      variables,
+      tunnel,
       userName: jwt === undefined && user?.name !== '' ? user?.name : undefined,
       lacksPassword: jwt === undefined && user !== undefined && user.password === '',
       usesJwt: jwt !== undefined,

@@ -17,7 +17,7 @@ export type {
   WatchSpec,
   WatchUpdate,
 } from './api.ts';
-export type { ClientConfig, Credentials, TlsFiles } from './config.ts';
+export type { ClientConfig, ClientTunnel, Credentials, Reach, TlsFiles } from './config.ts';
 export { ClientError, type ClientErrorKind, type Explanation, explanationLines, type Obstacle } from './errors.ts';
 export { type ClientDeps, openClient } from './open.ts';
 export { pause, within } from './pause.ts';

@@ -1,5 +1,5 @@
-import { Channel, type ChannelOptions, type Proxy, type TlsOptions } from '../grpc/index.ts';
-import type { ClientConfig } from './config.ts';
+import { Channel, type ChannelOptions, type TlsOptions } from '../grpc/index.ts';
+import type { ClientConfig, Reach } from './config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints.ts';
 import { ClientError } from './errors.ts';
 import { Node } from './node.ts';
@@ -12,7 +12,7 @@ const SHORTEST_KEEP_ALIVE_MS = 10_000;
 /** Creates the unconnected nodes of some endpoints, leaving out those that could not be parsed. */
 export type MakeNodes = (endpoints: readonly (Endpoint | BadEndpoint)[]) => Promise<Node[]>;
 
-type ProxyOf = (endpoint: Endpoint) => Proxy | undefined;
+type ProxyOf = (endpoint: Endpoint) => ChannelOptions['proxy'];
 
 /**
  * Returns a function that creates nodes with the settings of a client. It rejects with ClientError when there is no
@@ -40,10 +40,12 @@ export function nodeMaker(config: ClientConfig, tls: TlsOptions, connect: Channe
 
 const isUsable = (endpoint: Endpoint | BadEndpoint): endpoint is Endpoint => !('problem' in endpoint);
 
-async function chooseProxy(
+/** Returns what each endpoint is reached through; undefined if all are reached directly. */
+export async function chooseProxy(
   endpoints: readonly Endpoint[],
-  { variables = {} }: ClientConfig,
+  { variables = {}, tunnel }: Reach,
 ): Promise<ProxyOf | undefined> {
+  if (tunnel !== undefined) return () => tunnel;
   if (variables['HTTPS_PROXY'] === undefined && variables['https_proxy'] === undefined) return undefined;
   const { chooseProxies } = await import('./proxies.ts');
   return chooseProxies(endpoints, variables);

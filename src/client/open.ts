@@ -55,12 +55,13 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const nodes = await makeNodes(endpoints);
   const situation = new DiagnosticContext(config, endpoints, {
     nodes,
-    health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config.tls),
+    health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config),
     metadata: () => caller.metadata(),
     reach: async (clientUrls) => makeNodes(readEndpoints(clientUrls, config.tls !== undefined)),
   });
   const notify = deps.onRetry && new WaitingNotice(situation, deps.onRetry);
-  const balancer = new Balancer(nodes, firstOf(nodes, deps.random ?? Math.random), {
+  const prepared = await config.tunnel?.prepare(nodes.map(({ endpoint }) => endpoint.address));
+  const balancer = new Balancer(nodes, prepared ?? firstOf(nodes, deps.random ?? Math.random), {
     roundFailed: () => void notify?.update(),
     connected: () => notify?.reset(),
   });

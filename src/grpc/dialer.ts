@@ -5,21 +5,21 @@ import { connectToHost } from './connect-any.ts';
 import { LateSocket } from './late-socket.ts';
 import { connectTls, createContext, type TlsContext } from './tls.ts';
 import type { ClientSocket } from './transport.ts';
-import type { Address, ChannelOptions, Proxy, TlsMaterial, TlsOptions } from './types.ts';
+import type { Address, ChannelOptions, Proxy, TlsMaterial, TlsOptions, Tunnel } from './types.ts';
 
 const READ_BYTES = 256 * 1024;
 
 /** Opens connections to one address. The standalone build replaces this class with its own. */
 export class Dialer {
   readonly address: Address;
-  readonly #proxy: Proxy | undefined;
+  readonly #proxy: Proxy | Tunnel | undefined;
   #tls: TlsOptions | undefined;
   #context: TlsContext | undefined;
 
   constructor(address: Address, { tls, proxy }: Pick<ChannelOptions, 'tls' | 'proxy'>) {
     this.address = address;
     this.#tls = tls;
-    this.#proxy = address.kind === 'tcp' ? proxy : undefined;
+    this.#proxy = address.kind === 'tcp' || (proxy !== undefined && 'open' in proxy) ? proxy : undefined;
   }
 
   /** Undefined for plaintext. */
@@ -76,7 +76,7 @@ export class Dialer {
     this.#context = undefined;
   }
 
-  async #tunnel(proxy: Proxy, signal: AbortSignal): Promise<Socket> {
+  async #tunnel(proxy: Proxy | Tunnel, signal: AbortSignal): Promise<Socket> {
     const { openTunnel } = await import('./tunnel.ts');
     const socket = await openTunnel(proxy, this.address, signal);
     // A TLS socket resumes the tunnel itself. In plaintext, resume once the HTTP/2 session listens for data.

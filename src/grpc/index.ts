@@ -24,4 +24,5 @@ export type {
   TlsMaterial,
   TlsOptions,
   TlsRenewal,
+  Tunnel,
 } from './types.ts';

@@ -2,7 +2,7 @@ import net, { type Socket } from 'node:net';
 import { formatAddress } from './address.ts';
 import { connectToHost } from './connect-any.ts';
 import { OwnFailureCode } from './errors.ts';
-import type { Address, Proxy } from './types.ts';
+import type { Address, Proxy, Tunnel } from './types.ts';
 
 /** Limit for the proxy's response headers. */
 const MAX_RESPONSE_BYTES = 64 * 1024;
@@ -13,7 +13,8 @@ const MAX_RESPONSE_BYTES = 64 * 1024;
  * @returns the paused connection to the proxy
  * @throws Error with the code ProxyFailed, or the signal's reason
  */
-export async function openTunnel(proxy: Proxy, address: Address, signal: AbortSignal): Promise<Socket> {
+export async function openTunnel(proxy: Proxy | Tunnel, address: Address, signal: AbortSignal): Promise<Socket> {
+  if ('open' in proxy) return proxy.open(address, signal);
   const { host, port, credentials } = proxy;
   const connect = (ip: string): Socket => net.connect({ host: ip, port, noDelay: true });
   const socket = await connectToHost(host, connect, signal).catch((error: Error) => {

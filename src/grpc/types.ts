@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Deadline } from '../base/index.ts';
 import type { ClientSocket } from './transport.ts';
 
@@ -49,6 +50,12 @@ export interface TlsRenewal {
   read(): Promise<TlsMaterial>;
 }
 
+/** Opens connections by other means than the network of this machine, such as a port forward. */
+export interface Tunnel {
+  /** Returns a connected socket that is paused. */
+  open(address: Address, signal: AbortSignal): Promise<Socket>;
+}
+
 /** An HTTP proxy that supports CONNECT. */
 export interface Proxy {
   readonly host: string;
@@ -60,8 +67,8 @@ export interface Proxy {
 export interface ChannelOptions {
   /** If absent, the channel uses plaintext HTTP/2 with prior knowledge. */
   readonly tls?: TlsOptions;
-  /** Used for TCP addresses, not for unix sockets. */
-  readonly proxy?: Proxy | undefined;
+  /** An HTTP proxy is not used for unix sockets. */
+  readonly proxy?: Proxy | Tunnel | undefined;
   /** The `:authority` header. Default: derived from the address. */
   readonly authority?: string;
   /** Time without received data after which a PING is sent while calls are open. If absent, no PINGs are sent. */

@@ -7,7 +7,7 @@ import { decoderFor, isKubernetes, isProtobuf } from './value.ts';
 
 const AES_BLOCK_BYTES = 16;
 /** Enough for a key and the start of its value. */
-const HEAD_BYTES = 4096;
+const HEAD_BYTES = 65_536;
 const addedLineBreak = 'a line break was added on the way';
 
 /** What shows damage in a ciphertext that may have any length. */
@@ -57,7 +57,7 @@ const formats: readonly RegExp[] = [
   /^(---\r?\n)?header:\r?\n {2}(cluster_id|revision): /,
   /^"ClusterID" : /,
   /^(\\x2f(\\x[\da-f]{2})+\r?\n|\\x6b\\x38\\x73)/,
-  /^\+-[-+]+\r?\n\| +KEY /,
+  /^[-+\x80-\xff]+\r?\n[|\x80-\xff]+ +KEY /,
   /^\n.*\/registry\/.*(k8s[\0:]|\{"apiVersion")/s,
 ];
 

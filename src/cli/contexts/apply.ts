@@ -28,6 +28,9 @@ export function applyContext(
   return {
     context,
     flags: { ...flags, ...Object.fromEntries(values) },
-    set: new Set([...set].filter((flag) => !open.some((other) => other === flag))),
+    set: new Set([
+      ...[...set].filter((flag) => !open.some((other) => other === flag)),
+      ...(connection.endpoints ? ['endpoints'] : []),
+    ]),
   };
 }

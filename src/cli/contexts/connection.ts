@@ -1,5 +1,8 @@
 import type { GlobalValues } from '../globals.ts';
 
+/** The flags of a connection through kubectl. */
+export const kubeFlags = ['kubePod', 'kubeContext', 'kubeconfig'] as const;
+
 /** The flags that hold one text each. */
 export const textFlags = [
   'cacert',
@@ -10,12 +13,16 @@ export const textFlags = [
   'authJwtToken',
   'discoverySrv',
   'discoverySrvName',
+  ...kubeFlags,
 ] as const;
 
 /** The flags that select a cluster. */
-export const targetFlags = ['endpoints', 'discoverySrv'] as const;
+export const targetFlags = ['endpoints', 'discoverySrv', ...kubeFlags] as const;
 
 export const fileFlags = ['cacert', 'cert', 'key'] as const;
+
+/** Whether a file flag of a connection through kubectl names something in Kubernetes. */
+export const isInCluster = (path: string): boolean => /^(pod|secret|configmap):/.test(path);
 
 /** `user` may be `name:password`. */
 export const secretFlags = ['user', 'password', 'authJwtToken'] as const;

@@ -15,6 +15,7 @@ import {
   connectionFlags,
   type Draft,
   fileFlags,
+  isInCluster,
   type StoredContext,
   switchFlags,
   textFlags,
@@ -22,6 +23,8 @@ import {
 
 /** The format that this module writes: a JSON object with the names of flags as keys. */
 const formatVersion = 1;
+/** The same with `kube-pod`. A reader of version 1 would ignore that key and connect directly. */
+const KUBE_FORMAT_VERSION = 2;
 
 /** The content of a context's file, and what is odd about it. */
 export interface ReadContext {
@@ -38,8 +41,11 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   const fields = objectIn(path, bytes);
   const version = fields['version'] ?? formatVersion;
   // Programs that rewrite JSON may write it as 1.0 or "1".
-  if (typeof version === 'object' || Number(version) !== formatVersion) {
-    throw unusable(path, `its version is ${formatJson(version)}, and this etcdctl knows version ${formatVersion}`);
+  if (typeof version === 'object' || ![formatVersion, KUBE_FORMAT_VERSION].includes(Number(version))) {
+    throw unusable(
+      path,
+      `its version is ${formatJson(version)}, and this etcdctl knows version ${formatVersion} and ${KUBE_FORMAT_VERSION}`,
+    );
   }
   const draft: Draft = {};
   const endpoints = fields['endpoints'];
@@ -64,7 +70,7 @@ export function formatContext({ connection, isProtected }: StoredContext): strin
     connection[flag] === undefined ? [] : [[flagName(flag), connection[flag]] as const],
   );
   const fields = {
-    version: formatVersion,
+    version: connection.kubePod ? KUBE_FORMAT_VERSION : formatVersion,
     ...Object.fromEntries(given),
     ...(isProtected && { protected: true }),
   };
@@ -79,8 +85,9 @@ export function completed(connection: Connection, folder: string, home: string):
   const whole: Draft = { ...connection };
   const [, user, password] = /^([^:]*):(.*)$/s.exec(connection.user ?? '') ?? [];
   if (user !== undefined && password !== undefined && !connection.password) Object.assign(whole, { user, password });
-  for (const flag of fileFlags) {
+  for (const flag of [...fileFlags, 'kubeconfig'] as const) {
     const path = connection[flag];
+    if (connection.kubePod && isInCluster(path ?? '')) continue;
     if (path) whole[flag] = resolve(folder, path.startsWith('~/') ? `${home}/${path.slice(2)}` : path);
   }
   return whole;

@@ -14,7 +14,7 @@ export async function discoverMembers(context: Context, connection: Connection):
   const notices = { add: (line: string) => context.inform(line), release: () => undefined };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has the default of each global flag
   const flags = { ...defaults, ...connection } as unknown as Parameters<typeof settingsOf>[2]['flags'];
-  const { client } = await settingsOf(context.io, notices, { flags, set: new Set() });
+  const { client } = await settingsOf(context.io, notices, { flags, set: new Set(Object.keys(connection)) });
   const { cluster } = await context.connect({ ...client, dialTimeoutMs: context.settings.client.dialTimeoutMs });
   const { members } = await cluster.memberList({ linearizable: true }, context.freshBounds());
   const voters = members.filter(({ isLearner }) => !isLearner);

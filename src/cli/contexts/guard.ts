@@ -54,7 +54,7 @@ async function guardUsed(context: Context, used: StoredContext, given: ReadonlyS
 async function guardBypassed(context: Context, bypassed: BypassedContext, given: ReadonlySet<string>): Promise<void> {
   const { io, settings } = context;
   const { name, isScripted } = bypassed;
-  const selected = storedContexts(context).find((each) => each.name === name) ?? {
+  const selected: StoredContext = storedContexts(context).find((each) => each.name === name) ?? {
     name,
     connection: {},
     isProtected: false,
@@ -62,9 +62,15 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
   const causes = connectionFlags
     .filter((flag) => given.has(flag) || io.env[variableName(flag)])
     .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
-  warnOfRedirect(context, selected, `${causes.join(', ')} is set`);
+  warnOfRedirect(
+    context,
+    selected,
+    causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`,
+  );
   const { endpoints } = settings.client;
-  if (!isScripted && protects(selected, endpoints)) await announceChange(context, selected, endpoints);
+  const mayBeSamePod = selected.isProtected && settings.route?.hasPod(selected.connection.kubePod ?? '') === true;
+  if (!isScripted && (mayBeSamePod || protects(selected, endpoints)))
+    await announceChange(context, selected, endpoints);
 }
 
 /** Endpoints that are not from a context are compared with those of all protected contexts. */
@@ -86,11 +92,25 @@ const foreignEndpoints = ({ connection }: StoredContext, endpoints: readonly str
 const protects = (stored: StoredContext, endpoints: readonly string[]): boolean =>
   stored.isProtected && foreignEndpoints(stored, endpoints).length < endpoints.length;
 
+/** Whether the command and a context both connect directly, or both through pods of one etcd cluster. */
+function sharesRoute({ settings: { route } }: Context, { connection }: StoredContext): boolean {
+  const { kubePod, kubeContext = '', kubeconfig = '' } = connection;
+  if (route === undefined || !kubePod) return route === undefined && !kubePod;
+  return route.hasPod(kubePod) && route.target.context === kubeContext && route.target.kubeconfig === kubeconfig;
+}
+
 /** Unlike most warnings, this one is also written when a script succeeds. */
 function warnOfRedirect(context: Context, stored: StoredContext, cause: string): void {
-  const foreign = foreignEndpoints(stored, context.settings.client.endpoints);
+  const { client, route } = context.settings;
+  const through = route === undefined ? '' : ` through ${route.target.namespace}/${route.target.pod}`;
+  const isSameRoute = sharesRoute(context, stored);
+  // All endpoints of a route are members of one cluster, and the same endpoint on another route is not.
+  if (isSameRoute && route !== undefined) return;
+  const foreign = isSameRoute ? foreignEndpoints(stored, client.endpoints) : client.endpoints;
   if (foreign.length === 0) return;
-  context.note(`Warning: writing to ${foreign.join(', ')}, which is not in the context ${stored.name}: ${cause}`);
+  context.note(
+    `Warning: writing to ${foreign.join(', ')}${through}, which is not in the context ${stored.name}: ${cause}`,
+  );
 }
 
 /** Says on a terminal which cluster changes. A protected context requires its name, or `--yes`. */

@@ -5,7 +5,9 @@ import type { Rows } from './rows.ts';
 
 /** What a context connects to, or why it cannot be used. */
 export const targetOf = ({ connection, problem }: ContextEntry): string =>
-  problem || (connection.endpoints ?? [connection.discoverySrv ?? '']).join(',');
+  problem ||
+  (connection.endpoints ?? [connection.discoverySrv ?? (connection.kubePod ? 'etcd' : '')]).join(',') +
+    (connection.kubePod ? ` through ${connection.kubePod}` : '');
 
 export const contextRows = (list: readonly ContextEntry[]): Rows => ({
   head: ['CURRENT', 'NAME', 'ENDPOINTS', 'PROTECTED'],

@@ -1,7 +1,7 @@
 import { Deadline } from '../../base/index.ts';
 import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../grpc/index.ts';
 import type { Member } from '../../wire/index.ts';
-import type { TlsFiles } from '../config.ts';
+import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Node } from '../node.ts';
 import { lacksAgreement } from '../retry.ts';
@@ -59,9 +59,9 @@ async function askHealth(nodes: readonly Node[], access: MemberAccess): Promise<
 }
 
 /** Returns the answer of `/health`, which a member gives over HTTP without authentication. */
-export async function fetchHealth(endpoint: Endpoint, tls: TlsFiles | undefined): Promise<string> {
+export async function fetchHealth(endpoint: Endpoint, reach: Reach): Promise<string> {
   const { httpGet } = await import('../inspect/http.ts');
-  return (await httpGet(endpoint, tls, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 })).text;
+  return (await httpGet(endpoint, reach, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 })).text;
 }
 
 interface Witness {

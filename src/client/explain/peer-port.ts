@@ -1,5 +1,5 @@
 import { GrpcError, OwnFailureCode, TransportFailure } from '../../grpc/index.ts';
-import type { TlsFiles } from '../config.ts';
+import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { httpGet } from '../inspect/http.ts';
@@ -26,13 +26,15 @@ const asked = new WeakMap<Endpoint, Promise<readonly string[] | undefined>>();
  * once, and only if its error is typical of a peer port.
  */
 export async function withPeerPorts(situation: Situation): Promise<Situation> {
+  // A tunnel to a stopped member fails in the same way.
+  if (situation.tunnel !== undefined) return situation;
   const endpoints = await Promise.all(
     situation.endpoints.map(async (state): Promise<EndpointState> => {
       const { endpoint } = state;
       if ('problem' in endpoint || !suspicious.has(transportFailureOf(state)?.code ?? '')) return state;
       let answer = asked.get(endpoint);
       if (answer === undefined) {
-        answer = askMembers(endpoint, situation.tls).catch(() => undefined);
+        answer = askMembers(endpoint, situation).catch(() => undefined);
         asked.set(endpoint, answer);
       }
       const clientUrlsOfPeer = await answer;
@@ -72,11 +74,11 @@ function transportFailureOf({ failure }: EndpointState): TransportFailure | unde
 }
 
 /** Returns the client URLs of the member that has this peer port, or undefined if this is not a peer port. */
-async function askMembers(endpoint: Endpoint, tls: TlsFiles | undefined): Promise<readonly string[] | undefined> {
+async function askMembers(endpoint: Endpoint, reach: Reach): Promise<readonly string[] | undefined> {
   const { address } = endpoint;
   if (address.kind !== 'tcp') return undefined;
   const request = { path: '/members', timeoutMs: TIMEOUT_MS, maxBytes: MAX_ANSWER_BYTES };
-  const { status, headers, text } = await httpGet(endpoint, tls, request);
+  const { status, headers, text } = await httpGet(endpoint, reach, request);
   return status === 200 && headers['x-etcd-cluster-id'] !== undefined ? clientUrls(text, address.port) : undefined;
 }
 

@@ -1,4 +1,4 @@
-import type { TlsFiles } from '../config.ts';
+import type { Reach, TlsFiles } from '../config.ts';
 import type { BadEndpoint, Endpoint } from '../endpoints.ts';
 
 /** The state of one endpoint when a call has failed. */
@@ -34,7 +34,7 @@ export interface Quorum {
  * The data that explanations are derived from. It contains no secrets: the user's name, but never the password or
  * token.
  */
-export interface Situation {
+export interface Situation extends Reach {
   readonly endpoints: readonly EndpointState[];
   readonly tls?: TlsFiles | undefined;
   readonly userName?: string | undefined;

@@ -8,8 +8,21 @@ import { explainTls } from './tls.ts';
 const CHECK_ENDPOINTS = 'check --endpoints (ETCDCTL_ENDPOINTS)';
 const CHECK_ROUTE = `${CHECK_ENDPOINTS}, the network and its firewalls`;
 
+/** A tunnel accepts a connection before it reaches the member, so these say nothing about the member's protocol. */
+const tunnelCodes: ReadonlySet<string> = new Set([
+  'ECONNRESET',
+  'EPIPE',
+  'ETIMEDOUT',
+  OwnFailureCode.Closed,
+  OwnFailureCode.NotHttp2,
+  OwnFailureCode.NoAnswer,
+]);
+
 /** Explains why a connection could not be established, or why it was lost. */
 export function explainTransport(endpoint: Endpoint, failure: TransportFailure, situation: Situation): Explanation {
+  if (situation.tunnel !== undefined && (failure.phase === 'connect' || tunnelCodes.has(failure.code))) {
+    return { endpoint: endpoint.text, ...situation.tunnel.explain(endpoint.address) };
+  }
   return { endpoint: endpoint.text, ...byPhase[failure.phase](endpoint, failure, situation) };
 }
 

@@ -4,3 +4,4 @@
  */
 export { readCertificateFile, readServedCertificate, type ServedCertificate } from './certificates.ts';
 export { fetchMetrics, parseMetrics, readMetrics, type Sample } from './metrics.ts';
+export { acceptsConnections } from './socket.ts';

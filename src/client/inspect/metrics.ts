@@ -1,4 +1,4 @@
-import type { TlsFiles } from '../config.ts';
+import type { Reach } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
 import { httpGet } from './http.ts';
 
@@ -16,14 +16,14 @@ const maxBytes = 16 * 1024 * 1024;
  * Reads the metrics that a member serves at its client URL.
  * @throws Error if they are not served there, or not in time
  */
-export const readMetrics = async (url: string, tls: TlsFiles | undefined, timeoutMs: number): Promise<Sample[]> =>
-  parseMetrics(await fetchMetrics(url, tls, timeoutMs));
+export const readMetrics = async (url: string, reach: Reach, timeoutMs: number): Promise<Sample[]> =>
+  parseMetrics(await fetchMetrics(url, reach, timeoutMs));
 
 /** Like `readMetrics`, without parsing them. */
-export async function fetchMetrics(url: string, tls: TlsFiles | undefined, timeoutMs: number): Promise<string> {
-  const [endpoint] = readEndpoints([url], tls !== undefined);
+export async function fetchMetrics(url: string, reach: Reach, timeoutMs: number): Promise<string> {
+  const [endpoint] = readEndpoints([url], reach.tls !== undefined);
   if (endpoint === undefined || 'problem' in endpoint) throw new Error(`${url} is no address`);
-  const { status, text } = await httpGet(endpoint, tls, { path: '/metrics', timeoutMs, maxBytes });
+  const { status, text } = await httpGet(endpoint, reach, { path: '/metrics', timeoutMs, maxBytes });
   if (status !== 200) throw new Error(`the answer has status ${status}`);
   return text;
 }

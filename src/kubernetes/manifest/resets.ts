@@ -17,6 +17,9 @@ export const resets: ReadonlyMap<string, (draft: Draft) => void> = new Map([
   ['ClusterRole.rbac.authorization.k8s.io', resetClusterRole],
   ['HorizontalPodAutoscaler.autoscaling', resetAutoscaler],
   ['CertificateSigningRequest.certificates.k8s.io', resetSigningRequest],
+  // Protobuf does not store an empty list, and kubectl requires these.
+  ['CSINode.storage.k8s.io', ({ spec }) => void (spec['drivers'] ??= [])],
+  ['EndpointSlice.discovery.k8s.io', ({ object }) => void (object['endpoints'] ??= [])],
   ['Deployment.apps', (draft) => removeAnnotations(draft, 'deployment.kubernetes.io/revision')],
   ['DaemonSet.apps', (draft) => removeAnnotations(draft, 'deprecated.daemonset.template.generation')],
 ]);

@@ -20,10 +20,10 @@ export interface Inspector {
 const load = () => import('../../client/inspect/index.ts');
 
 export const createInspector = (config: ClientConfig): Inspector => ({
-  metrics: async (url, timeoutMs) => (await load()).readMetrics(url, config.tls, timeoutMs),
+  metrics: async (url, timeoutMs) => (await load()).readMetrics(url, config, timeoutMs),
   // Peers show their certificate to clients without one. Ours is not meant for them.
   certificate: async (url, use, timeoutMs) =>
-    (await load()).readServedCertificate(url, use === 'client' ? config.tls : undefined, timeoutMs),
+    (await load()).readServedCertificate(url, use === 'client' ? config : { ...config, tls: undefined }, timeoutMs),
   certificateFiles: async () => {
     const { readCertificateFile } = await load();
     const { certFile = '', caFile = '' } = config.tls ?? {};

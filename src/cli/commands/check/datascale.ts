@@ -60,7 +60,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
 async function memory(context: Context, when: 'before' | 'after'): Promise<number | undefined> {
   const { client, commandTimeoutMs } = context.settings;
   const [endpoint = ''] = client.endpoints;
-  const reading = await residentMemory({ endpoint, tls: client.tls, timeoutMs: commandTimeoutMs });
+  const reading = await residentMemory({ ...client, endpoint, timeoutMs: commandTimeoutMs });
   if ('bytes' in reading) return reading.bytes;
   const failure = `FAIL: Could not read process_resident_memory_bytes ${when} the put operations.\n`;
   context.print.outcome(`${reading.problem}\n${failure}`, { result: 'FAIL', errors: [reading.problem] });

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../base/index.ts';
-import type { TlsFiles } from '../../../client/index.ts';
+import type { Reach } from '../../../client/index.ts';
 import { fetchMetrics } from '../../../client/inspect/index.ts';
 
 const metric = 'process_resident_memory_bytes';
@@ -8,17 +8,16 @@ const metric = 'process_resident_memory_bytes';
 export type MemoryReading = { readonly bytes: number } | { readonly problem: string };
 
 /** How to connect to a server's metrics endpoint. */
-export interface MetricsTarget {
+export interface MetricsTarget extends Reach {
   readonly endpoint: string;
-  readonly tls: TlsFiles | undefined;
   readonly timeoutMs: number;
 }
 
 /** Reads a server's resident memory from its /metrics endpoint. */
-export async function residentMemory({ endpoint, tls, timeoutMs }: MetricsTarget): Promise<MemoryReading> {
+export async function residentMemory({ endpoint, timeoutMs, ...reach }: MetricsTarget): Promise<MemoryReading> {
   let text: string;
   try {
-    text = await fetchMetrics(endpoint, tls, timeoutMs);
+    text = await fetchMetrics(endpoint, reach, timeoutMs);
   } catch (error) {
     return { problem: `fetch error: ${messageOf(error)}` };
   }

@@ -2,7 +2,14 @@ import { FileError, nodeFiles, printable } from '../../../base/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
-import { besideFlags, type Connection, connectionFlags, textFlags } from '../../contexts/connection.ts';
+import {
+  besideFlags,
+  type Connection,
+  connectionFlags,
+  isInCluster,
+  kubeFlags,
+  textFlags,
+} from '../../contexts/connection.ts';
 import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
 import { ContextStore } from '../../contexts/store.ts';
@@ -15,6 +22,7 @@ import { connectionOfNode, connectionOfText, connectionOfVariables, sources } fr
 const flags = {
   ...connectionSpecs,
   from: string('', `take the connection from here (${sources.join(', ')})`, { values: sources }),
+  direct: bool(false, 'connect directly, even if the alias runs kubectl exec'),
   discover: bool(false, 'ask the cluster for the endpoints of all its members'),
   protected: bool(false, 'require confirmation for writes; kept on replacement unless --protected=false'),
 } as const;
@@ -27,6 +35,7 @@ interface Options {
   readonly from: string;
   /** The connection flags on the command line. */
   readonly typed: Connection;
+  readonly isDirect: boolean;
   readonly discover: boolean;
   /** Undefined keeps the protection of an existing context. */
   readonly protect: boolean | undefined;
@@ -44,12 +53,14 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   const empty = textFlags.find((flag) => given.has(flag) && values[flag] === '');
   if (empty !== undefined) throw badArgs(`empty string is passed to --${flagName(empty)} option`);
   if (values.endpoints.length === 0) throw badArgs('empty string is passed to --endpoints option');
+  if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
   if (given.has('context')) throw badArgs('context add takes the name as an argument, not --context');
   return {
     name,
     text,
     from,
     typed: Object.fromEntries(typed.map((flag) => [flag, values[flag]])),
+    isDirect: values.direct,
     discover: values.discover,
     protect: given.has('protected') ? values.protected : undefined,
   };
@@ -62,13 +73,16 @@ async function run(context: Context, options: Options, root: string): Promise<vo
   if (store.has(name)) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
   const given = await connectionFrom(context, store, options, root);
   const whole = { ...besideFlags(given, (flag) => typed[flag] !== undefined), ...typed };
-  const named = (whole.endpoints ?? whole.discoverySrv) ? whole : { endpoints: flags.endpoints.default, ...whole };
-  const connection = completed(named, '.', io.env['HOME'] ?? '');
+  const named =
+    (whole.endpoints ?? whole.discoverySrv ?? whole.kubePod) ? whole : { endpoints: flags.endpoints.default, ...whole };
+  const connection = await withRoute(context, completed(named, '.', io.env['HOME'] ?? ''), name);
   const stored = discover ? await withMembers(context, connection) : connection;
   warnOfFiles(context, connection);
   const isProtected = await store.write(name, stored, protect);
   if (isProtected && protect === undefined) context.inform(`${name} stays protected; --protected=false changes that`);
-  const hosts = hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']);
+  const hosts = [hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']), stored.kubePod]
+    .filter(Boolean)
+    .join(' through ');
   context.print.outcome(`Context ${name}: ${printable(hosts)}\n`, { context: name, hosts });
   if (store.current !== name) context.inform(`etcdctl context use ${name} makes it the current one`);
 }
@@ -76,14 +90,24 @@ async function run(context: Context, options: Options, root: string): Promise<vo
 async function connectionFrom(
   context: Context,
   store: ContextStore,
-  { name, from, text, typed, protect }: Options,
+  { name, from, text, typed, protect, isDirect }: Options,
   root: string,
 ): Promise<Connection> {
-  if (from === 'alias') return connectionOfText(context, text);
+  if (from === 'alias') return connectionOfText(context, text, typed, isDirect);
   const variables = connectionOfVariables(context.io);
   const isGiven = Object.keys({ ...variables, ...typed }).length > 0;
   if (from === '' && !isGiven && protect !== undefined && store.has(name)) return store.read(name).context.connection;
   return from === 'flags' || (from === '' && isGiven) ? variables : connectionOfNode(from, root);
+}
+
+/** Like missing files, a pod that cannot be read now is no failure. */
+async function withRoute(context: Context, connection: Connection, name: string): Promise<Connection> {
+  if (!kubeFlags.some((flag) => connection[flag])) return connection;
+  const { pinned, routeProblem } = await import('./through-kubectl.ts');
+  const fixed = await pinned(context.io, connection);
+  const problem = await routeProblem(context.io, fixed, name);
+  if (problem !== undefined) context.note([`Warning: ${problem.message}`, ...problem.details].join('\n  '));
+  return fixed;
 }
 
 /** Puts the endpoints of all members in the place of those that were given. */
@@ -95,9 +119,9 @@ async function withMembers(context: Context, connection: Connection): Promise<Co
 }
 
 /** A context may be made before its files are there, or for another user: missing files are no failure. */
-function warnOfFiles(context: Context, { cacert, cert, key }: Connection): void {
+function warnOfFiles(context: Context, { cacert, cert, key, kubePod }: Connection): void {
   for (const path of [cacert, cert, key]) {
-    if (path === undefined) continue;
+    if (path === undefined || (kubePod && isInCluster(path))) continue;
     try {
       nodeFiles.open(path, 'read').close();
     } catch (error) {
@@ -118,6 +142,7 @@ machine. An alias is read, not run; --from=alias reads it from stdin.`,
     examples: [
       'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
       'etcdctl context add prod --from=kubeadm --discover --protected',
+      'etcdctl context add prod --kube-pod=kube-system/etcd-master-1 --cacert=ca.crt --cert=client.crt --key=client.key',
       `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
     ],
     flags,

@@ -46,16 +46,30 @@ export function connectionOfNode(from: string, root: string): Connection {
 /**
  * Reads a connection from an alias or something like it, and says what a context cannot hold.
  * @param text undefined or `-` for stdin
+ * @param isDirect whether to ignore the pod of `kubectl exec`
  */
-export async function connectionOfText(context: Context, text: string | undefined): Promise<Connection> {
+export async function connectionOfText(
+  context: Context,
+  text: string | undefined,
+  typed: Connection,
+  isDirect: boolean,
+): Promise<Connection> {
   const { io } = context;
   const bytes = text === undefined || text === '-' ? await pasted(io) : Buffer.from(text);
-  const { connection, left, wrapper } = readPastedText(bytes, io.env);
+  const { connection: written, left, wrapper, kubectlExec } = readPastedText(bytes, io.env);
+  const routed =
+    kubectlExec === undefined || isDirect
+      ? undefined
+      : await (await import('./through-kubectl.ts')).throughPod(context, written, kubectlExec, typed);
+  const connection = typeof routed === 'object' ? routed : written;
+  const reason = typeof routed === 'string' ? ` (${routed})` : '';
   if (Object.keys(connection).length === 0) {
-    throw new CliError(ExitCode.Error, 'the text says nothing about a connection of etcdctl');
+    throw new CliError(ExitCode.Error, `the text says nothing about a connection of etcdctl${reason}`);
   }
   const skipped = (part: string): void => context.note(`Not taken over: ${part}`);
-  if (wrapper !== undefined) skipped(`${wrapper}: the endpoints and files must be reachable from this machine`);
+  if (wrapper !== undefined && typeof routed !== 'object') {
+    skipped(`${wrapper}: the endpoints and files must be reachable from this machine${reason}`);
+  }
   left.forEach(skipped);
   const inherited = connectionFlags.filter((flag) => io.env[variableName(flag)] && connection[flag] === undefined);
   for (const flag of inherited) skipped(`${variableName(flag)}, which is set in the environment but not in the text`);

@@ -34,6 +34,7 @@ export async function destinationConfig(io: Io, endpoint: string, flags: Destina
     tls: tlsFiles(flags),
     user: await readCredentials(io, login, 'Destination Password: '),
     jwt: undefined,
+    tunnel: undefined,
   };
 }
 

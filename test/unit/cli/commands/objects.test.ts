@@ -110,7 +110,20 @@ ${damaged.toString('base64')}
     },
   );
 
+  it.each(encrypted)('put refuses it with a line break, by the key or the current value: $name', async (value) => {
+    const key = '/registry/secrets/default/db';
+    const bytes = Buffer.from(value.stored, 'base64');
+    const stdin = Buffer.concat([bytes, utf8('\n')]);
+    const put = ['put', key, '--encryption-config', config];
+    expect((await runCli(put, fakeClient({ kv: { put: {} } }), { stdin: bytes })).code).toBe(0);
+    expect((await runCli(put, undefined, { stdin })).err).toContain('a line break was added');
+    expect((await runCli(['put', key], answering(kv(key, bytes)), { stdin })).code).toBe(3);
+  });
+
   it.each([
+    [['--namespace='], 128, '--namespace must be the name of one Kubernetes namespace'],
+    [['--kind='], 128, '--kind must not be empty'],
+    [['--kind=po', '--manifest', '--limit=1'], 128, '--limit would make the manifests incomplete'],
     [['--decode', '--raw'], 128, '--decode, --manifest and --raw exclude each other'],
     [['--manifest', '-w', 'table'], 4, 'table not supported as output format'],
     [['--raw', '-w', 'json'], 128, '--raw is only for `--write-out=simple`'],
@@ -205,6 +218,40 @@ describe('put of an object from stdin', () => {
     const { code, err } = await runCli(['put', 'x'], undefined, { stdin: Buffer.from(damaged, 'latin1') });
     expect(code).toBe(3);
     expect(err).toContain('this object would be unreadable for Kubernetes: a line break was added on the way');
+  });
+
+  const key = '/registry/configmaps/default/x';
+  const outputs = [
+    '-wsimple',
+    '-wjson',
+    '-wyaml',
+    '-wfields',
+    '-wtable',
+    '-wprotobuf',
+    '--hex',
+    '--decode',
+    '--manifest',
+  ];
+
+  it.each(outputs)('is refused as the output of get %s', async (flag) => {
+    for (const object of [value, scale]) {
+      const { io } = await runCli(['get', key, flag], answering(kv(key, object)));
+      expect(await runCli(['put', key], undefined, { stdin: io.outBytes() })).toMatchObject({ code: 3 });
+    }
+  });
+
+  it.each([
+    [3, text.slice(0, -1)],
+    [3, text.replaceAll('\0', '')],
+    [3, 'k8s:enc:kms:v2:p:\n\x01a\n'],
+    [3, `k8s:enc:aescbc:v1:k:${'a'.repeat(32)}\n`],
+    [0, `k8s:enc:aescbc:v1:k:${'a'.repeat(31)}\n`],
+    [0, 'k8s:enc:kms:v2:p:\n\x01\n'],
+    [0, '{"apiVersion":"v1","kind":"ConfigMap"}\n'],
+    [0, '/any/text\n'],
+  ])("exits with %i under an object's key: %#", async (code, input) => {
+    const client = fakeClient({ kv: { put: {}, range: {} } });
+    expect(await runCli(['put', key], client, { stdin: Buffer.from(input, 'latin1') })).toMatchObject({ code });
   });
 
   it('is sent as it came if it is sound, or damaged otherwise', async () => {

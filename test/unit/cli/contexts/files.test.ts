@@ -59,9 +59,9 @@ describe('the file of a context', () => {
     ['{"cacert":["a"]}', '"cacert" is not a text in quotes'],
     ['{"protected":"yes"}', '"protected" is neither true nor false'],
     ['{"insecure-skip-tls-verify":1}', '"insecure-skip-tls-verify" is neither true nor false'],
-    ['{"version":2}', 'its version is 2, and this etcdctl knows version 1'],
+    ['{"version":3}', 'its version is 3, and this etcdctl knows version 1 and 2'],
     ['{\n"cacert":"a",\n}', 'invalid JSON in line 3: a name is missing'],
-    ['{"version":"2"}', 'its version is "2", and this etcdctl knows version 1'],
+    ['{"version":"3"}', 'its version is "3", and this etcdctl knows version 1 and 2'],
   ])('is refused with %j, and nothing is asked of another cluster', async (content, cause) => {
     const path = home.write('prod', content);
     home.use('prod');

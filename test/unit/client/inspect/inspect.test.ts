@@ -61,18 +61,18 @@ describe('the certificate that a server presents', () => {
     const served = await issueFor(days);
     const mutual = { requestCert: true, rejectUnauthorized: true, ca: authority.cert };
     const port = await listen(createHttpsServer({ ...served, ...mutual }));
-    const read = await readServedCertificate(`https://127.0.0.1:${port}`, undefined, 10_000);
+    const read = await readServedCertificate(`https://127.0.0.1:${port}`, {}, 10_000);
     expect(read?.host).toBe('127.0.0.1');
     expect(new Date(read?.certificate.validTo ?? 0).getTime()).toBeCloseTo(Date.now() + days * dayMs, -5);
   });
 
   it('does not exist in plaintext', async () => {
-    expect(await readServedCertificate('http://127.0.0.1:1', undefined, 10)).toBeUndefined();
+    expect(await readServedCertificate('http://127.0.0.1:1', {}, 10)).toBeUndefined();
   });
 
   it('is not waited for without end', async () => {
     const port = await listen((await import('node:net')).createServer());
-    await expect(readServedCertificate(`https://127.0.0.1:${port}`, undefined, 20)).rejects.toThrow('no answer');
+    await expect(readServedCertificate(`https://127.0.0.1:${port}`, {}, 20)).rejects.toThrow('no answer');
   });
 });
 
@@ -91,12 +91,14 @@ describe('metrics', () => {
   it('are read with the certificates of the client', async () => {
     const mutual = { requestCert: true, rejectUnauthorized: true, ca: authority.cert };
     const port = await listen(createHttpsServer({ ...pair, ...mutual }, (_, answer) => answer.end('up 1\n')));
-    expect(await readMetrics(`https://127.0.0.1:${port}`, files, 10_000)).toMatchObject([{ name: 'up', value: 1 }]);
+    expect(await readMetrics(`https://127.0.0.1:${port}`, { tls: files }, 10_000)).toMatchObject([
+      { name: 'up', value: 1 },
+    ]);
   });
 
   it('may be served elsewhere', async () => {
     const port = await listen(createHttpServer((_, answer) => answer.writeHead(404).end()));
-    await expect(readMetrics(`http://127.0.0.1:${port}`, undefined, 10_000)).rejects.toThrow('status 404');
+    await expect(readMetrics(`http://127.0.0.1:${port}`, {}, 10_000)).rejects.toThrow('status 404');
   });
 
   it('are parsed with labels, comments and odd numbers', () => {

@@ -1,0 +1,92 @@
+import { existsSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { acceptsConnections } from '../../../client/inspect/index.ts';
+import type { Context } from '../../context.ts';
+import { besideFlags, type Connection, fileFlags, isInCluster } from '../../contexts/connection.ts';
+import { includesEndpoint } from '../../contexts/hosts.ts';
+import type { KubectlExec } from '../../contexts/kubectl-exec.ts';
+import { CliError } from '../../errors.ts';
+import type { Io } from '../../io.ts';
+import { readCertificates } from '../../kubectl/certificates.ts';
+import { Kubectl } from '../../kubectl/kubectl.ts';
+import { locate } from '../../kubectl/route.ts';
+import { targetOf } from '../../kubectl/target.ts';
+
+/** Adds kubectl's current settings, so that the context never means another cluster. */
+export async function pinned(io: Io, connection: Connection): Promise<Connection> {
+  const target = targetOf(connection);
+  const kubectl = new Kubectl(io, target);
+  const config = async (...args: string[]): Promise<string> =>
+    (await kubectl.output('config', ...args)).toString().trim();
+  const kubeContext = target.context || (await config('current-context'));
+  // The name is not enough: kubeadm gives the contexts of all clusters the same one.
+  const usual = `${io.env['HOME']}/.kube/config`;
+  const paths = (target.kubeconfig || io.env['KUBECONFIG'] || (existsSync(usual) ? usual : '')).split(delimiter);
+  const kubeconfig = paths
+    .filter((path) => path !== '')
+    .map((path) => resolve(path.replace(/^~(?=\/)/, io.env['HOME'] ?? '~')))
+    .join(delimiter);
+  const fixed = { ...connection, kubeContext, ...(kubeconfig !== '' && { kubeconfig }) };
+  if (target.namespace !== '' || target.pod === undefined) return fixed;
+  const namespace = await config('view', '--minify', '-o', 'jsonpath={..namespace}');
+  return { ...fixed, kubePod: `${namespace || 'default'}/${target.pod}` };
+}
+
+/** Returns why the pod or the certificates of a connection cannot be read, if so. */
+export async function routeProblem(io: Io, connection: Connection, name: string): Promise<CliError | undefined> {
+  try {
+    const { kubectl, pods } = await locate(io, connection);
+    await readCertificates(kubectl, Promise.resolve((await pods).named), connection, name);
+    return undefined;
+  } catch (error) {
+    if (error instanceof CliError) return error;
+    throw error;
+  }
+}
+
+/**
+ * Returns the connection through the pod of a `kubectl exec` alias, or the reason to connect directly.
+ * @param typed the flags of `context add`, which win over the alias
+ */
+export async function throughPod(
+  context: Context,
+  alias: Connection,
+  exec: KubectlExec,
+  typed: Connection,
+): Promise<Connection | string> {
+  const { io } = context;
+  const isAsked = typed.kubePod !== undefined;
+  const unresolved = exec.unresolved.filter((field) => field !== 'container');
+  if (unresolved.length > 0 && !isAsked) return `its ${unresolved.join(', ')} cannot be stored; use --kube-pod`;
+  const kept = besideFlags(alias, (flag) => typed[flag] !== undefined);
+  const given: Connection = {
+    ...kept,
+    kubePod: [exec.namespace, exec.pod].filter(Boolean).join('/'),
+    ...(exec.context && { kubeContext: exec.context }),
+    ...(exec.kubeconfig && { kubeconfig: exec.kubeconfig }),
+    ...typed,
+  };
+  const inPod = Object.fromEntries(fileFlags.flatMap((flag) => (kept[flag] ? [[flag, `pod:${kept[flag]}`]] : [])));
+  if (isAsked) return { ...given, ...inPod };
+  const local = await pinned(io, given).catch((error: Error) => error.message);
+  if (typeof local === 'string') return local;
+  const remote = { ...local, ...inPod };
+  const files = fileFlags.flatMap((flag) => local[flag] ?? []);
+  if (Object.keys(alias).length === 0 || files.some((path) => isInCluster(path) || !existsSync(path))) return remote;
+  // The files are here, so this may be a node, where a direct connection works even without a quorum.
+  if (await isReachable(context, local, files.length > 0))
+    return 'this machine reaches etcd; --kube-pod overrides that';
+  if ((await routeProblem(io, remote, '')) === undefined) return remote;
+  return (await routeProblem(io, local, ''))?.message ?? local;
+}
+
+async function isReachable(
+  { settings }: Context,
+  { endpoints = ['127.0.0.1:2379'] }: Connection,
+  hasCertificates: boolean,
+): Promise<boolean> {
+  // Without certificates, nothing tells the pod's localhost from an unrelated etcd on this machine.
+  const distinct = endpoints.filter((url) => hasCertificates || !includesEndpoint(['127.0.0.1'], url));
+  const results = await Promise.all(distinct.map((url) => acceptsConnections(url, settings.client.dialTimeoutMs)));
+  return results.includes(true);
+}

@@ -1,0 +1,65 @@
+import { CliError } from '../errors.ts';
+import { ExitCode } from '../exit-codes.ts';
+
+const onNode = 'run etcdctl on a control plane node (etcdctl context add NAME finds the certificates there)';
+
+/** The first pattern that matches kubectl's message gives the reason. */
+const reasons = [
+  ['no-kubectl', /^cannot be started/, 'install kubectl and put it on PATH'],
+  [
+    'login',
+    /Unauthorized|must be logged in|provide credentials|getting credentials/,
+    'the login to Kubernetes is invalid or has expired: log in again',
+  ],
+  [
+    'forbidden',
+    /forbidden/i,
+    'required rights: get and list pods, create pods/portforward; for certificates, create pods/exec or get the Secret',
+  ],
+  ['no-program', /executable file.* not found/, 'the image lacks this program'],
+  ['not-found', /\(NotFound\)|pods "[^"]*" not found/, 'check the name, the namespace and --kube-context'],
+  [
+    'config',
+    /context.*(does not exist|not found|not set)|loading config|^error: stat /,
+    'check --kube-context and --kubeconfig',
+  ],
+  [
+    'pod',
+    /error forwarding|lost connection to pod|pod is not running/,
+    'the pod is stopped or restarting, or etcd does not listen on this port of its localhost',
+  ],
+  ['node', /error dialing backend/, "the API server cannot reach the pod's node; try another pod"],
+  [
+    'api-server',
+    /timed out|timeout|etcdserver:|deadline exceeded|connection to the server|connect to the server|ServiceUnavailable/i,
+    `the API server is unreachable, or its etcd has no quorum: ${onNode}`,
+  ],
+] as const;
+
+/** A failure of kubectl, explained from its stderr. */
+export class KubectlError extends CliError {
+  readonly reason: (typeof reasons)[number][0] | undefined;
+  readonly hint: string | undefined;
+
+  constructor(stderr: string) {
+    const message = essenceOf(stderr);
+    const [reason, , hint] = reasons.find(([, pattern]) => pattern.test(message)) ?? [];
+    super(ExitCode.BadConnection, `kubectl: ${message}`, { details: hint === undefined ? [] : [`hint: ${hint}`] });
+    this.reason = reason;
+    this.hint = hint;
+  }
+}
+
+/** kubectl's log lines repeat its final message. */
+export const withoutLogLines = (stderr: string): string[] =>
+  stderr.split(/\r?\n/).filter((line) => line.trim() !== '' && !/^[IWE]\d{4} /.test(line));
+
+function essenceOf(stderr: string): string {
+  // Only the log says why a forward was lost.
+  const [, port, cause] = /error forwarding port (\d+).*: ([^:"\n]+)/.exec(stderr) ?? [];
+  if (cause !== undefined) return `lost connection to pod: port ${port}: ${cause.trim()}`;
+  return withoutLogLines(stderr).slice(-3).join('; ') || 'ended without a message';
+}
+
+export const routeError = (message: string, ...details: readonly string[]): CliError =>
+  new CliError(ExitCode.BadConnection, message, { details });

@@ -1,0 +1,146 @@
+import { spawn } from 'node:child_process';
+import { delimiter } from 'node:path';
+import { printable } from '../../base/index.ts';
+import type { Io } from '../io.ts';
+import { shellWord } from '../shell-text.ts';
+import { endWithProcess } from './children.ts';
+import { KubectlError, withoutLogLines } from './errors.ts';
+import type { KubeTarget } from './target.ts';
+
+/** After this time without a result, kubectl waits either for a login or for the API server. */
+const SLOW_MS = 3000;
+const LOGIN_TIMEOUT_MS = 120_000;
+const RESPONSE_TIMEOUT_MS = 15_000;
+const MAX_STDERR_LENGTH = 16_384;
+
+interface Running {
+  /** Resolves when kubectl has ended; to undefined if it succeeded. */
+  readonly ended: Promise<KubectlError | undefined>;
+  stderr(): string;
+  stop(reason: string): void;
+}
+
+export interface Forward {
+  readonly localPort: number;
+  readonly ended: Promise<KubectlError>;
+}
+
+/** Runs kubectl for one cluster and namespace, without a shell. */
+export class Kubectl {
+  readonly #io: Io;
+  readonly #flags: readonly string[];
+  readonly #variables: { readonly KUBECONFIG?: string };
+  readonly #shown = new Set<string>();
+  #login: Promise<void> | undefined;
+
+  constructor(io: Io, { namespace, context, kubeconfig }: KubeTarget) {
+    this.#io = io;
+    // Only the variable takes a list of files.
+    const isList = kubeconfig.includes(delimiter);
+    this.#variables = isList ? { KUBECONFIG: kubeconfig } : {};
+    this.#flags = Object.entries({ kubeconfig: isList ? '' : kubeconfig, context, namespace })
+      .filter(([, value]) => value !== '')
+      .map(([flag, value]) => `--${flag}=${value}`);
+  }
+
+  /** A command line for the user to run. */
+  commandLine(...args: readonly string[]): string {
+    const variables = Object.entries(this.#variables).map(([name, value]) => `${name}=${shellWord(value)}`);
+    return [...variables, 'kubectl', ...[...this.#flags, ...args].map(shellWord)].join(' ');
+  }
+
+  /** Returns stdout. @throws {KubectlError} */
+  async output(...args: readonly string[]): Promise<Buffer> {
+    const chunks: Buffer[] = [];
+    const running = this.#start(args, (chunk) => chunks.push(chunk));
+    const error = await this.#withTimeout(running, running.ended);
+    if (error !== undefined) throw error;
+    return Buffer.concat(chunks);
+  }
+
+  /** Resolves once a local port is forwarded to a pod. @throws {KubectlError} */
+  async forward(pod: string, port: number): Promise<Forward> {
+    let onListening: (port: number) => void;
+    const listening = new Promise<number>((resolve) => {
+      onListening = resolve;
+    });
+    let head: string | undefined = '';
+    const running = this.#start(['port-forward', '--address=127.0.0.1', `pod/${pod}`, `:${port}`], (chunk) => {
+      if (head === undefined) return;
+      head += chunk.toString();
+      const [, localPort] = /127\.0\.0\.1:(\d+) ->/.exec(head) ?? [];
+      if (localPort === undefined) return;
+      head = undefined;
+      onListening(Number(localPort));
+    });
+    const ended = running.ended.then((error) => error ?? new KubectlError(running.stderr()));
+    const localPort = await this.#withTimeout(running, Promise.race([listening, ended]));
+    if (localPort instanceof KubectlError) throw localPort;
+    return { localPort, ended };
+  }
+
+  #start(args: readonly string[], onOutput: (chunk: Buffer) => void): Running {
+    // Our variables may hold etcd's password.
+    const inherited = Object.entries(this.#io.env).filter(([name]) => !name.startsWith('ETCDCTL_'));
+    const child = spawn('kubectl', [...this.#flags, ...args], {
+      env: { ...Object.fromEntries(inherited), ...this.#variables },
+      // A login plugin may ask on the terminal. Piped input belongs to the command.
+      stdio: [this.#io.stdin.isTty ? 'inherit' : 'ignore', 'pipe', 'pipe'],
+    });
+    endWithProcess(child);
+    let stderr = '';
+    child.stdout?.on('data', onOutput);
+    child.stderr?.on('data', (chunk: Buffer) => {
+      stderr = (stderr + chunk.toString()).slice(-MAX_STDERR_LENGTH);
+    });
+    let end: (error: KubectlError | undefined) => void;
+    const ended = new Promise<KubectlError | undefined>((resolve) => {
+      end = resolve;
+    });
+    child.on('error', ({ code }: NodeJS.ErrnoException) =>
+      end(new KubectlError(`cannot be started: ${code === 'ENOENT' ? 'not found' : code}`)),
+    );
+    child.on('close', (code) => end(code === 0 ? undefined : new KubectlError(stderr)));
+    const stop = (reason: string): void => {
+      end(new KubectlError(reason));
+      child.kill();
+    };
+    return { ended, stderr: () => stderr, stop };
+  }
+
+  /** Stops kubectl if it has no result in time. The time for logging in does not count. */
+  async #withTimeout<T>(running: Running, result: Promise<T>): Promise<T> {
+    let isWaiting = true;
+    const prompts = setInterval(() => this.#showPrompts(running), SLOW_MS / 2);
+    const afterLogin = async (): Promise<void> => {
+      await (this.#login ??= this.#awaitLogin());
+      if (isWaiting)
+        timer = setTimeout(() => running.stop('timed out waiting for the API server'), RESPONSE_TIMEOUT_MS);
+    };
+    let timer = setTimeout(() => void afterLogin(), SLOW_MS);
+    try {
+      return await result;
+    } finally {
+      isWaiting = false;
+      clearTimeout(timer);
+      clearInterval(prompts);
+    }
+  }
+
+  /** `kubectl version` requires the login, but not etcd. */
+  async #awaitLogin(): Promise<void> {
+    const probe = this.#start(['version'], () => undefined);
+    const timer = setTimeout(() => probe.stop('timed out'), LOGIN_TIMEOUT_MS);
+    await probe.ended;
+    clearTimeout(timer);
+    this.#login = undefined;
+  }
+
+  /** A login plugin prints its URL or code on stderr. */
+  #showPrompts(running: Running): void {
+    for (const line of withoutLogLines(running.stderr())) {
+      if (!this.#shown.has(line)) this.#io.stderr.write(`kubectl: ${printable(line)}\n`);
+      this.#shown.add(line);
+    }
+  }
+}

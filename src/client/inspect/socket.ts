@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { MAX_TIMER_MS } from '../../base/index.ts';
+import { connectTls, OwnFailureCode, type TlsOptions } from '../../grpc/index.ts';
+import { openTunnel } from '../../grpc/tunnel.ts';
+import type { Reach } from '../config.ts';
+import { type Endpoint, readEndpoints } from '../endpoints.ts';
+import { chooseProxy } from '../node-maker.ts';
+import { within } from '../pause.ts';
+import { readTls } from '../tls.ts';
+
+/** Connects by the same route as gRPC, and closes the socket after `use`, or when the time is up. */
+export async function withSocket<T>(
+  endpoint: Endpoint,
+  reach: Reach,
+  timeoutMs: number,
+  use: (socket: Socket) => Promise<T>,
+): Promise<T> {
+  const { address } = endpoint;
+  await reach.tunnel?.prepare([address]);
+  const proxy = (await chooseProxy([endpoint], reach))?.(endpoint);
+  const signal = AbortSignal.timeout(Math.min(Math.ceil(timeoutMs), MAX_TIMER_MS));
+  let socket: Socket | undefined;
+  try {
+    socket = proxy === undefined ? connect(address) : await openTunnel(proxy, address, signal);
+    socket.on('error', () => undefined);
+    if (socket.connecting) await once(socket, 'connect', { signal });
+    return await within(use(socket), { signal });
+  } catch (error) {
+    if (signal.aborted) throw new Error('no answer in time', { cause: error });
+    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
+    throw new Error(reach.tunnel.explain(address).cause, { cause: error });
+  } finally {
+    socket?.destroy();
+  }
+}
+
+/** The TLS settings with which gRPC connects to the endpoint. */
+export async function tlsOptionsOf({ serverName }: Endpoint, { tls, variables = {} }: Reach): Promise<TlsOptions> {
+  const systemAuthorities = { file: variables['SSL_CERT_FILE'], directories: variables['SSL_CERT_DIR'] };
+  return { serverName, systemAuthorities, ...(tls && (await readTls(tls)).options) };
+}
+
+export const handshake = (
+  socket: Socket,
+  { address }: Endpoint,
+  options: TlsOptions,
+  ALPNProtocols: string[],
+): Promise<TLSSocket> =>
+  new Promise((resolve, reject) => {
+    const secure = connectTls({ socket, ALPNProtocols }, address, options);
+    const closed = Object.assign(new Error('closed during the TLS handshake'), { code: OwnFailureCode.Closed });
+    secure.on('error', reject).on('close', () => reject(closed));
+    secure.on('secureConnect', () => {
+      // connectTls has destroyed the socket if the server is not trusted.
+      if (!secure.destroyed) resolve(secure);
+    });
+  });
+
+/** Whether this machine can open a direct connection to an endpoint. */
+export async function acceptsConnections(url: string, timeoutMs: number): Promise<boolean> {
+  const [endpoint] = readEndpoints([url], false);
+  if (endpoint === undefined || 'problem' in endpoint) return false;
+  return withSocket(endpoint, {}, timeoutMs, () => Promise.resolve(true)).catch(() => false);
+}

@@ -1,0 +1,65 @@
+/** Stands in for kubectl, with the messages of kubectl 1.34. It reads its cluster from HOME, and logs its calls there. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+
+export interface Script {
+  readonly pods: readonly { readonly metadata: { readonly name: string } }[];
+  /** The local port behind `pod:port`. */
+  readonly ports: Readonly<Record<string, number | undefined>>;
+  /** The program that the image of a pod has. */
+  readonly programs: Readonly<Record<string, string>>;
+  /** Output by JSONPath. */
+  readonly fields: Readonly<Record<string, string>>;
+  /** The message with which calls fail, by the start of their arguments. */
+  readonly failures?: Readonly<Record<string, string>>;
+  readonly loginMs?: number;
+}
+
+const home = process.env.HOME ?? '';
+const script: Script = JSON.parse(readFileSync(`${home}/script.json`, 'utf8'));
+const argv = process.argv.slice(2);
+const args = argv.slice(argv.findIndex((arg) => !arg.startsWith('-')));
+appendFileSync(`${home}/calls`, `${JSON.stringify({ pid: process.pid, argv, env: process.env })}\n`);
+
+function fail(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(1);
+}
+
+function forward(pod: string, port: string): void {
+  const refuse = (): never =>
+    fail(
+      `E0101 error forwarding port ${port} to pod ${pod}, uid : connect: connection refused\nerror: lost connection to pod`,
+    );
+  const server = createServer((socket) => {
+    const member = connect(script.ports[`${pod}:${port}`] ?? refuse(), '127.0.0.1');
+    member.on('error', ({ code }: NodeJS.ErrnoException) => (code === 'ECONNREFUSED' ? refuse() : socket.destroy()));
+    socket.on('error', () => member.destroy());
+    socket.pipe(member).pipe(socket);
+  }).listen(0, '127.0.0.1', () => {
+    const address = server.address();
+    if (typeof address === 'object') process.stdout.write(`Forwarding from 127.0.0.1:${address?.port} -> ${port}\n`);
+  });
+}
+
+function output([verb, what = '', name]: readonly string[]): string | Buffer {
+  if (verb === 'config') return what === 'current-context' ? 'admin@prod\n' : 'kube-system';
+  if (what === 'pods') return JSON.stringify({ items: script.pods });
+  if (what === 'pod') return JSON.stringify(script.pods.find(({ metadata }) => metadata.name === name));
+  if (verb !== 'exec') return script.fields[args.at(-1) ?? ''] ?? '';
+  const [program = '', ...rest] = args.slice(args.indexOf('--') + 1);
+  if (script.programs[what] !== program) fail(`error: exec: "${program}": executable file not found in $PATH`);
+  return spawnSync(
+    program,
+    rest.map((arg) => arg.replace(/^\/pki/, home)),
+  ).stdout;
+}
+
+for (const [start, message] of Object.entries(script.failures ?? {}))
+  if (args.join(' ').startsWith(start)) fail(message);
+if (script.loginMs !== undefined) process.stderr.write('Enter the code ABCD in your browser\n');
+setTimeout(() => {
+  if (args[0] === 'port-forward') forward(args[2]?.slice('pod/'.length) ?? '', args[3]?.slice(1) ?? '');
+  else process.stdout.write(output(args));
+}, script.loginMs ?? 0);

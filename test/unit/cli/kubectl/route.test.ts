@@ -1,0 +1,76 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { JsonObject } from '../../../../src/base/index.ts';
+import { KubectlError } from '../../../../src/cli/kubectl/errors.ts';
+import { Forwards } from '../../../../src/cli/kubectl/forwards.ts';
+import { withOwnUrls } from '../../../../src/cli/kubectl/member-urls.ts';
+import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../src/cli/kubectl/pod.ts';
+import { runCli } from '../../../support/cli.ts';
+
+const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
+  const env = [
+    { name: 'NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+    { name: 'ETCD_ADVERTISE_CLIENT_URLS', value: 'http://service.test:2379,http://own-$(NAME).test:2379' },
+  ];
+  return readPod({
+    metadata: { name },
+    spec: { containers: [{ name: 'sidecar' }, { name: 'etcd', env }], ...spec },
+    status: { podIP },
+  });
+};
+
+describe('members and pods', () => {
+  const named = pod('a', '127.0.2.1', { nodeName: 'node-a' });
+  const pods = { named, all: [pod('b', '127.0.2.2', { nodeName: 'node-b', hostNetwork: true }), named] };
+
+  it.each([
+    ['localhost', 'a'],
+    ['::1', 'a'],
+    ['own-b.test', 'b'],
+    ['127.0.2.2', 'b'],
+    ['b.peers.test', 'b'],
+    ['node-b', 'b'],
+  ])('%s is the pod %s', (host, name) => {
+    expect(podOfHost(pods, host).name).toBe(name);
+  });
+
+  it('refuses a host that names no pod or several', () => {
+    expect(() => podOfHost(pods, 'node-a')).toThrow('0 pods have the address node-a');
+    expect(() => podOfHost(pods, 'service.test')).toThrow('2 pods');
+  });
+
+  it("uses the pod's own URL by default", () => {
+    expect(defaultEndpoint(pods)).toBe('http://own-a.test:2379');
+  });
+
+  it('replaces client URLs that members share', () => {
+    const members = [['http://s:2379', 'http://a:2379'], ['http://s:2379'], []].map((clientURLs, n) => ({
+      ID: BigInt(n),
+      name: '',
+      isLearner: false,
+      clientURLs,
+      peerURLs: [`https://peer${n}:2380`],
+    }));
+    expect(withOwnUrls(members).map(({ clientURLs }) => clientURLs)).toEqual([
+      ['http://a:2379'],
+      ['http://peer1:2379'],
+      [],
+    ]);
+  });
+});
+
+it('restarts a failing forward with a growing delay', async () => {
+  let nowMs = 0;
+  const forward = vi.fn(() => Promise.reject(new KubectlError(String(nowMs))));
+  const forwards = new Forwards({ forward }, { nowMs: () => nowMs });
+  const starts = new Set<string>();
+  for (; nowMs < 12_000; nowMs += 50)
+    await forwards.localPort('a', 1).catch((error: Error) => starts.add(error.message));
+  expect([...starts]).toEqual([0, 250, 750, 1750, 3750, 7750, 11_750].map((ms) => `kubectl: ${ms}`));
+});
+
+it.each(['--kube-pod=', '--kube-pod=-x', '--kube-pod=a/b/c', '--kube-pod=a;b', '--kube-context=prod'])(
+  'does not connect with %s',
+  async (flag) => {
+    expect(await runCli([flag, 'get', 'a'], undefined)).toMatchObject({ code: 128, configs: [] });
+  },
+);

@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import type { JsonObject } from '../../../src/base/index.ts';
+import { manifestOf, namespaceOmissions, whyNotRestorable } from '../../../src/kubernetes/index.ts';
+
+const object = (apiVersion: string, kind: string, rest: JsonObject = {}): JsonObject => ({ apiVersion, kind, ...rest });
+const specOf = (stored: JsonObject): unknown => manifestOf(stored, {}).object?.['spec'];
+const ownedBy = (apiVersion: string, kind: string): JsonObject => ({
+  metadata: { ownerReferences: [{ apiVersion, kind, controller: true }] },
+});
+const complete = { status: { conditions: [{ type: 'Complete', status: 'True' }] } };
+
+describe('manifestOf', () => {
+  it.each(['Delete', 'Recycle', 'Retain'])('retains a volume with the policy %s, reserved for its claim', (policy) => {
+    const spec = { persistentVolumeReclaimPolicy: policy, claimRef: { name: 'c', uid: '1', resourceVersion: '2' } };
+    expect(specOf(object('v1', 'PersistentVolume', { spec }))).toEqual({
+      persistentVolumeReclaimPolicy: 'Retain',
+      claimRef: { name: 'c' },
+    });
+  });
+
+  it('retains a volume snapshot and takes no new one', () => {
+    const spec = {
+      deletionPolicy: 'Delete',
+      source: { volumeHandle: 'v' },
+      volumeSnapshotRef: { name: 's', uid: '1' },
+    };
+    const content = object('snapshot.storage.k8s.io/v1', 'VolumeSnapshotContent', {
+      spec,
+      status: { snapshotHandle: 'h' },
+    });
+    expect(specOf(content)).toEqual({
+      deletionPolicy: 'Retain',
+      source: { snapshotHandle: 'h' },
+      volumeSnapshotRef: { name: 's' },
+    });
+  });
+
+  it('suspends a finished Job, and keeps only a manual selector', () => {
+    expect(specOf(object('batch/v1', 'Job', { spec: { selector: {} }, ...complete }))).toEqual({ suspend: true });
+    const spec = { selector: {}, manualSelector: true };
+    expect(specOf(object('batch/v1', 'Job', { spec }))).toEqual(spec);
+  });
+
+  it('removes allocated addresses and ports, but not from a custom resource of the same name', () => {
+    const spec = { clusterIP: '127.96.0.9', ports: [{ nodePort: 1 }, { nodePort: 2 }] };
+    const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': '{"spec":{"ports":[{"nodePort":2}]}}' };
+    expect(specOf(object('v1', 'Service', { metadata: { annotations }, spec }))).toEqual({
+      ports: [{}, { nodePort: 2 }],
+    });
+    expect(specOf(object('example.test/v1', 'Service', { spec }))).toEqual(spec);
+  });
+
+  it('removes owners and the finalizers of a deletion', () => {
+    const metadata = { ownerReferences: [{ kind: 'A', name: 'a' }], finalizers: ['orphan', 'own'] };
+    expect(manifestOf(object('v1', 'Secret', { metadata }), {})).toEqual({
+      object: object('v1', 'Secret', { metadata: { finalizers: ['own'] } }),
+      warnings: ['the reference to its owner A/a is removed'],
+    });
+  });
+
+  it.each(['storage.k8s.io/v1', 'storage.k8s.io/v1beta1'])('uses the version that clients used: %s', (apiVersion) => {
+    const stored = object('storage.k8s.io/v1beta1', 'VolumeAttributesClass', {
+      metadata: { managedFields: [{ apiVersion }] },
+    });
+    expect(manifestOf(stored, {}).object).toMatchObject({ apiVersion });
+  });
+
+  it('refuses a definition whose resources would lose fields', () => {
+    const stored = object('apiextensions.k8s.io/v1beta1', 'CustomResourceDefinition', {
+      spec: { preserveUnknownFields: true },
+    });
+    expect(manifestOf(stored, {}).problem).toContain('lose fields');
+  });
+});
+
+it.each([
+  [true, object('batch/v1', 'Job', complete)],
+  [true, object('batch/v1', 'Job', ownedBy('batch/v1', 'CronJob'))],
+  [true, object('v1', 'PersistentVolumeClaim', ownedBy('v1', 'Pod'))],
+  [true, object('v1', 'ServiceAccount', { metadata: { name: 'default' } })],
+  [false, object('v1', 'ServiceAccount', { metadata: { name: 'default' }, imagePullSecrets: [] })],
+  [false, object('v1', 'PersistentVolumeClaim', ownedBy('apps/v1', 'StatefulSet'))],
+  [false, object('v1', 'Secret', ownedBy('example.test/v1', 'Database'))],
+])('left out of a namespace: %s for %j', (isOmitted, stored) => {
+  expect(namespaceOmissions([])(stored) !== undefined).toBe(isOmitted);
+});
+
+it('never restores mirror pods and attached volumes', () => {
+  expect(
+    whyNotRestorable(object('v1', 'Pod', { metadata: { annotations: { 'kubernetes.io/config.mirror': '' } } })),
+  ).toContain('kubelet');
+  expect(whyNotRestorable(object('storage.k8s.io/v1', 'VolumeAttachment', { status: { attached: true } }))).toContain(
+    'former node',
+  );
+});

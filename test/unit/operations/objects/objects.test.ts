@@ -1,0 +1,219 @@
+import { describe, expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
+import { StatusCode } from '../../../../src/grpc/index.ts';
+import {
+  buildManifests,
+  clusterStore,
+  type Manifests,
+  type ObjectStore,
+  type Selection,
+  selectObjects,
+} from '../../../../src/operations/objects/index.ts';
+import { keyOf } from '../../../../src/operations/objects/store.ts';
+import type { KeyValue } from '../../../../src/wire/index.ts';
+
+type Values = Record<string, unknown>;
+const text = (bytes: Uint8Array = Buffer.of()): string => Buffer.from(bytes).toString();
+const pairs = (values: Values): KeyValue[] =>
+  Object.entries(values)
+    .map(([key, value]) => ({
+      key: Buffer.from(key.startsWith('/') ? key : `/registry/${key}`),
+      value: Buffer.from(typeof value === 'string' ? value : JSON.stringify(value)),
+      create_revision: 1n,
+      mod_revision: 1n,
+      version: 1n,
+      lease: 0n,
+    }))
+    .sort((a, b) => a.key.compare(b.key));
+
+const storeOf = (values: Values, requests: string[] = []): ObjectStore =>
+  clusterStore(({ key, range_end, revision, keys_only }) => {
+    requests.push(`${keys_only ? 'keys' : 'values'} ${text(key)} @${revision}`);
+    const kvs = pairs(values).filter(
+      (kv) => keyOf(kv) === text(key) || (keyOf(kv) > text(key) && keyOf(kv) < text(range_end)),
+    );
+    const header = { cluster_id: 1n, member_id: 1n, revision: 9n, raft_term: 1n };
+    return Promise.resolve({ header, kvs, more: false, count: BigInt(kvs.length) });
+  }, 0n);
+
+const object = (kind: string, name: string, rest = {}): object => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name },
+  ...rest,
+});
+const definitionKey = 'apiextensions.k8s.io/customresourcedefinitions/mice.example.test';
+const definition = (spec = {}): Values => ({
+  [definitionKey]: object('CustomResourceDefinition', 'mice.example.test', {
+    spec: { names: { kind: 'Mouse', shortNames: ['mo'] }, versions: [{ name: 'v2', served: true }], ...spec },
+  }),
+});
+const mouse = { 'example.test/mice/shop/m': object('Mouse', 'm', { apiVersion: 'example.test/v1' }) };
+
+describe('selectObjects', () => {
+  const values = {
+    ...definition(),
+    ...mouse,
+    health: '',
+    'namespaces/shop': '',
+    'minions/shop': '',
+    'pods/shop/a': '',
+    'pods/shop/b': '',
+    'pods/shop2/a': '',
+  };
+  async function select(selection: Partial<Selection>, keysOnly = true, stored: Values = values): Promise<unknown> {
+    const requests: string[] = [];
+    const whole = { range: undefined, namespace: undefined, kinds: [], ...selection };
+    const { kvs, unknownKinds } = await selectObjects(storeOf(stored, requests), whole, {
+      keysOnly,
+      encryption: undefined,
+    });
+    return { keys: kvs.map((kv) => keyOf(kv).replace('/registry/', '')), unknownKinds, requests };
+  }
+
+  it('reads only the values of the namespace, at one revision', async () => {
+    const starts = ['example.test/mice/shop/m', 'namespaces/shop', 'pods/shop/a'];
+    expect(await select({ namespace: 'shop' }, false)).toEqual({
+      keys: [...starts, 'pods/shop/b'],
+      unknownKinds: [],
+      requests: ['keys /registry/ @0', ...starts.slice(0, 2).map((key) => `values /registry/${key} @9`)],
+    });
+  });
+
+  it.each(['Node', 'nodes', 'no'])('finds %s in one scan', async (kind) => {
+    expect(await select({ kinds: [kind] })).toEqual({
+      keys: ['minions/shop'],
+      unknownKinds: [],
+      requests: ['keys /registry/ @0'],
+    });
+  });
+
+  it.each(['Mouse', 'mo', 'mice', 'mice.example.test'])('finds custom resources by the name %s', async (kind) => {
+    expect(await select({ kinds: [kind, 'no', 'pods.other.test'] })).toMatchObject({
+      keys: ['example.test/mice/shop/m', 'minions/shop'],
+      unknownKinds: ['pods.other.test'],
+    });
+  });
+
+  it("keeps to a range, and finds OpenShift's prefixes without one", async () => {
+    const range = { key: Buffer.from('/registry/n'), range_end: Buffer.from('/registry/o') };
+    expect(await select({ namespace: 'shop', range })).toMatchObject({ keys: ['namespaces/shop'] });
+    const stored = { '/kubernetes.io/pods/shop/a': '', '/openshift.io/routes/shop/a': '' };
+    expect(await select({ namespace: 'shop' }, true, stored)).toMatchObject({ keys: Object.keys(stored) });
+  });
+});
+
+const build = (values: Values, others: Values = {}, isWholeNamespace = false, now?: Values): Promise<Manifests> =>
+  buildManifests(
+    { store: storeOf({ ...values, ...others }), current: now && storeOf(now), encryption: undefined },
+    pairs(values),
+    { isWholeNamespace },
+  );
+const claimObject = object('PersistentVolumeClaim', 'c', {
+  metadata: { name: 'c', namespace: 'shop' },
+  spec: { volumeName: 'v' },
+});
+const claim = { 'persistentvolumeclaims/shop/c': claimObject };
+const volume = (name: string, phase = 'Bound'): Values => ({
+  'persistentvolumes/v': object('PersistentVolume', 'v', {
+    spec: { claimRef: { namespace: 'shop', name, uid: '1' } },
+    status: { phase },
+  }),
+});
+const restored = (reference = {}): object =>
+  object('PersistentVolume', 'v', { spec: { claimRef: { namespace: 'shop', name: 'c', ...reference } } });
+
+describe('buildManifests', () => {
+  it.each([undefined, {}, volume('c', 'Released')])('restores a namespace with its volumes: %#', async (now) => {
+    const unbound = object('PersistentVolumeClaim', 'd');
+    const values = {
+      ...claim,
+      'persistentvolumeclaims/shop/d': unbound,
+      'events/shop/e': object('Event', 'e'),
+      'namespaces/shop': object('Namespace', 'shop'),
+    };
+    expect(await build(values, volume('c'), true, now)).toEqual({
+      objects: [object('Namespace', 'shop'), restored({ uid: '', resourceVersion: '' }), claimObject, unbound],
+      omitted: [{ kind: 'Event', name: 'e', reason: 'about the old objects' }],
+      warnings: [],
+      rebindsVolumes: true,
+    });
+  });
+
+  it('keeps the binding of a volume that is in use, and refuses to take one from another claim', async () => {
+    expect(await build(claim, volume('c'), true, volume('c'))).toEqual({
+      objects: [restored(), claimObject],
+      omitted: [],
+      warnings: [],
+      rebindsVolumes: false,
+    });
+    await expect(build(claim, volume('c'), true, volume('new'))).rejects.toMatchObject({
+      reason: 'not-restorable',
+      message: '/registry/persistentvolumes/v: the volume is now bound to the claim shop/new',
+      details: ['select the other objects with --kind'],
+    });
+  });
+
+  it('includes a volume that has no claim yet', async () => {
+    expect((await build(claim, { 'persistentvolumes/v': object('PersistentVolume', 'v') }, true)).objects).toHaveLength(
+      2,
+    );
+  });
+
+  it.each([
+    ['c', false],
+    ['other', true],
+  ])('warns of a claim without its volume: %#', async (name, isWhole) => {
+    expect(await build(claim, volume(name), isWhole)).toMatchObject({
+      objects: [claimObject],
+      warnings: [expect.stringContaining('shop/c: the claim stays Pending until /registry/persistentvolumes/v exists')],
+    });
+  });
+
+  it('refuses a whole namespace that is partly deleted', async () => {
+    const values = {
+      'events/shop/e': object('Event', 'e'),
+      'namespaces/shop': object('Namespace', '', { metadata: { deletionTimestamp: 'x' } }),
+    };
+    await expect(build(values, {}, true)).rejects.toThrow('already being deleted');
+    expect(await build(values)).toMatchObject({
+      omitted: [],
+      warnings: ['/registry/namespaces/shop: it was being deleted'],
+    });
+  });
+
+  it.each([
+    ['text', 'the value is no Kubernetes object'],
+    ['k8s\0\n', 'the object is damaged: unexpected end'],
+    ['k8s\0\n\x07\n\x02v1\x12\x01X', 'only the metadata is shown'],
+    ['k8s:enc:aescbc:v1:k:', 'the value is encrypted (aescbc, key k)'],
+    [object('RangeAllocation', ''), 'cannot be restored: internal state of the API server'],
+  ])('refuses %j', async (value, problem) => {
+    await expect(build({ 'a/b': value })).rejects.toThrow(`/registry/a/b: ${problem}`);
+  });
+});
+
+describe('manifests of custom resources', () => {
+  it('have a served version', async () => {
+    expect(await build(mouse, definition())).toMatchObject({
+      objects: [{ apiVersion: 'example.test/v2' }],
+      warnings: [],
+    });
+    await expect(build(mouse, definition({ conversion: { strategy: 'Webhook' } }))).rejects.toThrow('only a webhook');
+    expect((await build({ ...mouse, ...definition() })).warnings).toEqual([
+      expect.stringContaining('repeat the command'),
+    ]);
+  });
+
+  it('keep their version if the definition is unreadable or forbidden', async () => {
+    const failing = (code: number): Promise<Manifests> => {
+      const store = clusterStore(() => Promise.reject(new ClientError('config', 'failed', { code })), 0n);
+      return buildManifests({ store, current: undefined, encryption: undefined }, pairs(mouse), {
+        isWholeNamespace: false,
+      });
+    };
+    expect((await build(mouse, { [definitionKey]: 'text' })).objects).toEqual(Object.values(mouse));
+    expect((await failing(StatusCode.PermissionDenied)).objects).toEqual(Object.values(mouse));
+    await expect(failing(StatusCode.Unavailable)).rejects.toThrow('failed');
+  });
+});
