@@ -34,8 +34,9 @@ export async function whyUnreadable(
     if (withoutLineBreaks(value).some((each) => decode({ key, value: each }).type !== 'damaged')) return addedLineBreak;
     return isObjectKey ? `it is damaged (${decoded.reason})` : undefined;
   }
-  if (!isObjectKey || decoded.type === 'kubernetes') return undefined;
+  if (!isObjectKey) return undefined;
   if (isGetOutput(value)) return 'it is the formatted output of get';
+  if (decoded.type === 'kubernetes') return undefined;
   if (/^k8s\r?\n.{1,6}[\w./]*v\d/s.test(value.toString('latin1', 0, HEAD_BYTES)))
     return 'a shell removed its zero bytes';
   return decoded.type !== 'json' && isKubernetes(value) ? 'it is not valid JSON' : undefined;
@@ -55,6 +56,7 @@ const formats: readonly RegExp[] = [
   /^(\/.*\r?\n)?(---\r?\n)?(apiVersion: |kind: \w+\r?\napiVersion: |encrypted:\r?\n {2}provider: )/,
   /^\{"header":\{.*"revision":/,
   /^(---\r?\n)?header:\r?\n {2}(cluster_id|revision): /,
+  /^\{"apiVersion":"v1","kind":"List",/,
   /^"ClusterID" : /,
   /^(\\x2f(\\x[\da-f]{2})+\r?\n|\\x6b\\x38\\x73)/,
   /^[-+\x80-\xff]+\r?\n[|\x80-\xff]+ +KEY /,

@@ -67,6 +67,8 @@ export async function openRoute(
     import('../../client/index.ts'),
     import('../../client/tls-file.ts'),
     named,
+    config.tls && import('../../client/tls.ts'),
+    config.tls && import('node:tls'),
   ]);
   for (const [source, content] of certificates) provideTlsFile(source, content);
   const endpoints = connection.endpoints === undefined ? [defaultEndpoint(pods)] : config.endpoints;

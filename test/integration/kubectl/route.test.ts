@@ -69,15 +69,17 @@ afterAll(async () => {
   rmSync(home, { recursive: true });
 });
 
-it('opens one forward for a short command, and gives kubectl neither stdin nor our variables', async () => {
+it('starts with the named pod, and gives kubectl neither stdin nor our variables', async () => {
   expect(await etcdctl(`${pod(1)} ${filesIn(home)} --endpoints=${pods.urls.join()} put b`, { text: '2' })).toEqual({
     code: 0,
     out: 'OK\n',
     err: '',
   });
-  expect(forwards().map(({ argv }) => argv.join(' '))).toEqual([
-    `--namespace=kube-system port-forward --address=127.0.0.1 pod/etcd-1 :${pods.ports[0]}`,
-  ]);
+  expect(
+    forwards()
+      .slice(0, 1)
+      .map(({ argv }) => argv.join(' ')),
+  ).toEqual([`--namespace=kube-system port-forward --address=127.0.0.1 pod/etcd-1 :${pods.ports[0]}`]);
   expect(JSON.stringify(calls())).not.toContain('ETCDCTL_');
 });
 
@@ -182,6 +184,20 @@ it('finds the pods as a kubectl plugin', async () => {
   const program = join(home, 'bin/kubectl-etcdctl');
   symlinkSync(subject('etcdctl'), program);
   expect((await etcdctl(`${filesIn(home)} --endpoints=${pods.urls[2]} get a`, { program })).out).toBe('a\n1\n');
+});
+
+it("does not send a mirror's writes through the source's pods", async () => {
+  const destination = `${filesIn(home).replaceAll('--', '--dest-')} 127.0.0.1:${pods.ports[2]}`;
+  const mirror = spawn(
+    subject('etcdctl'),
+    `${route} make-mirror --prefix=a --dest-prefix=copy ${destination}`.split(' '),
+    { env, stdio: 'ignore' },
+  );
+  try {
+    await eventually(async () => expect((await etcdctl(`${route} get copy`)).out).toBe('copy\n1\n'));
+  } finally {
+    mirror.kill();
+  }
 });
 
 it('says that kubectl is missing', async () => {

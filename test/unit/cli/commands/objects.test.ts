@@ -242,6 +242,7 @@ describe('put of an object from stdin', () => {
 
   it.each([
     [3, text.slice(0, -1)],
+    [3, '{"apiVersion":"v1","kind":"List","items":[]}'],
     [3, text.replaceAll('\0', '')],
     [3, 'k8s:enc:kms:v2:p:\n\x01a\n'],
     [3, `k8s:enc:aescbc:v1:k:${'a'.repeat(32)}\n`],

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo, Server } from 'node:net';
+import { type AddressInfo, connect, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -94,6 +94,21 @@ describe('metrics', () => {
     expect(await readMetrics(`https://127.0.0.1:${port}`, { tls: files }, 10_000)).toMatchObject([
       { name: 'up', value: 1 },
     ]);
+  });
+
+  it('are read through the proxy, as are certificates', async () => {
+    const port = await listen(createHttpsServer(pair, (_, answer) => answer.end('up 1\n')));
+    const proxy = createHttpServer().on('connect', (_, socket) => {
+      const member = connect(port, '127.0.0.1').on('error', () => socket.destroy());
+      socket.on('error', () => member.destroy()).write('HTTP/1.1 200 OK\r\n\r\n');
+      socket.pipe(member).pipe(socket);
+    });
+    const variables = { HTTPS_PROXY: `http://127.0.0.1:${await listen(proxy)}` };
+    // Loopback addresses bypass a proxy; this name for one does not.
+    const url = 'https://member.localhost:1';
+    expect(await readMetrics(url, { tls: { ...files, serverName: '127.0.0.1' }, variables }, 30_000)).toHaveLength(1);
+    await expect(readMetrics(url, { tls: files, variables }, 30_000)).rejects.toThrow('member.localhost');
+    expect((await readServedCertificate(url, { variables }, 30_000))?.certificate.subject).toBe('CN=m');
   });
 
   it('may be served elsewhere', async () => {
