@@ -69,6 +69,8 @@ const otherEntries = [
 const packagesOf = {
   commander: ['cli'],
   chalk: ['cli'],
+  'log-update': ['cli/browser'],
+  'ansi-escapes': ['cli/browser'],
   'string-width': ['cli'],
   unbash: ['cli'],
   'cli-table3': ['cli'],

@@ -7,6 +7,7 @@ const inGroup = (group: Group, nodes: readonly CommandNode[]): CommandNode[] =>
   nodes.map((node) => ({ ...node, group }));
 
 const kv = inGroup('kv', [
+  leaf('browse', 'Browse keys, history and members in the terminal', () => import('./browse.ts')),
   leaf('compaction', 'Compact the history up to a revision', () => import('./compaction.ts')),
   leaf('del', 'Delete a key or a range of keys [key, range_end)', () => import('./del.ts')),
   leaf('du', 'Show the number and size of keys by prefix, namespace or kind', () => import('./du.ts')),

@@ -3,6 +3,7 @@ import { leaf } from '../nodes.ts';
 
 /** The snapshot subcommands that etcdctl and etcdutl share. */
 export const offlineSnapshotNodes = (tool: string): readonly CommandNode[] => [
+  leaf('browse', 'Browse a snapshot in the terminal', () => import('./browse.ts')),
   leaf('diff', 'Compare the keys of two snapshots', () => import('./diff.ts')),
   leaf('du', 'Show the number and size of keys by prefix', () => import('./du.ts')),
   leaf('get', 'Read keys from a snapshot', () => import('./get.ts')),

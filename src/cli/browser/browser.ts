@@ -1,0 +1,183 @@
+import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import { sleep } from '../../operations/cluster/index.ts';
+import { Activity, type Change } from './activity.ts';
+import { fit, type Line, span, wrapLine } from './line.ts';
+import { idOf, type LiveSource, type Source } from './source.ts';
+import { openTerminal, type Terminal } from './terminal.ts';
+import { errorText, type Host, type View } from './view.ts';
+import { HelpView } from './views/help.ts';
+import { LevelView } from './views/level.ts';
+import { MembersView } from './views/members.ts';
+
+const FRAME_MS = 30;
+const PING_MS = 1000;
+const MAX_FOOTER_ROWS = 3;
+const ALIASES: Readonly<Record<string, string>> = { right: 'return', l: 'return', escape: 'left', backspace: 'left', h: 'left' };
+
+export interface BrowserOptions {
+  readonly prefix: Uint8Array;
+  readonly encryption: EncryptionConfig | undefined;
+  readonly hasColor: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Shows a source until the user quits or the signal fires. */
+export const browse = (source: Source, options: BrowserOptions): Promise<void> => new Browser(source, options).run(options.signal);
+
+/** The stack of views, the keys that work in all of them, and the lines around them. */
+class Browser implements Host {
+  readonly source: Source;
+  readonly activity: Activity | undefined;
+  readonly encryption: EncryptionConfig | undefined;
+  readonly #terminal: Terminal;
+  readonly #ended = new AbortController();
+  /** The views to go back to. */
+  readonly #parents: View[] = [];
+  #view: View;
+  /** Of the level that was shown last. */
+  #prefix: Uint8Array;
+  #prompt: { readonly label: string; readonly typed: string[]; readonly onAnswer: (text: string) => void } | undefined;
+  #revision: bigint | undefined;
+  #connectionError: string | undefined;
+  #frame: NodeJS.Timeout | undefined;
+
+  constructor(source: Source, { prefix, encryption, hasColor }: BrowserOptions) {
+    this.source = source;
+    this.encryption = encryption;
+    this.activity = source.cluster && new Activity(source.cluster, (change) => this.#markStale(change));
+    this.#prefix = prefix;
+    this.#view = new LevelView(this, prefix);
+    this.#terminal = openTerminal(hasColor, {
+      onKey: (key) => {
+        this.#onKey(key);
+        this.redraw();
+      },
+      onResize: () => this.redraw(),
+      onEnd: () => this.#ended.abort(),
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      signal.throwIfAborted();
+      this.#show(this.#view).load();
+      if (this.source.cluster) void this.#monitor(this.source.cluster);
+      await new Promise((resolve) => {
+        for (const end of [signal, this.#ended.signal]) end.addEventListener('abort', resolve);
+      });
+    } finally {
+      this.#ended.abort();
+      clearTimeout(this.#frame);
+      this.activity?.stop();
+      for (const view of [...this.#parents, this.#view]) view.close();
+      this.#terminal.close();
+    }
+  }
+
+  open(view: View): void {
+    this.#parents.push(this.#view);
+    this.#show(view).load();
+  }
+
+  prompt(label: string, onAnswer: (text: string) => void): void {
+    this.#prompt = { label, typed: [], onAnswer };
+  }
+
+  redraw(): void {
+    if (this.#ended.signal.aborted) return;
+    this.#frame ??= setTimeout(() => {
+      this.#frame = undefined;
+      this.#terminal.draw(this.#lines());
+    }, FRAME_MS);
+  }
+
+  #show(view: View): View {
+    this.#view = view;
+    if (view instanceof LevelView) this.#prefix = view.prefix;
+    this.activity?.follow(this.#prefix);
+    this.redraw();
+    return view;
+  }
+
+  #back(): void {
+    const parent = this.#parents.pop();
+    if (parent === undefined && this.#prefix.length === 0) return;
+    this.#view.close();
+    if (parent) this.#show(parent).reloadIfStale();
+    else this.#show(new LevelView(this, parentOf(this.#prefix, this.source.delimiter))).load();
+  }
+
+  #onKey(typed: string): void {
+    const key = ALIASES[typed] ?? typed;
+    const { cluster } = this.source;
+    const prompt = this.#prompt;
+    if (key === 'ctrl-c' || (key === 'q' && !prompt)) this.#ended.abort();
+    else if (prompt) {
+      if (typed === 'return' || typed === 'escape') this.#prompt = undefined;
+      if (typed === 'return' && prompt.typed.length > 0) prompt.onAnswer(prompt.typed.join(''));
+      if (typed === 'backspace') prompt.typed.pop();
+      if (/^.$/u.test(typed)) prompt.typed.push(typed);
+    } else if (key === 'left') this.#back();
+    else if (key === 'r') this.#view.load();
+    else if (key === '?' && !(this.#view instanceof HelpView)) this.open(new HelpView(this));
+    else if (key === 'm' && cluster && !(this.#view instanceof MembersView)) this.open(new MembersView(this, cluster));
+    else this.#view.onKey(key);
+  }
+
+  #markStale(change?: Change): void {
+    for (const view of [...this.#parents, this.#view]) view.isStale ||= change === undefined || view.isAffectedBy(change);
+  }
+
+  /** A watch is silent while the cluster cannot be reached, so a read shows whether the screen is current. */
+  async #monitor(cluster: LiveSource): Promise<void> {
+    const { signal } = this.#ended;
+    while (!signal.aborted) {
+      try {
+        const revision = await cluster.ping(this.#prefix);
+        if (signal.aborted) return;
+        // The cluster may have been restored meanwhile, and a resumed watch would then wait for a future revision.
+        if (this.#connectionError !== undefined || (revision !== undefined && revision < (this.#revision ?? 0n))) {
+          this.activity?.stop();
+          this.activity?.follow(this.#prefix);
+          this.#markStale();
+        }
+        this.#revision = revision;
+        this.#connectionError = undefined;
+        this.#view.reloadIfStale();
+      } catch (error) {
+        this.#connectionError = errorText(error);
+      }
+      this.activity?.dropOld();
+      this.redraw();
+      await sleep(PING_MS, signal);
+    }
+  }
+
+  #lines(): Line[] {
+    const { width, height } = this.#terminal.size;
+    const view = this.#view;
+    const state = `${view.isLoading ? ' loading…' : ''}${this.#revision === undefined ? '' : ` r${this.#revision}`} `;
+    const bar = [...fit([span(` ${this.source.name}`, 'inverse')], width - state.length), span(state)];
+    const header = [bar.map(({ text }) => span(text, 'inverse')), [span(view.title, 'bold')]];
+    const error = this.#connectionError === undefined ? view.error : `no connection, the screen may be outdated: ${this.#connectionError}`;
+    const footer = [
+      ...(error === undefined ? [] : [[span(`Error: ${error}`, 'red')]]),
+      [span('$ ', 'dim'), span(view.command(), 'green')],
+      this.#prompt ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)] : [span(`${view.hints}  ← back  ? help  q quit`, 'dim')],
+    ].flatMap((line) => footerRows(line, width));
+    const rows = Math.max(2, height - header.length - footer.length);
+    const body = view.lines({ width, height: rows });
+    return [...header, ...Array.from({ length: rows }, (_, row) => body[row] ?? []), ...footer];
+  }
+}
+
+/** The last row keeps the overflow, so that it is drawn with an ellipsis. */
+function footerRows(line: Line, width: number): Line[] {
+  const rows = [...wrapLine(line, width)];
+  return rows.length <= MAX_FOOTER_ROWS ? rows : [...rows.slice(0, MAX_FOOTER_ROWS - 1), rows.slice(MAX_FOOTER_ROWS - 1).flat()];
+}
+
+function parentOf(prefix: Uint8Array, delimiter: Uint8Array): Uint8Array {
+  const at = delimiter.length === 0 ? -1 : idOf(prefix).slice(0, -1).lastIndexOf(idOf(delimiter));
+  return prefix.subarray(0, at < 0 ? 0 : at + delimiter.length);
+}

@@ -1,0 +1,116 @@
+import { equalBytes, prefixEnd } from '../../base/index.ts';
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { eachKey, type PageOfKeys, type ReadRange, readPages } from '../../client/pages.ts';
+import { createInspector, isAnswering, isDenied, quotaOf, viewCluster } from '../../operations/cluster/index.ts';
+import type { ClusterAccess } from '../../operations/index.ts';
+import { type ListEntry, listKeys } from '../../operations/list/index.ts';
+import { clusterAccess } from '../cluster-access.ts';
+import { prefixKeys } from '../commands/ranges.ts';
+import type { Context } from '../context.ts';
+import { hostsOf } from '../contexts/hosts.ts';
+import { entryOf, idOf, type LiveSource, type Source } from './source.ts';
+
+const WRITE_ONLY = 1;
+
+const isRefused = (error: unknown): boolean => error instanceof ClientError && isDenied(error);
+
+export function clusterSource(context: Context, client: Client, delimiter: Uint8Array): Source {
+  const { context: stored, client: config } = context.settings;
+  const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
+  const reader = (signal: AbortSignal): ReadRange<PageOfKeys> => (request) => client.kv.packedRange(request, bounds(signal));
+  return {
+    name: stored?.name ?? hostsOf(config.endpoints),
+    delimiter,
+    commandLine: (command) => ['etcdctl', ...(stored ? [`--context=${stored.name}`] : []), ...command.split(' ')],
+    async *list(prefix, depth, signal) {
+      try {
+        for await (const { entries } of listKeys(reader(signal), { prefix, delimiter, depth, counts: depth === 1 })) yield* entries;
+      } catch (error) {
+        if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;
+        const readable = await readableBelow(client, config.user.name, prefix, bounds(signal));
+        if (readable.length === 0) throw error;
+        yield* readable;
+      }
+    },
+    async sizes(prefix, signal) {
+      const sizes = new Map<string, number>();
+      const level = [idOf(prefix), idOf(delimiter)] as const;
+      for await (const { key, value } of eachKey((await readPages(reader(signal), prefixKeys(prefix))).pages)) {
+        const entry = entryOf(idOf(key), ...level);
+        sizes.set(entry, (sizes.get(entry) ?? 0) + key.length + value.length);
+      }
+      return sizes;
+    },
+    read: async (key, signal) => (await client.kv.range({ key }, bounds(signal))).kvs[0],
+    async history(key, limit, signal) {
+      const { readHistory } = await import('../../operations/history/index.ts');
+      const range = { key, range_end: new Uint8Array(0) };
+      return withAccess(context, (access) => readHistory({ access, signal }, range, { limit, withPrevious: true }));
+    },
+    cluster: liveSource(context, client),
+  };
+}
+
+function liveSource(context: Context, client: Client): LiveSource {
+  const inspector = createInspector(context.settings.client);
+  return {
+    async ping(prefix) {
+      try {
+        const { header } = await client.kv.range({ key: prefixKeys(prefix).key, count_only: true }, context.freshBounds());
+        return header?.revision;
+      } catch (error) {
+        if (isRefused(error)) return undefined;
+        throw error;
+      }
+    },
+    async *watch(prefix, signal) {
+      const { key, range_end: rangeEnd } = prefixKeys(prefix);
+      for await (const { canceled, cancelReason, events } of client.watch.watch({ key, rangeEnd }, { signal, yieldCreated: true })) {
+        if (canceled) throw new Error(cancelReason);
+        yield events;
+      }
+    },
+    members: () =>
+      withAccess(context, async (access) => {
+        const { states } = await viewCluster(access);
+        return Promise.all(
+          states.map(async (state) => ({ ...state, quota: isAnswering(state) ? await quotaOf({ access, inspector }, state) : undefined })),
+        );
+      }),
+    async doctor() {
+      const { runDoctor } = await import('../../operations/doctor/index.ts');
+      return withAccess(context, (access) => runDoctor({ access, inspector }));
+    },
+  };
+}
+
+/** Closes the connections of an operation when it ends, because the browser may run for days. */
+async function withAccess<T>(context: Context, work: (access: ClusterAccess) => Promise<T>): Promise<T> {
+  const access = clusterAccess(context);
+  const opened: Promise<Client>[] = [];
+  const connect: ClusterAccess['connect'] = (changes) => {
+    const client = access.connect(changes);
+    opened.push(client);
+    return client;
+  };
+  try {
+    return await work({ ...access, connect });
+  } finally {
+    for (const opening of opened) opening.then((client) => client.close()).catch(() => undefined);
+  }
+}
+
+/** Returns the keys and prefixes that the user's roles may read. etcd lets users read their own roles. */
+async function readableBelow({ auth }: Client, user: string, prefix: Uint8Array, bounds: CallBounds): Promise<ListEntry[]> {
+  const { roles } = await auth.userGet({ name: user }, bounds);
+  const entries = new Map<string, ListEntry>();
+  for (const role of roles) {
+    for (const { permType, key, range_end: end } of (await auth.roleGet({ role }, bounds)).perm) {
+      const isPrefix = equalBytes(end, prefixEnd(key));
+      if (permType !== WRITE_ONLY && (isPrefix || end.length === 0) && idOf(key).startsWith(idOf(prefix))) {
+        entries.set(`${isPrefix} ${idOf(key)}`, { name: key, isPrefix, keys: undefined });
+      }
+    }
+  }
+  return [...entries.values()].toSorted((a, b) => Buffer.compare(a.name, b.name));
+}

@@ -1,0 +1,29 @@
+import { readSnapshotHistory } from '../../operations/history/index.ts';
+import { type Database, groupKeys, type KeyGroup, liveKeys } from '../../snapshot/index.ts';
+import { prefixKeys } from '../commands/ranges.ts';
+import { storedRange } from '../commands/snapshot/key-space.ts';
+import { readKeyValue } from '../printers/stored.ts';
+import { idOf, type Source } from './source.ts';
+
+const only = (key: Uint8Array) => storedRange({ key, range_end: new Uint8Array(0) });
+
+export function snapshotSource(database: Database, path: string, delimiter: Uint8Array): Source {
+  const list = (prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<KeyGroup> =>
+    groupKeys(liveKeys(database, { range: storedRange(prefixKeys(prefix)), signal }), { skip: prefix.length, delimiter, depth });
+  return {
+    name: path,
+    delimiter,
+    commandLine: (command) => ['etcdutl', 'snapshot', command, path],
+    list,
+    async sizes(prefix, signal) {
+      const sizes = new Map<string, number>();
+      for await (const { name, bytes } of list(prefix, 1, signal)) sizes.set(idOf(name), bytes);
+      return sizes;
+    },
+    async read(key, signal) {
+      for await (const found of liveKeys(database, { range: only(key), signal })) return readKeyValue(found);
+      return undefined;
+    },
+    history: (key, limit, signal) => readSnapshotHistory({ database, signal }, only(key), { limit, withPrevious: true }),
+  };
+}

@@ -1,0 +1,40 @@
+import type { MemberState } from '../../operations/cluster/index.ts';
+import type { DoctorReport } from '../../operations/doctor/index.ts';
+import type { KeyHistory } from '../../operations/history/index.ts';
+import type { ListEntry } from '../../operations/list/index.ts';
+import type { Event, KeyValue } from '../../wire/index.ts';
+
+/** What the browser shows: a cluster or a snapshot. No method changes anything. */
+export interface Source {
+  readonly name: string;
+  readonly delimiter: Uint8Array;
+  /** Returns the beginning of the command line that runs `command` on this source. */
+  commandLine(command: string): readonly string[];
+  /** @param depth 1 for the next level, with counts; Infinity for all keys */
+  list(prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<ListEntry>;
+  /** Returns the bytes of each entry of a level, by `idOf` its name. */
+  sizes(prefix: Uint8Array, signal: AbortSignal): Promise<ReadonlyMap<string, number>>;
+  read(key: Uint8Array, signal: AbortSignal): Promise<KeyValue | undefined>;
+  history(key: Uint8Array, limit: number, signal: AbortSignal): Promise<KeyHistory>;
+  /** Absent for a snapshot. */
+  readonly cluster?: LiveSource;
+}
+
+export interface LiveSource {
+  /** Reads through the leader. Returns the revision; undefined if the user may not read below the prefix. */
+  ping(prefix: Uint8Array): Promise<bigint | undefined>;
+  watch(prefix: Uint8Array, signal: AbortSignal): AsyncIterable<readonly Event[]>;
+  members(): Promise<readonly MemberWithQuota[]>;
+  doctor(): Promise<DoctorReport>;
+}
+
+export type MemberWithQuota = MemberState & { readonly quota: bigint | undefined };
+
+/** A key as a string of one character per byte, for maps and comparisons. */
+export const idOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
+
+/** Returns the entry of the level `prefix` that a key below it belongs to. All are results of `idOf`. */
+export function entryOf(key: string, prefix: string, delimiter: string): string {
+  const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
+  return at < 0 ? key : key.slice(0, at + delimiter.length);
+}

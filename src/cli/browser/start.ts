@@ -1,0 +1,32 @@
+import { wantsColor } from '../colors.ts';
+import { keyBytes } from '../commands/ranges.ts';
+import { readEncryptionConfig } from '../commands/values/encryption-config.ts';
+import { valueFlags } from '../commands/values/flags.ts';
+import { CliError } from '../errors.ts';
+import { ExitCode, interruptExitCode } from '../exit-codes.ts';
+import { string } from '../flags/index.ts';
+import type { Io } from '../io.ts';
+import type { Source } from './source.ts';
+
+/** The flags of `browse` and `snapshot browse`. */
+export const browserFlags = {
+  delimiter: string('/', 'separator between the levels of a name'),
+  encryptionConfig: valueFlags.encryptionConfig,
+} as const;
+
+/** @throws {CliError} exit code 128 unless stdin and stdout are a terminal that can move its cursor */
+export function requireTerminal({ stdin, stdout, env }: Io): void {
+  if (stdin.isTty && stdout.isTty && env['TERM'] !== 'dumb') return;
+  throw new CliError(ExitCode.BadArgs, 'browse needs a terminal', {
+    details: ['hint: use ssh -t or kubectl exec -it; in scripts, use ls, get and history'],
+  });
+}
+
+/** Runs the browser, and returns the exit code. */
+export async function startBrowser(io: Io, source: Source, options: { readonly prefix: string; readonly encryptionConfig: string }): Promise<number> {
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const { browse } = await import('./browser.ts');
+  const signal = io.interrupts();
+  await browse(source, { prefix: keyBytes(options.prefix), encryption, hasColor: wantsColor(io.stdout, io.env), signal });
+  return signal.aborted ? interruptExitCode(signal) : ExitCode.Success;
+}

@@ -1,0 +1,75 @@
+import process from 'node:process';
+import { emitKeypressEvents, type Key } from 'node:readline';
+import ansi from 'ansi-escapes';
+import { createLogUpdate } from 'log-update';
+import { type Line, paint } from './line.ts';
+
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+export interface Terminal {
+  readonly size: Size;
+  draw(lines: readonly Line[]): void;
+  /** Restores the screen, the cursor and the input mode. */
+  close(): void;
+}
+
+export interface TerminalEvents {
+  /** @param key a character as it was typed, or a name such as `up`, `return` or `ctrl-c` */
+  onKey(key: string): void;
+  onResize(): void;
+  /** The terminal was closed, or the process is to end. */
+  onEnd(): void;
+}
+
+function keyName(text: string | undefined, { name = '', ctrl }: Key): string {
+  if (ctrl === true) return `ctrl-${name}`;
+  if (name === 'enter') return 'return';
+  return text !== undefined && /^\P{Cc}$/u.test(text) ? text : name;
+}
+
+/** Takes over the terminal on stdin and stdout. It is also restored if the process exits without `close`. */
+export function openTerminal(hasColor: boolean, events: TerminalEvents): Terminal {
+  const { stdin, stdout } = process;
+  // Serial consoles, and terminals of containers that were not resized yet, report 0.
+  stdout.columns ||= 80;
+  stdout.rows ||= 24;
+  const update = createLogUpdate(stdout, { showCursor: true });
+  const clear = (): void => {
+    update.done();
+    stdout.write(ansi.eraseScreen + ansi.cursorTo(0, 0));
+  };
+  const onKey = (text: string | undefined, key: Key): void => {
+    const name = keyName(text, key);
+    if (name === 'ctrl-l') clear();
+    events.onKey(name);
+  };
+  const onResize = (): void => {
+    clear();
+    events.onResize();
+  };
+  const onEnd = (): void => events.onEnd();
+  const close = (): void => {
+    process.off('exit', close).off('SIGHUP', onEnd).off('SIGQUIT', onEnd);
+    stdout.off('resize', onResize).write(ansi.cursorShow + ansi.exitAlternativeScreen);
+    stdin.off('keypress', onKey).setRawMode(false).pause();
+  };
+  process.on('exit', close).on('SIGHUP', onEnd).on('SIGQUIT', onEnd);
+  stdout.on('resize', onResize).on('error', onEnd).write(ansi.enterAlternativeScreen + ansi.cursorHide);
+  emitKeypressEvents(stdin);
+  stdin.on('end', onEnd).on('error', onEnd).setRawMode(true).on('keypress', onKey).resume();
+  clear();
+  return {
+    // log-update keeps the cursor in the last row, and erases the last column.
+    get size() {
+      return { width: Math.max(2, stdout.columns - 1), height: Math.max(1, stdout.rows - 1) };
+    },
+    draw(lines) {
+      const { width, height } = this.size;
+      update(Array.from({ length: height }, (_, row) => `${paint(lines[row] ?? [], width, hasColor) || ' '}\n`).join(''));
+    },
+    close,
+  };
+}

@@ -1,0 +1,31 @@
+import { span } from '../line.ts';
+import { TextView } from '../view.ts';
+
+const KEYS = {
+  'up down j k': 'move',
+  'pgup pgdn space': 'move by a page',
+  'home end g G': 'go to the first or last line',
+  'enter right l': 'open a prefix or a key',
+  'left esc h': 'go back',
+  '/': 'search the keys below the prefix, or find text (n: next)',
+  s: 'show sizes, largest first; reads all values below the prefix',
+  H: 'show the history of a key',
+  x: 'show or hide a secret value',
+  w: 'show live changes (not for snapshots)',
+  m: "show the members and doctor's findings (not for snapshots)",
+  r: 'reload',
+  'q ctrl-c': 'quit',
+};
+
+export class HelpView extends TextView {
+  readonly title = 'Help';
+  readonly hints = 'The browser never changes anything.';
+
+  command(): string {
+    return 'etcdctl browse --help';
+  }
+
+  protected async fetch(): Promise<void> {
+    this.setText(Object.entries(KEYS).map(([keys, action]) => [span(keys.padEnd(17), 'cyan'), span(action)]));
+  }
+}

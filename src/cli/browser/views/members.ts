@@ -1,0 +1,59 @@
+import { formatSize, shellQuote } from '../../../base/index.ts';
+import { memberName, problemText } from '../../../operations/cluster/index.ts';
+import type { DoctorReport } from '../../../operations/doctor/index.ts';
+import { fit, type Line, span } from '../line.ts';
+import type { LiveSource, MemberWithQuota } from '../source.ts';
+import { type Host, TextView } from '../view.ts';
+
+const WIDTHS = [22, 10, 8, 12, 22];
+const LEVELS = { fail: span('FAIL ', 'red'), warn: span('WARN ', 'yellow'), unknown: span('?    ', 'yellow') };
+
+/** The members, and the findings of `doctor`. */
+export class MembersView extends TextView {
+  readonly title = 'Members';
+  readonly hints = 'r check again';
+  readonly #cluster: LiveSource;
+
+  constructor(host: Host, cluster: LiveSource) {
+    super(host);
+    this.#cluster = cluster;
+  }
+
+  command(): string {
+    const commands = ['endpoint status --cluster -w table', 'doctor'];
+    return commands.map((command) => this.host.source.commandLine(command).map(shellQuote).join(' ')).join('; ');
+  }
+
+  protected async fetch(signal: AbortSignal): Promise<void> {
+    // An earlier "ok" must not stay on the screen if this check fails.
+    this.setText([]);
+    const members = (await this.#cluster.members()).toSorted((a, b) => (a.member.name < b.member.name ? -1 : 1));
+    const table = [row(['NAME', 'ROLE', 'VERSION', 'REVISION', 'SIZE OF QUOTA'].map((text) => span(text, 'dim'))), ...members.map(memberLine)];
+    signal.throwIfAborted();
+    this.setText(table);
+    const report = await this.#cluster.doctor();
+    signal.throwIfAborted();
+    this.setText([...table, [], [span(`doctor at ${new Date().toTimeString().slice(0, 8)}`, 'bold')], ...findingLines(report)]);
+  }
+}
+
+const row = (cells: Line): Line => cells.flatMap((cell, at) => [...fit([cell], WIDTHS[at] ?? 0), span(' ')]);
+
+function memberLine(state: MemberWithQuota): Line {
+  const { member, status, quota = 0n } = state;
+  if (status === undefined || status.leader === 0n) return [span(problemText(state), 'red')];
+  const role = status.leader === member.ID ? span('leader', 'green') : span(member.isLearner ? 'learner' : 'follower');
+  const share = quota > 0n ? ` of ${formatSize(quota)}, ${(100n * status.dbSize) / quota}%` : '';
+  return row([span(memberName(member)), role, span(status.version), span(`${status.header?.revision}`), span(formatSize(status.dbSize) + share)]);
+}
+
+function findingLines({ results }: DoctorReport): Line[] {
+  const passed = results.filter(({ findings }) => findings.length === 0).map(({ check }) => check);
+  const lines = results.flatMap(({ check, findings }) =>
+    findings.flatMap(({ level, member, text, fix }): Line[] => [
+      [LEVELS[level], span(`${check}: ${member === undefined ? '' : `${member}: `}${text}`)],
+      ...(fix === undefined ? [] : [[span(`     ${fix}`, 'dim')]]),
+    ]),
+  );
+  return passed.length === 0 ? lines : [...lines, [span('ok   ', 'green'), span(passed.join(', '))]];
+}

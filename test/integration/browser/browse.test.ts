@@ -1,0 +1,181 @@
+/** The browser in a pseudo-terminal of 80x24, with both builds. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
+import { run } from '../../support/run.ts';
+import { Screen } from '../../support/screen.ts';
+import { subject } from '../../support/subject.ts';
+
+const [ENTER, DOWN, LEFT] = ['\r', '\x1b[B', '\x1b[D'];
+const SECRET = 'aHVudGVyMg==';
+
+const data = {
+  '/app/config': { name: '東京', port: 8080 },
+  '/app/db/password': SECRET,
+  '/app/db/url': 'db:5432',
+  '/big/value': 'x'.repeat(20_000),
+  '/odd/\x1b]0;title\x07': 'a\x1b[2Jb\rc\u009b',
+  '/registry/secrets/default/a': { apiVersion: 'v1', kind: 'Secret', data: { a: SECRET } },
+  [`/${'東京'.repeat(30)}/a`]: 'wide',
+};
+
+describe.each([
+  ['Node', subject('etcdctl')],
+  ['standalone', resolve('dist/standalone/etcdctl')],
+])('browse, %s', (_build, etcdctl) => {
+  async function setUp(options: ClusterOptions = {}) {
+    const cluster = await startCluster({ data, ...options });
+    onTestFinished(() => cluster.stop());
+    const env = { ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDCTL_DIAL_TIMEOUT: '20s' };
+    const open = (args: string[], more = {}) => {
+      const screen = new Screen([etcdctl, ...args], { ...env, ...more });
+      onTestFinished(() => screen.close());
+      return screen;
+    };
+    return { cluster, client: cluster.client(), env, open };
+  }
+
+  it('shows levels, sizes, values, history and search results, each with its command', async () => {
+    const { client, open } = await setUp();
+    const { header } = await client.put('/app/config').value('{"name":"東京","port":9090}');
+    const screen = open(['browse', '/']);
+    expect(await screen.shows('$ etcdctl ls /')).toMatch(/> app\/ +3\n {2}big\/ +1\n/);
+    expect(await screen.type('s', '$ etcdctl du /')).toMatch(/> big\/ +1 +20 kB\n/);
+    await screen.type('s', '> app/');
+    await screen.type(ENTER, '> config');
+    expect(await screen.type(ENTER, '$ etcdctl get --decode /app/config')).toContain('name: 東京\nport: 9090');
+    expect(screen.output).toContain('\x1b[36mport:');
+    expect(await screen.type('H', '$ etcdctl history --diff /app/config')).toMatch(/changed[^]*- ?port: 8080\n +\+ ?port: 9090[^]*created/);
+    await screen.type(LEFT.repeat(3), '> app/');
+    expect(await screen.type(`/URL${ENTER}`, 'NAME (1)')).toContain('> app/db/url');
+    await screen.type(LEFT.repeat(2), 'All keys');
+    await screen.type('?', 'show or hide a secret value');
+    expect((await client.get('a').exec()).header.revision).toBe(header.revision);
+  });
+
+  it('hides secrets until asked, also in the history', async () => {
+    const { open } = await setUp();
+    for (const prefix of ['/app/db/', '/registry/secrets/default/']) {
+      const screen = open(['browse', prefix]);
+      await screen.shows('\n> ');
+      await screen.type(ENTER, 'Press x');
+      expect(await screen.type('H', 'History of')).toContain('Press x');
+      expect(screen.output).not.toContain(SECRET);
+      await screen.type('x', SECRET);
+      await screen.type(`${LEFT}x`, new RegExp(`${SECRET}[^]*etcdctl get`));
+      expect(await screen.type('x', 'Press x')).not.toContain(SECRET);
+    }
+  });
+
+  it('escapes control characters, and shows a command that bash reads as the same key', async () => {
+    const screen = (await setUp()).open(['browse', '/odd/'], { NO_COLOR: '1' });
+    await screen.shows(String.raw`> "\x1b]0;title\a"`);
+    const text = await screen.type(ENTER, String.raw`a\x1b[2Jb\rc\u009b`);
+    expect(screen.output).not.toContain('\x1b]');
+    expect(screen.output, 'no colours').not.toMatch(/\[\d+m/);
+    const argument = /--decode (.*)/.exec(text)![1];
+    expect(execFileSync('bash', ['-c', `printf %s ${argument}`], { encoding: 'utf8' })).toBe('/odd/\x1b]0;title\x07');
+  });
+
+  it('aligns wide characters at any size', async () => {
+    const screen = (await setUp()).open(['browse', '/']);
+    const countCells = (column: number) => [3, 7].map((row) => screen.terminal.buffer.active.getLine(row)?.getCell(column)?.getChars());
+    await screen.shows(/[東京]… +1\n/);
+    expect(countCells(68)).toEqual(['3', '1']);
+    screen.resize(5, 3);
+    screen.resize(160, 30);
+    await screen.shows(/京\/ +1\n{20}\$ /);
+    expect(countCells(148)).toEqual(['3', '1']);
+  });
+
+  it('loads more of a large level at its end', async () => {
+    const many = Object.fromEntries(Array.from({ length: 2100 }, (_, at) => [`k${1000 + at}`, '']));
+    const screen = (await setUp({ data: many })).open(['browse']);
+    await screen.shows('NAME (first 2000)');
+    expect(await screen.type('G', 'NAME (2100)')).toContain('> k2999');
+    await screen.type(DOWN, '> k3000');
+  });
+
+  it('follows changes, and continues after a lost connection', async () => {
+    const { cluster, client, open } = await setUp();
+    const screen = open(['browse', '/']);
+    await screen.shows('> app/');
+    await client.put('/app/new').value('1');
+    await screen.shows(/app\/ +4 +\d\.\d\n/);
+    expect(await screen.type('w', '+ /app/new')).toContain('writes/s  /app/');
+    await cluster.members[0]!.stop();
+    await screen.type(LEFT, 'no connection, the screen may be outdated');
+    await cluster.members[0]!.restart();
+    await cluster.clear();
+    expect(await screen.shows('No keys.')).not.toContain('no connection');
+  });
+
+  it('shows members with leader, quota and findings', async () => {
+    const { cluster, open } = await setUp({ size: 3 });
+    await cluster.member('m3').stop();
+    const screen = open(['browse', '--command-timeout=2s']);
+    await screen.shows('All keys');
+    const text = await screen.type('m', 'FAIL members: m3');
+    expect(text).toMatch(/m[12] +leader .* of 2.1 GB, 0%/);
+    expect(text).toContain('\nm3 does not answer');
+  });
+
+  it('shows a user the prefix that they may read', async () => {
+    const { client, open } = await setUp({ auth: true });
+    const role = await client.role('app').create();
+    await role.grant({ permission: 'Read', range: client.range({ prefix: '/app/' }) });
+    await (await client.user('app').create('pw')).addRole('app');
+    const screen = open(['browse'], { ETCDCTL_USER: 'app:pw' });
+    expect(await screen.shows('> /app/')).toContain('NAME (1)');
+    await screen.type(ENTER, /WRITES\/S\n> config/);
+    await screen.type(ENTER, 'port: 8080');
+    await client.put('/app/config').value('changed');
+    await screen.shows('\nchanged');
+  });
+
+  it('browses a snapshot', async () => {
+    const { cluster, client, open } = await setUp();
+    await client.put('/app/config').value('later');
+    const file = join(mkdtempSync(join(tmpdir(), 'browse-')), 's.db');
+    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    writeFileSync(file, await cluster.snapshot());
+    await cluster.stop();
+    const screen = open(['snapshot', 'browse', file, '/app/']);
+    expect(await screen.shows(`$ etcdutl snapshot ls ${file} /app/`)).toMatch(/db\/ +2/);
+    await screen.type(ENTER, '\nlater');
+    await screen.type('H', /- ?port: 8080/);
+    await screen.type(`${LEFT}${LEFT}s`, /> db\/ +2 +46 B/);
+    await screen.type('q', 'exit code 0.');
+  });
+
+  it.each([
+    ['q', 0],
+    ['\x03', 0],
+    ['SIGTERM', 143],
+    ['SIGHUP', 0],
+  ])('restores the terminal after %j', async (end, code) => {
+    const screen = (await setUp()).open(['browse']);
+    await screen.shows('All keys');
+    if (end.startsWith('SIG')) process.kill(screen.pid, end);
+    expect(await screen.type(end.startsWith('SIG') ? '' : end, `exit code ${code}.`)).toMatch(/^pid .*\nmodes restored\n/);
+    expect(screen.output.lastIndexOf('\x1b[?25h')).toBeGreaterThan(screen.output.lastIndexOf('\x1b[?25l'));
+  });
+
+  it('ends when the terminal is closed', async () => {
+    const screen = (await setUp()).open(['browse']);
+    await screen.shows('All keys');
+    const status = `/proc/${screen.pid}/status`;
+    const isRunning = () => existsSync(status) && !readFileSync(status, 'utf8').includes('zombie');
+    expect(isRunning()).toBe(true);
+    await screen.close();
+    await expect.poll(isRunning, { timeout: 30_000 }).toBe(false);
+  });
+
+  it('refuses to run without a terminal', async () => {
+    const { exitCode, stderr } = await run({ argv: [etcdctl, 'browse'], env: { ...(await setUp()).env, PATH: process.env.PATH } });
+    expect([exitCode, stderr.toString()]).toEqual([128, expect.stringContaining('browse needs a terminal')]);
+  });
+});
