@@ -5,7 +5,7 @@ import { root } from '../project.ts';
 import { bundle, bundledFiles, COMMON_JS } from './bundle.ts';
 import { buildCommandLines, cacheLongCommands } from './command-lines.ts';
 import { buildLibrary } from './library.ts';
-import { writeLicenses } from './licenses.ts';
+import { packagesOf, writeLicenses } from './licenses.ts';
 import { cacheServer } from './server-cache.ts';
 
 // The files in dist/ may be running, so the directory is replaced only when the new one is complete.
@@ -29,7 +29,7 @@ await bundle({
 });
 await buildCommandLines(partial);
 await cacheServer(partial, (endpoint, folder) => cacheLongCommands(partial, endpoint, folder));
-writeLicenses(bundledFiles, `${partial}/LICENSES.txt`);
+writeLicenses(packagesOf(bundledFiles), `${partial}/LICENSES.txt`);
 
 if (existsSync(dist)) renameSync(dist, previous);
 renameSync(partial, dist);

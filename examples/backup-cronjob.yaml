@@ -1,0 +1,51 @@
+# Hourly backups of a kubeadm cluster's etcd to a control plane node. See docs/backups.md.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: etcd-backup
+  namespace: kube-system
+spec:
+  schedule: '17 * * * *'
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      activeDeadlineSeconds: 1800
+      backoffLimit: 2
+      template:
+        spec:
+          restartPolicy: Never
+          hostNetwork: true
+          automountServiceAccountToken: false
+          nodeSelector:
+            # Name one control plane node, so that all backups are in one directory.
+            kubernetes.io/hostname: control-plane-1
+          tolerations:
+            - { key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule }
+          containers:
+            - name: backup
+              # Built from the Dockerfile and loaded on that node. With a registry, change both lines.
+              image: etcdctl:latest
+              imagePullPolicy: Never
+              args: [snapshot, save, --dir=/backups, --keep-last=24, --keep-daily=7, --min-free=2x]
+              env:
+                - { name: ETCDCTL_ENDPOINTS, value: 'https://127.0.0.1:2379' }
+                - { name: ETCDCTL_CACERT, value: /pki/ca.crt }
+                - { name: ETCDCTL_CERT, value: /pki/client.crt }
+                - { name: ETCDCTL_KEY, value: /pki/client.key }
+              securityContext:
+                # Only root can read kubeadm's keys.
+                runAsUser: 0
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: { drop: [ALL] }
+              volumeMounts:
+                - { name: backups, mountPath: /backups }
+                - { name: ca, mountPath: /pki/ca.crt, readOnly: true }
+                - { name: cert, mountPath: /pki/client.crt, readOnly: true }
+                - { name: key, mountPath: /pki/client.key, readOnly: true }
+          volumes:
+            - { name: backups, hostPath: { path: /var/backups/etcd, type: DirectoryOrCreate } }
+            # Single files, because their directory also has the key of the certificate authority.
+            - { name: ca, hostPath: { path: /etc/kubernetes/pki/etcd/ca.crt, type: File } }
+            - { name: cert, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.crt, type: File } }
+            - { name: key, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.key, type: File } }

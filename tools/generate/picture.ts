@@ -1,0 +1,57 @@
+// `npm run picture`: runs the built browser on an embedded cluster with sample keys, and saves two screens as docs/browse.svg.
+import { writeFileSync } from 'node:fs';
+import type { IBufferCell, Terminal } from '@xterm/headless';
+import { startCluster } from '../../src/embed/index.ts';
+import { Screen } from '../../test/support/screen.ts';
+import { root } from '../project.ts';
+
+const [COLUMNS, ROWS] = [80, 13];
+const CELL = { width: 9, height: 19 };
+const MARGIN = 12;
+const [BACKGROUND, FOREGROUND, DIM] = ['#1d2127', '#dcdfe4', '#8b929e'];
+const PALETTE = [BACKGROUND, '#e06c75', '#98c379', '#e5c07b', '#61afef', '#c678dd', '#56b6c2', FOREGROUND];
+
+function styleOf(cell: IBufferCell): string {
+  const color = cell.isInverse() ? BACKGROUND : cell.isDim() ? DIM : (PALETTE[cell.getFgColor()] ?? FOREGROUND);
+  return `fill="${color}"${cell.isBold() ? ' font-weight="bold"' : ''}`;
+}
+
+/** Each word has its own position, so that the columns do not depend on the viewer's font. */
+function draw({ buffer }: Terminal, firstRow: number): string[] {
+  return Array.from({ length: ROWS }, (_, row) => {
+    const line = buffer.active.getLine(row)!;
+    const y = MARGIN + (firstRow + row) * CELL.height;
+    const bar = `<rect x="${MARGIN}" y="${y}" width="${COLUMNS * CELL.width}" height="${CELL.height}" fill="${FOREGROUND}"/>`;
+    const words = [...line.translateToString().matchAll(/\S+/g)].map(({ 0: word, index }) => {
+      const text = word.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+      return `<text x="${MARGIN + index * CELL.width}" y="${y + 14}" ${styleOf(line.getCell(index)!)}>${text}</text>`;
+    });
+    return (line.getCell(0)!.isInverse() ? bar : '') + words.join('');
+  });
+}
+
+const COUNTS = { sessions: 1840, jobs: 312, services: 48, flags: 17, locks: 3 };
+const data = Object.entries(COUNTS).flatMap(([name, count]) => Array.from({ length: count }, (_, at) => [`/shop/${name}/${at}`, name.repeat(30)]));
+const cluster = await startCluster({ size: 3, data: Object.fromEntries(data) });
+const client = cluster.client();
+for (const replicas of [3, 12]) await client.put('/shop/config').value(JSON.stringify({ image: 'shop:2.4', replicas }));
+const screen = new Screen([`${root}bin/etcdctl.js`, 'browse', '/shop/'], { ETCDCTL_ENDPOINTS: cluster.endpoints.join() }, COLUMNS, ROWS);
+try {
+  await screen.shows('> config');
+  for (let at = 0; at < 40; at++) await client.put(`/shop/${at % 8 ? 'sessions' : 'jobs'}/${at}`).value('renewed');
+  await screen.type('s', /kB +\d+\.\d/);
+  const level = draw(screen.terminal, 0);
+  await screen.type('GH', 'created');
+  const size = `width="${2 * MARGIN + COLUMNS * CELL.width}" height="${2 * MARGIN + (2 * ROWS - 1) * CELL.height}"`;
+  const svg = [
+    `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="Menlo, 'DejaVu Sans Mono', monospace" font-size="15">`,
+    `<rect ${size} rx="8" fill="${BACKGROUND}"/>`,
+    ...level,
+    ...draw(screen.terminal, ROWS),
+    '</svg>\n',
+  ];
+  writeFileSync(`${root}docs/browse.svg`, svg.join('\n'));
+} finally {
+  await screen.close();
+  await cluster.stop();
+}
