@@ -10,6 +10,7 @@ import type { World } from './world.ts';
 /**
  * What a command may need, and a state may lack.
  * - `members`: every member serves requests at a URL of its own
+ * - `voters`: there is no learner, which refuses most requests
  * - `endpoints`: no endpoint accepts a request and then fails it; a write is never repeated at another
  * - `history`: earlier revisions and keys are still there
  * - `agreement`: all members have the same data
@@ -18,6 +19,7 @@ import type { World } from './world.ts';
 export type Condition =
   | 'quorum'
   | 'members'
+  | 'voters'
   | 'endpoints'
   | 'space'
   | 'root'
@@ -115,7 +117,7 @@ export const states = {
     enter: (world) => world.save('now.db').then(() => world.restart(['now.db', 'now.db'])),
   },
   learner: {
-    lacks: [],
+    lacks: ['voters'],
     async enter({ store }) {
       await store.servers.addLearner(async (url) => {
         await store.call('cluster/member/add', { peerURLs: [url], isLearner: true });

@@ -36,7 +36,11 @@ export class Screen {
 
   get text(): string {
     const { buffer, rows } = this.terminal;
-    const lineAt = (row: number) => buffer.active.getLine(buffer.active.baseY + row)?.translateToString().trimEnd();
+    const lineAt = (row: number) =>
+      buffer.active
+        .getLine(buffer.active.baseY + row)
+        ?.translateToString()
+        .trimEnd();
     return Array.from({ length: rows }, (_, row) => lineAt(row)).join('\n');
   }
 

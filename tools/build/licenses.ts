@@ -14,7 +14,9 @@ export interface BundledPackage {
 
 /** Returns each package that one of the files belongs to, once for each version. */
 export function packagesOf(bundledFiles: Iterable<string>): BundledPackage[] {
-  const directories = new Set([...bundledFiles].flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []));
+  const directories = new Set(
+    [...bundledFiles].flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []),
+  );
   const packages = new Map<string, BundledPackage>();
   for (const directory of directories) {
     const read = (file: string): string => readFileSync(join(root, directory, file), 'utf8');
@@ -26,6 +28,8 @@ export function packagesOf(bundledFiles: Iterable<string>): BundledPackage[] {
 }
 
 export function writeLicenses(packages: readonly BundledPackage[], path: string): void {
-  const texts = packages.map(({ name, version, license, text }) => `${name} ${version}: ${license}\n${text && `\n${text}\n`}`);
+  const texts = packages.map(
+    ({ name, version, license, text }) => `${name} ${version}: ${license}\n${text && `\n${text}\n`}`,
+  );
   writeFileSync(path, `The programs contain these packages.\n\n${texts.join(`\n${'-'.repeat(80)}\n`)}`);
 }

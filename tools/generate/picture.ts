@@ -31,11 +31,18 @@ function draw({ buffer }: Terminal, firstRow: number): string[] {
 }
 
 const COUNTS = { sessions: 1840, jobs: 312, services: 48, flags: 17, locks: 3 };
-const data = Object.entries(COUNTS).flatMap(([name, count]) => Array.from({ length: count }, (_, at) => [`/shop/${name}/${at}`, name.repeat(30)]));
+const data = Object.entries(COUNTS).flatMap(([name, count]) =>
+  Array.from({ length: count }, (_, at) => [`/shop/${name}/${at}`, name.repeat(30)]),
+);
 const cluster = await startCluster({ size: 3, data: Object.fromEntries(data) });
 const client = cluster.client();
 for (const replicas of [3, 12]) await client.put('/shop/config').value(JSON.stringify({ image: 'shop:2.4', replicas }));
-const screen = new Screen([`${root}bin/etcdctl.js`, 'browse', '/shop/'], { ETCDCTL_ENDPOINTS: cluster.endpoints.join() }, COLUMNS, ROWS);
+const screen = new Screen(
+  [`${root}bin/etcdctl.js`, 'browse', '/shop/'],
+  { ETCDCTL_ENDPOINTS: cluster.endpoints.join() },
+  COLUMNS,
+  ROWS,
+);
 try {
   await screen.shows('> config');
   for (let at = 0; at < 40; at++) await client.put(`/shop/${at % 8 ? 'sessions' : 'jobs'}/${at}`).value('renewed');

@@ -12,7 +12,10 @@ export async function writeContents(directory: string, glibcVersion: string | un
   for (const tool of ['etcdctl', 'etcdutl']) {
     const names = { bash: `${tool}.bash`, zsh: `_${tool}`, fish: `${tool}.fish`, powershell: `${tool}.ps1` };
     for (const [shell, name] of Object.entries(names)) {
-      writeFileSync(`${directory}/completions/${name}`, execFileSync(process.execPath, [`${root}bin/${tool}.js`, 'completion', shell]));
+      writeFileSync(
+        `${directory}/completions/${name}`,
+        execFileSync(process.execPath, [`${root}bin/${tool}.js`, 'completion', shell]),
+      );
     }
   }
   await writeNotices(directory, glibcVersion);

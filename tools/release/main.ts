@@ -22,7 +22,9 @@ for (const target of named.length > 0 ? named : TARGETS) {
   const directory = `${output}/${name}`;
   const { form, glibcVersion } = buildStandalone({ target, directory });
   if (target === 'linux-x64' && glibcVersion === undefined) {
-    throw new Error('the linux-x64 release has to run in an empty root: build it on linux-x64 with glibc 2.34 or later');
+    throw new Error(
+      'the linux-x64 release has to run in an empty root: build it on linux-x64 with glibc 2.34 or later',
+    );
   }
   await writeContents(directory, glibcVersion);
   pack(directory, `${directory}.tar.xz`, [...new Set([...TOOLS, ...readdirSync(directory).sort()])]);
@@ -31,6 +33,11 @@ for (const target of named.length > 0 ? named : TARGETS) {
   console.log(`${name}.tar.xz (${form})`);
 }
 
-const sumOf = (name: string): string => createHash('sha256').update(readFileSync(`${output}/${name}`)).digest('hex');
-const sums = readdirSync(output).sort().map((name) => `${sumOf(name)}  ${name}\n`);
+const sumOf = (name: string): string =>
+  createHash('sha256')
+    .update(readFileSync(`${output}/${name}`))
+    .digest('hex');
+const sums = readdirSync(output)
+  .sort()
+  .map((name) => `${sumOf(name)}  ${name}\n`);
 writeFileSync(`${output}/SHA256SUMS`, sums.join(''));

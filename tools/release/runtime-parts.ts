@@ -51,9 +51,19 @@ export function runtimeParts(glibcVersion: string | undefined): RuntimePart[] {
   if (bunVersion !== LISTED_BUN_VERSION) throw new Error(`update tools/release/runtime-parts.ts for Bun ${bunVersion}`);
   const printed = execFileSync(bunFor(hostTarget()), ['-p', 'JSON.stringify(process.versions)'], { encoding: 'utf8' });
   const versions: Record<string, string> = JSON.parse(printed);
-  const glibc = { name: 'glibc', version: glibcVersion, license: 'LGPL-2.1-or-later', source: 'https://sourceware.org/glibc/' };
+  const glibc = {
+    name: 'glibc',
+    version: glibcVersion,
+    license: 'LGPL-2.1-or-later',
+    source: 'https://sourceware.org/glibc/',
+  };
   return [
-    ...PARTS.map(([name, license, repository, key = '']) => ({ name, version: versions[key], license, source: `https://github.com/${repository}` })),
+    ...PARTS.map(([name, license, repository, key = '']) => ({
+      name,
+      version: versions[key],
+      license,
+      source: `https://github.com/${repository}`,
+    })),
     ...(glibcVersion === undefined ? [] : [glibc]),
   ];
 }

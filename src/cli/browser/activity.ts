@@ -53,7 +53,10 @@ export class Activity {
 
   /** The latest changes below a prefix, the newest first. */
   recent(prefix: string): Change[] {
-    return this.#changes.filter(({ key }) => key.startsWith(prefix)).slice(-MAX_RECENT).reverse();
+    return this.#changes
+      .filter(({ key }) => key.startsWith(prefix))
+      .slice(-MAX_RECENT)
+      .reverse();
   }
 
   /** Writes a second, for each entry of a level that has some. */

@@ -12,7 +12,13 @@ import { MembersView } from './views/members.ts';
 const FRAME_MS = 30;
 const PING_MS = 1000;
 const MAX_FOOTER_ROWS = 3;
-const ALIASES: Readonly<Record<string, string>> = { right: 'return', l: 'return', escape: 'left', backspace: 'left', h: 'left' };
+const ALIASES: Readonly<Record<string, string>> = {
+  right: 'return',
+  l: 'return',
+  escape: 'left',
+  backspace: 'left',
+  h: 'left',
+};
 
 export interface BrowserOptions {
   readonly prefix: Uint8Array;
@@ -22,7 +28,8 @@ export interface BrowserOptions {
 }
 
 /** Shows a source until the user quits or the signal fires. */
-export const browse = (source: Source, options: BrowserOptions): Promise<void> => new Browser(source, options).run(options.signal);
+export const browse = (source: Source, options: BrowserOptions): Promise<void> =>
+  new Browser(source, options).run(options.signal);
 
 /** The stack of views, the keys that work in all of them, and the lines around them. */
 class Browser implements Host {
@@ -125,7 +132,8 @@ class Browser implements Host {
   }
 
   #markStale(change?: Change): void {
-    for (const view of [...this.#parents, this.#view]) view.isStale ||= change === undefined || view.isAffectedBy(change);
+    for (const view of [...this.#parents, this.#view])
+      view.isStale ||= change === undefined || view.isAffectedBy(change);
   }
 
   /** A watch is silent while the cluster cannot be reached, so a read shows whether the screen is current. */
@@ -159,11 +167,16 @@ class Browser implements Host {
     const state = `${view.isLoading ? ' loading…' : ''}${this.#revision === undefined ? '' : ` r${this.#revision}`} `;
     const bar = [...fit([span(` ${this.source.name}`, 'inverse')], width - state.length), span(state)];
     const header = [bar.map(({ text }) => span(text, 'inverse')), [span(view.title, 'bold')]];
-    const error = this.#connectionError === undefined ? view.error : `no connection, the screen may be outdated: ${this.#connectionError}`;
+    const error =
+      this.#connectionError === undefined
+        ? view.error
+        : `no connection, the screen may be outdated: ${this.#connectionError}`;
     const footer = [
       ...(error === undefined ? [] : [[span(`Error: ${error}`, 'red')]]),
       [span('$ ', 'dim'), span(view.command(), 'green')],
-      this.#prompt ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)] : [span(`${view.hints}  ← back  ? help  q quit`, 'dim')],
+      this.#prompt
+        ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)]
+        : [span(`${view.hints}  ← back  ? help  q quit`, 'dim')],
     ].flatMap((line) => footerRows(line, width));
     const rows = Math.max(2, height - header.length - footer.length);
     const body = view.lines({ width, height: rows });
@@ -174,7 +187,9 @@ class Browser implements Host {
 /** The last row keeps the overflow, so that it is drawn with an ellipsis. */
 function footerRows(line: Line, width: number): Line[] {
   const rows = [...wrapLine(line, width)];
-  return rows.length <= MAX_FOOTER_ROWS ? rows : [...rows.slice(0, MAX_FOOTER_ROWS - 1), rows.slice(MAX_FOOTER_ROWS - 1).flat()];
+  return rows.length <= MAX_FOOTER_ROWS
+    ? rows
+    : [...rows.slice(0, MAX_FOOTER_ROWS - 1), rows.slice(MAX_FOOTER_ROWS - 1).flat()];
 }
 
 function parentOf(prefix: Uint8Array, delimiter: Uint8Array): Uint8Array {

@@ -17,14 +17,18 @@ const isRefused = (error: unknown): boolean => error instanceof ClientError && i
 export function clusterSource(context: Context, client: Client, delimiter: Uint8Array): Source {
   const { context: stored, client: config } = context.settings;
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
-  const reader = (signal: AbortSignal): ReadRange<PageOfKeys> => (request) => client.kv.packedRange(request, bounds(signal));
+  const reader =
+    (signal: AbortSignal): ReadRange<PageOfKeys> =>
+    (request) =>
+      client.kv.packedRange(request, bounds(signal));
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
     commandLine: (command) => ['etcdctl', ...(stored ? [`--context=${stored.name}`] : []), ...command.split(' ')],
     async *list(prefix, depth, signal) {
       try {
-        for await (const { entries } of listKeys(reader(signal), { prefix, delimiter, depth, counts: depth === 1 })) yield* entries;
+        for await (const { entries } of listKeys(reader(signal), { prefix, delimiter, depth, counts: depth === 1 }))
+          yield* entries;
       } catch (error) {
         if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;
         const readable = await readableBelow(client, config.user.name, prefix, bounds(signal));
@@ -56,7 +60,10 @@ function liveSource(context: Context, client: Client): LiveSource {
   return {
     async ping(prefix) {
       try {
-        const { header } = await client.kv.range({ key: prefixKeys(prefix).key, count_only: true }, context.freshBounds());
+        const { header } = await client.kv.range(
+          { key: prefixKeys(prefix).key, count_only: true },
+          context.freshBounds(),
+        );
         return header?.revision;
       } catch (error) {
         if (isRefused(error)) return undefined;
@@ -65,7 +72,10 @@ function liveSource(context: Context, client: Client): LiveSource {
     },
     async *watch(prefix, signal) {
       const { key, range_end: rangeEnd } = prefixKeys(prefix);
-      for await (const { canceled, cancelReason, events } of client.watch.watch({ key, rangeEnd }, { signal, yieldCreated: true })) {
+      for await (const { canceled, cancelReason, events } of client.watch.watch(
+        { key, rangeEnd },
+        { signal, yieldCreated: true },
+      )) {
         if (canceled) throw new Error(cancelReason);
         yield events;
       }
@@ -74,7 +84,10 @@ function liveSource(context: Context, client: Client): LiveSource {
       withAccess(context, async (access) => {
         const { states } = await viewCluster(access);
         return Promise.all(
-          states.map(async (state) => ({ ...state, quota: isAnswering(state) ? await quotaOf({ access, inspector }, state) : undefined })),
+          states.map(async (state) => ({
+            ...state,
+            quota: isAnswering(state) ? await quotaOf({ access, inspector }, state) : undefined,
+          })),
         );
       }),
     async doctor() {
@@ -101,7 +114,12 @@ async function withAccess<T>(context: Context, work: (access: ClusterAccess) => 
 }
 
 /** Returns the keys and prefixes that the user's roles may read. etcd lets users read their own roles. */
-async function readableBelow({ auth }: Client, user: string, prefix: Uint8Array, bounds: CallBounds): Promise<ListEntry[]> {
+async function readableBelow(
+  { auth }: Client,
+  user: string,
+  prefix: Uint8Array,
+  bounds: CallBounds,
+): Promise<ListEntry[]> {
   const { roles } = await auth.userGet({ name: user }, bounds);
   const entries = new Map<string, ListEntry>();
   for (const role of roles) {

@@ -38,11 +38,13 @@ export class Scroll {
     this.#height = height;
     this.#moveTo(this.position, items.length - 1);
     this.#top = Math.max(0, this.position - height + 1, Math.min(this.#top, this.position, items.length - height));
-    return items.slice(this.#top, this.#top + height).map((item, row) =>
-      this.#top + row === this.position
-        ? fit([span('> '), ...lineOf(item)], width).map(({ text }) => span(text, 'inverse'))
-        : [span('  '), ...lineOf(item)],
-    );
+    return items
+      .slice(this.#top, this.#top + height)
+      .map((item, row) =>
+        this.#top + row === this.position
+          ? fit([span('> '), ...lineOf(item)], width).map(({ text }) => span(text, 'inverse'))
+          : [span('  '), ...lineOf(item)],
+      );
   }
 
   #moveTo(position: number, last: number): void {

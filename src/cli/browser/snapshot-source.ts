@@ -9,7 +9,11 @@ const only = (key: Uint8Array) => storedRange({ key, range_end: new Uint8Array(0
 
 export function snapshotSource(database: Database, path: string, delimiter: Uint8Array): Source {
   const list = (prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<KeyGroup> =>
-    groupKeys(liveKeys(database, { range: storedRange(prefixKeys(prefix)), signal }), { skip: prefix.length, delimiter, depth });
+    groupKeys(liveKeys(database, { range: storedRange(prefixKeys(prefix)), signal }), {
+      skip: prefix.length,
+      delimiter,
+      depth,
+    });
   return {
     name: path,
     delimiter,
@@ -24,6 +28,7 @@ export function snapshotSource(database: Database, path: string, delimiter: Uint
       for await (const found of liveKeys(database, { range: only(key), signal })) return readKeyValue(found);
       return undefined;
     },
-    history: (key, limit, signal) => readSnapshotHistory({ database, signal }, only(key), { limit, withPrevious: true }),
+    history: (key, limit, signal) =>
+      readSnapshotHistory({ database, signal }, only(key), { limit, withPrevious: true }),
   };
 }

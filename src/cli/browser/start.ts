@@ -23,10 +23,19 @@ export function requireTerminal({ stdin, stdout, env }: Io): void {
 }
 
 /** Runs the browser, and returns the exit code. */
-export async function startBrowser(io: Io, source: Source, options: { readonly prefix: string; readonly encryptionConfig: string }): Promise<number> {
+export async function startBrowser(
+  io: Io,
+  source: Source,
+  options: { readonly prefix: string; readonly encryptionConfig: string },
+): Promise<number> {
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const { browse } = await import('./browser.ts');
   const signal = io.interrupts();
-  await browse(source, { prefix: keyBytes(options.prefix), encryption, hasColor: wantsColor(io.stdout, io.env), signal });
+  await browse(source, {
+    prefix: keyBytes(options.prefix),
+    encryption,
+    hasColor: wantsColor(io.stdout, io.env),
+    signal,
+  });
   return signal.aborted ? interruptExitCode(signal) : ExitCode.Success;
 }

@@ -1,3 +1,4 @@
+// oxlint-disable no-restricted-properties -- the only file of the browser that uses the process: Io has no raw input or resizing
 import process from 'node:process';
 import { emitKeypressEvents, type Key } from 'node:readline';
 import ansi from 'ansi-escapes';
@@ -57,7 +58,10 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
     stdin.off('keypress', onKey).setRawMode(false).pause();
   };
   process.on('exit', close).on('SIGHUP', onEnd).on('SIGQUIT', onEnd);
-  stdout.on('resize', onResize).on('error', onEnd).write(ansi.enterAlternativeScreen + ansi.cursorHide);
+  stdout
+    .on('resize', onResize)
+    .on('error', onEnd)
+    .write(ansi.enterAlternativeScreen + ansi.cursorHide);
   emitKeypressEvents(stdin);
   stdin.on('end', onEnd).on('error', onEnd).setRawMode(true).on('keypress', onKey).resume();
   clear();
@@ -68,7 +72,9 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
     },
     draw(lines) {
       const { width, height } = this.size;
-      update(Array.from({ length: height }, (_, row) => `${paint(lines[row] ?? [], width, hasColor) || ' '}\n`).join(''));
+      update(
+        Array.from({ length: height }, (_, row) => `${paint(lines[row] ?? [], width, hasColor) || ' '}\n`).join(''),
+      );
     },
     close,
   };

@@ -22,7 +22,8 @@ export interface Host {
 /** A view waits this many times as long as its last load took, so that a busy prefix does not keep the server busy. */
 const RELOAD_PAUSE_FACTOR = 10;
 
-export const errorText = (error: unknown): string => (error instanceof ClientError ? error.summary() : messageOf(error));
+export const errorText = (error: unknown): string =>
+  error instanceof ClientError ? error.summary() : messageOf(error);
 
 /** One screen. The browser keeps a stack of them. */
 export abstract class View {
@@ -95,7 +96,9 @@ export abstract class TextView extends View {
   lines({ width, height }: Size): Line[] {
     if (width !== this.#wrappedWidth) this.#rows = this.#text.flatMap((line) => [...wrapLine(line, width)]);
     this.#wrappedWidth = width;
-    return this.scroll.text(this.#rows, height).map((row) => (this.#matches(row) ? row.map(({ text }) => ({ text, style: 'inverse' })) : row));
+    return this.scroll
+      .text(this.#rows, height)
+      .map((row) => (this.#matches(row) ? row.map(({ text }) => ({ text, style: 'inverse' })) : row));
   }
 
   onKey(key: string): void {
@@ -111,6 +114,13 @@ export abstract class TextView extends View {
   }
 
   #matches(row: Line): boolean {
-    return this.#search !== '' && row.map(({ text }) => text).join('').toLowerCase().includes(this.#search);
+    return (
+      this.#search !== '' &&
+      row
+        .map(({ text }) => text)
+        .join('')
+        .toLowerCase()
+        .includes(this.#search)
+    );
   }
 }

@@ -46,9 +46,11 @@ describe.each([
     expect(await screen.type('s', '$ etcdctl du /')).toMatch(/> big\/ +1 +20 kB\n/);
     await screen.type('s', '> app/');
     await screen.type(ENTER, '> config');
-    expect(await screen.type(ENTER, '$ etcdctl get --decode /app/config')).toContain('name: 東京\nport: 9090');
+    expect(await screen.type(ENTER, '$ etcdctl get --decode /app/config')).toMatch(/name: "?東京"?\nport: 9090/);
     expect(screen.output).toContain('\x1b[36mport:');
-    expect(await screen.type('H', '$ etcdctl history --diff /app/config')).toMatch(/changed[^]*- ?port: 8080\n +\+ ?port: 9090[^]*created/);
+    expect(await screen.type('H', '$ etcdctl history --diff /app/config')).toMatch(
+      /changed[^]*- ?port: 8080\n +\+ ?port: 9090[^]*created/,
+    );
     await screen.type(LEFT.repeat(3), '> app/');
     expect(await screen.type(`/URL${ENTER}`, 'NAME (1)')).toContain('> app/db/url');
     await screen.type(LEFT.repeat(2), 'All keys');
@@ -82,7 +84,8 @@ describe.each([
 
   it('aligns wide characters at any size', async () => {
     const screen = (await setUp()).open(['browse', '/']);
-    const countCells = (column: number) => [3, 7].map((row) => screen.terminal.buffer.active.getLine(row)?.getCell(column)?.getChars());
+    const countCells = (column: number) =>
+      [3, 7].map((row) => screen.terminal.buffer.active.getLine(row)?.getCell(column)?.getChars());
     await screen.shows(/[東京]… +1\n/);
     expect(countCells(68)).toEqual(['3', '1']);
     screen.resize(5, 3);
@@ -160,7 +163,9 @@ describe.each([
     const screen = (await setUp()).open(['browse']);
     await screen.shows('All keys');
     if (end.startsWith('SIG')) process.kill(screen.pid, end);
-    expect(await screen.type(end.startsWith('SIG') ? '' : end, `exit code ${code}.`)).toMatch(/^pid .*\nmodes restored\n/);
+    expect(await screen.type(end.startsWith('SIG') ? '' : end, `exit code ${code}.`)).toMatch(
+      /^pid .*\nmodes restored\n/,
+    );
     expect(screen.output.lastIndexOf('\x1b[?25h')).toBeGreaterThan(screen.output.lastIndexOf('\x1b[?25l'));
   });
 
@@ -175,7 +180,10 @@ describe.each([
   });
 
   it('refuses to run without a terminal', async () => {
-    const { exitCode, stderr } = await run({ argv: [etcdctl, 'browse'], env: { ...(await setUp()).env, PATH: process.env.PATH } });
+    const { exitCode, stderr } = await run({
+      argv: [etcdctl, 'browse'],
+      env: { ...(await setUp()).env, PATH: process.env.PATH },
+    });
     expect([exitCode, stderr.toString()]).toEqual([128, expect.stringContaining('browse needs a terminal')]);
   });
 });

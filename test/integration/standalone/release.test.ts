@@ -14,7 +14,9 @@ it('a release has man pages, completions, and a license for each part of its SBO
   expect(read('completions/_etcdutl')).toContain('#compdef etcdutl');
   const { components } = JSON.parse(read('sbom.cdx.json'));
   const names: string[] = components.map(({ name }: { name: string }) => name);
-  expect(names).toEqual(expect.arrayContaining(['Bun', 'JavaScriptCore', 'BoringSSL', 'glibc', 'commander', 'etcd3', 'log-update']));
+  expect(names).toEqual(
+    expect.arrayContaining(['Bun', 'JavaScriptCore', 'BoringSSL', 'glibc', 'commander', 'etcd3', 'log-update']),
+  );
   expect(names).not.toContain('vitest');
   const notices = read('licenses/runtime.txt') + read('licenses/packages.txt');
   expect(names.filter((name) => !notices.includes(`\n${name}`))).toEqual([]);

@@ -56,7 +56,7 @@ export const clusterRows: Rows = {
     ['quorum', 'members', 'space'],
     ['root', 'agreement'],
   ),
-  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root']),
+  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root', 'voters']),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
   'etcdctl endpoint health --cluster --wait=2s': {
     ...verdict(['quorum', 'members', 'space'], ['root']),

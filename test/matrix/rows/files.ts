@@ -117,6 +117,31 @@ export const fileRows: Rows = {
     goal: () => world.must(`etcdutl snapshot verify ${dataDir}`),
     safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
   })),
+  'etcdutl inspect': onFiles(({ world, keys, dataDir }) => ({
+    args: dataDir,
+    goal: ({ out }) => expect(out).toContain('will start'),
+    safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
+  })),
+  'etcdutl wal --key=/app/key': onFiles(({ world }) => ({
+    args: world.members[0]!.dataDir,
+    goal: ({ out }) => expect(out).toMatch(/first[^]*second/),
+  })),
+  'etcdutl salvage': {
+    // A log without its database.
+    ...onFiles(async ({ world, folder }) => {
+      const keys = await world.store.keys();
+      // The log records that an entry is committed when the next one is written.
+      await world.store.put({ '/other/tick': 'tick' });
+      cpSync(join(world.members[0]!.dataDir, 'member/wal'), join(folder, 'data/member/wal'), { recursive: true });
+      const output = join(folder, 'salvaged.db');
+      return {
+        args: `${join(folder, 'data')} --all-entries --output=${output}`,
+        goal: async () => expect(await world.keysIn(output)).toEqual(keys),
+        safety: () => existsSync(output) && world.must(`etcdutl snapshot verify ${output}`),
+      };
+    }),
+    needs: ['disk', 'solitude'],
+  },
   'etcdctl context add --endpoints=127.0.0.1:2': onContexts('added', (list) => expect(list).toContain('added')),
   'etcdctl context use': onContexts('kept', (list) => expect(list).toMatch(/\*.*kept/)),
   'etcdctl context rm': {

@@ -11,6 +11,11 @@ const BUSIEST_ENTRIES = 3;
 
 const bytesOf = (id: string): Uint8Array => Buffer.from(id, 'latin1');
 
+const rateLine = (rate: number, name: string): Line => [
+  span(`${rate.toFixed(1).padStart(10)} writes/s  `),
+  span(name, 'cyan'),
+];
+
 /** The busiest entries of a level, and the changes below it as they happen. */
 export class ChangesView extends View {
   readonly title: string;
@@ -39,17 +44,20 @@ export class ChangesView extends View {
     if (!isPaused) this.#changes = this.#activity.recent(prefix);
     const rates = [...this.#activity.rates(prefix, idOf(this.host.source.delimiter))].sort(([, a], [, b]) => b - a);
     const total = rates.reduce((sum, [, rate]) => sum + rate, 0);
-    const rateLine = (rate: number, name: string): Line => [span(`${rate.toFixed(1).padStart(10)} writes/s  `), span(name, 'cyan')];
     const head = [
       rateLine(total, 'total'),
       ...rates.slice(0, BUSIEST_ENTRIES).map(([name, rate]) => rateLine(rate, printable(bytesOf(name)))),
       [span(isPaused ? 'Paused. Press g to follow again.' : '', 'yellow')],
     ];
-    const list = this.scroll.list(this.#changes, { width, height: height - head.length }, ({ atMs, revision, sign, key }) => [
-      span(`${new Date(atMs).toTimeString().slice(0, 8)} r${revision} `, 'dim'),
-      span(`${sign} `, SIGN_STYLES[sign]),
-      span(printable(bytesOf(key))),
-    ]);
+    const list = this.scroll.list(
+      this.#changes,
+      { width, height: height - head.length },
+      ({ atMs, revision, sign, key }) => [
+        span(`${new Date(atMs).toTimeString().slice(0, 8)} r${revision} `, 'dim'),
+        span(`${sign} `, SIGN_STYLES[sign]),
+        span(printable(bytesOf(key))),
+      ],
+    );
     return [...head, ...list];
   }
 

@@ -63,7 +63,9 @@ export class ValueView extends KeyView {
     const lease = kv.lease === 0n ? '' : `, lease ${kv.lease.toString(16)}`;
     const about = `${decoded.type}, ${formatSize(BigInt(kv.value.length))}, version ${kv.version}, created r${kv.create_revision}, modified r${kv.mod_revision}${lease}`;
     const lines = decodedText(decoded).split('\n').slice(0, -1);
-    const value = this.hides([kv], decode) ? [HIDDEN] : lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)));
+    const value = this.hides([kv], decode)
+      ? [HIDDEN]
+      : lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)));
     this.setText([[span(about, 'dim')], ...value]);
   }
 }
@@ -71,7 +73,11 @@ export class ValueView extends KeyView {
 function yamlLine(line: string): Line {
   if (line.startsWith('#')) return [span(line, 'dim')];
   const [, indent = '', name = '', rest = ''] = /^((?: |- )*)(\S+:(?= |$))?(.*)$/s.exec(line) ?? [];
-  return [span(indent), span(name, 'cyan'), span(rest, /^ ?(-?\d+(\.\d+)?|true|false|null)$/.test(rest) ? 'magenta' : undefined)];
+  return [
+    span(indent),
+    span(name, 'cyan'),
+    span(rest, /^ ?(-?\d+(\.\d+)?|true|false|null)$/.test(rest) ? 'magenta' : undefined),
+  ];
 }
 
 /** The versions of a key, the newest first, each with the lines that it changed. */
@@ -84,7 +90,11 @@ export class HistoryView extends KeyView {
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const { events, omitted, compactRevision, warnings } = await this.host.source.history(this.key, MAX_VERSIONS, signal);
+    const { events, omitted, compactRevision, warnings } = await this.host.source.history(
+      this.key,
+      MAX_VERSIONS,
+      signal,
+    );
     const { valueLines } = await import('../../printers/decoded/changes.ts');
     const { diffLines } = await import('../../printers/decoded/line-diff.ts');
     const versions = events.flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
@@ -92,8 +102,12 @@ export class HistoryView extends KeyView {
     const isHidden = this.hides(versions, decode);
     const linesOf = (event: Event): Line[] => {
       const sign = signOf(event);
-      const changes = isHidden || sign === '-' ? [] : diffLines(valueLines(event.prev_kv, decode), valueLines(event.kv, decode));
-      return [[span(`r${event.kv?.mod_revision} ${ACTIONS[sign]}`, 'bold')], ...changes.map((line) => [span(`  ${line}`, SIGN_STYLES[line.charAt(0)])])];
+      const changes =
+        isHidden || sign === '-' ? [] : diffLines(valueLines(event.prev_kv, decode), valueLines(event.kv, decode));
+      return [
+        [span(`r${event.kv?.mod_revision} ${ACTIONS[sign]}`, 'bold')],
+        ...changes.map((line) => [span(`  ${line}`, SIGN_STYLES[line.charAt(0)])]),
+      ];
     };
     this.setText([
       ...warnings.map((warning) => [span(warning, 'yellow')]),

@@ -37,7 +37,12 @@ export class LevelView extends View {
     const { source } = this.host;
     if (this.#search) return `${commandOn(source, 'ls', this.prefix, ['-r'])} | grep -iFe ${shellQuote(this.#search)}`;
     const delimiter = utf8Decode(source.delimiter);
-    return commandOn(source, this.#showsSizes ? 'du' : 'ls', this.prefix, delimiter === '/' ? [] : [`--delimiter=${delimiter}`]);
+    return commandOn(
+      source,
+      this.#showsSizes ? 'du' : 'ls',
+      this.prefix,
+      delimiter === '/' ? [] : [`--delimiter=${delimiter}`],
+    );
   }
 
   /** Searches and sizes read the whole prefix, so they are only repeated on request. */
@@ -47,19 +52,34 @@ export class LevelView extends View {
 
   lines({ width, height }: Size): Line[] {
     const { activity, source } = this.host;
-    const rates = activity?.problem === undefined ? activity?.rates(idOf(this.prefix), this.#search ? '' : idOf(source.delimiter)) : undefined;
+    const rates =
+      activity?.problem === undefined
+        ? activity?.rates(idOf(this.prefix), this.#search ? '' : idOf(source.delimiter))
+        : undefined;
     const sizes = this.#sizes;
     const row = (name: Line, keys: string, size: string, rate: string): Line => {
-      const cells = [keys, ...(sizes ? [size] : []), ...(rates ? [rate] : [])].map((cell) => cell.padStart(COLUMN_WIDTH)).join('');
+      const cells = [keys, ...(sizes ? [size] : []), ...(rates ? [rate] : [])]
+        .map((cell) => cell.padStart(COLUMN_WIDTH))
+        .join('');
       return [...fit(name, Math.max(COLUMN_WIDTH, width - 2 - cells.length)), span(cells)];
     };
     const rows = this.scroll.list(this.#entries, { width, height: height - 1 }, ({ name, isPrefix, keys }) => {
-      const label = span(printable(name.subarray(this.prefix.length)) || printable(name), isPrefix ? 'cyan' : undefined);
+      const label = span(
+        printable(name.subarray(this.prefix.length)) || printable(name),
+        isPrefix ? 'cyan' : undefined,
+      );
       const id = idOf(name);
-      return row([label], isPrefix ? `${keys ?? ''}` : '', formatSize(BigInt(sizes?.get(id) ?? 0)), rates?.get(id)?.toFixed(1) ?? '');
+      return row(
+        [label],
+        isPrefix ? `${keys ?? ''}` : '',
+        formatSize(BigInt(sizes?.get(id) ?? 0)),
+        rates?.get(id)?.toFixed(1) ?? '',
+      );
     });
     const count = `${this.#hasMore ? 'first ' : ''}${this.#entries.length}`;
-    const head = [span('  '), ...row([span(`NAME (${count})`)], 'KEYS', 'SIZE', 'WRITES/S')].map(({ text }) => span(text, 'dim'));
+    const head = [span('  '), ...row([span(`NAME (${count})`)], 'KEYS', 'SIZE', 'WRITES/S')].map(({ text }) =>
+      span(text, 'dim'),
+    );
     const isEmpty = rows.length === 0 && !this.isLoading && this.error === undefined;
     return [head, ...(isEmpty ? [[span('  No keys.')]] : rows)];
   }

@@ -28,12 +28,20 @@ export class MembersView extends TextView {
     // An earlier "ok" must not stay on the screen if this check fails.
     this.setText([]);
     const members = (await this.#cluster.members()).toSorted((a, b) => (a.member.name < b.member.name ? -1 : 1));
-    const table = [row(['NAME', 'ROLE', 'VERSION', 'REVISION', 'SIZE OF QUOTA'].map((text) => span(text, 'dim'))), ...members.map(memberLine)];
+    const table = [
+      row(['NAME', 'ROLE', 'VERSION', 'REVISION', 'SIZE OF QUOTA'].map((text) => span(text, 'dim'))),
+      ...members.map(memberLine),
+    ];
     signal.throwIfAborted();
     this.setText(table);
     const report = await this.#cluster.doctor();
     signal.throwIfAborted();
-    this.setText([...table, [], [span(`doctor at ${new Date().toTimeString().slice(0, 8)}`, 'bold')], ...findingLines(report)]);
+    this.setText([
+      ...table,
+      [],
+      [span(`doctor at ${new Date().toTimeString().slice(0, 8)}`, 'bold')],
+      ...findingLines(report),
+    ]);
   }
 }
 
@@ -44,7 +52,13 @@ function memberLine(state: MemberWithQuota): Line {
   if (status === undefined || status.leader === 0n) return [span(problemText(state), 'red')];
   const role = status.leader === member.ID ? span('leader', 'green') : span(member.isLearner ? 'learner' : 'follower');
   const share = quota > 0n ? ` of ${formatSize(quota)}, ${(100n * status.dbSize) / quota}%` : '';
-  return row([span(memberName(member)), role, span(status.version), span(`${status.header?.revision}`), span(formatSize(status.dbSize) + share)]);
+  return row([
+    span(memberName(member)),
+    role,
+    span(status.version),
+    span(`${status.header?.revision}`),
+    span(formatSize(status.dbSize) + share),
+  ]);
 }
 
 function findingLines({ results }: DoctorReport): Line[] {

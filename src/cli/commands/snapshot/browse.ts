@@ -15,7 +15,8 @@ Press ? for the keys, and q to quit.`,
   offline: true,
   options(flags, { args }) {
     const [path, prefix = ''] = args;
-    if (path === undefined || args.length > 2) throw badArgs('snapshot browse needs a filename as argument and an optional prefix');
+    if (path === undefined || args.length > 2)
+      throw badArgs('snapshot browse needs a filename as argument and an optional prefix');
     if (path === '-') throw badArgs('snapshot browse reads the keyboard from stdin: pass the snapshot as <(command)');
     return { ...flags, path, prefix };
   },
