@@ -1,30 +1,12 @@
 import { rawText } from '../../../base/index.ts';
 import type { RollbackPlan, RollbackResult } from '../../../operations/rollback/index.ts';
-import { flagName } from '../../flags/index.ts';
+import { connectionArguments } from '../../connection-arguments.ts';
 import { shellWord } from '../../shell-word.ts';
 import type { Options } from './options.ts';
 
-/** The connection flags without secrets. */
-const REPEATED = [
-  'context',
-  'endpoints',
-  'discoverySrv',
-  'discoverySrvName',
-  'insecureDiscovery',
-  'insecureTransport',
-  'insecureSkipTlsVerify',
-  'cacert',
-  'cert',
-  'key',
-  'user',
-];
-
 /** Returns the command line that reverts a rollback on the same cluster. Without `result`, it reverts any part of it. */
 export function undoCommand(options: Options, plan: RollbackPlan, result?: RollbackResult): string {
-  const connection = REPEATED.filter((name) => options.given.has(name)).map((name) => {
-    const value = String(Reflect.get(options, name));
-    return `--${flagName(name)}=${name === 'user' ? value.split(':')[0] : value}`;
-  });
+  const connection = connectionArguments(options, options.given);
   const target = result?.transactions === 1 ? ['--undo-rev', result.revision] : ['--to-rev', plan.store.revision];
   // --to-rev on all keys would also revert the unrelated writes of other clients.
   const args = options.args.length > 0 ? options.args : [commonPrefix(plan)];
