@@ -24,7 +24,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
   readonly long?: string;
   /** Complete command lines for the help text and the man page, e.g. `etcdctl get --prefix /app/`. */
-  readonly examples?: readonly string[];
+  readonly examples: readonly string[];
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];

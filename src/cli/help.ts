@@ -23,7 +23,7 @@ export function usageText(path: readonly CommandNode[], command?: AnyCommand): s
 }
 
 /** A command that both tools have shows its examples with the name of the tool that was run. */
-export function examplesOf(path: readonly CommandNode[], { examples = [] }: AnyCommand): string[] {
+export function examplesOf(path: readonly CommandNode[], { examples }: AnyCommand): string[] {
   const own = new RegExp(`\\betcd[cu]tl ${names(path.slice(1))}\\b`, 'g');
   return [...new Set(examples.map((example) => example.replace(own, names(path))))];
 }

@@ -22,7 +22,7 @@ it('groff renders a man page for each command without warnings, with examples th
   });
   context.skip(error?.message.includes('ENOENT') === true, 'groff is not installed');
   expect(stderr).toBe('');
-  const texts = commands.flatMap(([, { examples = [], flags }]) => [
+  const texts = commands.flatMap(([, { examples, flags }]) => [
     ...examples.flatMap((example) => example.split('\n')),
     ...Object.entries(flags).flatMap(([key, { hidden }]) => (hidden ? [] : `--${flagName(key)}`)),
   ]);

@@ -146,3 +146,18 @@ describe('a protected context', () => {
     },
   );
 });
+
+it('asks once if --endpoints leads from one protected context to another', async () => {
+  home.write('other', { endpoints: ['127.0.0.1:1'], protected: true });
+  const argv = ['put', 'a', 'b', '--context=prod', '--endpoints=127.0.0.1:1'];
+  expect(await run(argv, { tty: true, stdin: 'prod\n' })).toMatchObject({ code: 0, calls: 1 });
+});
+
+it.each([
+  ['--context=dev', new Error('failed')],
+  ['--user=a:b', new ClientError('rpc', 'failed')],
+])('does not name a context in an error that is not about it: %s', async (flag, put) => {
+  home.use('dev');
+  const { err } = await runCli(['put', 'a', 'b', flag], fakeClient({ kv: { put } }), home);
+  expect(err).toMatch(/Error: failed\n$/);
+});

@@ -130,3 +130,20 @@ it('context add --discover applies the timeouts, and prefers URLs that other mac
   expect(client.requests('cluster.memberList')).toEqual([{ linearizable: true }]);
   expect(home.read('prod')).toEqual({ version: 1, endpoints: ['http://a:1', 'http://[::1]:2'] });
 });
+
+it('context show masks tokens and passwords, and takes --context', async () => {
+  home.write('prod', { user: 'root:secret', 'auth-jwt-token': 'secret' });
+  const { out } = await runCli(['context', 'show', '--context=prod'], undefined, home);
+  expect(out).toBe('name: prod\ncurrent: false\nprotected: false\nuser: root\npassword: ***\nauth-jwt-token: ***\n');
+});
+
+it('refuses a list of endpoints of which only a part is text', () => {
+  home.write('prod', { endpoints: ['127.0.0.1:1', 2] });
+  expect(() => open().read('prod')).toThrow('"endpoints" is no list');
+});
+
+it('does not take an unreadable folder for an empty one', () => {
+  const store = new ContextStore({ env: { HOME: home.write('file', connection) }, userId: undefined });
+  expect(() => store.names()).toThrow('not a directory');
+  expect(() => store.read('prod')).toThrow('prod.json: not a directory');
+});
