@@ -8,7 +8,7 @@ import { type Probe, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
 
 /** The member to read a backup or an export from. */
-export interface SourceMember {
+interface SourceMember {
   readonly endpoint: string;
   /** Whether it has applied all that was committed before the call. If not, no member that answers has. */
   readonly isCurrent: boolean;

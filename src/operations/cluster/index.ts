@@ -4,13 +4,13 @@
  */
 export { compactLatest, latestRevision } from './compact.ts';
 export { connectTo, connectToAny } from './connections.ts';
-export { pickCurrentMember, type SourceMember } from './current-member.ts';
+export { pickCurrentMember } from './current-member.ts';
 export { hasNoLeader, isDenied, lacksQuorum, requestFailure } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
 export { listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { readLinearizable } from './probe.ts';
-export { promoteMember } from './promote.ts';
+export { limitToWait, promoteMember } from './promote.ts';
 export { quotaOf } from './quota.ts';
 export { sleep } from './sleep.ts';
 export {

@@ -10,6 +10,22 @@ import { sleep } from './sleep.ts';
 import { askMember, problemText } from './view.ts';
 
 const RETRY_MS = 1000;
+/** Even the last attempt needs time for a response. */
+const MIN_REQUEST_MS = 2000;
+
+/** Keeps a long request timeout from outlasting a wait of `waitMs`, if there is one. */
+export function limitToWait(access: ClusterAccess, waitMs: number): ClusterAccess {
+  if (waitMs <= 0) return access;
+  const end = Deadline.after(waitMs);
+  const timeoutMs = (): number => Math.min(access.requestTimeoutMs, Math.max(end.remainingMs(), MIN_REQUEST_MS));
+  return {
+    ...access,
+    get requestTimeoutMs() {
+      return timeoutMs();
+    },
+    freshBounds: () => ({ deadline: Deadline.after(timeoutMs()) }),
+  };
+}
 
 interface PromoteDependencies {
   readonly access: ClusterAccess;
@@ -24,10 +40,11 @@ interface PromoteDependencies {
  * @throws OperationError `not-ready` or `interrupted`
  */
 export async function promoteMember(
-  { access, signal, onProgress }: PromoteDependencies,
+  { access: unlimited, signal, onProgress }: PromoteDependencies,
   id: bigint,
   waitMs: number,
 ): Promise<MemberPromoteResponse> {
+  const access = limitToWait(unlimited, waitMs);
   const { cluster } = await access.client();
   const deadline = Deadline.after(waitMs);
   const again = `etcdctl member promote ${formatId(id)} --wait=10m`;

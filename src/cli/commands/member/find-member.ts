@@ -2,6 +2,7 @@ import { printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import { listMembers } from '../../../operations/cluster/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../wire/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
@@ -25,9 +26,10 @@ export async function findMember(
   context: Context,
   text: string,
   parseId: (text: string) => bigint,
+  access = clusterAccess(context),
 ): Promise<FoundMember> {
   const id = attempt(() => parseId(text));
-  const members = await knownMembers(context, id instanceof Error);
+  const members = await knownMembers(access, id instanceof Error);
   const fitting = fits(members, text, id);
   const [member] = fitting;
   if (fitting.length > 1) {
@@ -55,9 +57,9 @@ function fits(members: readonly Member[], text: string, id: unknown): readonly M
 }
 
 /** @param isNeeded whether the request cannot be made without the list, because no ID was given */
-async function knownMembers(context: Context, isNeeded: boolean): Promise<readonly Member[]> {
+async function knownMembers(access: ClusterAccess, isNeeded: boolean): Promise<readonly Member[]> {
   try {
-    return (await listMembers(clusterAccess(context))).members;
+    return (await listMembers(access)).members;
   } catch (error) {
     if (isNeeded || !(error instanceof ClientError) || error.kind !== 'rpc') throw error;
     return [];

@@ -1,4 +1,4 @@
-import { promoteMember } from '../../../operations/cluster/index.ts';
+import { limitToWait, promoteMember } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../operations/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
@@ -17,7 +17,7 @@ export const command = defineCommand({
   prints: () => ['memberPromote'],
   options: ({ wait }, invocation) => ({ text: only(invocation, 'member ID is not provided'), waitMs: wait }),
   run: async (context, { text, waitMs }) => {
-    const { id } = await findMember(context, text, memberIdArgument);
+    const { id } = await findMember(context, text, memberIdArgument, limitToWait(clusterAccess(context), waitMs));
     const signal = waitMs > 0 ? context.io.interrupts() : undefined;
     const line = statusLine(context.io);
     const deps = { access: clusterAccess(context), signal, onProgress: (state: string) => line.show(state) };

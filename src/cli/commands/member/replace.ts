@@ -1,6 +1,6 @@
 import { messageOf } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { followsLeader, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
+import { followsLeader, limitToWait, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../operations/index.ts';
 import {
   planReplacement,
@@ -41,7 +41,12 @@ const RESUME_HINT =
 
 async function plan(context: Context, options: Options) {
   try {
-    const { id } = await findMember(context, options.text, memberIdArgument);
+    const { id } = await findMember(
+      context,
+      options.text,
+      memberIdArgument,
+      limitToWait(clusterAccess(context), options.waitMs),
+    );
     const view = await viewCluster(clusterAccess(context));
     const old = view.states.find(({ member }) => member.ID === id);
     if (old === undefined) throw new CliError(ExitCode.Error, `there is no member ${options.text}`);

@@ -225,3 +225,10 @@ it('sleeps longer than one timer can, and not after an interrupt', async () => {
   await finish(sleep(5, interrupt.signal));
   expect(performance.now()).toBe(2 ** 32);
 });
+
+it('shortens the requests of a promotion to the time that is left', async () => {
+  const cluster = new SimulatedCluster().set({ state: 'down' });
+  await promote(cluster, 3000);
+  // The attempt, then two requests for the list of members.
+  expect(performance.now()).toBe(3000 + 2 * 2000);
+});
