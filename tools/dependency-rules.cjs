@@ -12,7 +12,7 @@ const mayUse = {
   cli: ['rescue', 'client', 'wire', 'snapshot', 'grpc', 'embed', 'kubernetes', 'operations'],
   operations: ['client', 'grpc', 'kubernetes', 'snapshot', 'wire'],
   kubernetes: [],
-  library: ['client', 'grpc', 'wire'],
+  library: ['client', 'grpc', 'operations', 'wire'],
   bbolt: [],
   wal: ['schema', 'wire'],
   schema: ['wire'],
@@ -62,6 +62,7 @@ const otherEntries = [
   // The apply code without the rest of the server.
   '^src/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.
+  '^src/operations/errors\\.ts$',
   '^src/base/log-event\\.ts$',
 ];
 

@@ -90,6 +90,7 @@ export class Caller {
 
   /** Returns a connected endpoint to open a stream on. @throws GrpcError when the bounds end first */
   ready(bounds: CallBounds): Promise<Node> {
+    if (this.#token.needsSignIn) return this.#token.renew(bounds).then(() => this.#balancer.ready(bounds));
     return this.#isTokenUnconfirmed() ? this.#readyWithNewToken(bounds) : this.#balancer.ready(bounds);
   }
 
@@ -167,7 +168,7 @@ export class Caller {
    * connection to be established.
    */
   #mayGoAhead(): boolean {
-    return !this.isClosed && this.#balancer.nodes.length === 1 && !this.#isTokenUnconfirmed();
+    return !this.isClosed && this.endpointCount === 1 && !this.#token.needsSignIn && !this.#isTokenUnconfirmed();
   }
 
   #isTokenUnconfirmed(): boolean {

@@ -1,4 +1,4 @@
-import type { Address, Tunnel } from '../grpc/index.ts';
+import type { Address, TlsOptions, Tunnel } from '../grpc/index.ts';
 import type { Explanation } from './errors.ts';
 
 /** The configuration of a client, independent of its source. Durations are in milliseconds, sizes in bytes. */
@@ -40,6 +40,8 @@ export interface TlsFiles {
   readonly caFile: string;
   readonly serverName: string;
   readonly skipVerify: boolean;
+  /** Certificates that are read and checked already. The names are then only labels. */
+  readonly loaded?: TlsOptions;
 }
 
 export interface Credentials {

@@ -21,6 +21,8 @@ export interface StreamSettings {
    * slows the server down instead of resuming.
    */
   readonly shareStreams?: boolean;
+  /** Called for each response that confirms the renewal of a lease. */
+  readonly onRenewal?: (lease: bigint) => void;
   /** Called for each warning with one sentence without a newline. */
   readonly warn?: (text: string) => void;
 }
@@ -33,15 +35,16 @@ interface Opener<Stream> {
 export class LastingStreams {
   readonly #caller: Caller;
   readonly #fail: Fail;
-  readonly #warn: StreamSettings['warn'];
+  readonly #settings: StreamSettings;
   readonly #watches: Opener<SingleWatchStream>;
   readonly #leases: Opener<KeepAliveStream>;
   readonly #watchers = new Set<Watcher>();
 
-  constructor(caller: Caller, callable: Callable, fail: Fail, { shareStreams, warn }: StreamSettings) {
+  constructor(caller: Caller, callable: Callable, fail: Fail, settings: StreamSettings) {
+    const { shareStreams } = settings;
     this.#caller = caller;
     this.#fail = fail;
-    this.#warn = warn;
+    this.#settings = settings;
     const openWatch = (bounds: CallBounds) => etcd3Streams.watch(callable.forStream(bounds, NEEDS_LEADER));
     const openLease = (bounds: CallBounds) => etcd3Streams.keepAlive(callable.forStream(bounds, NEEDS_LEADER));
     this.#watches = shareStreams
@@ -52,14 +55,17 @@ export class LastingStreams {
       : { open: openLease };
   }
 
-  keepAlive(id: bigint, bounds: KeepAliveBounds): AsyncIterable<LeaseKeepAliveResponse> {
-    return keepAlive(id, this.#source(this.#leases), bounds);
+  async *keepAlive(id: bigint, bounds: KeepAliveBounds): AsyncIterable<LeaseKeepAliveResponse> {
+    for await (const response of keepAlive(id, this.#source(this.#leases), bounds)) {
+      this.#settings.onRenewal?.(id);
+      yield response;
+    }
   }
 
   async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
     const read = async (request: Init<RangeRequest>) =>
       this.#caller.unary((await import('../wire/services/kv.ts')).kv.range, request, options);
-    const source = { ...this.#source(this.#watches), read, warn: this.#warn, hasUser: this.#caller.hasUser };
+    const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser };
     const watcher = new Watcher(spec, source, options);
     this.#watchers.add(watcher);
     try {

@@ -1,5 +1,5 @@
 import { Deadline } from '../base/index.ts';
-import { type ChannelOptions, GrpcError, type TlsOptions } from '../grpc/index.ts';
+import { type ChannelOptions, GrpcError } from '../grpc/index.ts';
 import type { AuthenticateRequest, AuthenticateResponse, Init } from '../wire/index.ts';
 import type { CallBounds, Client } from './api.ts';
 import { makeApis } from './apis.ts';
@@ -34,8 +34,6 @@ export interface ClientDeps extends StreamSettings {
    * socket is opened.
    */
   readonly connect?: ChannelOptions['connect'];
-  /** Certificates that are read and checked already, for which `config.tls` has names only. */
-  readonly tls?: TlsOptions;
   /** Returns a random number, 0 <= n < 1, that selects the first endpoint to try. */
   readonly random?: () => number;
 }
@@ -45,10 +43,7 @@ export interface ClientDeps extends StreamSettings {
  * @throws ClientError of kind `config` or `construction`
  */
 export async function openClient(config: ClientConfig, deps: ClientDeps = {}): Promise<Client> {
-  const tls =
-    deps.tls === undefined
-      ? config.tls && (await (await import('./tls.ts')).readTls(config.tls))
-      : { options: deps.tls, warnings: [] };
+  const tls = config.tls && (await (await import('./tls.ts')).readTls(config.tls));
   for (const warning of tls?.warnings ?? []) deps.warn?.(warning);
   const endpoints = readEndpoints(config.endpoints, config.tls !== undefined);
   const makeNodes = nodeMaker(config, tls?.options ?? {}, deps.connect);

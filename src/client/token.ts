@@ -22,6 +22,7 @@ export class Token {
   readonly #user: ClientConfig['user'];
   readonly #hasCertificate: boolean;
   readonly #authenticate: Authenticate;
+  #isPlaceholderRejected = false;
   #renewal: Promise<unknown> | undefined;
 
   constructor({ user, jwt, tls }: Pick<ClientConfig, 'user' | 'jwt' | 'tls'>, authenticate: Authenticate) {
@@ -47,6 +48,11 @@ export class Token {
     return this.isRenewable && /^\w+\.\d+$/.test(this.value);
   }
 
+  /** Without the placeholder, only a sign-in before each call can tell that authentication has been enabled. */
+  get needsSignIn(): boolean {
+    return this.#isPlaceholderRejected && this.value === '';
+  }
+
   /** Requests a token. @returns false if authentication is disabled @throws GrpcError */
   async signIn(bounds: CallBounds): Promise<boolean> {
     if (this.#user === undefined) return false;
@@ -57,7 +63,8 @@ export class Token {
     } catch (error) {
       if (!(error instanceof GrpcError) || error.details !== 'etcdserver: authentication is not enabled') throw error;
       // Old servers reject every token while authentication is disabled, including the placeholder.
-      this.value = this.#hasCertificate && this.value !== PLACEHOLDER ? PLACEHOLDER : '';
+      this.#isPlaceholderRejected ||= this.value === PLACEHOLDER;
+      this.value = this.#hasCertificate && !this.#isPlaceholderRejected ? PLACEHOLDER : '';
       return false;
     }
   }

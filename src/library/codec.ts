@@ -1,22 +1,56 @@
-import { utf8Decode, utf8Encode } from '../base/index.ts';
+import { utf8Decode, utf8DecodeStrict, utf8Encode } from '../base/index.ts';
+import { isBytes, typeName } from './check.ts';
 
-/** Converts values to the bytes that etcd stores, and back. */
+/** Converts values to the bytes that etcd stores, and back. Both functions throw for what they cannot convert. */
 export interface Codec<Value> {
   encode(value: Value): Uint8Array;
   decode(bytes: Uint8Array): Value;
 }
 
 /** Strings in UTF-8, the default. Bytes that are not UTF-8 decode to U+FFFD. */
-export const text: Codec<string> = { encode: utf8Encode, decode: utf8Decode };
+export const text: Codec<string> = {
+  encode(value) {
+    if (typeof value !== 'string') throw new TypeError(`expected a string, not ${typeName(value)}`);
+    if (/[\ud800-\udfff]/u.test(value)) throw new TypeError('UTF-8 cannot store a lone surrogate');
+    return utf8Encode(value);
+  },
+  decode: utf8Decode,
+};
 
 /** Bytes as they are. */
-export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (value) => value };
+export const bytes: Codec<Uint8Array> = {
+  encode(value) {
+    if (!isBytes(value)) throw new TypeError(`expected a Uint8Array, not ${typeName(value)}`);
+    return value;
+  },
+  decode: (value) => value,
+};
 
 /**
  * JSON. The type is a promise about what is stored, which nothing checks: pass a codec of your own with a schema where
  * others write, too.
  */
 export const json = <Value>(): Codec<Value> => ({
-  encode: (value) => utf8Encode(JSON.stringify(value)),
-  decode: (value) => JSON.parse(utf8Decode(value)),
+  encode(value) {
+    const encoded: string | undefined = JSON.stringify(value, rejectLossy);
+    if (encoded === undefined) throw new TypeError(`JSON cannot store ${typeName(value)}`);
+    return utf8Encode(encoded);
+  },
+  decode(value) {
+    try {
+      return JSON.parse(utf8DecodeStrict(value) ?? '');
+    } catch {
+      // The parser's message quotes the value, which may be a secret.
+      throw new SyntaxError('not valid JSON in UTF-8');
+    }
+  },
 });
+
+/** JSON.stringify would silently write null or an object without the contents for these. */
+function rejectLossy(_key: string, value: unknown): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`JSON cannot store ${value}`);
+  if (typeof value === 'object' && /^(Map|Set|Promise|RegExp|ArrayBuffer|\w+Array)$/.test(typeName(value))) {
+    throw new TypeError(`JSON cannot store ${typeName(value)}`);
+  }
+  return value;
+}

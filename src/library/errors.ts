@@ -1,13 +1,16 @@
+import { ClientError, isRepeatable } from '../client/index.ts';
 import { GrpcError, StatusCode } from '../grpc/index.ts';
-import { ClientError } from '../client/index.ts';
 
 /**
- * What a program may want to tell apart. `timeout`: no answer in time, so a write may have happened; `unavailable`: no
- * endpoint can be reached; `denied`: wrong credentials, or no permission; `compacted`: the history that was asked for is
- * gone; `full`: the database has reached its quota; `options`: unusable options; `refused`: any other answer of the
- * server, see `message`.
+ * What a program may want to tell apart. `timeout`: no response in time; `unavailable`: no endpoint can be reached, or
+ * the connection was lost; `denied`: wrong credentials or certificate, or no permission; `compacted`: the history that
+ * was asked for is gone, after a compaction or a restore; `full`: the database has reached its quota; `options`: invalid
+ * options or arguments, or a value that the codec cannot convert; `refused`: any other error, see `message`.
  */
 export type EtcdErrorReason = 'timeout' | 'unavailable' | 'denied' | 'compacted' | 'full' | 'options' | 'refused';
+
+/** Each entry point of the package has its own copy of the class. */
+const BRAND = Symbol.for('etcdctl.EtcdError');
 
 /** A request failed. */
 export class EtcdError extends Error {
@@ -15,35 +18,93 @@ export class EtcdError extends Error {
   readonly reason: EtcdErrorReason;
   /** What is wrong, one sentence each, such as `http://10.0.0.1:2379: connection refused`. */
   readonly causes: readonly string[];
+  /** False if the call certainly changed nothing, so that it is safe to repeat. */
+  readonly mayHaveBeenApplied: boolean;
+  /** The key whose value could not be encoded or decoded. */
+  declare readonly key?: string;
 
-  constructor(reason: EtcdErrorReason, message: string, causes: readonly string[] = [], cause?: unknown) {
+  constructor(
+    reason: EtcdErrorReason,
+    message: string,
+    causes: readonly string[] = [],
+    cause?: unknown,
+    details: { readonly mayHaveBeenApplied?: boolean; readonly key?: string } = {},
+  ) {
     super([message, ...causes].join('; '), cause === undefined ? undefined : { cause });
     this.reason = reason;
     this.causes = causes;
+    this.mayHaveBeenApplied = details.mayHaveBeenApplied ?? false;
+    if (details.key !== undefined) this.key = details.key;
   }
 }
+
+Object.defineProperty(EtcdError.prototype, BRAND, { value: true });
+Object.defineProperty(EtcdError, Symbol.hasInstance, {
+  value(this: unknown, value: unknown): boolean {
+    return this === EtcdError ? BRAND in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+  },
+});
+
+export const invalid = (message: string): EtcdError => new EtcdError('options', message);
 
 /**
  * The error that a program gets for one of the client.
  * @param signal the signal of the call: if it has fired, its own reason is the error, as everywhere in Node
+ * @param write the method that failed, such as `KV/Put`, if it changes anything
  */
-export function toEtcdError(error: unknown, signal?: AbortSignal): unknown {
+export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string): unknown {
   if (signal?.aborted) return signal.reason;
+  // A wait between requests has ended.
+  if (error instanceof GrpcError) return new EtcdError(reasonOfStatus(error.code), error.details);
   if (!(error instanceof ClientError)) return error;
   // The hints of explanations name flags and variables of the command line.
   const causes = error.explanations.map(({ endpoint, cause }) =>
     endpoint === undefined ? cause : `${endpoint}: ${cause}`,
   );
-  return new EtcdError(reasonOf(error), error.message, [...new Set(causes)], error.cause);
+  const cause = error.cause instanceof ClientError ? error.cause.cause : error.cause;
+  // Node prints the stacks of all causes, and these show only the inside of the transport.
+  for (let inner = cause; inner instanceof Error; inner = inner.cause) inner.stack = String(inner);
+  const mayHaveBeenApplied = write !== undefined && !(cause instanceof GrpcError && wasRejected(cause, write));
+  const failure = new EtcdError(reasonOf(error), error.message, [...new Set(causes)], cause, { mayHaveBeenApplied });
+  Error.captureStackTrace(failure, toEtcdError);
+  return failure;
 }
 
-function reasonOf({ kind, code, message, obstacle, cause }: ClientError): EtcdErrorReason {
-  if (kind === 'config') return 'options';
+const REJECTIONS: ReadonlySet<number> = new Set([
+  StatusCode.InvalidArgument,
+  StatusCode.NotFound,
+  StatusCode.PermissionDenied,
+  StatusCode.FailedPrecondition,
+  StatusCode.OutOfRange,
+  StatusCode.Unimplemented,
+  StatusCode.Unauthenticated,
+]);
+
+/** "Database space exceeded" is no proof: etcd applies the write that crosses the quota, and then reports that error. */
+function wasRejected({ code, details, unprocessed }: GrpcError, method: string): boolean {
+  if (REJECTIONS.has(code) || details === 'etcdserver: too many requests') return true;
+  // An earlier attempt of a repeatable call may have been processed.
+  return unprocessed && !isRepeatable(`/etcdserverpb.${method}`);
+}
+
+/** The reason for an error text of the server, if it has one of its own. */
+export function reasonOfText(message: string): EtcdErrorReason | undefined {
   if (/required revision has been compacted/.test(message)) return 'compacted';
   if (/database space exceeded/.test(message)) return 'full';
-  if (/permission denied|invalid auth|authentication failed|user name is empty/.test(message)) return 'denied';
-  if (obstacle !== undefined) return 'unavailable';
-  const status = cause instanceof GrpcError ? cause.code : code;
-  if (status === StatusCode.DeadlineExceeded || /timed out/.test(message)) return 'timeout';
-  return status === StatusCode.Unavailable ? 'unavailable' : 'refused';
+  if (/permission denied|invalid auth token|authentication failed|user name is empty|auth store is old/.test(message))
+    return 'denied';
+  return /message larger than max/.test(message) ? 'refused' : undefined;
+}
+
+function reasonOf({ kind, code, message, obstacle }: ClientError): EtcdErrorReason {
+  if (kind !== 'rpc' && code === undefined) return 'options';
+  const known = reasonOfText(message);
+  if (known !== undefined) return known;
+  if (obstacle !== undefined) return obstacle === 'certificate' ? 'denied' : 'unavailable';
+  return /timed out|deadline exceeded/.test(message) ? 'timeout' : reasonOfStatus(code);
+}
+
+function reasonOfStatus(code: number | undefined): EtcdErrorReason {
+  if (code === StatusCode.DeadlineExceeded) return 'timeout';
+  return code === StatusCode.Unavailable || code === StatusCode.Canceled ? 'unavailable' : 'refused';
 }

@@ -1,194 +1,164 @@
-import { Deadline, utf8Encode } from '../base/index.ts';
-import type { CallBounds, Client } from '../client/index.ts';
-import { eachKey, type KeyPages, readPages } from '../client/pages.ts';
-import type {
-  CallOptions,
-  Change,
-  Entry,
-  Etcd,
-  Held,
-  Keys,
-  Lease,
-  Transaction,
-  TransactionResult,
-  TurnOptions,
-  WatchOptions,
-} from './api.ts';
-import type { Codec } from './codec.ts';
-import { entryOf } from './entry.ts';
-import { toEtcdError } from './errors.ts';
-import { rangeOf } from './range.ts';
-import { sharedSignal } from './shared-signal.ts';
-import { compareOf, requestOf, resultOf } from './transaction.ts';
-import { changesSince } from './watch.ts';
+import type { Etcd } from './api.ts';
+import { atomically } from './atomically.ts';
+import { CALL, check, checkFields, FUNCTION } from './check.ts';
+import { type Codec, text } from './codec.ts';
+import type { Change, Draft, Entry, Key, KeyRange, PutOptions, Transaction, TransactionResult } from './data.ts';
+import { lead, observe, readLeader } from './elections.ts';
+import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock } from './handles.ts';
+import { iterate } from './iterate.ts';
+import { grantLease } from './lease.ts';
+import { openLiveMap } from './live-map.ts';
+import { lock, tryLock } from './locks.ts';
+import type { CallOptions, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
+import { LIST, rangeRequest, READ, read, readAll, readSnapshot } from './reads.ts';
+import type { Rpc } from './rpc-api.ts';
+import { makeRpc } from './rpc.ts';
+import type { Scope } from './scope.ts';
+import { transact } from './transaction.ts';
+import { watch } from './watch.ts';
+import { deleteKeys, type Previous, put } from './writes.ts';
 
 /** Implements the API with the client of the command line. */
 export class EtcdClient<Value> implements Etcd<Value> {
-  readonly #client: Client;
-  readonly #codec: Codec<Value>;
-  readonly #timeoutMs: number;
+  readonly #scope: Scope<Value>;
+  #rpc: Rpc | undefined;
 
-  constructor(client: Client, codec: Codec<Value>, timeoutMs: number) {
-    this.#client = client;
-    this.#codec = codec;
-    this.#timeoutMs = timeoutMs;
+  constructor(scope: Scope<Value>) {
+    this.#scope = scope;
   }
 
   withValues<Other>(codec: Codec<Other>): Etcd<Other> {
-    return new EtcdClient(this.#client, codec, this.#timeoutMs);
+    return new EtcdClient(this.#scope.withValues(codec));
   }
 
-  async get(key: string, options: CallOptions = {}): Promise<Entry<Value> | undefined> {
-    const { kvs } = await this.#call(options, (bounds) => this.#client.kv.range(rangeOf(key), bounds));
-    return kvs[0] && entryOf(kvs[0], this.#codec);
+  namespace(prefix: Key): Etcd<Value> {
+    return new EtcdClient(this.#scope.namespace(prefix));
   }
 
-  async *list(keys: Keys, options: CallOptions = {}): AsyncGenerator<Entry<Value>, undefined, undefined> {
-    try {
-      const { pages } = await this.#pages(keys, options);
-      for await (const kv of eachKey(pages)) yield entryOf(kv, this.#codec);
-    } catch (error) {
-      throw toEtcdError(error, options.signal);
-    }
+  async get(key: Key, options: ReadOptions = {}): Promise<Entry<Value> | undefined> {
+    checkFields('options', options, READ);
+    const scope = this.#scope;
+    const { kvs } = await read(scope.connection, rangeRequest({ key: scope.key(key) }, options), options);
+    return kvs[0] && scope.entry(kvs[0]);
   }
 
-  async count(keys: Keys, options: CallOptions = {}): Promise<bigint> {
-    const request = { ...rangeOf(keys), count_only: true };
-    return (await this.#call(options, (bounds) => this.#client.kv.range(request, bounds))).count;
+  list(keys: KeyRange, options: ListOptions = {}): AsyncIterableIterator<Entry<Value>> {
+    const scope = this.#scope;
+    const pages = (checked: ListOptions) =>
+      readAll(scope.connection, rangeRequest(scope.range(keys), checked), checked);
+    return iterate(options, LIST, pages, (kv) => scope.entry(kv));
   }
 
-  async put(
-    key: string,
-    value: Value,
-    { lease, ...options }: CallOptions & { readonly lease?: { readonly id: bigint } } = {},
-  ): Promise<bigint> {
-    const request = { key: utf8Encode(key), value: this.#codec.encode(value), lease: lease?.id ?? 0n };
-    return (await this.#call(options, (bounds) => this.#client.kv.put(request, bounds))).header?.revision ?? 0n;
+  keys(keys: KeyRange, options: ListOptions = {}): AsyncIterableIterator<string> {
+    const scope = this.#scope;
+    const pages = (checked: ListOptions) =>
+      readAll(scope.connection, { ...rangeRequest(scope.range(keys), checked), keys_only: true }, checked);
+    return iterate(options, LIST, pages, (kv) => scope.name(kv.key));
   }
 
-  async delete(keys: Keys, options: CallOptions = {}): Promise<bigint> {
-    return (await this.#call(options, (bounds) => this.#client.kv.deleteRange(rangeOf(keys), bounds))).deleted;
+  async count(keys: KeyRange, options: ReadOptions = {}): Promise<bigint> {
+    checkFields('options', options, READ);
+    const request = { ...rangeRequest(this.#scope.range(keys), options), count_only: true };
+    return (await read(this.#scope.connection, request, options)).count;
   }
 
-  async transaction(transaction: Transaction<Value>, options: CallOptions = {}): Promise<TransactionResult<Value>> {
-    const request = {
-      compare: (transaction.if ?? []).map((condition) => compareOf(condition, this.#codec)),
-      success: (transaction.do ?? []).map((operation) => requestOf(operation, this.#codec)),
-      failure: (transaction.else ?? []).map((operation) => requestOf(operation, this.#codec)),
-    };
-    const response = await this.#call(options, (bounds) => this.#client.kv.txn(request, bounds));
-    return {
-      succeeded: response.succeeded,
-      revision: response.header?.revision ?? 0n,
-      results: response.responses.map((each) => resultOf(each, this.#codec)),
-    };
+  put(key: Key, value: Value, options: PutOptions & { readonly previous: true }): Promise<Entry<Value> | undefined>;
+  put(key: Key, value: Value, options?: PutOptions): Promise<bigint>;
+  put(key: Key, value: Value, options: PutOptions & Previous = {}): Promise<unknown> {
+    return put(this.#scope, key, value, options);
+  }
+
+  delete(keys: KeyRange, options: CallOptions & { readonly previous: true }): Promise<Entry<Value>[]>;
+  delete(keys: KeyRange, options?: CallOptions): Promise<bigint>;
+  delete(keys: KeyRange, options: CallOptions & Previous = {}): Promise<unknown> {
+    return deleteKeys(this.#scope, keys, options);
+  }
+
+  transaction(transaction: Transaction<Value>, options: CallOptions = {}): Promise<TransactionResult<Value>> {
+    return transact(this.#scope, transaction, options);
   }
 
   async update(
-    key: string,
+    key: Key,
     change: (current: Value | undefined) => Value | Promise<Value>,
-    options: CallOptions = {},
+    options?: CallOptions,
   ): Promise<Value> {
-    for (;;) {
-      const current = await this.get(key, options);
-      const value = await change(current?.value);
-      // A key that does not exist has the revision 0.
-      const condition = { key, modRevision: current?.modRevision ?? 0n };
-      const { succeeded } = await this.transaction({ if: [condition], do: [{ put: key, value }] }, options);
-      if (succeeded) return value;
+    check('change', change, FUNCTION);
+    return this.atomically(async (draft) => {
+      const value = await change(await draft.get(key));
+      draft.put(key, value);
+      return value;
+    }, options);
+  }
+
+  atomically<T>(work: (draft: Draft<Value>) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
+    return atomically(this.#scope, work, options);
+  }
+
+  watch(keys: KeyRange, options: WatchOptions = {}): Promise<AsyncIterableIterator<Change<Value>>> {
+    return watch(this.#scope, keys, options);
+  }
+
+  liveMap(keys: KeyRange, options: LiveMapOptions<Value> = {}): Promise<LiveMap<Value>> {
+    return openLiveMap(this.#scope, keys, options);
+  }
+
+  lease(ttlSeconds: number, options: CallOptions = {}): Promise<GrantedLease> {
+    return grantLease(this.#scope.connection, ttlSeconds, options);
+  }
+
+  async withLock<T>(name: string, work: (held: Held) => Promise<T>, options?: TurnOptions): Promise<T> {
+    check('work', work, FUNCTION);
+    const held = await this.lock(name, options);
+    try {
+      return await work({ signal: held.signal, key: held.key, revision: held.revision });
+    } finally {
+      await held.release();
     }
   }
 
-  async watch(keys: Keys, options: WatchOptions = {}): Promise<AsyncIterableIterator<Change<Value>>> {
-    const { fromRevision, initial = false, signal } = options;
-    const bounds = signal && { signal };
-    if (initial) {
-      const { revision, pages } = await this.#pages(keys, bounds ?? {}).catch((error: unknown) => {
-        throw toEtcdError(error, signal);
-      });
-      return this.#entriesThenChanges(eachKey(pages), keys, { startRevision: revision + 1n, signal });
-    }
-    // Asked for even if the revision is given: a watch that cannot begin has to say so.
-    const request = { ...rangeOf(keys), limit: 1n, keys_only: true };
-    const { header } = await this.#call(bounds ?? {}, (limits) => this.#client.kv.range(request, limits));
-    const startRevision = fromRevision ?? (header?.revision ?? 0n) + 1n;
-    return changesSince(this.#client, keys, this.#codec, { startRevision, signal });
+  lock(name: string, options: TurnOptions = {}): Promise<Lock> {
+    return lock(this.#scope, name, options);
   }
 
-  async lease(ttlSeconds: number, options: CallOptions = {}): Promise<Lease> {
-    const [{ openSession }, { SessionLease }] = await Promise.all([
-      import('../client/concurrency/index.ts'),
-      import('./lease.ts'),
-    ]);
-    const session = await this.#call(options, (bounds) => openSession(this.#client, ttlSeconds, bounds));
-    return new SessionLease(session, () => this.#boundsOf({}));
+  tryLock(name: string, options: TurnOptions = {}): Promise<Lock | undefined> {
+    return tryLock(this.#scope, name, options);
   }
 
-  async withLock<T>(name: string, work: (held: Held) => Promise<T>, options: TurnOptions = {}): Promise<T> {
-    const { withLock } = await import('./turns.ts');
-    return withLock(this.#client, name, work, options);
-  }
-
-  async lead<T>(
+  lead<T>(
     name: string,
-    work: (held: Held) => Promise<T>,
+    work: (held: Leadership) => Promise<T>,
     options: TurnOptions & { readonly value?: string } = {},
   ): Promise<T> {
-    const { lead } = await import('./turns.ts');
-    return lead(this.#client, name, work, options);
+    return lead(this.#scope.withValues(text), name, work, options);
   }
 
-  async *snapshot({
-    signal,
-  }: {
-    readonly signal?: AbortSignal;
-  } = {}): AsyncGenerator<Uint8Array, undefined, undefined> {
-    try {
-      for await (const { blob } of this.#client.maintenance.snapshot(sharedSignal(signal))) yield blob;
-    } catch (error) {
-      throw toEtcdError(error, signal);
-    }
+  leader(name: string, options: CallOptions = {}): Promise<Entry | undefined> {
+    return readLeader(this.#scope.withValues(text), name, options);
+  }
+
+  observe(name: string, options: CallOptions = {}): AsyncIterableIterator<Entry | undefined> {
+    return observe(this.#scope.withValues(text), name, options);
+  }
+
+  get rpc(): Rpc {
+    return (this.#rpc ??= makeRpc(this.#scope.connection));
+  }
+
+  snapshot(options: CallOptions = {}): AsyncIterableIterator<Uint8Array> {
+    return iterate(
+      options,
+      CALL,
+      (checked) => readSnapshot(this.#scope.connection, checked),
+      (chunk) => chunk,
+    );
   }
 
   async close(): Promise<void> {
-    this.#client.close();
+    this.#scope.connection.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async *#entriesThenChanges(
-    entries: AsyncIterable<Parameters<typeof entryOf>[0]>,
-    keys: Keys,
-    start: Parameters<typeof changesSince>[3],
-  ): AsyncGenerator<Change<Value>, undefined, undefined> {
-    try {
-      for await (const kv of entries) {
-        const entry = entryOf(kv, this.#codec);
-        yield { type: 'put', key: entry.key, revision: entry.modRevision, entry };
-      }
-    } catch (error) {
-      if (start.signal?.aborted) return;
-      throw toEtcdError(error);
-    }
-    yield* changesSince(this.#client, keys, this.#codec, start);
-  }
-
-  #pages(keys: Keys, options: CallOptions): Promise<KeyPages> {
-    return readPages((request) => this.#client.kv.range(request, this.#boundsOf(options)), rangeOf(keys));
-  }
-
-  async #call<T>(options: CallOptions, call: (bounds: CallBounds) => Promise<T>): Promise<T> {
-    options.signal?.throwIfAborted();
-    try {
-      return await call(this.#boundsOf(options));
-    } catch (error) {
-      throw toEtcdError(error, options.signal);
-    }
-  }
-
-  #boundsOf({ signal, timeoutMs = this.#timeoutMs }: CallOptions): CallBounds {
-    return { deadline: Deadline.after(timeoutMs), ...sharedSignal(signal) };
   }
 }

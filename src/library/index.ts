@@ -3,23 +3,40 @@
  * keys are strings, values go through a codec, revisions are bigint, and errors say what is wrong without the flags of a
  * command line. Loads nothing of the server.
  */
+export {
+  AlarmRequest_AlarmAction as AlarmAction,
+  AlarmType,
+  DowngradeRequest_DowngradeAction as DowngradeAction,
+  Permission_Type as PermissionType,
+} from '../wire/index.ts';
+export type { Etcd } from './api.ts';
 export type {
-  CallOptions,
   Change,
   Condition,
-  ConnectOptions,
+  Draft,
   Entry,
-  Etcd,
-  Held,
+  Key,
+  KeyRange,
   Keys,
-  Lease,
+  LeaseChoice,
   Operation,
-  Pem,
+  PutOptions,
   Transaction,
   TransactionResult,
+} from './data.ts';
+export type { GrantedLease, Held, Leadership, Lease, LiveMap, LiveMapOptions, Lock } from './handles.ts';
+export { keyBytes, keyRange } from './keys.ts';
+export type {
+  CallOptions,
+  ConnectOptions,
+  ListOptions,
+  Pem,
+  ReadOptions,
   TurnOptions,
   WatchOptions,
-} from './api.ts';
+} from './options.ts';
+export type { Rpc } from './rpc-api.ts';
+export type { ClientEvent, RequestTrace } from './tracing.ts';
 export { bytes, type Codec, json, text } from './codec.ts';
 export { connect } from './connect.ts';
 export { EtcdError, type EtcdErrorReason } from './errors.ts';

@@ -4,9 +4,10 @@ type Result<Item> = IteratorResult<Item, undefined>;
  * Gives the items of lists one after the other, each made when it is asked for. A generator that yields each item would
  * take three turns of the queue of microtasks for it.
  */
-export class OneByOne<Raw, Item> implements AsyncIterableIterator<Item, undefined, undefined> {
+export class OneByOne<Raw extends object | number, Item> implements AsyncIterableIterator<Item, undefined, undefined> {
   readonly #lists: AsyncGenerator<readonly Raw[], undefined, undefined>;
-  readonly #make: (raw: Raw) => Item | undefined;
+  readonly #make: (raw: Raw) => Item;
+  readonly #cancel: (() => void) | undefined;
   #list: readonly Raw[] = [];
   #next = 0;
   #isOver = false;
@@ -14,8 +15,16 @@ export class OneByOne<Raw, Item> implements AsyncIterableIterator<Item, undefine
   #waiting = 0;
   #last: Promise<Result<Item>> | undefined;
 
-  /** @param make returns undefined for what is left out. If it throws, there are no more items. */
-  constructor(lists: AsyncGenerator<readonly Raw[], undefined, undefined>, make: (raw: Raw) => Item | undefined) {
+  /**
+   * @param make if it throws, there are no more items
+   * @param cancel ends what `lists` waits for: a generator cannot return while it waits
+   */
+  constructor(
+    lists: AsyncGenerator<readonly Raw[], undefined, undefined>,
+    make: (raw: Raw) => Item,
+    cancel?: () => void,
+  ) {
+    this.#cancel = cancel;
     this.#lists = lists;
     this.#make = make;
   }
@@ -30,6 +39,7 @@ export class OneByOne<Raw, Item> implements AsyncIterableIterator<Item, undefine
   async return(): Promise<Result<Item>> {
     this.#isOver = true;
     this.#list = [];
+    this.#cancel?.();
     await this.#lists.return(undefined);
     return { done: true, value: undefined };
   }
@@ -40,16 +50,14 @@ export class OneByOne<Raw, Item> implements AsyncIterableIterator<Item, undefine
 
   /** The next item of the list, if there is one. */
   #take(): Promise<Result<Item>> | undefined {
-    while (this.#next < this.#list.length) {
-      const raw = this.#list[this.#next++];
-      try {
-        const value = raw === undefined ? undefined : this.#make(raw);
-        if (value !== undefined) return Promise.resolve({ done: false, value });
-      } catch (error) {
-        return this.return().then(() => Promise.reject(error));
-      }
+    const raw = this.#list[this.#next];
+    if (raw === undefined) return undefined;
+    this.#next += 1;
+    try {
+      return Promise.resolve({ done: false, value: this.#make(raw) });
+    } catch (error) {
+      return this.return().then(() => Promise.reject(error));
     }
-    return undefined;
   }
 
   async #fetch(before: Promise<unknown> | undefined): Promise<Result<Item>> {
@@ -59,7 +67,10 @@ export class OneByOne<Raw, Item> implements AsyncIterableIterator<Item, undefine
       for (;;) {
         const item = this.#take();
         if (item !== undefined) return await item;
-        const { done, value } = await this.#lists.next();
+        const { done, value } = await this.#lists.next().catch((error: unknown) => {
+          if (!this.#isOver) throw error;
+          return { done: true, value: undefined } as const;
+        });
         if (done === true || this.#isOver) return { done: true, value: undefined };
         this.#list = value;
         this.#next = 0;

@@ -5,7 +5,7 @@ import type { TlsFiles } from '../client/index.ts';
 import { materialOf, renewalOf } from '../client/tls.ts';
 import type { TlsMaterial, TlsOptions } from '../grpc/index.ts';
 import { EtcdError } from './errors.ts';
-import type { ConnectOptions, Pem } from './api.ts';
+import type { ConnectOptions, Pem } from './options.ts';
 
 type Tls = NonNullable<ConnectOptions['tls']>;
 

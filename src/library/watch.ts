@@ -1,49 +1,133 @@
-import { utf8Decode } from '../base/index.ts';
-import type { Client } from '../client/index.ts';
-import { type Event, Event_EventType } from '../wire/index.ts';
-import type { Change, Keys } from './api.ts';
-import type { Codec } from './codec.ts';
-import { entryOf } from './entry.ts';
-import { EtcdError, toEtcdError } from './errors.ts';
+import { rawText } from '../base/index.ts';
+import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
+import type { KeyPages } from '../client/pages.ts';
+import { type Event, Event_EventType, type KeyValue, WatchCreateRequest_FilterType as Filter } from '../wire/index.ts';
+import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
+import type { Connection } from './connection.ts';
+import type { Change, KeyRange } from './data.ts';
+import { EtcdError, invalid, reasonOfText, toEtcdError } from './errors.ts';
+import type { WireRange } from './keys.ts';
 import { OneByOne } from './one-by-one.ts';
-import { rangeOf } from './range.ts';
+import type { CallOptions, WatchOptions } from './options.ts';
+import { pagesOf } from './reads.ts';
+import type { Scope } from './scope.ts';
+import { childController } from './signals.ts';
+import { publish } from './tracing.ts';
 
-interface From {
-  readonly startRevision: bigint;
-  readonly signal: AbortSignal | undefined;
-}
+export type KeyEvent = Event & { readonly kv: KeyValue };
+type Events = AsyncGenerator<readonly KeyEvent[], undefined, undefined>;
 
-/** The changes from `startRevision` on, in their order. See Etcd.watch. */
-export function changesSince<Value>(
-  client: Client,
-  keys: Keys,
-  codec: Codec<Value>,
-  from: From,
-): AsyncIterableIterator<Change<Value>> {
-  return new OneByOne(eventsSince(client, keys, from), (event) => changeOf(event, codec));
-}
+const WATCH = { ...CALL, fromRevision: REVISION, initial: BOOLEAN, previous: BOOLEAN, only: oneOf('put', 'delete') };
 
-function changeOf<Value>({ type, kv }: Event, codec: Codec<Value>): Change<Value> | undefined {
-  if (kv === undefined) return undefined;
-  const revision = kv.mod_revision;
-  if (type === Event_EventType.DELETE) return { type: 'delete', key: utf8Decode(kv.key), revision };
-  const entry = entryOf(kv, codec);
-  return { type: 'put', key: entry.key, revision, entry };
-}
-
-/** Yields the events of each response. */
-async function* eventsSince(
-  client: Client,
-  keys: Keys,
-  { startRevision, signal }: From,
-): AsyncGenerator<readonly Event[], undefined, undefined> {
-  const { key, range_end: rangeEnd } = rangeOf(keys);
-  const spec = { key, ...(rangeEnd && { rangeEnd }), startRevision };
-  for await (const update of client.watch.watch(spec, signal && { signal })) {
-    yield update.events;
-    if (update.compactRevision > 0n) {
-      throw new EtcdError('compacted', `the history before revision ${update.compactRevision} has been compacted`);
-    }
-    if (update.canceled) throw update.error ? toEtcdError(update.error) : new EtcdError('refused', update.cancelReason);
+/** See Etcd.watch. */
+export async function watch<Value>(
+  scope: Scope<Value>,
+  keys: KeyRange,
+  options: WatchOptions,
+): Promise<AsyncIterableIterator<Change<Value>>> {
+  checkFields('options', options, WATCH);
+  const { connection } = scope;
+  const { fromRevision, initial, previous = false, only } = options;
+  if (initial && fromRevision !== undefined) throw invalid('initial and fromRevision cannot be used together');
+  if (initial && only === 'delete') throw invalid("initial and only: 'delete' cannot be used together");
+  const range = scope.range(keys);
+  if (range.key.length === 0) throw invalid("a key must not be empty; { prefix: '' } is all keys");
+  const stop = childController(options.signal);
+  const limits = { ...options, signal: stop.signal };
+  try {
+    const existing = initial ? await pagesOf(connection, range, limits) : undefined;
+    const events = await openWatch(connection, range, limits, {
+      startRevision: existing ? existing.revision + 1n : int64(fromRevision ?? 0n),
+      prevKv: previous,
+      filters: only === undefined ? [] : [only === 'put' ? Filter.NODELETE : Filter.NOPUT],
+      readAt: existing?.header,
+    });
+    const changes = new OneByOne(
+      allEvents(existing, events, stop),
+      (event) => changeOf(scope, event),
+      () => stop.abort(),
+    );
+    // The caller's signal also discards the changes that have been received.
+    stop.signal.addEventListener('abort', () => {
+      if (options.signal?.aborted) void changes.return();
+    });
+    return changes;
+  } catch (error) {
+    stop.abort();
+    throw toEtcdError(error, options.signal);
   }
+}
+
+async function* allEvents(existing: KeyPages | undefined, events: Events, stop: AbortController): Events {
+  try {
+    for await (const kvs of existing?.pages ?? []) yield kvs.map(putEvent);
+    yield* events;
+  } catch (error) {
+    throw toEtcdError(error);
+  } finally {
+    stop.abort();
+  }
+}
+
+export const putEvent = (kv: KeyValue): KeyEvent => ({ type: Event_EventType.PUT, kv, prev_kv: undefined });
+
+export function changeOf<Value>(scope: Scope<Value>, { type, kv, prev_kv }: KeyEvent): Change<Value> {
+  const revision = kv.mod_revision;
+  const entry = type === Event_EventType.DELETE ? undefined : scope.entry(kv);
+  const change: Change<Value> = entry
+    ? { type: 'put', key: entry.key, revision, entry }
+    : { type: 'delete', key: scope.name(kv.key), revision };
+  return prev_kv === undefined ? change : { ...change, previous: scope.entry(prev_kv) };
+}
+
+/**
+ * Resolves when the server has created a watch, with the events of each response. The caller ends it by the signal,
+ * also after an error.
+ * @throws EtcdError
+ */
+export function openWatch(
+  connection: Connection,
+  { key, range_end: rangeEnd }: WireRange,
+  options: CallOptions & { readonly signal: AbortSignal },
+  {
+    readAt,
+    onConnection,
+    ...spec
+  }: Omit<WatchSpec, 'key' | 'rangeEnd'> & Pick<StreamOptions, 'readAt' | 'onConnection'>,
+): Promise<Events> {
+  return connection.call({ method: 'Watch/Watch', key }, options, async (client) => {
+    const source = client.watch.watch(
+      { key, ...(rangeEnd && { rangeEnd }), ...spec },
+      {
+        signal: options.signal,
+        firstUpdateBy: connection.bounds(options).deadline,
+        yieldCreated: true,
+        endOnRestore: true,
+        readAt,
+        onConnection: (isConnected) => {
+          publish({ type: isConnected ? 'watch-connected' : 'watch-disconnected', key: rawText(key) });
+          onConnection?.(isConnected);
+        },
+      },
+    );
+    const updates = source[Symbol.asyncIterator]();
+    const first = await updates.next();
+    options.signal.throwIfAborted();
+    if (!first.done && first.value.canceled) throw failureOf(first.value);
+    return eventsOf({ [Symbol.asyncIterator]: () => updates });
+  });
+}
+
+async function* eventsOf(updates: AsyncIterable<WatchUpdate>): Events {
+  for await (const update of updates) {
+    if (update.events.length > 0) yield update.events.filter((event): event is KeyEvent => event.kv !== undefined);
+    if (update.canceled || update.compactRevision > 0n) throw failureOf(update);
+  }
+}
+
+function failureOf({ compactRevision, isRestored, error, cancelReason }: WatchUpdate): unknown {
+  if (compactRevision > 0n)
+    return new EtcdError('compacted', `the history before revision ${compactRevision} has been compacted`);
+  if (error !== undefined) return toEtcdError(error);
+  return new EtcdError(isRestored ? 'compacted' : (reasonOfText(cancelReason) ?? 'refused'), cancelReason);
 }

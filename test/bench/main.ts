@@ -25,6 +25,7 @@ import type { Results } from './results.ts';
 import { salvageBench } from './salvage.ts';
 import { rollbackBench } from './rollback.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
+import { watchMemoryBench } from './watch-memory.ts';
 import { watchDelayBench } from './watch-delay.ts';
 
 /** Measures beside the newest release, or all that are compared with. */
@@ -46,6 +47,7 @@ const parts: Readonly<Record<string, Part>> = {
   kubernetes: kubernetesBench,
   embed: embedBench,
   library: libraryBench,
+  watches: watchMemoryBench,
   memory: inMemoryBench,
 };
 

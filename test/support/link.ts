@@ -8,6 +8,7 @@ interface Connection {
   /** The id of the member that opened it; empty for clients. */
   readonly sender: string;
   isOpen: boolean;
+  isForgotten?: boolean;
 }
 
 export class Link {
@@ -35,6 +36,14 @@ export class Link {
   silence(isSilent: (sender: string) => boolean): void {
     this.#isSilent = isSilent;
     for (const connection of this.#connections) this.#update(connection);
+  }
+
+  /** As a firewall that has lost its state: the existing connections stay silent, and new ones work. */
+  forget(): void {
+    for (const connection of this.#connections) {
+      connection.isForgotten = true;
+      this.#update(connection);
+    }
   }
 
   heal(): void {
@@ -71,7 +80,7 @@ export class Link {
   }
 
   #update(connection: Connection): void {
-    const isOpen = !this.#isSilent(connection.sender);
+    const isOpen = !connection.isForgotten && !this.#isSilent(connection.sender);
     if (isOpen === connection.isOpen) return;
     connection.isOpen = isOpen;
     const [inbound, outbound] = connection.ends;

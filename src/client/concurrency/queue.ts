@@ -105,7 +105,8 @@ export async function untilGone(place: Place, signal: AbortSignal): Promise<void
   }
 }
 
-async function waitForDeletion(
+/** Resolves when the key may have been deleted. @throws ClientError, ConcurrencyError when the signal fires first */
+export async function waitForDeletion(
   client: ConcurrencyClient,
   key: Uint8Array,
   startRevision: bigint,

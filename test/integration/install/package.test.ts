@@ -2,6 +2,7 @@
 import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pack, Project } from './project.ts';
 
@@ -39,6 +40,38 @@ it.each([
   expect(project.run(process.execPath, [file])).toEqual({ status: 0, output: 'value value\n' });
 });
 
+it.each([
+  ['esm', 'mjs'],
+  ['cjs', 'cjs'],
+] as const)('works when esbuild bundles it as %s', (format, extension) => {
+  const contents = `
+    import { connect, EtcdError } from 'etcdctl/client';
+    import { doctor, saveBackup } from 'etcdctl/operations';
+    export async function main({ endpoints, tls }) {
+      await (await connect({ endpoints, tls })).put('key', 'value');
+      const { isOk } = await doctor({ endpoints, tls }, { checks: ['leader'] });
+      const { keys } = await saveBackup({ endpoints, tls }, { directory: 'bundled' });
+      console.log([isOk, keys, (await doctor({ hosts: [], endpoints }).catch((error) => error)) instanceof EtcdError].join(' '));
+    }`;
+  const outfile = join(project.directory, `bundled/app.${extension}`);
+  buildSync({ stdin: { contents, resolveDir: project.directory }, bundle: true, platform: 'node', format, outfile });
+  project.write({
+    'run-bundle.mjs': `
+      import { startCluster } from 'etcdctl';
+      import { main } from './bundled/app.${extension}';
+      await main(await startCluster({ tls: true }));`,
+  });
+  expect(project.run(process.execPath, ['run-bundle.mjs'])).toEqual({ status: 0, output: 'true 1 true\n' });
+});
+
+it.each([`require('etcdctl').startCluster({ size: 0 })`, `require('etcdctl/client').connect({ endpoints: [] })`])(
+  'prints one screen for the uncaught error of %s',
+  (code) => {
+    const { status, output } = project.run(process.execPath, ['--eval', code]);
+    expect([status, output.length < 2500], output).toEqual([1, true]);
+  },
+);
+
 it.each(['etcdctl', 'etcdutl'])('brings the command %s', (tool) => {
   expect(project.run('npx', [tool, 'version'])).toMatchObject({
     status: 0,
@@ -72,6 +105,7 @@ it.each([
       'types.ts': `
       import { type Cluster, startCluster } from 'etcdctl';
       import { connect, type Entry } from 'etcdctl/client';
+      export { doctor, saveBackup } from 'etcdctl/operations';
       export async function main(): Promise<Entry | undefined> {
         const cluster: Cluster = await startCluster({ size: 3 });
         await cluster.client().put('key').value('value');

@@ -1,5 +1,7 @@
 /** Clusters of three processes behind proxies: members are killed, and cut off from each other or from a client. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -37,6 +39,8 @@ export class Stage {
   readonly #directory: string;
   readonly #places: readonly Place[];
   readonly #links: Link[];
+  /** Read at the start, because later the status may need a password. */
+  #ids: readonly string[] = [];
 
   private constructor(directory: string, places: readonly Place[]) {
     this.#directory = directory;
@@ -44,7 +48,7 @@ export class Stage {
     this.#links = places.map(({ peers }) => peers);
   }
 
-  static async open(binary: string): Promise<Stage> {
+  static async open(binary: string, moreFlags: readonly string[] = []): Promise<Stage> {
     const directory = await mkdtemp(join(tmpdir(), 'library-'));
     const ports = await lastingPorts(2 * SIZE);
     const links = await Promise.all(ports.slice(SIZE).map((port) => Link.to(port)));
@@ -57,6 +61,7 @@ export class Stage {
         `--listen-peer-urls=http://127.0.0.1:${ports[SIZE + index]}`,
         `--initial-advertise-peer-urls=${urls[index]}`,
         `--initial-cluster=${urls.map((url, at) => `m${at}=${url}`).join(',')}`,
+        ...moreFlags,
       ];
       const member = new EtcdMember({ binary, name: `m${index}`, directory, flags });
       return { member, gateway: new Gateway(`127.0.0.1:${clientPort}`), clientPort, peers };
@@ -66,6 +71,7 @@ export class Stage {
       await stage.close();
       throw error;
     });
+    stage.#ids = await Promise.all(places.map(async ({ gateway }) => (await stage.#status(gateway))[0]));
     return stage;
   }
 
@@ -109,9 +115,28 @@ export class Stage {
 
   /** The member and the others no longer hear of each other; clients still reach all. */
   async isolate(index: number): Promise<void> {
-    const [id] = await this.#status(this.#places[index]!.gateway);
-    const sender = BigInt(id).toString(16);
+    const sender = BigInt(this.#ids[index]!).toString(16);
     for (const [at, { peers }] of this.#places.entries()) peers.silence((from) => at === index || from === sender);
+  }
+
+  /** Replaces the data of all members, which must be stopped. The cluster keeps its ID. */
+  async restore(snapshot: Uint8Array): Promise<void> {
+    const file = join(this.#directory, 'backup.db');
+    await writeFile(file, snapshot);
+    const urls = this.#places.map(({ peers }) => `http://127.0.0.1:${peers.port}`);
+    for (const [index, { member }] of this.#places.entries()) {
+      await rm(member.dataDirectory, { recursive: true });
+      await promisify(execFile)(process.execPath, [
+        'bin/etcdutl.js',
+        'snapshot',
+        'restore',
+        file,
+        `--name=${member.name}`,
+        `--data-dir=${member.dataDirectory}`,
+        `--initial-advertise-peer-urls=${urls[index]}`,
+        `--initial-cluster=${urls.map((url, at) => `m${at}=${url}`).join(',')}`,
+      ]);
+    }
   }
 
   heal(): void {

@@ -48,3 +48,14 @@ it.each(['system', 'virtual'] as const)(
     expect(cluster.members.some(({ isRunning }) => isRunning)).toBe(false);
   },
 );
+
+it('ends addMember and leaves no member running, at whatever step the cluster is stopped', async () => {
+  for (let turns = 0; turns < 12; turns++) {
+    const cluster = await startCluster({ size: 3 });
+    const adding = cluster.addMember().catch(() => undefined);
+    for (let turn = 0; turn < turns; turn++) await new Promise(setImmediate);
+    await cluster.stop();
+    await adding;
+    expect(cluster.members.filter(({ isRunning }) => isRunning)).toEqual([]);
+  }
+});

@@ -1,4 +1,4 @@
-/** What users of the package etcd3 report, and docs/library.md lists: the names of the tests stand there. */
+/** What users of the package etcd3 report, and docs/from-etcd3.md lists: the names of the tests stand there. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -141,8 +141,8 @@ report('a closed client leaves nothing running', async () => {
   await expect(client.get('key')).rejects.toThrow('the client is closed');
 });
 
-it('docs/library.md lists them', () => {
-  const page = readFileSync('docs/library.md', 'utf8');
+it('docs/from-etcd3.md lists them', () => {
+  const page = readFileSync('docs/from-etcd3.md', 'utf8');
   const rows = [...page.matchAll(/^\| .*microsoft\/etcd3\/issues.* \| (.*) \|$/gm)].map(([, name]) => name);
   expect(rows).toEqual(names);
 });

@@ -1,8 +1,11 @@
 /** Runs the examples of docs/library.md, each with a client of its own. */
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
-import { connect } from '../../../src/library/index.ts';
+import { connect, keyRange, PermissionType } from '../../../src/library/index.ts';
+import { doctor, saveBackup } from '../../../src/library/operations/index.ts';
 
 const AsyncFunction: new (...words: string[]) => (...values: unknown[]) => Promise<void> = Object.getPrototypeOf(
   async () => undefined,
@@ -14,6 +17,9 @@ const examples = [...readFileSync('docs/library.md', 'utf8').matchAll(/^## (.*)$
   (found, [, heading, code = '']) => [...found, { heading: heading ?? found.at(-1)?.heading ?? 'the first', code }],
   [],
 );
+
+const directory = mkdtempSync(join(tmpdir(), 'examples-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -31,6 +37,11 @@ describe('the examples of docs/library.md', () => {
       await etcd.put('config/a', '1');
       const known = {
         connect,
+        keyRange,
+        PermissionType,
+        doctor,
+        saveBackup,
+        directory,
         config,
         console: { log: (...words: unknown[]) => log.push(words) },
         process: { exit: vi.fn() },

@@ -126,3 +126,43 @@ describe('a leader that is replaced', () => {
     await expect(failing).rejects.toThrow('mine');
   });
 });
+
+describe('with the option etcd3', () => {
+  it('a lock waits for a holder of etcd3, then excludes both kinds', async () => {
+    const old = await cluster.client().lock('both').acquire();
+    await expect(etcd.lock('both', { etcd3: true, timeoutMs: 100 })).rejects.toMatchObject({ reason: 'timeout' });
+    const waiting = etcd.lock('both', { etcd3: true });
+    await queue('both', 1);
+    await old.release();
+    await using held = await waiting;
+    await expect(cluster.client().lock('both').acquire()).rejects.toThrow('Failed to acquire');
+    expect(await etcd.tryLock('both')).toBeUndefined();
+    await etcd.delete('both');
+    await lost(held);
+  });
+
+  it('a lock does not overwrite a key with its name', async () => {
+    await etcd.put('data', 'kept');
+    await expect(etcd.lock('data', { etcd3: true })).rejects.toThrow('not a lock of etcd3');
+    expect((await etcd.get('data'))?.value).toBe('kept');
+  });
+
+  it('an election has one leader at a time, which an observer sees', async () => {
+    const leaders = etcd.observe('election/mixed');
+    const nextLeader = async () => (await leaders.next()).value?.value;
+    expect(await nextLeader()).toBeUndefined();
+    const old = await cluster.client().election('mixed').campaign('old').wait();
+    expect(await nextLeader()).toBe('old');
+    let hasResigned = false;
+    const leading = etcd.lead(
+      'mixed',
+      async ({ proclaim }) => [hasResigned, await nextLeader(), await proclaim('newer').then(nextLeader)],
+      { etcd3: true, value: 'new' },
+    );
+    await queue('election/mixed', 2);
+    hasResigned = true;
+    await old.resign();
+    expect(await leading).toEqual([true, 'new', 'newer']);
+    await leaders.return!();
+  });
+});

@@ -1,0 +1,160 @@
+import { Deadline, rawText } from '../base/index.ts';
+import { pause, within } from '../client/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget, type RangeResponse } from '../wire/index.ts';
+import { CALL, check, checkFields, FUNCTION, LEASE_CHOICE } from './check.ts';
+import type { Draft, Key, KeyRange, LeaseChoice } from './data.ts';
+import { EtcdError, invalid, toEtcdError } from './errors.ts';
+import { contains, type WireRange } from './keys.ts';
+import type { CallOptions } from './options.ts';
+import { read } from './reads.ts';
+import type { Scope } from './scope.ts';
+import { sharedSignal } from './signals.ts';
+import { sendTxn } from './transaction.ts';
+import { leaseFields } from './writes.ts';
+
+const FIRST_BACKOFF_MS = 5;
+const MAX_BACKOFF_MS = 1000;
+
+/** See Etcd.atomically. */
+export async function atomically<Value, T>(
+  scope: Scope<Value>,
+  work: (draft: Draft<Value>) => T | Promise<T>,
+  options: CallOptions,
+): Promise<T> {
+  check('work', work, FUNCTION);
+  checkFields('options', options, CALL);
+  options.signal?.throwIfAborted();
+  const deadline = Deadline.after(options.timeoutMs ?? Number.POSITIVE_INFINITY);
+  const bounds = { deadline, ...sharedSignal(options.signal) };
+  const limits = (): CallOptions => (deadline.isFinite ? { ...options, timeoutMs: deadline.remainingMs() } : options);
+  let contendedKey = '';
+
+  async function attempt(): Promise<{ readonly result: T } | undefined> {
+    const draft = new Attempt(scope, limits);
+    try {
+      const result = await within(Promise.resolve(work(draft)), bounds);
+      if (await draft.commit()) return { result };
+    } catch (error) {
+      if (!draft.isCompacted) throw error;
+    }
+    contendedKey = draft.firstKey;
+    return undefined;
+  }
+
+  async function retry(): Promise<{ readonly result: T }> {
+    for (let backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
+      const startMs = performance.now();
+      const done = await attempt();
+      if (done !== undefined) return done;
+      // A wait much shorter than an attempt would not separate the competitors.
+      backoffMs = Math.min(Math.max(backoffMs, performance.now() - startMs), MAX_BACKOFF_MS);
+      await pause(2 * Math.random() * backoffMs, bounds);
+    }
+  }
+
+  try {
+    return ((await attempt()) ?? (await scope.connection.retries.run(contendedKey, bounds, retry))).result;
+  } catch (error) {
+    throw toEtcdError(error, options.signal);
+  }
+}
+
+/** The reads and pending writes of one run of the work. */
+class Attempt<Value> implements Draft<Value> {
+  /** Whether the revision of the reads was compacted, so that the work has to run again. */
+  isCompacted = false;
+  readonly #scope: Scope<Value>;
+  readonly #limits: () => CallOptions;
+  readonly #reads = new Map<string, { readonly key: Uint8Array; readonly response: Promise<RangeResponse> }>();
+  readonly #puts = new Map<
+    string,
+    { readonly key: Uint8Array; readonly value: Uint8Array; readonly lease: LeaseChoice }
+  >();
+  #deletes: WireRange[] = [];
+  #isOver = false;
+
+  constructor(scope: Scope<Value>, limits: () => CallOptions) {
+    this.#scope = scope;
+    this.#limits = limits;
+  }
+
+  get firstKey(): string {
+    return [...this.#reads.keys()].sort()[0] ?? '';
+  }
+
+  async get(name: Key): Promise<Value | undefined> {
+    const key = this.#scope.key(name);
+    if (this.#isDeleted(key)) return undefined;
+    const found = this.#puts.get(rawText(key)) ?? (await this.#read(key)).kvs[0];
+    return found && this.#scope.decodeExactly(key, found.value);
+  }
+
+  put(name: Key, value: Value, options: { readonly lease?: LeaseChoice } = {}): void {
+    this.#checkOpen();
+    checkFields('options', options, { lease: LEASE_CHOICE });
+    const key = this.#scope.key(name);
+    const encoded = this.#scope.encode(key, value);
+    const kept = this.#isDeleted(key) ? 0n : (this.#puts.get(rawText(key))?.lease ?? 'keep');
+    this.#deletes = this.#deletes.filter((range) => range.range_end !== undefined || !contains(range, key));
+    if (this.#isDeleted(key)) throw invalid('etcd cannot put a key in a range that the same transaction deletes');
+    const { lease = 'keep' } = options;
+    this.#puts.set(rawText(key), { key, value: encoded, lease: lease === 'keep' ? kept : lease });
+  }
+
+  delete(keys: KeyRange): void {
+    this.#checkOpen();
+    const range = this.#scope.range(keys);
+    for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);
+    this.#deletes.push(range);
+  }
+
+  /** Returns false if another client has changed one of the keys. */
+  async commit(): Promise<boolean> {
+    this.#isOver = true;
+    const puts = await Promise.all(
+      Array.from(this.#puts.values(), async ({ key, value, lease }) => {
+        const isNew = (await this.#read(key)).kvs.length === 0;
+        return { request_put: { key, value, ...leaseFields(isNew && lease === 'keep' ? 0n : lease) } };
+      }),
+    );
+    const compare = await Promise.all(
+      Array.from(this.#reads.values(), async ({ key, response }) => ({
+        key,
+        result: Compare_CompareResult.EQUAL,
+        target: Compare_CompareTarget.MOD,
+        mod_revision: (await response).kvs[0]?.mod_revision ?? 0n,
+      })),
+    );
+    const success = [...puts, ...this.#deletes.map((range) => ({ request_delete_range: range }))];
+    return (
+      success.length === 0 || (await sendTxn(this.#scope.connection, { compare, success }, this.#limits())).succeeded
+    );
+  }
+
+  #checkOpen(): void {
+    if (this.#isOver) throw invalid('the work of atomically has ended: await all its steps');
+  }
+
+  #isDeleted(key: Uint8Array): boolean {
+    return this.#deletes.some((range) => contains(range, key));
+  }
+
+  #read(key: Uint8Array): Promise<RangeResponse> {
+    const id = rawText(key);
+    const known = this.#reads.get(id) ?? { key, response: this.#fetch(key) };
+    this.#reads.set(id, known);
+    return known.response;
+  }
+
+  /** Reads at the revision of the first read, so that the work never sees a part of another transaction. */
+  async #fetch(key: Uint8Array): Promise<RangeResponse> {
+    const [first] = this.#reads.values();
+    const revision = (await first?.response)?.header?.revision ?? 0n;
+    try {
+      return await read(this.#scope.connection, { key, revision }, this.#limits());
+    } catch (error) {
+      this.isCompacted ||= error instanceof EtcdError && error.reason === 'compacted';
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import type { CallOptions, ListOptions } from './options.ts';
+
+/** Text, or any bytes. Results have keys as strings, which can be passed back or to `keyBytes` without loss. */
+export type Key = string | Uint8Array;
+
+/** One key, or all keys that begin with a prefix; the prefix `''` is all keys. */
+export type Keys = string | { readonly prefix: string };
+
+/** Exactly one of the properties of `Choices`. */
+type OneOf<Choices> = {
+  [Name in keyof Choices]: Readonly<Pick<Choices, Name> & { [Other in Exclude<keyof Choices, Name>]?: never }>;
+}[keyof Choices];
+
+/** One key, a prefix, or the keys from `from` up to but not including `to` (default: the end). */
+export type KeyRange =
+  | Key
+  | { readonly prefix: Key; readonly from?: never; readonly to?: never }
+  | { readonly from: Key; readonly to?: Key; readonly prefix?: never };
+
+/** A lease or its ID, `0n` for none, or `keep` for the lease of the key, which must exist. */
+export type LeaseChoice = { readonly id: bigint } | bigint | 'keep';
+
+/** When a key is deleted: with a lease, or after `ttlSeconds`. Default: never, even if it had a lease. */
+export type Expiry =
+  | { readonly lease?: LeaseChoice; readonly ttlSeconds?: never }
+  | { readonly ttlSeconds: number; readonly lease?: never };
+
+/** A key with its value, and which revisions of the store created and changed it. */
+export interface Entry<Value = string> {
+  readonly key: string;
+  readonly value: Value;
+  readonly createRevision: bigint;
+  readonly modRevision: bigint;
+  /** The number of changes since the key was created. */
+  readonly version: bigint;
+  /** The lease that the key belongs to; 0 for none. */
+  readonly lease: bigint;
+}
+
+/**
+ * What must hold for a key, or for every key of a range. `is` compares what is stored (left) with what is given (right);
+ * the default is `==`. A missing key has the revisions, version and lease 0, and fails every comparison of its value.
+ */
+export type Condition<Value> = { readonly key: KeyRange } & OneOf<{
+  exists: boolean;
+  value: Value;
+  modRevision: bigint;
+  createRevision: bigint;
+  version: bigint;
+  lease: { readonly id: bigint } | bigint;
+}> &
+  ({ readonly is?: never } | { readonly is: '==' | '!=' | '<' | '>'; readonly exists?: never });
+
+/** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
+export type Operation<Value> =
+  | { readonly put: Key; readonly value: Value; readonly lease?: LeaseChoice; readonly previous?: boolean }
+  | { readonly touch: Key; readonly lease?: LeaseChoice }
+  | { readonly delete: KeyRange; readonly previous?: boolean }
+  | ({ readonly get: KeyRange } & Omit<ListOptions, keyof CallOptions>)
+  | { readonly transaction: Transaction<Value> };
+
+/** All of `do` happens if every condition holds, else all of `else`; in one revision, which no one sees in parts. */
+export interface Transaction<Value> {
+  readonly if?: readonly Condition<Value>[];
+  readonly do?: readonly Operation<Value>[];
+  readonly else?: readonly Operation<Value>[];
+}
+
+export interface TransactionResult<Value> {
+  /** Whether every condition held. */
+  readonly succeeded: boolean;
+  readonly revision: bigint;
+  /** One for each operation that ran. */
+  readonly results: readonly {
+    /** What a `get` found, or what a `put` or `delete` with `previous` replaced. */
+    readonly entries: readonly Entry<Value>[];
+    readonly deleted: bigint;
+    /** The result of a nested transaction. */
+    readonly transaction?: TransactionResult<Value>;
+  }[];
+}
+
+/** The keys as `atomically` sees them: at one revision, with its own writes. */
+export interface Draft<Value> {
+  get(key: Key): Promise<Value | undefined>;
+  /** The key keeps its lease unless `lease` is given. */
+  put(key: Key, value: Value, options?: { readonly lease?: LeaseChoice }): void;
+  delete(keys: KeyRange): void;
+}
+
+export type Change<Value = string> =
+  | {
+      readonly type: 'put';
+      readonly key: string;
+      readonly revision: bigint;
+      readonly entry: Entry<Value>;
+      readonly previous?: Entry<Value>;
+    }
+  | { readonly type: 'delete'; readonly key: string; readonly revision: bigint; readonly previous?: Entry<Value> };
+
+export type PutOptions = CallOptions & Expiry;

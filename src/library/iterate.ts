@@ -1,0 +1,35 @@
+import { checkFields, type Rules } from './check.ts';
+import { toEtcdError } from './errors.ts';
+import { OneByOne } from './one-by-one.ts';
+import type { CallOptions } from './options.ts';
+import { childController } from './signals.ts';
+
+/**
+ * Returns an iterator that begins at its first `next()`, and whose `return()` cancels the request that it waits for.
+ * @param lists gets the options with a signal that also fires on `return()`
+ */
+export function iterate<Options extends CallOptions, Raw extends object, Item>(
+  options: Options,
+  rules: Rules,
+  lists: (options: Options & { readonly signal: AbortSignal }) => AsyncIterable<readonly Raw[]>,
+  make: (raw: Raw) => Item,
+): AsyncIterableIterator<Item> {
+  let stop: AbortController | undefined;
+  let isReturned = false;
+  async function* run(): AsyncGenerator<readonly Raw[], undefined, undefined> {
+    if (isReturned) return;
+    checkFields('options', options, rules);
+    stop = childController(options.signal);
+    try {
+      yield* lists({ ...options, signal: stop.signal });
+    } catch (error) {
+      throw toEtcdError(error, options.signal);
+    } finally {
+      stop.abort();
+    }
+  }
+  return new OneByOne(run(), make, () => {
+    isReturned = true;
+    stop?.abort();
+  });
+}

@@ -1,0 +1,48 @@
+import { compareBytes, concatBytes, equalBytes, prefixEnd, rawTextBytes } from '../base/index.ts';
+import { ANY, check, checkFields, isBytes, TEXT_OR_BYTES } from './check.ts';
+import type { Key, KeyRange } from './data.ts';
+import { invalid } from './errors.ts';
+
+/** A range as etcd's requests have it. */
+export interface WireRange {
+  readonly key: Uint8Array;
+  readonly range_end?: Uint8Array;
+}
+
+/** As a key, the first possible one; as a range end, "to the last key". */
+const ZERO = new Uint8Array(1);
+
+/** The bytes of a key. In keys of results, a byte that is not UTF-8 is the lone surrogate U+DC00 + byte. */
+export function keyBytes(key: Key): Uint8Array {
+  check('a key', key, TEXT_OR_BYTES);
+  if (typeof key !== 'string') return Uint8Array.from(key);
+  // Different strings would name the same key.
+  if (/[\udd00-\udfff\ud800-\udc7f]/u.test(key)) throw invalid('a key must not contain a lone surrogate');
+  return rawTextBytes(key);
+}
+
+/** The fields `key` and `range_end` for a request of `rpc`. */
+export const keyRange = (keys: KeyRange): WireRange => rangeIn(new Uint8Array(0), keys);
+
+export const keyIn = (namespace: Uint8Array, key: Key): Uint8Array =>
+  namespace.length === 0 ? keyBytes(key) : concatBytes([namespace, keyBytes(key)]);
+
+export function rangeIn(namespace: Uint8Array, keys: KeyRange): WireRange {
+  if (typeof keys !== 'object' || keys === null || isBytes(keys)) return { key: keyIn(namespace, keys) };
+  checkFields('a range', keys, 'prefix' in keys ? { prefix: ANY } : { from: ANY, to: ANY });
+  // An undefined end must not turn a delete into one of all following keys.
+  for (const [name, value] of Object.entries(keys)) check(name, value, TEXT_OR_BYTES);
+  const first = keys.prefix ?? keys.from;
+  if (first === undefined) throw invalid('a range needs prefix or from');
+  const start = keyIn(namespace, first);
+  const key = start.length === 0 ? ZERO : start;
+  if (keys.to === undefined) return { key, range_end: prefixEnd(keys.prefix === undefined ? namespace : start) };
+  const end = keyIn(namespace, keys.to);
+  if (compareBytes(key, end) > 0 || equalBytes(end, ZERO)) throw invalid('to must be a key that is not before from');
+  return { key, range_end: end };
+}
+
+export function contains({ key: start, range_end: end }: WireRange, key: Uint8Array): boolean {
+  if (end === undefined) return equalBytes(start, key);
+  return compareBytes(key, start) >= 0 && (equalBytes(end, ZERO) || compareBytes(key, end) < 0);
+}

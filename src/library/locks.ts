@@ -1,0 +1,83 @@
+import { rawText } from '../base/index.ts';
+import {
+  ConcurrencyError,
+  isCreatedAt,
+  Mutex,
+  type Session,
+  untilAnswered,
+  waitForDeletion,
+} from '../client/concurrency/index.ts';
+import { checkFields } from './check.ts';
+import { EtcdError } from './errors.ts';
+import type { Lock } from './handles.ts';
+import type { TurnOptions } from './options.ts';
+import type { Scope } from './scope.ts';
+import { type Claim, type Claims, enterQueue, hold, release, TURN } from './turn.ts';
+
+/** See Etcd.lock. */
+export async function lock<Value>(scope: Scope<Value>, name: string, options: TurnOptions): Promise<Lock> {
+  checkFields('options', options, TURN);
+  const key = scope.key(name);
+  const [session, claims] = await enterQueue(scope.connection, options, async (own, signal): Promise<Claims> => {
+    const mutex = new Mutex(own, rawText(key));
+    await mutex.lock(signal);
+    if (!options.etcd3) return [mutex];
+    for (;;) {
+      const { claim, revision } = await claimKey(mutex, own, key, signal);
+      if (claim !== undefined) return [mutex, claim];
+      await waitForDeletion(own.client, key, revision + 1n, signal);
+    }
+  });
+  return hold(scope, session, claims, options);
+}
+
+/** See Etcd.tryLock. */
+export async function tryLock<Value>(
+  scope: Scope<Value>,
+  name: string,
+  options: TurnOptions,
+): Promise<Lock | undefined> {
+  checkFields('options', options, TURN);
+  const { connection } = scope;
+  const key = scope.key(name);
+  const bounds = connection.bounds(options);
+  const limited = { ...options, timeoutMs: bounds.deadline.remainingMs() };
+  const [session, claims] = await enterQueue(connection, limited, async (own, signal): Promise<Claims | undefined> => {
+    const mutex = new Mutex(own, rawText(key));
+    if (!(await mutex.tryLock(signal))) return undefined;
+    if (!options.etcd3) return [mutex];
+    const { claim } = await claimKey(mutex, own, key, signal);
+    return claim && [mutex, claim];
+  });
+  if (claims !== undefined) return hold(scope, session, claims, options);
+  await release(connection, session, bounds);
+  return undefined;
+}
+
+/** Tries to take a lock as the package etcd3 does: by creating the key with the lock's name. */
+async function claimKey(
+  mutex: Mutex,
+  session: Session,
+  key: Uint8Array,
+  signal: AbortSignal,
+): Promise<{ readonly claim?: Claim; readonly revision: bigint }> {
+  const { client, lease } = session;
+  const create = { compare: [isCreatedAt(key, 0n)], success: [{ request_put: { key, lease } }] };
+  const request = { compare: [mutex.isOwner()], success: [{ request_txn: create }, { request_range: { key } }] };
+  const { header, succeeded, responses } = await untilAnswered(() => client.kv.txn(request, { signal }), { signal });
+  if (!succeeded || session.lost.aborted) throw new ConcurrencyError('mutex: session is expired', { isExpired: true });
+  const revision = header?.revision ?? 0n;
+  const owner = responses[1]?.response_range?.kvs[0]?.lease;
+  if (owner === 0n)
+    throw new EtcdError('refused', `${JSON.stringify(rawText(key))} is a key without a lease, not a lock of etcd3`);
+  if (owner !== lease) return { revision };
+  return { revision, claim: { key: rawText(key), revision, untilGone: (stop) => untilKeyGone(session, key, stop) } };
+}
+
+async function untilKeyGone({ client, lease }: Session, key: Uint8Array, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    const { header, kvs } = await untilAnswered(() => client.kv.range({ key }, { signal }), { signal });
+    if (kvs[0]?.lease !== lease) return;
+    await waitForDeletion(client, key, (header?.revision ?? 0n) + 1n, signal);
+  }
+}

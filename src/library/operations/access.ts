@@ -1,0 +1,47 @@
+import { Deadline } from '../../base/index.ts';
+import { type Client, type ClientConfig, openClient, pause } from '../../client/index.ts';
+import type { ClusterAccess } from '../../operations/index.ts';
+import { EtcdError, toEtcdError } from '../errors.ts';
+import type { CallOptions, ConnectOptions } from '../options.ts';
+import { readSettings } from '../settings.ts';
+import { childController } from '../signals.ts';
+
+/** Runs an operation with connections of its own, and closes them. `limits` are those of the whole operation. */
+export async function withCluster<T>(
+  cluster: ConnectOptions<unknown>,
+  limits: CallOptions,
+  operation: (access: ClusterAccess, signal: AbortSignal, config: ClientConfig) => Promise<T>,
+): Promise<T> {
+  const { config, timeoutMs } = readSettings(cluster);
+  const stop = childController(limits.signal, cluster.signal);
+  const { signal } = stop;
+  signal.throwIfAborted();
+  if (limits.timeoutMs !== undefined) {
+    const timeout = new EtcdError('timeout', `the operation did not finish within ${limits.timeoutMs} ms`);
+    pause(limits.timeoutMs, { signal }).then(
+      () => stop.abort(timeout),
+      () => undefined,
+    );
+  }
+  async function connect(changes: Partial<ClientConfig>): Promise<Client> {
+    const client = await openClient({ ...config, ...changes }, { signal });
+    if (signal.aborted) client.close();
+    signal.addEventListener('abort', () => client.close());
+    return client;
+  }
+  let shared: Promise<Client> | undefined;
+  const access = {
+    endpoints: config.endpoints,
+    requestTimeoutMs: timeoutMs,
+    client: () => (shared ??= connect({})),
+    connect,
+    freshBounds: () => ({ deadline: Deadline.after(timeoutMs), signal }),
+  };
+  try {
+    return await operation(access, signal, config);
+  } catch (error) {
+    throw toEtcdError(error, signal);
+  } finally {
+    stop.abort();
+  }
+}

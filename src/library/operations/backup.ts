@@ -1,0 +1,57 @@
+import { nodeFiles, systemClock } from '../../base/index.ts';
+import { saveBackup as save } from '../../operations/backup/index.ts';
+import { ANY, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';
+import type { CallOptions, ConnectOptions } from '../options.ts';
+import { withCluster } from './access.ts';
+
+export interface BackupOptions extends CallOptions {
+  /** Must exist. */
+  readonly directory: string;
+  /** Keep the last N backups, one per day for N days, and one per week for N weeks. Default: keep all. */
+  readonly keep?: { readonly last?: number; readonly daily?: number; readonly weekly?: number };
+  /** How many times the size of the snapshot must remain free on the disk. */
+  readonly minFree?: number;
+  readonly onProgress?: (progress: { readonly doneBytes: number; readonly totalBytes: number }) => void;
+  /** Limits the whole operation. Default: none. */
+  readonly timeoutMs?: number;
+}
+
+export interface SavedBackup {
+  readonly path: string;
+  /** In bytes. */
+  readonly size: number;
+  /** Of the whole file, in hexadecimal. */
+  readonly sha256: string;
+  readonly revision: bigint;
+  readonly keys: number;
+  /** The member that sent the snapshot. */
+  readonly endpoint: string;
+  /** Whether that member had all committed writes. If not, the backup may be outdated, and nothing was removed. */
+  readonly isCurrent: boolean;
+  /** The paths of the older backups that were removed. */
+  readonly removed: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const PATH: Rule = ['a path', (value) => typeof value === 'string' && value !== ''];
+const FACTOR: Rule = ['a number of at least 0', (value) => Number.isFinite(value) && Number(value) >= 0];
+const KEPT: Rule = ['an integer of at least 0', (value) => Number.isSafeInteger(value) && Number(value) >= 0];
+
+/**
+ * Saves and verifies a snapshot, then removes the older ones that `keep` does not cover.
+ * @param cluster the options of `connect`
+ * @throws EtcdError, OperationError, errors of the file system
+ */
+export async function saveBackup(cluster: ConnectOptions<unknown>, options: BackupOptions): Promise<SavedBackup> {
+  checkFields('options', options, { ...CALL, directory: ANY, keep: ANY, minFree: FACTOR, onProgress: FUNCTION });
+  const { directory, keep = {}, minFree, onProgress } = options;
+  check('directory', directory, PATH);
+  checkFields('keep', keep, { last: KEPT, daily: KEPT, weekly: KEPT });
+  const { last = 0, daily = 0, weekly = 0 } = keep;
+  return withCluster(cluster, options, (access, signal) =>
+    save(
+      { access, files: nodeFiles, clock: systemClock, signal, onProgress },
+      { directory, minFree, keep: { last, daily, weekly } },
+    ),
+  );
+}

@@ -1,0 +1,5 @@
+/** library/operations/: `etcdctl doctor` and `etcdctl snapshot save --dir` as functions, for `etcdctl/operations`. */
+export { EtcdError } from '../errors.ts';
+export { OperationError } from '../../operations/errors.ts';
+export { type BackupOptions, saveBackup, type SavedBackup } from './backup.ts';
+export { doctor, type DoctorOptions, type DoctorReport, type Finding } from './doctor.ts';

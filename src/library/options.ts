@@ -1,0 +1,89 @@
+import type { Codec } from './codec.ts';
+
+/** PEM text or bytes, or the path of a file. Files are read again for new connections, so they may be renewed. */
+export type Pem = string | Uint8Array;
+
+export interface ConnectOptions<Value = string> {
+  /** URLs such as `https://10.0.0.1:2379`. Default: `http://127.0.0.1:2379`. */
+  readonly endpoints?: string | readonly string[];
+  /** Who signs in, if the server has authentication enabled. */
+  readonly user?: { readonly name: string; readonly password: string };
+  /** A token, such as a JWT, instead of `user`. It is not renewed. */
+  readonly token?: string;
+  readonly tls?: {
+    /** The authorities that may have signed the server's certificate. Default: those that Node trusts. */
+    readonly ca?: Pem;
+    /** The client's certificate and private key. */
+    readonly cert?: Pem;
+    readonly key?: Pem;
+    /** The name that the server's certificate must have, if it is not that of the endpoint. */
+    readonly serverName?: string;
+  };
+  /** How values are stored: `text` (default), `bytes`, `json()`, or your own. */
+  readonly values?: Codec<Value>;
+  /** Time limit of a request, over all its attempts, in milliseconds. Default: 5,000. */
+  readonly timeoutMs?: number;
+  /** Cancels `connect` while it signs in. It has no effect on the client. */
+  readonly signal?: AbortSignal;
+  /** Larger requests are not sent. Default: 2 MiB. */
+  readonly maxRequestBytes?: number;
+  /** Larger responses fail. Default: 2 GiB. */
+  readonly maxResponseBytes?: number;
+}
+
+export interface CallOptions {
+  /** Cancels the call: it rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Default: that of `connect`. */
+  readonly timeoutMs?: number;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** Read the keys as they were at this revision. Default: the latest. */
+  readonly revision?: bigint;
+  /** Let a member respond without a quorum, possibly with old data. */
+  readonly serializable?: boolean;
+}
+
+export interface ListOptions extends ReadOptions {
+  /** The maximum number of keys, at least 1. */
+  readonly limit?: number;
+  /** Default: `key`. */
+  readonly sortBy?: 'key' | 'value' | 'version' | 'createRevision' | 'modRevision';
+  /** Default: `ascending`. */
+  readonly order?: 'ascending' | 'descending';
+  /** These four select keys by their revisions, and are inclusive. */
+  readonly minModRevision?: bigint;
+  readonly maxModRevision?: bigint;
+  readonly minCreateRevision?: bigint;
+  readonly maxCreateRevision?: bigint;
+}
+
+export interface WatchOptions {
+  /** The first revision whose changes are wanted. Default: changes from now on. */
+  readonly fromRevision?: bigint;
+  /** Begin with a `put` for each key that there is. Not together with `fromRevision`. */
+  readonly initial?: boolean;
+  /** Add `previous` to each change of an existing key. */
+  readonly previous?: boolean;
+  /** Only changes of this type. */
+  readonly only?: 'put' | 'delete';
+  /** Limits the wait for the watch to begin. Default: that of `connect`. */
+  readonly timeoutMs?: number;
+  /** Ends the iteration without an error. */
+  readonly signal?: AbortSignal;
+}
+
+export interface TurnOptions {
+  /** How long a holder that has died keeps its place. Default: 30. */
+  readonly ttlSeconds?: number;
+  /** Limits the wait, not the work. Default: none; for `tryLock`, that of `connect`. */
+  readonly timeoutMs?: number;
+  /**
+   * Also exclude the holders that use the package etcd3 with this name. A lock then also takes the key `NAME`, and an
+   * election the keys below `election/NAME/`.
+   */
+  readonly etcd3?: boolean;
+  /** Ends the wait: the call rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+}

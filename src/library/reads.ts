@@ -1,0 +1,112 @@
+import { within } from '../client/index.ts';
+import { type KeyPages, type PagesRequest, readPages } from '../client/pages.ts';
+import {
+  type Init,
+  type KeyValue,
+  type RangeRequest,
+  type RangeResponse,
+  RangeRequest_SortOrder as SortOrder,
+  RangeRequest_SortTarget as SortTarget,
+} from '../wire/index.ts';
+import { BOOLEAN, CALL, COUNT, int64, oneOf, REVISION, type Rule, type Rules } from './check.ts';
+import type { Connection } from './connection.ts';
+import type { WireRange } from './keys.ts';
+import type { CallOptions, ListOptions } from './options.ts';
+
+const SORT_TARGETS = {
+  key: SortTarget.KEY,
+  value: SortTarget.VALUE,
+  version: SortTarget.VERSION,
+  createRevision: SortTarget.CREATE,
+  modRevision: SortTarget.MOD,
+};
+/** A list with at most this limit is read in one request. */
+const MAX_UNPAGED_KEYS = 100;
+/** etcd reads a maximum of 0 as no maximum. */
+const MAXIMUM: Rule = ['a bigint of at least 1', (value) => REVISION[1](value) && Number(value) > 0];
+
+export const READ: Rules = { ...CALL, revision: REVISION, serializable: BOOLEAN };
+export const SELECTION: Rules = {
+  revision: REVISION,
+  serializable: BOOLEAN,
+  limit: COUNT,
+  sortBy: oneOf(...Object.keys(SORT_TARGETS)),
+  order: oneOf('ascending', 'descending'),
+  minModRevision: REVISION,
+  maxModRevision: MAXIMUM,
+  minCreateRevision: REVISION,
+  maxCreateRevision: MAXIMUM,
+};
+export const LIST: Rules = { ...CALL, ...SELECTION };
+
+export function rangeRequest({ key, range_end }: WireRange, options: ListOptions): Init<RangeRequest> {
+  const { sortBy = 'key', order } = options;
+  const request: Partial<RangeRequest> = { key };
+  if (range_end) request.range_end = range_end;
+  if (options.revision) request.revision = int64(options.revision);
+  if (options.serializable) request.serializable = true;
+  if (options.limit) request.limit = BigInt(options.limit);
+  if (options.minModRevision) request.min_mod_revision = int64(options.minModRevision);
+  if (options.maxModRevision) request.max_mod_revision = int64(options.maxModRevision);
+  if (options.minCreateRevision) request.min_create_revision = int64(options.minCreateRevision);
+  if (options.maxCreateRevision) request.max_create_revision = int64(options.maxCreateRevision);
+  if (sortBy !== 'key' || order === 'descending') {
+    request.sort_target = SORT_TARGETS[sortBy];
+    request.sort_order = order === 'descending' ? SortOrder.DESCEND : SortOrder.ASCEND;
+  }
+  return request;
+}
+
+export const read = (
+  connection: Connection,
+  request: Init<RangeRequest>,
+  options: CallOptions,
+): Promise<RangeResponse> =>
+  connection.call({ method: 'KV/Range', key: request.key }, options, ({ kv }, bounds) => kv.range(request, bounds));
+
+/** @throws ClientError */
+export const pagesOf = (connection: Connection, request: PagesRequest, options: CallOptions): Promise<KeyPages> =>
+  readPages(
+    (page) =>
+      connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.range(page, bounds)),
+    request,
+  );
+
+/** Yields the result of a request in parts. @throws ClientError, EtcdError */
+export async function* readAll(
+  connection: Connection,
+  request: Init<RangeRequest>,
+  options: CallOptions,
+): AsyncGenerator<readonly KeyValue[], undefined, undefined> {
+  const { limit, ...unlimited } = request;
+  let left = Number(limit ?? Number.POSITIVE_INFINITY);
+  const filters = [
+    request.min_mod_revision,
+    request.max_mod_revision,
+    request.min_create_revision,
+    request.max_create_revision,
+  ];
+  // To sort or filter, etcd reads the whole range, and would do so again for every page.
+  if (left <= MAX_UNPAGED_KEYS || request.sort_order !== undefined || filters.some(Boolean)) {
+    yield (await read(connection, request, options)).kvs;
+    return;
+  }
+  for await (const kvs of (await pagesOf(connection, unlimited, options)).pages) {
+    yield kvs.slice(0, left);
+    left -= kvs.length;
+    if (left <= 0) return;
+  }
+}
+
+/** Yields the chunks of a snapshot; the timeout limits the wait for each. The caller ends the stream by the signal. */
+export async function* readSnapshot(
+  connection: Connection,
+  options: CallOptions & { readonly signal: AbortSignal },
+): AsyncGenerator<readonly Uint8Array[], undefined, undefined> {
+  const chunks = connection.client.maintenance.snapshot({ signal: options.signal })[Symbol.asyncIterator]();
+  for (;;) {
+    const chunk = await within(chunks.next(), connection.bounds(options));
+    if (chunk.done) return;
+    yield [chunk.value.blob];
+  }
+}

@@ -1,0 +1,109 @@
+import { equalBytes, rawText } from '../base/index.ts';
+import { pause } from '../client/index.ts';
+import { Event_EventType, type KeyValue } from '../wire/index.ts';
+import type { Connection } from './connection.ts';
+import { EtcdError, toEtcdError } from './errors.ts';
+import type { WireRange } from './keys.ts';
+import type { CallOptions } from './options.ts';
+import { pagesOf } from './reads.ts';
+import { childController } from './signals.ts';
+import { type KeyEvent, openWatch, putEvent } from './watch.ts';
+
+const FIRST_BACKOFF_MS = 50;
+const MAX_BACKOFF_MS = 2000;
+
+type Batches = AsyncGenerator<readonly KeyEvent[], undefined, undefined>;
+
+/**
+ * A copy of a range, for live maps and observers. It reads the range again whenever its watch was interrupted: resuming
+ * would be cheaper, but nothing proves that the cluster was not restored meanwhile.
+ */
+export class Replica {
+  readonly stored = new Map<string, KeyValue>();
+  revision = 0n;
+  isCurrent = false;
+  readonly #connection: Connection;
+  readonly #range: WireRange;
+
+  constructor(connection: Connection, range: WireRange) {
+    this.#connection = connection;
+    this.#range = range;
+  }
+
+  /**
+   * Keeps the copy up to date until the signal fires or the client is closed, and yields what has changed in it.
+   * @param onRefused called if etcd refuses a later load, which is tried again unless this throws
+   * @throws EtcdError if the first load fails
+   */
+  async *follow(options: CallOptions, onRefused: (error: EtcdError) => void): Batches {
+    const stop = childController(options.signal, this.#connection.closed);
+    const waitsForever = !this.#connection.bounds(options).deadline.isFinite;
+    try {
+      for (let backoffMs = FIRST_BACKOFF_MS; !stop.signal.aborted; ) {
+        const round = childController(stop.signal);
+        try {
+          yield* this.#loadAndWatch({ ...options, signal: round.signal }, () => round.abort());
+          backoffMs = FIRST_BACKOFF_MS;
+        } catch (failure) {
+          if (stop.signal.aborted) return;
+          const error = toEtcdError(failure);
+          if (!(error instanceof EtcdError)) throw error;
+          const isOutage = error.reason === 'timeout' || error.reason === 'unavailable';
+          const isHistoryGone = error.reason === 'compacted' || error.message.includes('future revision');
+          if (this.revision === 0n && !isHistoryGone && !(isOutage && waitsForever)) throw error;
+          if (!isOutage && !isHistoryGone) onRefused(error);
+          backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+        } finally {
+          this.isCurrent = false;
+          round.abort();
+        }
+        await pause(Math.random() * backoffMs, { signal: stop.signal }).catch(() => undefined);
+      }
+    } finally {
+      stop.abort();
+    }
+  }
+
+  async *#loadAndWatch(options: CallOptions & { readonly signal: AbortSignal }, interrupt: () => void): Batches {
+    const onConnection = (isConnected: boolean): void => (isConnected ? undefined : interrupt());
+    // The watch comes first, so that a restore at any later moment interrupts it.
+    const batches = await openWatch(this.#connection, this.#range, options, { onConnection });
+    const { revision, pages } = await pagesOf(this.#connection, this.#range, options);
+    const differences: KeyEvent[] = [];
+    const missing = new Map(this.stored);
+    for await (const kvs of pages) {
+      for (const kv of kvs) {
+        const id = rawText(kv.key);
+        if (!isSame(missing.get(id), kv)) differences.push(putEvent(kv));
+        missing.delete(id);
+      }
+    }
+    for (const kv of missing.values()) {
+      differences.push({ type: Event_EventType.DELETE, kv: { ...kv, mod_revision: revision }, prev_kv: undefined });
+    }
+    this.isCurrent = true;
+    yield this.#apply(differences, revision);
+    for await (const events of batches) {
+      const newer = events.filter(({ kv }) => kv.mod_revision > revision);
+      yield this.#apply(newer, newer.at(-1)?.kv.mod_revision ?? this.revision);
+    }
+  }
+
+  #apply(events: readonly KeyEvent[], revision: bigint): readonly KeyEvent[] {
+    for (const { type, kv } of events) {
+      // Decoded bytes are views, each of which would keep a whole response in memory.
+      kv.key = new Uint8Array(kv.key);
+      kv.value = new Uint8Array(kv.value);
+      if (type === Event_EventType.DELETE) this.stored.delete(rawText(kv.key));
+      else this.stored.set(rawText(kv.key), kv);
+    }
+    this.revision = revision;
+    return events;
+  }
+}
+
+/** After a restore, the same revision may have another value. */
+const isSame = (known: KeyValue | undefined, kv: KeyValue): boolean =>
+  known?.mod_revision === kv.mod_revision &&
+  known.create_revision === kv.create_revision &&
+  equalBytes(known.value, kv.value);

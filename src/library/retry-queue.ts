@@ -1,0 +1,30 @@
+import { type CallBounds, within } from '../client/index.ts';
+
+/** The callback of an update may wait for another update of the same key, so a turn cannot be unlimited. */
+const MAX_TURN_MS = 1000;
+
+/** Lets the updates of one client that have conflicted on a key retry one at a time, so that they do not conflict again. */
+export class RetryQueue {
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  /** @throws GrpcError when the bounds end before the turn has come */
+  async run<T>(key: string, bounds: CallBounds, attempt: () => Promise<T>): Promise<T> {
+    const before = this.#last.get(key) ?? Promise.resolve();
+    let release!: () => void;
+    const last = new Promise<void>((resolve) => (release = resolve))
+      .then(() => before)
+      .finally(() => {
+        if (this.#last.get(key) === last) this.#last.delete(key);
+      });
+    this.#last.set(key, last);
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await within(before, bounds);
+      timer = setTimeout(release, MAX_TURN_MS);
+      return await attempt();
+    } finally {
+      clearTimeout(timer);
+      release();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import { type Client, type ClientConfig, openClient } from '../client/index.ts';
+import { ANY, CALL, check, checkFields, CODEC, COUNT, type Rules, STRING, TEXT_OR_BYTES } from './check.ts';
+import { invalid } from './errors.ts';
+import type { ConnectOptions } from './options.ts';
+import { sharedSignal } from './signals.ts';
+import { namesOf, tlsOptionsOf } from './tls.ts';
+import { publish } from './tracing.ts';
+
+const KEEP_ALIVE_TIME_MS = 10_000;
+const KEEP_ALIVE_TIMEOUT_MS = 5000;
+const TIMEOUT_MS = 5000;
+const DIAGNOSIS_TIMEOUT_MS = 25;
+
+const CONNECT: Rules = {
+  ...CALL,
+  endpoints: ['a string or an array of strings', (value) => [value].flat().every(STRING[1])],
+  user: ANY,
+  token: ['a token without white space', (value) => typeof value === 'string' && /^[!-~]+$/.test(value)],
+  tls: ANY,
+  values: CODEC,
+  maxRequestBytes: COUNT,
+  maxResponseBytes: COUNT,
+};
+
+export interface Settings {
+  readonly config: ClientConfig;
+  readonly timeoutMs: number;
+  /** @throws ClientError */
+  open(): Promise<Client>;
+}
+
+/** Checks the options of `connect`. @throws EtcdError */
+export function readSettings(options: ConnectOptions<unknown>): Settings {
+  checkFields('options', options, CONNECT);
+  const { endpoints = 'http://127.0.0.1:2379', user, token, timeoutMs = TIMEOUT_MS, signal } = options;
+  signal?.throwIfAborted();
+  if (user) checkUser(user);
+  if (user && token) throw invalid('user and token cannot be used together');
+  const urls = typeof endpoints === 'string' ? endpoints.split(',').map((endpoint) => endpoint.trim()) : endpoints;
+  if (options.tls) checkTls(options.tls, urls);
+  const config = {
+    // etcd ignores user info in a URL, and traces show the endpoints.
+    endpoints: urls.map((url) => url.replace(/^(\s*https?:\/\/)[^/?#]*@/i, '$1')),
+    // 0 would mean no limit.
+    dialTimeoutMs: Math.max(timeoutMs, 1),
+    keepAliveTimeMs: KEEP_ALIVE_TIME_MS,
+    keepAliveTimeoutMs: KEEP_ALIVE_TIMEOUT_MS,
+    maxRequestBytes: options.maxRequestBytes ?? 0,
+    maxReceiveBytes: options.maxResponseBytes ?? 0,
+    ...(user && { user }),
+    ...(token && { jwt: token }),
+    ...(options.tls && { tls: { ...namesOf(options.tls), loaded: tlsOptionsOf(options.tls) } }),
+  };
+  const deps = {
+    ...sharedSignal(signal),
+    shareStreams: true,
+    diagnosisTimeoutMs: DIAGNOSIS_TIMEOUT_MS,
+    debug: (message: string) => publish({ type: 'attempt-failed', message }),
+    onRenewal: (lease: bigint) => publish({ type: 'lease-renewed', lease }),
+  };
+  return { config, timeoutMs, open: () => openClient(config, deps) };
+}
+
+function checkUser(user: NonNullable<ConnectOptions['user']>): void {
+  checkFields('user', user, { name: ANY, password: ANY });
+  check('user.name', user.name, STRING);
+  check('user.password', user.password, STRING);
+  // The calls would be anonymous, or those of the certificate's user.
+  if ((user.name === '') !== (user.password === '')) throw invalid('user needs both a name and a password');
+}
+
+function checkTls(tls: NonNullable<ConnectOptions['tls']>, urls: readonly string[]): void {
+  checkFields('tls', tls, { ca: TEXT_OR_BYTES, cert: TEXT_OR_BYTES, key: TEXT_OR_BYTES, serverName: STRING });
+  if (Object.values(tls).some(Boolean) && urls.length > 0 && urls.every((url) => /^http:/i.test(url))) {
+    throw invalid('tls has no effect on http:// endpoints: use https://');
+  }
+}

@@ -1,0 +1,32 @@
+import { channel, tracingChannel } from 'node:diagnostics_channel';
+
+/** The context on the tracing channel `etcdctl:request`. It has no values, passwords or tokens. */
+export interface RequestTrace {
+  /** Such as `KV/Range`. */
+  readonly method: string;
+  /** The key or the start of the range, with its namespace. */
+  readonly key: string | undefined;
+  readonly endpoints: readonly string[];
+  readonly error?: unknown;
+}
+
+/** A message on the channel `etcdctl:event`. */
+export type ClientEvent =
+  | { readonly type: 'attempt-failed'; readonly message: string }
+  | { readonly type: 'watch-connected' | 'watch-disconnected'; readonly key: string }
+  | { readonly type: 'lease-renewed'; readonly lease: bigint };
+
+const requests = tracingChannel<unknown, RequestTrace>('etcdctl:request');
+const phases = [requests.start, requests.end, requests.asyncStart, requests.asyncEnd, requests.error];
+const events = channel('etcdctl:event');
+
+export const publish = (event: ClientEvent): void => events.publish(event);
+
+export const isTraced = (): boolean => phases.some(({ hasSubscribers }) => hasSubscribers);
+
+export async function trace<T>(context: RequestTrace, request: () => Promise<T>): Promise<T> {
+  let response!: T;
+  // The traced function returns nothing, because subscribers would see its result.
+  await requests.tracePromise(async () => void (response = await request()), context);
+  return response;
+}

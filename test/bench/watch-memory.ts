@@ -1,0 +1,45 @@
+import { Etcd3 } from 'etcd3';
+import type { EtcdRelease } from '../support/binaries.ts';
+import { startCluster } from '../support/etcd-server.ts';
+import { clientPackage } from './package.ts';
+import type { Point, Report } from './report.ts';
+
+const WATCHES = 10_000;
+const keys = Array.from({ length: WATCHES }, (_, index) => `key${index}`);
+
+/** Each opens all watches, and returns its client. */
+const contenders: Readonly<Record<string, (endpoint: string) => Promise<{ close(): unknown }>>> = {
+  etcd3: async (hosts) => {
+    const client = new Etcd3({ hosts });
+    const watchers = [];
+    for (const key of keys) watchers.push(await client.watch().key(key).create());
+    for (const watcher of watchers) watcher.on('error', () => undefined);
+    return client;
+  },
+  ours: async (endpoints) => {
+    const etcd = await clientPackage().connect({ endpoints, timeoutMs: 60_000 });
+    for (const changes of await Promise.all(keys.map((key) => etcd.watch(key)))) void changes.next();
+    return etcd;
+  },
+};
+
+/** What the watches of one program cost a new member of real etcd. */
+export async function watchMemoryBench(report: Report, release: EtcdRelease): Promise<void> {
+  report.section('Server memory for 10,000 watches of a Node program', { goal: "at most 1.2 times etcd3's" });
+  const points = new Map<string, Point[]>();
+  for (const [name, open] of Object.entries(contenders)) {
+    const cluster = await startCluster({ release });
+    try {
+      const endpoint = `http://${cluster.endpoints[0]}`;
+      const client = await open(endpoint);
+      const metrics = await (await fetch(`${endpoint}/metrics`)).text();
+      await client.close();
+      const read = (metric: string): number => Number(new RegExp(`^${metric} (.*)$`, 'm').exec(metrics)?.[1]);
+      if (read('etcd_debugging_mvcc_watcher_total') !== WATCHES) throw new Error(`${name} has not opened all watches`);
+      points.set(name, [{ value: read('process_resident_memory_bytes') / 2 ** 20 }]);
+    } finally {
+      await cluster.stop();
+    }
+  }
+  report.figure('resident memory', 'MiB', points);
+}

@@ -1,0 +1,118 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { describe, expect, it, vi } from 'vitest';
+import { bytes, json, keyBytes } from '../../../src/library/index.ts';
+import { all, eventually, open, setUp } from './support.ts';
+
+it('keeps ranges, transactions, watches and locks inside a namespace', async () => {
+  const { etcd, cluster } = await setUp({ data: { a: '', 'n/m/a': '1', 'n/z': '' } });
+  const inner = etcd.namespace('n/').namespace('m/');
+  expect((await (await inner.watch({ prefix: '' }, { initial: true })).next()).value).toMatchObject({ key: 'a' });
+  const nested = { transaction: { do: [{ put: 'a', value: '2', previous: true }] } };
+  const { results } = await inner.withLock('l', ({ key }) =>
+    inner.transaction({ if: [{ key, exists: true }], do: [nested] }),
+  );
+  expect(results[0]?.transaction?.results).toMatchObject([{ entries: [{ key: 'a', value: '1' }] }]);
+  expect(await inner.delete({ from: '' })).toBe(1n);
+  expect(await cluster.dump()).toEqual({ a: '', 'n/z': '' });
+});
+
+it('returns binary keys without loss, and applies a limit across pages', async () => {
+  const { etcd } = await setUp();
+  const keys = Array.from({ length: 128 }, (_, index) => Uint8Array.of(128 + index));
+  await etcd.transaction({ do: keys.map((put) => ({ put, value: '' })) });
+  expect(await all(etcd.keys({ prefix: '' }, { limit: 110 }), keyBytes)).toEqual(keys.slice(0, 110));
+});
+
+it('deletes a key after its ttlSeconds, also after an update', async () => {
+  const { etcd, cluster } = await setUp({ clock: 'virtual' });
+  await etcd.put('a', '1', { ttlSeconds: 60 });
+  await etcd.update('a', () => '2');
+  await cluster.clock.advance(59_000);
+  expect(await cluster.dump()).toEqual({ a: '2' });
+  await cluster.clock.advance(2000);
+  expect(await cluster.dump()).toEqual({});
+});
+
+it('names the key that cannot be decoded, and whether a write was applied', async () => {
+  const { etcd, access } = await setUp({ data: { a: 'secret' } });
+  const message = 'cannot decode the value of "a": not valid JSON in UTF-8';
+  await expect(etcd.withValues(json()).get('a')).rejects.toMatchObject({
+    key: 'a',
+    message,
+    mayHaveBeenApplied: false,
+  });
+  await expect(etcd.withValues(json()).put('a', 1, { previous: true })).rejects.toMatchObject({
+    mayHaveBeenApplied: true,
+  });
+  await etcd.withValues(bytes).put('b', Uint8Array.of(255));
+  await expect(etcd.update('b', (old) => `${old}!`)).rejects.toMatchObject({ key: 'b' });
+  const refusal = { reason: 'refused', mayHaveBeenApplied: false };
+  await expect(etcd.put('a', '', { lease: 1n })).rejects.toMatchObject(refusal);
+  await expect((await open({ ...access, maxRequestBytes: 5 })).put('a', '123456')).rejects.toMatchObject(refusal);
+});
+
+describe('update and atomically', () => {
+  it('need few attempts for 200 concurrent updates', async () => {
+    const { etcd } = await setUp();
+    const increment = vi.fn((old: string | undefined) => String(Number(old ?? 0) + 1));
+    await Promise.all(Array.from({ length: 200 }, () => etcd.update('n', increment)));
+    expect((await etcd.get('n'))?.value).toBe('200');
+    expect(increment.mock.calls.length).toBeLessThan(500);
+  });
+
+  it.each([
+    [false, ['11', '22']],
+    [true, ['22']],
+  ])('read one revision and retry (compacted: %s)', async (compacts, expected) => {
+    const { etcd, cluster } = await setUp({ data: { a: '1', b: '1' } });
+    const seen: string[] = [];
+    await etcd.atomically(async (draft) => {
+      const a = await draft.get('a');
+      if (a === '1') {
+        const { revision } = await etcd.transaction({ do: ['a', 'b'].map((put) => ({ put, value: '2' })) });
+        if (compacts) await etcd.rpc.kv.compact({ revision });
+      }
+      draft.delete('c');
+      draft.put('c', `${a}${await draft.get('b')}`);
+      seen.push((await draft.get('c'))!);
+    });
+    expect([seen, await cluster.dump('c')]).toEqual([expected, { c: '22' }]);
+  });
+
+  it('time out while the callback waits', async () => {
+    const { etcd } = await setUp();
+    await expect(etcd.update('a', () => new Promise(() => undefined), { timeoutMs: 50 })).rejects.toMatchObject({
+      mayHaveBeenApplied: false,
+    });
+  });
+});
+
+it('shows whole transactions in a live map, and leaves out what it cannot decode', async () => {
+  const { etcd } = await setUp({ data: { a: '1', b: '1', c: '1' } });
+  const seen: unknown[] = [];
+  const onError = vi.fn();
+  const map = await etcd
+    .withValues(json())
+    .liveMap({ prefix: '' }, { onError, onChange: ({ type }) => void seen.push([type, ...map]) });
+  expect([map.size, map.isCurrent]).toEqual([3, true]);
+  const { revision } = await etcd.transaction({
+    do: [{ put: 'a', value: '2' }, { delete: 'b' }, { put: 'c', value: '{' }],
+  });
+  await eventually(() => expect(map.revision).toBe(revision));
+  expect(seen).toEqual(['put', 'delete', 'delete'].map((type) => [type, ['a', 2]]));
+  expect(onError.mock.calls).toMatchObject([[{ key: 'c' }]]);
+  await etcd.close();
+  expect(map.isCurrent).toBe(false);
+});
+
+it('traces requests without their values', async () => {
+  const { etcd, cluster } = await setUp();
+  const listener = vi.fn();
+  subscribe('tracing:etcdctl:request:asyncEnd', listener);
+  await etcd.put('a', 'secret');
+  await etcd.get('a');
+  unsubscribe('tracing:etcdctl:request:asyncEnd', listener);
+  expect(listener.mock.calls.map(([trace]) => trace)).toEqual(
+    ['KV/Put', 'KV/Range'].map((method) => ({ method, key: 'a', endpoints: cluster.endpoints })),
+  );
+});

@@ -1,0 +1,40 @@
+import { onTestFinished, vi } from 'vitest';
+import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
+import { connect, type ConnectOptions, type Etcd } from '../../../src/library/index.ts';
+import { Link } from '../../support/link.ts';
+
+/** A client that is closed with the test. */
+export async function open(options: Omit<ConnectOptions, 'values'>): Promise<Etcd> {
+  const etcd = await connect({ timeoutMs: 60_000, ...options });
+  onTestFinished(() => etcd.close());
+  return etcd;
+}
+
+/** A cluster and a client that end with the test. */
+export async function setUp(options: ClusterOptions = {}) {
+  const cluster = await startCluster({ bcryptCost: 4, ...options });
+  onTestFinished(() => cluster.stop());
+  const { endpoints, tls, credentials } = cluster;
+  const access = {
+    endpoints,
+    ...(tls && { tls }),
+    ...(credentials && { user: { name: 'root', password: credentials.password } }),
+  };
+  return { cluster, access, etcd: await open(access) };
+}
+
+/** A proxy before the first endpoint. */
+export async function linkTo({ endpoints }: { readonly endpoints: readonly string[] }, port = 0) {
+  const link = await Link.to(Number(new URL(endpoints[0]!).port), port);
+  onTestFinished(() => link.close());
+  return { link, endpoints: `http://127.0.0.1:${link.port}` };
+}
+
+export async function all<T>(items: AsyncIterable<T>, map: (item: T) => unknown = (item) => item): Promise<unknown[]> {
+  const found = [];
+  for await (const item of items) found.push(map(item));
+  return found;
+}
+
+export const eventually = (assert: () => unknown): Promise<unknown> =>
+  vi.waitFor(assert, { timeout: 60_000, interval: 10 });
