@@ -1,5 +1,8 @@
+import { tmpdir } from 'node:os';
+import { nodeFiles } from '../base/index.ts';
 import { within } from '../client/index.ts';
 import { type KeyPages, type PagesRequest, readPages } from '../client/pages.ts';
+import { readAhead } from '../client/read-ahead.ts';
 import {
   type Init,
   type KeyValue,
@@ -8,6 +11,7 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../wire/index.ts';
+import type { PackedKeyValues } from '../wire/packed-range.ts';
 import { BOOLEAN, CALL, COUNT, int64, oneOf, REVISION, type Rule, type Rules } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { WireRange } from './keys.ts';
@@ -22,6 +26,7 @@ const SORT_TARGETS = {
 };
 /** A list with at most this limit is read in one request. */
 const MAX_UNPAGED_KEYS = 100;
+const READ_AHEAD_MEMORY_BYTES = 16 * 1024 * 1024;
 /** etcd reads a maximum of 0 as no maximum. */
 const MAXIMUM: Rule = ['a bigint of at least 1', (value) => REVISION[1](value) && Number(value) > 0];
 
@@ -64,11 +69,17 @@ export const read = (
 ): Promise<RangeResponse> =>
   connection.call({ method: 'KV/Range', key: request.key }, options, ({ kv }, bounds) => kv.range(request, bounds));
 
+export type Pages = KeyPages<PackedKeyValues>;
+
+/** Fetches ahead of a slow consumer, whose revision could otherwise be compacted. */
+export const prefetched = (pages: AsyncIterable<PackedKeyValues>): AsyncIterable<PackedKeyValues> =>
+  readAhead(pages, { files: nodeFiles, directory: tmpdir(), memoryBytes: READ_AHEAD_MEMORY_BYTES });
+
 /** @throws ClientError */
-export const pagesOf = (connection: Connection, request: PagesRequest, options: CallOptions): Promise<KeyPages> =>
+export const pagesOf = (connection: Connection, request: PagesRequest, options: CallOptions): Promise<Pages> =>
   readPages(
     (page) =>
-      connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.range(page, bounds)),
+      connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.packedRange(page, bounds)),
     request,
   );
 
@@ -91,10 +102,19 @@ export async function* readAll(
     yield (await read(connection, request, options)).kvs;
     return;
   }
-  for await (const kvs of (await pagesOf(connection, unlimited, options)).pages) {
-    yield kvs.slice(0, left);
+  const { pages } = await pagesOf(connection, unlimited, options);
+  for await (const kvs of prefetched(firstPages(pages, left))) {
+    yield [...kvs].slice(0, left);
     left -= kvs.length;
-    if (left <= 0) return;
+  }
+}
+
+async function* firstPages(pages: AsyncIterable<PackedKeyValues>, keys: number): AsyncIterable<PackedKeyValues> {
+  let count = 0;
+  for await (const kvs of pages) {
+    yield kvs;
+    count += kvs.length;
+    if (count >= keys) return;
   }
 }
 

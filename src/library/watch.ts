@@ -1,6 +1,5 @@
 import { rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
-import type { KeyPages } from '../client/pages.ts';
 import { type Event, Event_EventType, type KeyValue, WatchCreateRequest_FilterType as Filter } from '../wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
 import type { Connection } from './connection.ts';
@@ -9,7 +8,7 @@ import { EtcdError, invalid, reasonOfText, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';
 import { OneByOne } from './one-by-one.ts';
 import type { CallOptions, WatchOptions } from './options.ts';
-import { pagesOf } from './reads.ts';
+import { type Pages, pagesOf, prefetched } from './reads.ts';
 import type { Scope } from './scope.ts';
 import { childController } from './signals.ts';
 import { publish } from './tracing.ts';
@@ -58,9 +57,9 @@ export async function watch<Value>(
   }
 }
 
-async function* allEvents(existing: KeyPages | undefined, events: Events, stop: AbortController): Events {
+async function* allEvents(existing: Pages | undefined, events: Events, stop: AbortController): Events {
   try {
-    for await (const kvs of existing?.pages ?? []) yield kvs.map(putEvent);
+    if (existing) for await (const kvs of prefetched(existing.pages)) yield Array.from(kvs, putEvent);
     yield* events;
   } catch (error) {
     throw toEtcdError(error);

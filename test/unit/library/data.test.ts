@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, json, keyBytes } from '../../../src/library/index.ts';
 import { all, eventually, open, setUp } from './support.ts';
 
@@ -21,6 +21,21 @@ it('returns binary keys without loss, and applies a limit across pages', async (
   const keys = Array.from({ length: 128 }, (_, index) => Uint8Array.of(128 + index));
   await etcd.transaction({ do: keys.map((put) => ({ put, value: '' })) });
   expect(await all(etcd.keys({ prefix: '' }, { limit: 110 }), keyBytes)).toEqual(keys.slice(0, 110));
+});
+
+it('lists all keys although their revision is compacted during a slow loop', async () => {
+  const { etcd } = await setUp({
+    data: Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, ''])),
+  });
+  const onPage = vi.fn();
+  subscribe('tracing:etcdctl:request:asyncEnd', onPage);
+  onTestFinished(() => void unsubscribe('tracing:etcdctl:request:asyncEnd', onPage));
+  const keys = etcd.keys({ prefix: '' });
+  await keys.next();
+  // The pages have 8, 64 and 28 keys.
+  await eventually(() => expect(onPage).toHaveBeenCalledTimes(3));
+  await etcd.rpc.kv.compact({ revision: await etcd.put('later', '') });
+  expect(await all(keys)).toHaveLength(99);
 });
 
 it('deletes a key after its ttlSeconds, also after an update', async () => {
