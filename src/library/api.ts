@@ -26,10 +26,15 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /** The number of keys in a range. */
   count(keys: KeyRange, options?: ReadOptions): Promise<bigint>;
 
+  // The plain forms come first, for options of the type any, and last, for ReturnType and mocks.
+  /** Writes one key. Resolves with the revision of the change. */
+  put(key: Key, value: Value, options?: PutOptions & { readonly previous?: never }): Promise<bigint>;
   /** Writes one key. Resolves with the entry that it replaced. */
   put(key: Key, value: Value, options: PutOptions & { readonly previous: true }): Promise<Entry<Value> | undefined>;
   /** Writes one key. Resolves with the revision of the change. */
   put(key: Key, value: Value, options?: PutOptions & { readonly previous?: false }): Promise<bigint>;
+  /** Deletes keys. Resolves with their number. */
+  delete(keys: KeyRange, options?: CallOptions & { readonly previous?: never }): Promise<bigint>;
   /** Deletes keys. Resolves with their entries. */
   delete(keys: KeyRange, options: CallOptions & { readonly previous: true }): Promise<Entry<Value>[]>;
   /** Deletes keys. Resolves with their number. */

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, expectTypeOf, it } from 'vitest';
 import { bytes, connect, json, keyBytes } from '../../../src/library/index.ts';
 import { setUp } from './support.ts';
 
@@ -85,4 +85,12 @@ it('rejects what the types cannot', async () => {
   await rejects('together', () => connect({ endpoints, user: { name: 'a', password: 'b' }, token: 'c' }));
   await rejects('no effect', () => connect({ endpoints, tls: { serverName: 'a' } }));
   expect(await cluster.dump()).toEqual({ a: '1' });
+});
+
+it('returns revisions and counts for untyped options', async () => {
+  const { etcd } = await setUp();
+  const options = JSON.parse('{}');
+  const results = [await etcd.put('a', '', options), await etcd.delete('a', options)];
+  expectTypeOf(results).toEqualTypeOf<bigint[]>();
+  expect(results).toEqual([2n, 1n]);
 });
