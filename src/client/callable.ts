@@ -17,6 +17,8 @@ const services: Readonly<Record<ServiceName, () => Promise<object>>> = {
   Auth: async () => (await import('../wire/services/auth.ts')).auth,
 };
 
+const loadedServices: Partial<Record<ServiceName, object>> = {};
+
 /** The connection object that etcd3's clients pass to the function that opens their stream. */
 type StreamConnection = Parameters<Parameters<ICallable<Node>['withConnection']>[1]>[0];
 
@@ -54,7 +56,9 @@ export class Callable implements ICallable<Node> {
   async exec<T>(service: ServiceName, method: string, params: unknown, options: object = {}): Promise<T> {
     // Our API passes CallBounds as the options of etcd3's clients.
     const bounds: CallBounds = options;
-    return this.unary(await methodOf<T>(service, method), params, bounds);
+    const methods = (loadedServices[service] ??= await services[service]());
+    // etcd3's clients declare T as the response type; etcd3-clients.ts describes the actual type.
+    return this.unary<T>(Reflect.get(methods, method), params, bounds);
   }
 
   /** @throws ClientError */
@@ -93,9 +97,4 @@ function connectionFor(node: Node, start: (name: string, request: unknown) => un
     get: (_, name) => (_metadata: unknown, _options: unknown, request?: unknown) => start(String(name), request),
   });
   return { resource: node, client, metadata: Object.create(null) };
-}
-
-async function methodOf<T>(service: ServiceName, name: string): Promise<Method<unknown, T>> {
-  // etcd3's clients declare T as the response type; etcd3-clients.ts describes the actual type.
-  return Reflect.get(await services[service](), name);
 }
