@@ -115,7 +115,8 @@ export function parseLine(text: string): Entry | bigint {
 }
 
 function bytesOf(fields: JsonObject, name: string): Uint8Array {
-  const { [name]: text, [`${name}64`]: base64 } = fields;
+  const text = fields[name];
+  const base64 = fields[`${name}64`];
   if ((text === undefined) === (base64 === undefined)) throw new TextError(`it needs either ${name} or ${name}64`);
   if (typeof text === 'string' && !/\p{Surrogate}/u.test(text)) return utf8Encode(text);
   if (typeof base64 === 'string') {

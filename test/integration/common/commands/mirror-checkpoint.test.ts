@@ -79,14 +79,14 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     };
     expect(await mirror(words, failing)).toMatchObject({ code: 1, err: 'Error: killed\n' });
     await del('live/0');
-    // A checkpoint in the past, whose next revision is compacted.
     void mirror(words);
     await until(async () => !readFileSync(file, 'utf8').includes('"revision":0}'));
     await put('live/new', 'followed');
     await until(async () => (await pairs(target, 'live/')).includes('new=followed'));
     expect(await pairs(target, 'live/')).toEqual(await pairs(source, 'live/'));
+    // A checkpoint in the past, whose next revision is compacted.
     const past = join(directory, 'past');
-    writeFileSync(past, readFileSync(file, 'utf8').replace(/"revision":\d+/, '"revision":2'));
+    writeFileSync(past, readFileSync(file, 'utf8'));
     await put('live/stale', 'not at the source', target);
     const { header } = await put('live/last', 'x');
     await source.kv.compact({ revision: header?.revision ?? 0n });

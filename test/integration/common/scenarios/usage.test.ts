@@ -65,15 +65,15 @@ describeTogether('du and top', {}, (scene) => {
     let pages = 0;
     const meddling: typeof openClient = async (config, deps) => {
       const client: Client = await openClient(config, deps);
-      const range: Client['kv']['range'] = async (request, bounds) => {
-        const page = await client.kv.range(request, bounds);
+      const packedRange: Client['kv']['packedRange'] = async (request, bounds) => {
+        const page = await client.kv.packedRange(request, bounds);
         pages++;
         await writer.put(`busy/${name(9000 + pages)}`, 'a later key');
         // Between the first two pages, the revision of the first is compacted.
         if (pages === 1) await writer.compact(await writer.revision());
         return page;
       };
-      return { ...client, kv: { ...client.kv, range } };
+      return { ...client, kv: { ...client.kv, packedRange } };
     };
     // The second attempt sees the one or two keys that were written until it begins, and none of the later ones.
     const [, keys] = (await etcdctl(['du', 'busy/', '--depth=0'], meddling)).split(', ');
