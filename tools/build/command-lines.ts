@@ -11,6 +11,7 @@ import process from 'node:process';
 import { promisify } from 'node:util';
 import { type Plugin, transform } from 'esbuild';
 import { root } from '../project.ts';
+import { resolveChildProcess } from './aliases.ts';
 import { AS_SCRIPT, bundle, external, FOR_NODE } from './bundle.ts';
 
 type Tool = 'etcdctl' | 'etcdutl';
@@ -26,14 +27,9 @@ interface Chunk {
 /** Below a server's default maximum of 128. */
 const TXN_OPS = 100;
 
-/** commander needs node:child_process only for subcommands that are separate programs, and we have none. */
 const lazyChildProcess: Plugin = {
   name: 'lazy-child-process',
-  setup(bundler) {
-    bundler.onResolve({ filter: /^node:child_process$/ }, ({ importer }) =>
-      importer.includes('/node_modules/commander/') ? { path: `${root}tools/build/lazy-child-process.cts` } : undefined,
-    );
-  },
+  setup: (bundler) => bundler.onResolve({ filter: /^node:child_process$/ }, resolveChildProcess),
 };
 
 export async function buildCommandLines(dist: string): Promise<void> {

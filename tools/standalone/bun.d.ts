@@ -7,20 +7,21 @@ declare module 'bun' {
         options: { filter: RegExp },
         resolve: (request: { path: string; importer: string }) => { path: string } | undefined,
       ): void;
+      onLoad(options: { filter: RegExp }, load: () => { contents: string; loader: 'js' }): void;
     }): void;
   }
 
   export function build(options: {
     root: string;
     entrypoints: string[];
-    target: 'bun';
-    format: 'esm';
-    splitting: boolean;
-    minify: boolean;
-    bytecode: boolean;
-    define: Record<string, string>;
+    target: 'bun' | 'node';
+    format: 'esm' | 'cjs';
+    splitting?: boolean;
+    minify?: boolean;
+    bytecode?: boolean;
+    define?: Record<string, string>;
     plugins: BunPlugin[];
-    compile: {
+    compile?: {
       outfile: string;
       target: string;
       executablePath: string;
@@ -31,5 +32,9 @@ declare module 'bun' {
       aotHarden?: ('bounds-checks' | 'proof-checks')[];
       trim?: { locales: string[] };
     };
-  }): Promise<{ success: boolean; logs: { level: string; message: string; position?: { file: string } | null }[] }>;
+  }): Promise<{
+    success: boolean;
+    outputs: Blob[];
+    logs: { level: string; message: string; position?: { file: string } | null }[];
+  }>;
 }

@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import process from 'node:process';
 import { build, type BunPlugin } from 'bun';
 import { foldModule } from '../../src/base/crc32c-kernel.ts';
+import { resolveChildProcess } from '../build/aliases.ts';
 import { root, version } from '../project.ts';
 
 const [outfile = '', target = '', executablePath = '', form] = process.argv.slice(2);
@@ -27,6 +28,25 @@ const aliases: BunPlugin = {
   },
 };
 
+/**
+ * Gives commander the same lazy node:child_process as the build for Node.js. Bun only lets plugins resolve built-in
+ * modules when the target is Node.js, so the package is bundled separately.
+ */
+async function bundleCommander(): Promise<BunPlugin> {
+  const lazy: BunPlugin = {
+    name: 'lazy-child-process',
+    setup: (bundler) => bundler.onResolve({ filter: /^node:child_process$/ }, resolveChildProcess),
+  };
+  const entrypoints = [`${root}node_modules/commander/index.js`];
+  const { outputs } = await build({ root, entrypoints, target: 'node', format: 'cjs', plugins: [lazy] });
+  const contents = await outputs[0]!.text();
+  return {
+    name: 'commander',
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /\/node_modules\/commander\/index\.js$/ }, () => ({ contents, loader: 'js' })),
+  };
+}
+
 const result = await build({
   root,
   entrypoints: [`${root}src/standalone/main.ts`, `${root}src/cli/commands/check/thread.ts`],
@@ -41,7 +61,7 @@ const result = await build({
     // The path of the second entry point inside the file.
     __CHECK_THREAD__: JSON.stringify('/$bunfs/root/src/cli/commands/check/thread.js'),
   },
-  plugins: [aliases],
+  plugins: [aliases, await bundleCommander()],
   compile: {
     outfile,
     target,

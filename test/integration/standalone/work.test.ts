@@ -70,7 +70,7 @@ describe('get', () => {
       expect(functions.length).toBeGreaterThan(100);
       expect(functions.length).toBeLessThanOrEqual(840);
       // commander imports these. Others take up to a tenth of the command's time: load them where they are first used (src/base/builtins.ts).
-      expect(modules.toSorted()).toEqual(['node:child_process', 'node:events', 'node:fs', 'node:path']);
+      expect(modules.toSorted()).toEqual(['node:events', 'node:fs', 'node:path']);
     },
     LIMIT_MS,
   );
