@@ -31,7 +31,7 @@ export function* findRoot(work: Workspace, file: DamagedFile): Steps<Root> {
   work.begin('searching for the root page', file.pageCount);
   for (const page of file.scan()) {
     if (work.step()) yield;
-    if (!page || page.count === 0 || page.key(0).toString() !== BUCKETS[0]) continue;
+    if (!page || (page.isLeaf && !page.hasBuckets) || page.key(0).toString() !== BUCKETS[0]) continue;
     const root = readRoot(file, page.id, 'scan');
     if (root.keyTree && (!best || isNewer(root, best))) best = root;
   }

@@ -62,6 +62,9 @@ export function* compareWithLog(
   };
 }
 
+const fingerprint = ({ key, value }: { key: Uint8Array; value: Uint8Array }): string =>
+  `${crc32c(key)} ${crc32c(value)}`;
+
 /** Finds the newest of `rows` that exactly one entry can have written. Returns the position before that entry. */
 export function* findAnchor(
   work: Workspace,
@@ -69,8 +72,7 @@ export function* findAnchor(
   rows: readonly Row[],
 ): Steps<{ index: bigint; revision: bigint } | undefined> {
   const { records } = work;
-  const fingerprint = ({ key, value }: { key: Uint8Array; value: Uint8Array }): string =>
-    `${records.idOf(key)} ${crc32c(value)}`;
+
   const puts = rows
     .filter((row) => !records.is(row, Flag.TOMBSTONE))
     .map((row) => ({ row, print: fingerprint(records.read(row)) }));

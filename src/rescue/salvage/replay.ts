@@ -20,6 +20,8 @@ export interface Job {
   readonly options: SalvageOptions;
   /** The highest index that the log or the database shows to be committed. */
   readonly commit: bigint;
+  /** The last revision in the database. The member applied the entries up to it, so they are committed too. */
+  readonly appliedRevision: bigint;
 }
 
 /** The state of a member. After damage, the history and the other buckets can be as of different entries. */
@@ -70,7 +72,8 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
     }
     if (state.store.revision === options.toRevision) break;
     // The only voter commits every entry in its log when it starts.
-    const isCommitted = entry.index <= job.commit || isOnlyVoter(member, log);
+    const isCommitted =
+      entry.index <= job.commit || state.store.revision < job.appliedRevision || isOnlyVoter(member, log);
     if (!isCommitted && !options.allEntries) break;
     if (entry.index !== index + 1n || (!isCommitted && changesData(entry))) forcedFrom ??= entry.index;
     if (entry.kind === 'unknown')

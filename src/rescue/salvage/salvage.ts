@@ -11,7 +11,7 @@ import { findDataDir, type RescueDependencies, requireLog, type Steps, Workspace
 import { settleAuth } from './auth.ts';
 import { chooseState } from './choose.ts';
 import type { Candidate } from './cross-check.ts';
-import { databaseDoubts, endDoubts, recreateMissingLeases } from './doubts.ts';
+import { databaseDoubts, endDoubts, missingKeyDoubts, recreateMissingLeases } from './doubts.ts';
 import { refuseExisting, Spool, writeSnapshot } from './output.ts';
 import type { Job } from './replay.ts';
 import type { Salvaged, SalvageOptions } from './result.ts';
@@ -42,7 +42,8 @@ export async function salvage(dependencies: SalvageDependencies, options: Salvag
     const source = await work.run(readSource(work, paths, log));
     const base = options.base === undefined ? undefined : await work.run(readBase(work, options.base));
     const applied = source?.origin === 'newest' ? source.buckets.index : 0n;
-    const job: Job = { work, log, spool, options, commit: max(log.commit, applied <= log.lastIndex ? applied : 0n) };
+    const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
+    const job: Job = { work, log, spool, options, commit, appliedRevision: source?.revision ?? 0n };
     const result = await work.run(chooseState(job, source, base));
     if (options.toRevision !== undefined && result.revision < options.toRevision) {
       throw new OperationError(
@@ -125,6 +126,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const doubts = [
     ...databaseDoubts(job, result, live),
     ...result.doubts,
+    ...(yield* missingKeyDoubts(job, result)),
     ...recreateMissingLeases(job, result, live),
     ...(yield* endDoubts(job, result, source, expectsLog)),
   ];

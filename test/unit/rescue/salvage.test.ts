@@ -107,6 +107,22 @@ describe('the entries that salvage applies', () => {
     expect(await run(files)).toMatchObject({ verdict: 'doubtful', keys: 300, revision: 301n, compactRevision: 0n });
   });
 
+  it('include those whose records are in the database, even without meta pages', async () => {
+    const log = new Log({ members: 3n }).add(put('a'));
+    const files = log.files();
+    files.put(DB, (await log.commit().database()).fill(0, 0, 8192));
+    expect(await run(files)).toMatchObject({ verdict: 'exact', keys: 1 });
+  });
+
+  it('name the keys of a lost page with compacted revisions', async () => {
+    const puts = Array.from({ length: 300 }, (_, i) => put(`key${i}`));
+    const files = await withDatabase(new Log().add(...puts, { compaction: { revision: 301n } }).commit());
+    corrupt(files, WAL, 'value of key0');
+    files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 4 * 4096, 5 * 4096));
+    const { keys, doubts } = await run(files);
+    expect(doubts.find(({ kind }) => kind === 'value')?.keys).toHaveLength(300 - keys);
+  });
+
   it('must reach the requested revision', async () => {
     await expect(run(abc().files(), { toRevision: 5n })).rejects.toThrow('the data ends at revision 4');
   });
