@@ -168,8 +168,9 @@ function checkPositions({ work, paths, log, database }: Subject, start: Snapshot
       return [finding('database', 'notice', `${state}: etcd replaces it with ${received}, which was not checked`)];
     return [finding('database', 'fatal', `${state}, but the log continues from a snapshot at index ${start.index}`)];
   }
-  if (!database)
-    return [finding('database', 'unsafe', `${state}; not every release of etcd can rebuild it from the log`)];
+  if (!database && log.isRestored)
+    return [finding('database', 'unsafe', `${state}, and the restored keys are not in the log`)];
+  if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
   if (index > log.lastIndex)
     return [finding('log', 'unsafe', `${state}, but the log ends at ${log.lastIndex}: etcd would skip new writes`)];
   const id = log.owner?.memberId.toString(16) ?? '';

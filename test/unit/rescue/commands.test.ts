@@ -51,6 +51,12 @@ describe('etcdutl', () => {
     expect(await etcdutl('wal', directory)).toMatchObject({ code: 1, out: expect.stringContaining('value of b') });
   });
 
+  it('inspect accepts a missing database if the log has no snapshot', async () => {
+    const directory = await dataDir(new Log().add(put('a')));
+    rmSync(join(directory, 'member/snap/db'));
+    expect(await etcdutl('inspect', directory)).toMatchObject({ code: 0, out: expect.stringContaining('rebuilds') });
+  });
+
   it('inspect orders directories by term and index, within one cluster', async () => {
     const short = await dataDir(new Log().add(put('a')));
     const long = await dataDir(new Log().add(put('a'), put('b')));
