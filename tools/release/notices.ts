@@ -18,12 +18,13 @@ You may replace the parts under the LGPL and build the executable again from the
 docs/internals/releasing.md there. If glibc is listed, its dynamic loader is modified by tools/standalone/loader/hooks.ts.
 `;
 
-export async function writeNotices(directory: string, glibcVersion: string | undefined): Promise<void> {
+/** @returns the names of what it wrote to `directory` */
+export async function writeNotices(directory: string, glibcVersion: string | undefined): Promise<string[]> {
   await bundle({ entryPoints: ['src/standalone/main.ts'], format: 'esm', external: ['bun', 'bun:*'], write: false });
   const packages = packagesOf(bundledFiles);
   const parts = runtimeParts(glibcVersion);
   const licenses = `${directory}/licenses`;
-  mkdirSync(licenses);
+  mkdirSync(licenses, { recursive: true });
   for (const name of ['LICENSE', 'NOTICE']) copyFileSync(`${root}${name}`, `${directory}/${name}`);
   writeLicenses(packages, `${licenses}/packages.txt`);
   const lines = parts.map(
@@ -39,6 +40,7 @@ export async function writeNotices(directory: string, glibcVersion: string | und
     writeFileSync(`${licenses}/${id}.txt`, licenseText);
   }
   writeFileSync(`${directory}/sbom.cdx.json`, `${JSON.stringify(billOfMaterials(packages, parts), null, 2)}\n`);
+  return ['LICENSE', 'NOTICE', 'licenses', 'sbom.cdx.json'];
 }
 
 /** In the CycloneDX format, without a date or serial number, so that the same build gives the same file. */

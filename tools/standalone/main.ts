@@ -5,7 +5,8 @@ import { relative } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { root } from '../project.ts';
-import { buildStandalone } from './build.ts';
+import { writeNotices } from '../release/notices.ts';
+import { buildStandalone, TOOLS } from './build.ts';
 import { bunVersion, hostTarget, parseTarget, TARGETS } from './targets.ts';
 import { pack } from './pack.ts';
 
@@ -24,7 +25,7 @@ try {
     console.log(`${relative(root, directory)}/{etcdctl,etcdutl,etcd}: ${facts.join(', ')}`);
     if (!values.pack) continue;
     const archive = `${directory}/etcdctl-${target}.tar.xz`;
-    pack(directory, archive);
+    pack(directory, archive, [...TOOLS, ...(await writeNotices(directory, glibcVersion))]);
     console.log(`${relative(root, archive)}: ${megabytes(archive)}`);
   }
 } catch (error) {
