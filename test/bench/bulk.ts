@@ -63,7 +63,7 @@ export async function objectsBench(report: Report, release: EtcdRelease): Promis
   const value = Buffer.from(String(JSON.parse(service).value), 'base64');
   await onServer(release, async (endpoint, client) => {
     await fill(client, OBJECTS, (index) => ({ key: bytes(`/registry/services/default/${index}`), value }));
-    report.section(`etcdctl get --prefix of ${OBJECTS} Kubernetes objects`, { summary: 'page' });
+    report.section(`etcdctl get --prefix of ${OBJECTS} Kubernetes objects`);
     report.note(`Services of ${value.length} bytes in protobuf.`);
     const forms = [[], ['--decode'], ['--decode', '-w', 'json']];
     const contenders = forms.map((flags) => ({
@@ -107,7 +107,6 @@ async function largeRange({ report, tools, endpoint, client }: Scene): Promise<v
   for (const format of ['simple', 'json', 'protobuf', 'fields']) {
     report.section(`etcdctl get --prefix of ${KEYS} keys, -w ${format}`, {
       goal: `${AS_GO}, at most 1.5 of its memory`,
-      summary: format === 'simple' ? 'readme' : 'page',
     });
     report.note(`Values have ${VALUE_BYTES} bytes.`);
     const read = (prefix: string): Promise<ReadonlyMap<string, readonly Sample[]>> =>
@@ -126,7 +125,6 @@ async function largeRange({ report, tools, endpoint, client }: Scene): Promise<v
         unit: 'us',
         sizes,
         each,
-        isOnChart: format === 'simple' || format === 'json',
       });
     }
   }
@@ -142,7 +140,6 @@ async function largeSnapshot({ report, tools, endpoint, client, directory }: Sce
   await inTurn(save.slice(0, 1), 1, { warmUps: 0 });
   report.section(`etcdctl snapshot save of ${(statSync(path).size / 1e6).toFixed(0)} MB`, {
     goal: AS_GO,
-    summary: 'page',
   });
   // The server has only just written as much: what the system keeps of it must not reach the disk meanwhile.
   const source = join(directory, 'source.db');
@@ -166,7 +163,7 @@ async function writes({ report, tools, endpoint, directory }: Scene): Promise<vo
     ...contender,
     argv: ['sh', '-c', `for file in ${files}/*; do "$@" <"$file" || exit 1; done`, 'sh', ...contender.argv] as const,
   }));
-  report.section(`etcdctl txn, ${PUTS} puts`, { goal: AS_GO, summary: 'page' });
+  report.section(`etcdctl txn, ${PUTS} puts`, { goal: AS_GO });
   report.note(`From stdin, ${PUTS_PER_TXN} puts in each transaction, a process for each.`);
   report.compare(await inTurn(inShell, 3));
 }
@@ -182,7 +179,7 @@ async function watching({ report, tools, endpoint, client, directory }: Scene): 
   const output = join(directory, 'events');
   const wanted = EVENTS * ('PUT\n\nvalue\n'.length + put(0).key.length);
   const until = (): boolean => statSync(output).size >= wanted;
-  report.section(`etcdctl watch of ${EVENTS} events`, { goal: AS_GO, summary: 'page' });
+  report.section(`etcdctl watch of ${EVENTS} events`, { goal: AS_GO });
   report.note('Each event is a revision of its own.');
   const words = at(endpoint, 'watch', '--prefix', 'event/', `--rev=${revision}`);
   report.compare(await inTurn(tools(words, { output, until, quiet: true }), 3));
@@ -202,7 +199,7 @@ async function mirror({ report, tools, endpoint }: Scene, release: EtcdRelease):
       const argv = [file, ...words, ...at(endpoint, ...copy)] as const;
       return { name, argv, until: async () => (await count()) >= BigInt(MIRRORED), quiet: true };
     });
-    report.section(`etcdctl make-mirror of ${MIRRORED} keys`, { goal: AS_GO, summary: 'page' });
+    report.section(`etcdctl make-mirror of ${MIRRORED} keys`, { goal: AS_GO });
     report.compare(await inTurn(contenders, 1, { warmUps: 0 }));
   });
 }

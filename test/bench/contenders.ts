@@ -57,8 +57,10 @@ export const allServers = (releases: readonly EtcdRelease[]): ReadonlyMap<string
 const standaloneTool = (tool: string, words: readonly string[]): Contender[] =>
   standaloneFile(tool).map((file) => ({ name: 'ours, standalone', argv: [file, ...words] }));
 
+export const standalonePath = (tool: string): string => resolve('dist/standalone', tool);
+
 /** None before `npm run build:standalone`. */
 function standaloneFile(tool: string): string[] {
-  const file = resolve('dist/standalone', tool);
+  const file = standalonePath(tool);
   return existsSync(file) ? [file] : [];
 }

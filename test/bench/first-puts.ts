@@ -19,7 +19,7 @@ export async function firstPutsBench(report: Report, release: EtcdRelease): Prom
   const servers = allServers([release]);
   for (const size of [1, 3]) {
     const members = size === 1 ? 'one member' : 'three members';
-    report.section(`First ${PUTS} puts after start, ${members}`, { goal: "at most etcd's time", summary: 'page' });
+    report.section(`First ${PUTS} puts after start, ${members}`, { goal: "at most etcd's time" });
     const empty = (): Map<string, Point[]> => new Map([...servers.keys()].map((name) => [name, []]));
     const [fromStart, putsAlone] = [empty(), empty()];
     // The first round is for this process, whose own code has to be compiled too.

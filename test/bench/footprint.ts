@@ -23,7 +23,7 @@ const SETTLE_MS = 1000;
 
 /** One member: what it costs when it lives for a second, and its memory as keys, watchers and leases are added. */
 export async function footprintBench(report: Report, release: EtcdRelease): Promise<void> {
-  report.section('A server that lives for a second', { goal: "twice etcd's CPU time", summary: 'page' });
+  report.section('A server that lives for a second', { goal: "twice etcd's CPU time" });
   const servers = allServers([release]);
   const inTurns = async (turns: number, work: (cluster: OwnCluster) => Promise<number>) => {
     const points = new Map([...servers].map(([name]) => [name, [] as Point[]]));
@@ -35,7 +35,7 @@ export async function footprintBench(report: Report, release: EtcdRelease): Prom
   };
   report.figure('CPU time, with one put', 'ms', await inTurns(SHORT_TURNS, cpuMsAfterASecond));
 
-  report.section('Memory of a server', { goal: "100 MiB when empty; etcd's growth", summary: 'page' });
+  report.section('Memory of a server', { goal: "100 MiB when empty; etcd's growth" });
   report.figure('almost empty', 'MiB', await inTurns(TURNS, settledMib));
   for (const { label, work } of growths) {
     const grown = async (cluster: OwnCluster): Promise<number> => {

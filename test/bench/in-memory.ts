@@ -5,8 +5,6 @@ import type { Report } from './report.ts';
 
 /** Amounts that are compared: a tenth, the usual one, ten times as much. */
 const SIZES = 3;
-/** What stands for the others on the chart. */
-const ON_CHART = new Set(['put of a new key', 'range of a key', 'range of all, a key', 'grant of a lease']);
 
 /** The key space and the leases by themselves, each in a process of its own. */
 export function inMemoryBench(report: Report): void {
@@ -31,7 +29,6 @@ export function inMemoryBench(report: Report): void {
         unit: rows[0]?.unit ?? 'us',
         sizes: rows.map(({ size }) => size),
         each: rows.map(({ value }) => value),
-        isOnChart: ON_CHART.has(label),
       });
     }
   }

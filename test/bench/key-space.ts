@@ -1,8 +1,9 @@
 import type { EtcdRelease } from '../support/binaries.ts';
+import { Screen } from '../support/screen.ts';
 import { at, fill, onServer } from './bulk.ts';
-import { allTools } from './contenders.ts';
-import { inTurn } from './measure.ts';
-import type { Report } from './report.ts';
+import { allTools, type Command } from './contenders.ts';
+import { inTurn, residentBytesOf } from './measure.ts';
+import type { Point, Report } from './report.ts';
 
 const KEYS = 2_000_000;
 const FOLDER_KEYS = 50_000;
@@ -27,7 +28,7 @@ export async function keySpaceBench(report: Report, release: EtcdRelease): Promi
     await fill(client, KEYS, (index) => ({ key: Buffer.from(keyOf(index)), value }));
     for (const { name: build, argv } of allTools([])(at(endpoint))) {
       const compare = async (title: string, goal: string, prefix: string, lines: readonly string[]): Promise<void> => {
-        report.section(`${title}${build.slice('ours'.length)}`, { goal: `${goal}, under 150 MB`, summary: 'page' });
+        report.section(`${title}${build.slice('ours'.length)}`, { goal: `${goal}, under 150 MB` });
         const contenders = lines.map((name) => ({ name, argv: [...argv, ...name.split(' '), prefix] as const }));
         report.compare(await inTurn(contenders, 3));
       };
@@ -39,6 +40,32 @@ export async function keySpaceBench(report: Report, release: EtcdRelease): Promi
       }
       const listings = ['get --prefix --keys-only', 'ls', 'ls --tree --depth=1'];
       await compare(`ls of ${KEYS / 2} keys in ${folders.length} folders`, 'at most 0.25 of get', '/data/a/', listings);
+      await firstScreen(report, argv);
     }
   });
+}
+
+/** The time until the browser shows all folders with their counts. */
+async function firstScreen(report: Report, argv: Command): Promise<void> {
+  const get = {
+    name: 'get --prefix --keys-only',
+    argv: [...argv, 'get', '--prefix', '--keys-only', '/data/a/'] as const,
+  };
+  const [gets, screens]: [Point[], Point[]] = [[], []];
+  for (let turn = 0; turn < 3; turn++) {
+    gets.push({ value: (await inTurn([get], 1, { warmUps: 0 })).get(get.name)![0]!.wallMs });
+    const startMs = performance.now();
+    const screen = new Screen([...argv, 'browse', '/data/a/']);
+    await screen.shows(`NAME (${folders.length})`);
+    screens.push({ value: performance.now() - startMs, peakBytes: residentBytesOf(screen.pid) });
+    await screen.close();
+  }
+  report.figure(
+    'first screen',
+    'ms',
+    new Map([
+      [get.name, gets],
+      ['browse', screens],
+    ]),
+  );
 }

@@ -18,7 +18,7 @@ const TESTS = [
 
 /** Kubernetes' own tests of its storage, which start a server each: what members cost that live for a second or less. */
 export async function kubernetesBench(report: Report, release: EtcdRelease): Promise<void> {
-  report.section("Kubernetes' storage tests (short-lived members)", { summary: 'page' });
+  report.section("Kubernetes' storage tests (short-lived members)");
   const program = process.env['KUBERNETES_STORAGE_TESTS'];
   if (!program) {
     report.note(

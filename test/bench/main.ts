@@ -1,14 +1,12 @@
 /**
- * bench/: whole processes beside their peers, in one run: ratios count, since machines differ. `npm run bench`
- * measures everything, keeps it in testdata/results.json, and writes docs/benchmarks.md from it with its chart, and the
- * figures in the README. `page` writes them again without measuring; names of parts choose some, and keep nothing.
+ * bench/: whole processes beside their peers. `npm run bench -- [PART...]` measures these parts or all, and keeps them in
+ * testdata/results.json. `page` writes docs/benchmarks.md and the README's figures from it, and `show` prints all of it.
  * Nothing here passes or fails.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/binaries.ts';
 import { bulkBench, objectsBench } from './bulk.ts';
-import { chartOf } from './chart.ts';
 import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
@@ -18,10 +16,11 @@ import { kubernetesBench } from './kubernetes.ts';
 import { libraryBench } from './library.ts';
 import { buildOf, machineName, Quiet } from './machine.ts';
 import { offlineBench } from './offline.ts';
-import { pageOf, withFigures } from './page.ts';
+import { pageFigures, readmeFigures, withFigures } from './page.ts';
 import { processBench } from './process.ts';
 import { Report } from './report.ts';
-import type { Results } from './results.ts';
+import type { Run } from './results.ts';
+import { sectionText } from './section-text.ts';
 import { salvageBench } from './salvage.ts';
 import { rollbackBench } from './rollback.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
@@ -40,7 +39,8 @@ const parts: Readonly<Record<string, Part>> = {
   rollback: rollbackBench,
   offline: offlineBench,
   salvage: salvageBench,
-  server: processBench,
+  server: (report, release) => processBench(report, release, 1),
+  cluster: (report, release) => processBench(report, release, 3),
   delay: watchDelayBench,
   first: firstPutsBench,
   footprint: footprintBench,
@@ -61,46 +61,36 @@ function comparedReleases(): [EtcdRelease, ...EtcdRelease[]] {
   return [newest, ...older.filter(({ series }) => series === '3.5')];
 }
 
-async function measure(names: readonly string[]): Promise<Results> {
+async function measure(name: string, part: Part): Promise<Run> {
   const releases = comparedReleases();
-  const machine = machineName();
-  const builds = releases.map(buildOf);
-  console.log(`${machine}; ${builds.map(({ name, linked }) => `${name}, linked ${linked}`).join('; ')}\n`);
   const report = new Report((text) => console.log(text));
   const quiet = new Quiet();
-  const beganMs = performance.now();
-  for (const name of names) {
-    const warning = await quiet.look(name);
-    if (warning !== undefined) console.log(`*** ${warning} ***\n`);
-    const partMs = performance.now();
-    await parts[name]?.(report, releases[0], releases);
-    report.end();
-    console.log(`(${name}: ${((performance.now() - partMs) / 1000).toFixed(0)} s)\n`);
-  }
+  await quiet.look(name);
+  const startMs = performance.now();
+  await part(report, releases[0], releases);
+  report.end();
   const warnings = quiet.warnings();
-  for (const warning of warnings) console.log(`*** ${warning} ***\n`);
-  const minutes = Math.ceil((performance.now() - beganMs) / 60_000);
+  console.log(`(${name}: ${((performance.now() - startMs) / 1000).toFixed(0)} s) ${warnings.join(' ')}\n`);
   const date = new Date().toISOString().slice(0, 10);
-  return { date, machine, builds, warnings, minutes, sections: report.sections };
+  return { date, machine: machineName(), builds: releases.map(buildOf), warnings, sections: report.sections };
 }
 
-function writePages(results: Results): void {
-  writeFileSync('docs/benchmarks.md', pageOf(results));
-  writeFileSync('docs/benchmarks.svg', chartOf(results.sections));
-  writeFileSync('README.md', withFigures(readFileSync('README.md', 'utf8'), results));
-}
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(parts);
+const known = [...Object.keys(parts), 'page', 'show'];
+const unknown = names.filter((name) => !known.includes(name));
+if (unknown.length > 0) throw new Error(`unknown part ${unknown.join(', ')}: must be one of ${known.join(', ')}`);
 
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => name !== 'page' && !(name in parts));
-if (unknown.length > 0)
-  throw new Error(`there is no part ${unknown.join(', ')}; there are ${Object.keys(parts).join(', ')}, page`);
-if (wanted.includes('page')) {
-  const kept: Results = JSON.parse(readFileSync(KEPT, 'utf8'));
-  writePages(kept);
-} else if (wanted.length > 0) {
-  await measure(wanted);
-} else {
-  const results = await measure(Object.keys(parts));
+const results: Record<string, Run> = JSON.parse(readFileSync(KEPT, 'utf8'));
+for (const name of names) {
+  const part = parts[name];
+  if (part === undefined) continue;
+  results[name] = await measure(name, part);
   writeFileSync(KEPT, `${JSON.stringify(results, null, 2)}\n`);
-  writePages(results);
 }
+if (names.includes('show')) {
+  for (const [name, { date, machine, sections }] of Object.entries(results)) {
+    console.log([`# ${name}: ${date}, ${machine}\n`, ...sections.map(sectionText)].join('\n'));
+  }
+}
+writeFileSync('docs/benchmarks.md', withFigures(readFileSync('docs/benchmarks.md', 'utf8'), pageFigures(results)));
+writeFileSync('README.md', withFigures(readFileSync('README.md', 'utf8'), readmeFigures(results)));

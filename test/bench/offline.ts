@@ -9,7 +9,6 @@ import { encodeKeyValue, revisionBytes } from '../unit/snapshot/history.ts';
 import { AS_GO, copyOf, offlineTools, type Tools } from './contenders.ts';
 import { type Contender, inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';
-import { isOurs } from './results.ts';
 
 const MEBIBYTE = 2 ** 20;
 /** A tenth, the usual size, ten times as much. */
@@ -28,12 +27,12 @@ export async function offlineBench(report: Report, release: EtcdRelease): Promis
       const path = join(directory, 'snap.db');
       const [runs, warmUps] = mib > 1000 ? ([2, 0] as const) : ([5, 1] as const);
       const records = writeSnapshot(path, bytes);
-      const section = (command: string, summary: 'page' | 'readme'): void => {
-        report.section(`etcdutl ${command} of ${mib} MiB`, { goal: `${AS_GO}, 200 MB of memory`, summary });
+      const section = (command: string): void => {
+        report.section(`etcdutl ${command} of ${mib} MiB`, { goal: `${AS_GO}, 200 MB of memory` });
         report.note(`The snapshot has ${records} records.`);
         if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) report.note(EXTRA_CERTIFICATES);
       };
-      section('snapshot status', 'page');
+      section('snapshot status');
       const status = await inTurn(tools(['snapshot', 'status', path], { quiet: true }), runs, { warmUps });
       report.compare(status);
       for (const [name, samples] of status) {
@@ -41,7 +40,7 @@ export async function offlineBench(report: Report, release: EtcdRelease): Promis
         cpuUsOfMib.set(name, [...(cpuUsOfMib.get(name) ?? []), us]);
       }
       if (mib >= 300) {
-        section('snapshot restore', mib > 1000 ? 'readme' : 'page');
+        section('snapshot restore');
         report.compare(await inTurn(restores(tools, path, join(directory, 'restored')), runs, { warmUps }));
       }
       rmSync(path);
@@ -49,7 +48,7 @@ export async function offlineBench(report: Report, release: EtcdRelease): Promis
     report.section('etcdutl snapshot status as snapshots grow');
     for (const [name, each] of cpuUsOfMib) {
       const sizes = SIZES.map((bytes) => bytes / MEBIBYTE);
-      report.growth({ label: `MiB of snapshot status: ${name}`, unit: 'us', sizes, each, isOnChart: isOurs(name) });
+      report.growth({ label: `MiB of snapshot status: ${name}`, unit: 'us', sizes, each });
     }
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -1,194 +1,119 @@
-import {
-  type Against,
-  amount,
-  type Build,
-  type Figure,
-  type Growth,
-  headlines,
-  type Results,
-  type Section,
-  type Spread,
-} from './results.ts';
+/** Selects the figures for docs/benchmarks.md and the README. */
+import { amount, type Results, type Run } from './results.ts';
+import { table } from './section-text.ts';
 
-const INTRODUCTION = `# Benchmarks
-
-This project beside the real tools and the real server, measured in one run on one machine.
-Ratios compare costs, ours to etcd's: time, CPU time or memory, and for rates the time of one request. Below 1, ours is
-cheaper. The range in brackets has the middle half of the measured ratios.
-`;
-
-const METHOD = `## Method
-
-\`npm run bench\` measures, keeps the results in \`test/bench/testdata/results.json\` and writes this page, its
-chart and the figures in the README; \`npm run bench -- page\` writes them again from the kept results. Names of parts
-(\`npm run bench -- bulk server\`) measure those alone, and keep nothing.
-
-- The programs run in turn (A B A B …), and each ratio is the median of the ratios within one turn, so that changes in
-  the machine's speed affect all alike. Machines differ: ratios say more than times.
-- Tools are measured as whole processes with bash's \`time\`, output thrown away. A turn of a short command is five
-  runs in a row. The first turn does not count, but gives the peak memory.
-- Servers are started anew for each turn, write their log to disk with fsync, and have their CPU time read from
-  \`/proc\`. *First* requests are those after the start, *warm* ones those after as many again.
-- The load comes from etcd's \`benchmark\` tool and nghttp2's \`h2load\` where they are on PATH (\`ETCD_BENCHMARK\` and
-  \`H2LOAD\` name them elsewhere), and from our own client otherwise.
-- For large requests of the tools the server does not wait for its disk, because the tools are measured.
-- \`NODE_EXTRA_CA_CERTS\` is not set: Node would read those certificates at each start.
-- Before each part the run looks whether others use the processors, and says so on this page.
-`;
-
-const REASONS = `## Where ours costs more
-
-Shares of CPU time are from \`perf record\`, on the same machine.
-
-- **A server on Node in its first seconds**, and so members that live no longer: V8 interprets JavaScript until it has
-  compiled it, which begins anew in each process. Of the first 1000 puts, none of our functions has 2 %. Other thresholds
-  for the compilers, or waiting for larger batches, change the time by a tenth at most. The standalone file for linux-x64
-  is [compiled when it is built](internals/standalone.md#machine-code-or-bytecode). From the start of the processes, the ratio
-  depends on etcd's first election, which takes 0.2 to 2.5 s.
-- **Large reads of a server on Node**: its heap grows only by half between two full collections, which saves memory and costs CPU time.
-- **Memory of a server on Node 24**: V8 keeps much room for new objects. \`node --max-semi-space-size=16\` limits it, for
-  more CPU time.
-- **Commands on Node**: Node itself takes longer to start than Go's whole command. The standalone executable has
-  [another runtime](internals/standalone.md#short-commands) for short ones.
-- **Work of a tenth of a second on Node**, such as a small snapshot or a short watch: a third to half of the CPU time is that of
-  the compiler, which has not paid when the command ends. Without the optimising compiler it takes longer still.
-- **\`snapshot save\` beside a copy**: the copy does not wait for a server's stream, and does not read from a socket.
-`;
-
-/** The whole page. */
-export function pageOf({ date, machine, builds, warnings, minutes, sections }: Results): string {
-  const names = builds.map(({ name }) => name);
-  const lines = headlines(sections);
-  const ratios = ratioColumns(
-    names,
-    lines.map(({ against }) => against),
-  );
-  const summary = table(
-    ['', names[0] ?? '', 'here', ...ratios.heads],
-    lines.map(({ label, theirs, ours }, row) => [label, theirs, ours, ...(ratios.cells[row] ?? [])]),
-  );
-  const took = minutes === undefined ? '' : ` in ${minutes} minutes`;
-  const where = `Measured on ${date}${took}: ${machine}. ${builds.map(about).join(' ')} [How](#method).\n`;
-  const chart = '![Cost beside the real tools and server](benchmarks.svg)\n';
-  return [
-    INTRODUCTION,
-    ...warnings.map((warning) => `**${warning}**\n`),
-    summary,
-    where,
-    chart,
-    ...sections.map(sectionText),
-    REASONS,
-    METHOD,
-  ].join('\n');
+interface Row {
+  readonly label: string;
+  readonly section: string;
+  readonly figure?: string;
+  /** By default the build. */
+  readonly contender?: string;
+  readonly isOnNode?: boolean;
+  readonly isInReadme?: boolean;
+  /** The highest ratio that is wanted. */
+  readonly goal?: number;
+  readonly goalIsCpu?: boolean;
 }
 
-function about({ name, linked }: Build): string {
-  if (linked === null) return `${name} is the build found on this machine.`;
-  const like = linked === 'statically' ? "etcd's own releases" : "Debian's packages";
-  return `${name} is linked ${linked}, as ${like} are.`;
-}
+const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
+const LISTING = { section: 'ls of 1000000 keys in 20 folders, standalone', goal: 0.25 };
+const SERVER = { section: 'Server, one member', goal: 1 };
 
-const README_TABLE = /(<!-- written by npm run bench -->\n)[^]*?(<!-- end -->)/;
+const ROWS: readonly Row[] = [
+  { ...GET, goal: 1, goalIsCpu: true },
+  { ...GET, isOnNode: true },
+  { ...GET, label: '`get`, mutual TLS', section: 'etcdctl get with mutual TLS', goal: 1, goalIsCpu: true },
+  {
+    label: '`get --prefix`, 1M keys',
+    section: 'etcdctl get --prefix of 1000000 keys, -w simple',
+    goal: 1,
+    isInReadme: true,
+  },
+  { label: '`snapshot status`, 300 MiB', section: 'etcdutl snapshot status of 300 MiB', goal: 1 },
+  { label: '`snapshot restore`, 3000 MiB', section: 'etcdutl snapshot restore of 3000 MiB', goal: 1, isInReadme: true },
+  { ...SERVER, label: 'server: puts', figure: 'puts, warm', isInReadme: true },
+  { ...SERVER, label: 'server: puts, TLS', section: 'Server, one member, TLS', figure: 'puts, warm' },
+  { ...SERVER, label: 'server: linearizable reads', figure: 'linearizable ranges of a key, warm', isInReadme: true },
+  { ...SERVER, label: 'server: first 20,000 puts', figure: 'first 20000 puts', isOnNode: true },
+  { label: '`export`, 2M keys', section: 'export and du of 2000000 keys, standalone', contender: 'export', goal: 1.5 },
+  { ...LISTING, label: '`ls`, 1M keys in 20 folders', contender: 'ls' },
+  { ...LISTING, label: '`browse`, first screen of these', figure: 'first screen', contender: 'browse' },
+  {
+    label: '`rollback`, 100,000 keys',
+    section: 'etcdctl rollback of 100000 deleted keys',
+    contender: 'rollback',
+    goal: 1,
+  },
+  { label: '`salvage`, 2 GiB', section: 'etcdutl salvage of 2048 MiB', contender: 'salvage with a log', goal: 3 },
+  {
+    label: 'library: gets',
+    section: 'Client for Node programs',
+    figure: 'gets',
+    contender: 'ours',
+    isOnNode: true,
+    goal: 0.67,
+  },
+  {
+    label: "library: etcd's memory, 10,000 watches",
+    section: 'Server memory for 10,000 watches of a Node program',
+    figure: 'resident memory',
+    contender: 'ours',
+    isOnNode: true,
+    goal: 1.2,
+  },
+];
 
-/** The README with its table of figures replaced. */
-export function withFigures(readme: string, { builds, sections }: Results): string {
-  if (!README_TABLE.test(readme)) throw new Error('the README has no place for figures');
-  const [name = ''] = builds.map((build) => build.name);
-  const text = table(
-    ['', name, 'here', 'time ratio', 'CPU ratio'],
-    headlines(sections)
-      .filter(({ isForReadme }) => isForReadme)
-      .map(({ label, theirs, ours, against: [first] }) => [
-        label,
-        theirs,
-        ours,
-        first?.ratio.median.toFixed(2) ?? '-',
-        first?.cpuRatio?.median.toFixed(2) ?? '-',
-      ]),
+function lookUp(results: Results, row: Row) {
+  const run = Object.values(results).find(({ sections }) => sections.some(({ title }) => title === row.section));
+  const section = run?.sections.find(({ title }) => title === row.section);
+  const figure = section?.figures.find(({ label }) => label === (row.figure ?? ''));
+  const ours = figure?.contenders.find(
+    ({ name }) => name === (row.contender ?? (row.isOnNode ? 'ours, on Node' : 'ours, standalone')),
   );
-  return readme.replace(README_TABLE, (_, begin: string, end: string) => `${begin}\n${text}\n${end}`);
-}
-
-/** One section, as the page and the terminal show it. */
-export function sectionText({ title, goal, figures, growth, notes, lines }: Section): string {
-  return [
-    `## ${title}\n`,
-    ...(goal === undefined ? [] : [`Goal: ${goal}.\n`]),
-    ...figures.map(figureTable),
-    ...(growth.length === 0 ? [] : [growthTable(growth)]),
-    ...notes.map((note) => `${note}\n`),
-    ...(lines.length === 0 ? [] : [`\`\`\`\n${lines.join('\n')}\n\`\`\`\n`]),
-  ].join('\n');
-}
-
-function figureTable({ label, unit, contenders }: Figure): string {
-  const bases = contenders.flatMap(({ against }) => against.map(({ base }) => base));
-  const ratios = ratioColumns(
-    [...new Set(bases)],
-    contenders.map(({ against }) => against),
-  );
-  const hasCpu = contenders.some(({ cpu }) => cpu !== null);
-  const hasPeak = contenders.some(({ peakMib }) => peakMib !== null);
-  return table(
-    [
-      label,
-      unit === 'ms' ? 'time' : unit,
-      ...(hasCpu ? ['CPU time'] : []),
-      ...(hasPeak ? ['memory'] : []),
-      ...ratios.heads,
-    ],
-    contenders.map(({ name, value, cpu, peakMib }, row) => [
-      name,
-      amount(value.median, unit),
-      ...(hasCpu ? [cpu === null ? '-' : amount(cpu.median, unit === 'ms' ? 'ms' : 'us')] : []),
-      ...(hasPeak ? [peakMib === null ? '-' : amount(peakMib, 'MiB')] : []),
-      ...(ratios.cells[row] ?? []),
-    ]),
-  );
-}
-
-/** Columns for what ours costs beside these: of time or memory, and of CPU time where that was measured. */
-function ratioColumns(names: readonly string[], rows: readonly (readonly Against[])[]): RatioColumns {
-  const hasCpu = rows.some((row) => row.some(({ cpuRatio }) => cpuRatio !== null));
-  const cells = (found: Against | undefined): string[] => [
-    found === undefined ? '' : ratioText(found.ratio),
-    ...(hasCpu ? [found?.cpuRatio ? ratioText(found.cpuRatio) : ''] : []),
+  if (!run || !figure || !ours) throw new Error(`no result for ${row.label}`);
+  const peer = figure.contenders[0]!;
+  const { ratio, cpuRatio } = ours.against[0]!;
+  const cells = [
+    row.label,
+    row.isOnNode ? 'Node.js' : 'standalone',
+    amount(ours.value.median, figure.unit),
+    amount(peer.value.median, figure.unit),
+    ratio.median.toFixed(2),
+    cpuRatio?.median.toFixed(2) ?? '',
   ];
-  return {
-    heads: names.flatMap((name) => [`to ${name}`, ...(hasCpu ? ['CPU time'] : [])]),
-    cells: rows.map((row) => names.flatMap((name) => cells(row.find(({ base }) => base === name)))),
-  };
+  const reached = Number(cells[row.goalIsCpu ? 5 : 4]);
+  const goal =
+    row.goal === undefined
+      ? ''
+      : `${row.goal}${row.goalIsCpu ? ' CPU' : ''}${reached > row.goal ? ', **missed**' : ''}`;
+  return { run, cells, goal, peer: peer.name, memory: ours.peakMib === null ? '' : amount(ours.peakMib, 'MiB') };
 }
 
-interface RatioColumns {
-  readonly heads: readonly string[];
-  /** By row. */
-  readonly cells: readonly (readonly string[])[];
+function conditionsOf({ date, machine, builds: [build] }: Run): string {
+  return `Measured on ${date}: ${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}.`;
 }
 
-/** Of one turn alone there is no spread. */
-const ratioText = ({ low, median, high }: Spread): string =>
-  low === high ? median.toFixed(2) : `${median.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
+export function pageFigures(results: Results): string {
+  const rows = ROWS.map((row) => lookUp(results, row));
+  const figures = table(
+    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is'],
+    rows.map(({ cells, goal, memory, peer }) => [...cells, goal, memory, peer]),
+  );
+  const notes = new Set(rows.flatMap(({ run }) => [conditionsOf(run), ...run.warnings]));
+  return `${figures}\n${[...notes].join('\n')}\n`;
+}
 
-/** What each item costs in a tenth of the usual amount, in that amount, and in ten times as much. */
-function growthTable(growth: readonly Growth[]): string {
-  const short = (size: number): string =>
-    size >= 1e6 ? `${size / 1e6}M` : size >= 1000 ? `${size / 1000}k` : `${size}`;
+export function readmeFigures(results: Results): string {
+  const rows = ROWS.filter(({ isInReadme }) => isInReadme).map((row) => lookUp(results, row));
   return table(
-    ['cost of each', 'of so many', 'a tenth', 'usual', 'tenfold'],
-    growth.map(({ label, unit, sizes, each }) => [
-      label,
-      sizes.map(short).join(', '),
-      ...each.map((cost) => amount(cost, unit)),
-    ]),
+    ['', 'build', 'ours', rows[0]!.peer, 'time ratio', 'CPU ratio'],
+    rows.map(({ cells }) => cells),
   );
 }
 
-/** In columns, so that it can be read in a terminal too. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((_, column) => Math.max(3, ...[head, ...rows].map((row) => row[column]?.length ?? 0)));
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0))).join(' | ')} |\n`;
-  const rule = widths.map((width, column) => (column === 0 ? '-'.repeat(width) : `${'-'.repeat(width - 1)}:`));
-  return line(head) + line(rule) + rows.map(line).join('');
+const PLACE = /(<!-- written by npm run bench -->\n)[^]*?(<!-- end -->)/;
+
+export function withFigures(page: string, figures: string): string {
+  if (!PLACE.test(page)) throw new Error('the page has no place for figures');
+  return page.replace(PLACE, (_, begin: string, end: string) => `${begin}\n${figures}\n${end}`);
 }

@@ -27,48 +27,32 @@ interface Step {
 }
 
 /** The server as processes beside the real one, each with its log on this disk, written with fsync. */
-export async function processBench(
-  report: Report,
-  release: EtcdRelease,
-  releases: readonly EtcdRelease[],
-): Promise<void> {
-  await compare(report, { size: 1 }, allServers(releases));
-  // These take long: one of ours is enough.
-  const pair = new Map([...allServers([release])].slice(0, 2));
-  await compare(report, { size: 3 }, pair);
-  await compare(report, { size: 1, hasTls: true }, pair);
-  await compare(report, { size: 3, hasTls: true }, pair);
-}
-
-async function compare(
-  report: Report,
-  layout: OwnClusterOptions,
-  servers: ReadonlyMap<string, Command>,
-): Promise<void> {
-  const { size, hasTls } = layout;
-  const members = size === 1 ? 'one member' : 'three members';
-  report.section(`Server, ${members}${hasTls ? ', TLS' : ''}`, { summary: size === 1 && !hasTls ? 'readme' : 'page' });
+export async function processBench(report: Report, release: EtcdRelease, size: 1 | 3): Promise<void> {
   const steps = stepsFor(size);
-  const points = new Map(
-    steps.map(({ label }) => [label, new Map([...servers.keys()].map((name) => [name, [] as Point[]]))]),
-  );
+  const layouts = [false, true].map((hasTls) => {
+    // These take long, so the build for Node.js runs in the simplest layout only.
+    const servers = [...allServers([release])].slice(0, size === 1 && !hasTls ? 3 : 2);
+    return { hasTls, servers, points: steps.map(() => new Map(servers.map(([name]) => [name, [] as Point[]]))) };
+  });
+  // Plaintext and TLS alternate too, so that their rates can be compared.
   for (let turn = 0; turn < TURNS; turn += 1) {
-    for (const [name, command] of servers) {
-      await onServers(layout, command, async (cluster) => {
-        for (const step of steps)
-          points
-            .get(step.label)
-            ?.get(name)
-            ?.push(await measure(cluster, step));
-      });
+    for (const { hasTls, servers, points } of layouts) {
+      for (const [name, command] of servers) {
+        await onServers({ size, hasTls }, command, async (cluster) => {
+          for (const [at, step] of steps.entries()) points[at]!.get(name)!.push(await measure(cluster, step));
+        });
+      }
     }
   }
-  for (const { label, unit } of steps) report.figure(label, unit, points.get(label) ?? new Map());
   const { puts, ranges } = findLoadClients();
-  report.note(
-    `${IN_FLIGHT} requests are in flight over all members. Puts come from ${puts.name}, ranges from ${ranges.name}.`,
-  );
-  report.note('CPU time is that of all members, for each request.');
+  for (const { hasTls, points } of layouts) {
+    report.section(`Server, ${size === 1 ? 'one member' : 'three members'}${hasTls ? ', TLS' : ''}`);
+    for (const [at, { label, unit }] of steps.entries()) report.figure(label, unit, points[at]!);
+    report.note(
+      `${IN_FLIGHT} requests are in flight over all members. Puts come from ${puts.name}, ranges from ${ranges.name}.`,
+    );
+    report.note('CPU time is that of all members, for each request.');
+  }
 }
 
 function stepsFor(size: number): readonly Step[] {

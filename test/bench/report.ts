@@ -1,5 +1,5 @@
 import { quantile, type Sample } from './measure.ts';
-import { sectionText } from './page.ts';
+import { sectionText } from './section-text.ts';
 import { type Against, isOurs, type Growth, type Measured, type Section, type Spread, type Unit } from './results.ts';
 
 /** What one turn of one contender gave. */
@@ -19,7 +19,7 @@ export class Report {
     this.#print = print;
   }
 
-  section(title: string, about: Pick<Section, 'goal' | 'summary'> = {}): void {
+  section(title: string, about: Pick<Section, 'goal'> = {}): void {
     this.end();
     this.#open = { title, ...about, figures: [], growth: [], notes: [], lines: [] };
   }

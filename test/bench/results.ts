@@ -1,6 +1,7 @@
-/** What a run of the benchmarks measured, as it is kept in testdata/results.json. */
+/** The latest run of each part of the benchmarks, as kept in testdata/results.json. */
+export type Results = Readonly<Record<string, Run>>;
 
-export interface Results {
+export interface Run {
   /** As `2026-11-23`. */
   readonly date: string;
   readonly machine: string;
@@ -8,8 +9,6 @@ export interface Results {
   readonly builds: readonly Build[];
   /** Sentences: what else used the processors. */
   readonly warnings: readonly string[];
-  /** How long the run took. */
-  readonly minutes?: number;
   readonly sections: readonly Section[];
 }
 
@@ -26,8 +25,6 @@ export interface Section {
   readonly title: string;
   /** What we want to reach. */
   readonly goal?: string;
-  /** Where its medians are shown too: in the summary of the page, or there and in the README. */
-  readonly summary?: 'page' | 'readme';
   readonly figures: readonly Figure[];
   readonly growth: readonly Growth[];
   /** Sentences. */
@@ -77,38 +74,9 @@ export interface Growth {
   readonly unit: Unit;
   readonly sizes: readonly number[];
   readonly each: readonly number[];
-  readonly isOnChart: boolean;
-}
-
-/** One line of the summary. */
-export interface Headline {
-  readonly label: string;
-  readonly theirs: string;
-  readonly ours: string;
-  readonly against: readonly Against[];
-  readonly isForReadme: boolean;
 }
 
 export const isOurs = (name: string): boolean => name.startsWith('ours');
-
-/** Of each figure one line for ours, and one more for ours on Node if the first is the standalone file. */
-export const headlines = (sections: readonly Section[]): Headline[] =>
-  sections
-    .filter(({ summary }) => summary !== undefined)
-    .flatMap((section) => section.figures.flatMap((figure) => linesOf(section, figure)));
-
-function linesOf({ title, summary }: Section, { label, unit, contenders }: Figure): Headline[] {
-  const [theirs] = contenders;
-  const ours = contenders.filter(({ name }) => isOurs(name));
-  if (theirs === undefined) return [];
-  return ours.map(({ name, value, against }, index) => ({
-    label: `${title}${label === '' ? '' : `: ${label}`}${index === 0 ? '' : name.slice('ours'.length)}`,
-    theirs: amount(theirs.value.median, unit),
-    ours: amount(value.median, unit),
-    against,
-    isForReadme: summary === 'readme' && index === 0,
-  }));
-}
 
 /** With its unit: a larger one where it would have four digits. */
 export function amount(value: number, unit: Unit): string {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { EtcdRelease } from '../support/binaries.ts';
 import { startCluster } from '../support/etcd-server.ts';
-import { subject } from '../support/subject.ts';
+import { standalonePath } from './contenders.ts';
 import { inTurn } from './measure.ts';
 import type { Report } from './report.ts';
 
@@ -18,7 +18,7 @@ export async function rollbackBench(report: Report, release: EtcdRelease): Promi
     try {
       const connection = [`--endpoints=${cluster.endpoints.join()}`, '--command-timeout=100s'];
       const run = (...args: string[]): string =>
-        execFileSync(subject('etcdctl'), [...connection, ...args], { encoding: 'utf8' });
+        execFileSync(standalonePath('etcdctl'), [...connection, ...args], { encoding: 'utf8' });
       const file = join(directory, 'keys.jsonl');
       const pairs = Array.from({ length: keys }, (_, i) => ({ key: `/k/${keys + i}`, value: 'v'.repeat(VALUE_BYTES) }));
       writeFileSync(
@@ -29,11 +29,11 @@ export async function rollbackBench(report: Report, release: EtcdRelease): Promi
       const { revision } = JSON.parse(run('get', 'x', '-w', 'json')).header;
       const contender = (name: string, ...args: string[]) => ({
         name,
-        argv: [subject('etcdctl'), ...connection, name, ...args] as const,
+        argv: [standalonePath('etcdctl'), ...connection, name, ...args] as const,
         prepare: () => void run('del', '/k/', '--prefix'),
         quiet: true,
       });
-      report.section(`etcdctl rollback of ${keys} deleted keys`, { goal: 'no slower than import', summary: 'page' });
+      report.section(`etcdctl rollback of ${keys} deleted keys`, { goal: 'no slower than import' });
       report.note(`Values have ${VALUE_BYTES} bytes.`);
       const contenders = [
         contender('import', file),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ExitCode } from '../../src/cli/exit-codes.ts';
-import { subject } from '../support/subject.ts';
+import { standalonePath } from './contenders.ts';
 import { Log, put, WAL } from '../unit/rescue/fixture.ts';
 import { type Contender, inTurn } from './measure.ts';
 import { writeSnapshot } from './offline.ts';
@@ -39,7 +39,7 @@ async function measure(report: Report, directory: string, mib: number): Promise<
 
   const etcdutl = (name: string, exitCode: number, ...args: string[]): Contender => ({
     name,
-    argv: ['sh', '-c', `"$@"; test $? = ${exitCode}`, 'sh', subject('etcdutl'), ...args],
+    argv: ['sh', '-c', `"$@"; test $? = ${exitCode}`, 'sh', standalonePath('etcdutl'), ...args],
     prepare: () => rmSync(output, { recursive: true, force: true }),
     quiet: true,
   });

@@ -4,7 +4,6 @@ import { allTools, AS_GO, nodeTool } from './contenders.ts';
 import { whileBusy } from './machine.ts';
 import { inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';
-import type { Section } from './results.ts';
 
 /** Turns of each, with so many runs in a row. */
 const TURNS = 12;
@@ -33,29 +32,22 @@ export async function standaloneBench(
   release: EtcdRelease,
   releases: readonly EtcdRelease[],
 ): Promise<void> {
-  const compare = async (
-    title: string,
-    words: readonly string[],
-    about: Pick<Section, 'summary'> = {},
-  ): Promise<void> => {
+  const compare = async (title: string, words: readonly string[], withNode = false): Promise<void> => {
     const isGet = words.includes('get');
-    report.section(title, { goal: isGet ? "the CPU time of Go's, at most 1.2 times" : AS_GO, ...about });
-    // README shows `get` for both builds.
-    const tools = allTools(releases, isGet && about.summary !== undefined);
+    report.section(title, { goal: isGet ? "the CPU time of Go's, at most 1.2 times" : AS_GO });
+    const tools = allTools(releases, withNode);
     report.compare(await inTurn(tools(words, { quiet: true }), TURNS, { repeat: REPEAT }));
   };
-  await compare('etcdctl version', ['version'], { summary: 'page' });
+  await compare('etcdctl version', ['version']);
   await compare('etcdctl --help', ['--help']);
   for (const transport of ['plain', 'mtls'] as const) {
     await onCluster(release, transport, async (flags) => {
       const how = transport === 'plain' ? '' : ' with mutual TLS';
-      await compare(`etcdctl get${how}`, [...flags, 'get', 'foo'], {
-        summary: 'readme',
-      });
+      await compare(`etcdctl get${how}`, [...flags, 'get', 'foo'], true);
       await whileBusy(() => compare(`etcdctl get${how}, all processors busy`, [...flags, 'get', 'foo']));
       await compare(`etcdctl put${how}`, [...flags, 'put', 'foo', 'bar']);
       await compare(`etcdctl del${how}`, [...flags, 'del', 'foo']);
-      await compare(`etcdctl endpoint health${how}`, [...flags, 'endpoint', 'health'], { summary: 'page' });
+      await compare(`etcdctl endpoint health${how}`, [...flags, 'endpoint', 'health']);
     });
   }
 }

@@ -14,7 +14,7 @@ const PAUSE_MS = 20;
 
 /** How long a watch waits while others read much. */
 export async function watchDelayBench(report: Report, release: EtcdRelease): Promise<void> {
-  report.section('A watch beside ranges of 5 MB', { goal: '150 ms', summary: 'page' });
+  report.section('A watch beside ranges of 5 MB', { goal: '150 ms' });
   const servers = allServers([release]);
   const points = new Map([...servers].map(([name]) => [name, [] as Point[]]));
   for (let turn = 0; turn < TURNS; turn += 1) {

@@ -1,23 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { chartOf } from '../../bench/chart.ts';
 import type { Sample } from '../../bench/measure.ts';
-import { pageOf, withFigures } from '../../bench/page.ts';
+import { pageFigures, readmeFigures, withFigures } from '../../bench/page.ts';
 import { Report } from '../../bench/report.ts';
-import { headlines, type Results } from '../../bench/results.ts';
+import type { Results } from '../../bench/results.ts';
 
 const kept: Results = JSON.parse(readFileSync('test/bench/testdata/results.json', 'utf8'));
 
 describe('what `npm run bench` writes', () => {
   it('is what the kept results give', () => {
-    expect(readFileSync('docs/benchmarks.md', 'utf8')).toBe(pageOf(kept));
-    expect(readFileSync('docs/benchmarks.svg', 'utf8')).toBe(chartOf(kept.sections));
+    const page = readFileSync('docs/benchmarks.md', 'utf8');
+    expect(withFigures(page, pageFigures(kept))).toBe(page);
     const readme = readFileSync('README.md', 'utf8');
-    expect(withFigures(readme, kept)).toBe(readme);
+    expect(withFigures(readme, readmeFigures(kept))).toBe(readme);
   });
 
   it('does not lose the README if its place for results is missing', () => {
-    expect(() => withFigures('# Title\n', kept)).toThrow('the README has no place for figures');
+    expect(() => withFigures('# Title\n', '')).toThrow('the page has no place for figures');
   });
 });
 
@@ -30,7 +29,7 @@ describe('a report', () => {
   });
   const printed: string[] = [];
   const report = new Report((text) => printed.push(text));
-  report.section('a command', { goal: 'fast', summary: 'readme' });
+  report.section('a command', { goal: 'fast' });
   report.compare(
     new Map([
       ['etcd 3.7', [sample(20, 10, 2 ** 20), sample(40, 10, 3 * 2 ** 20), sample(3000, 10)]],
@@ -39,7 +38,7 @@ describe('a report', () => {
     ]),
   );
   report.note('Once a day.');
-  report.section('a server', { summary: 'page' });
+  report.section('a server');
   report.throughput(
     new Map([
       ['etcd', { puts: [100, 300, 200] }],
@@ -55,7 +54,7 @@ describe('a report', () => {
     ]),
   );
   report.section('in memory');
-  report.growth({ label: 'a <b> & c', unit: 'us', sizes: [10, 100, 1000], each: [1, 2, 4], isOnChart: true });
+  report.growth({ label: 'a <b> & c', unit: 'us', sizes: [10, 100, 1000], each: [1, 2, 4] });
   report.lines('one\ntwo\n');
   report.end();
 
@@ -97,31 +96,5 @@ describe('a report', () => {
       \`\`\`
       "
     `);
-  });
-
-  it('sums up what ours costs beside the real one: of a rate, the time of a request', () => {
-    const lines = headlines(report.sections).map(({ label, theirs, ours, against }) => [
-      label,
-      theirs,
-      ours,
-      ...against.map(({ base, ratio }) => `${base} ${ratio.median}`),
-    ]);
-    expect(lines).toEqual([
-      ['a command', '40.0 ms', '40.0 ms', 'etcd 3.7 1', 'etcd 3.5 1.3333333333333333'],
-      ['a server: reads', '100/s', '50/s', 'etcd 2'],
-    ]);
-  });
-
-  it('draws longer bars for dearer tools, lines for growth, and escapes text', () => {
-    const chart = chartOf(report.sections);
-    const bars = [...chart.matchAll(/<rect [^>]*width="([\d.]+)"/g)].map(([, width]) => Number(width));
-    const [time = 0, cpu = 0, reads = 0, readsCpu = 0] = bars;
-    expect([cpu / time, reads / time, readsCpu / time].map((ratio) => ratio.toFixed(2))).toEqual([
-      '2.00',
-      '2.00',
-      '0.50',
-    ]);
-    expect(chart).toContain('a &lt;b> &amp; c');
-    expect(chart.match(/<polyline/g)).toHaveLength(1);
   });
 });
