@@ -170,3 +170,25 @@ it('warns if its alarm cannot be removed', async () => {
     /^warning: Warning: the NOSPACE alarm .* may remain/,
   );
 });
+
+it('keeps its alarm for as long as the member defragments', async () => {
+  const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 1n, alarm: 1 }] });
+  const running = start(cluster, { endpoints: ['c2'] });
+  await finish(sleep(50));
+  expect([cluster.m(2).state, cluster.alarms.length]).toEqual(['busy', 2]);
+  await finish(running);
+});
+
+it('leaves no alarm when it does not get the lock', async () => {
+  const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 1n, alarm: 1 }], leaseExpiry: Deadline.never });
+  await defrag(cluster, { endpoints: ['c2'], timeoutMs: 1000 });
+  expect(cluster.alarms).toEqual([{ memberID: 1n, alarm: 1 }]);
+});
+
+it('asks for the same lease on every host, whatever other alarms there are', async () => {
+  const requests: unknown[] = [];
+  const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 1n, alarm: 2 }] });
+  cluster.set({ before: { leaseGrant: (request) => requests.push(request) } });
+  await defrag(cluster, { endpoints: ['c2'] });
+  expect(requests).toEqual([{ ID: 0x646566726167n, TTL: 15n }]);
+});
