@@ -28,6 +28,7 @@ export async function startOneKeyServer(tls?: SecureServerOptions, pages = 0): P
   const server = tls === undefined ? createServer() : createSecureServer(tls);
   server.on('stream', (stream) => {
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    stream.on('error', () => {}); // a client may exit without closing its connection
     stream.resume();
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.end(answer());
