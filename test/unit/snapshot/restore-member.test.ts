@@ -211,6 +211,20 @@ describe('a member that is in the way', () => {
     expect(release).toHaveBeenCalledTimes(2);
   });
 
+  it('gets its log back after a failure', async () => {
+    files.put('/logs/wal/1.wal', old);
+    files.fault = (operation, path) =>
+      operation === 'rename' && path.startsWith(`${DATA}/member.restoring `) ? 'EIO' : undefined;
+    await expect(restore('m1', { replace: true, walDir: '/logs/wal' })).rejects.toThrow('input/output error');
+    expect([files.list('/logs'), files.list('/logs/wal'), files.bytes(DATABASE)]).toEqual([['wal'], ['1.wal'], old]);
+  });
+
+  it('is not moved aside without replace if it appears during the restore', async () => {
+    const onProgress = () => files.put('/out/new/member/snap/db', old);
+    await expect(restore('m1', { dataDir: '/out/new', onProgress })).rejects.toThrow('ENOTEMPTY');
+    expect(files.bytes('/out/new/member/snap/db')).toEqual(old);
+  });
+
   it('leaves the files of a concurrent restore alone', async () => {
     files.put('/out/new/member.restoring/snap/db', old);
     const busy = { ...machine, lock: () => undefined };
@@ -321,6 +335,16 @@ describe('the revision of a restored member', () => {
       });
     },
   );
+
+  it('is raised by one step without an old member, whatever the order of the peers', async () => {
+    const peers = ['x=https://a:1', 'y=https://b:1'];
+    const { clusterId } = await onHost('m1', { ...auto, peers });
+    expect(await onHost('m2', { ...auto, peers: peers.toReversed() })).toMatchObject({
+      clusterId,
+      revisionNow: 1_000_000_009n,
+    });
+    expect(given).toEqual([]);
+  });
 
   it('goes back only on request, with a warning', async () => {
     oldMember(20);

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { withDigest } from '../../snapshot/sample-snapshot.ts';
 import { BackupBench, flipped, snapshotAfter } from './bench.ts';
 
 let bench: BackupBench;
@@ -56,6 +57,27 @@ it('ignores the backups of another cluster ID', async () => {
   await bench.save('a=1');
   bench.clusterId = 0xdefn;
   expect(await bench.save('a=1 a=2', 1)).toMatchObject({ removed: [], warnings: [] });
+});
+
+it('numbers the histories of each cluster ID separately', async () => {
+  for (const changes of ['a=1', 'b=1']) await bench.save(changes);
+  bench.clusterId = 0xdefn;
+  expect(await bench.save('c=1', 1)).toMatchObject({ path: expect.stringContaining('Z-r2'), warnings: [] });
+});
+
+it('keeps an intact backup that it cannot compare', async () => {
+  bench.files.put('/b/etcd-abc-20200101T000000Z-r1.db', withDigest(new Uint8Array(4096)));
+  await bench.save('a=1', 1);
+  expect(bench.names()).toEqual(['r1', 'h2-r2']);
+});
+
+it.each([
+  ['r2', 'a=1 a=2 a=3'],
+  ['r3', 'a=1 b=1'],
+])('keeps a file named %s that contains %s', async (name, changes) => {
+  await bench.save('a=1 a=2');
+  bench.files.put(`/b/etcd-abc-20200101T000000Z-${name}.db`, snapshotAfter(changes));
+  expect((await bench.save('a=1 a=2', 1)).removed).toEqual([]);
 });
 
 it('keeps the newest backups if the clock goes back', async () => {

@@ -47,7 +47,7 @@ export class FakeStore {
   access(stubs: Stubs = {}): ClusterAccess {
     const client = fakeClient({
       kv: { range: (request) => this.#range(request), txn: (request) => this.#txn(request) },
-      lease: { leaseTimeToLive: ({ ID = 0n }) => ({ TTL: this.leases.has(ID) ? 1n : -1n }) },
+      lease: { leaseTimeToLive: ({ ID = 0n }) => ({ TTL: this.leases.has(ID) ? 0n : -1n }) },
       maintenance: { status: { version: '3.7.1', leader: 1n } },
       ...stubs,
     });

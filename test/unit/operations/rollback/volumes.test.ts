@@ -42,6 +42,12 @@ it.each([
   ['the deletion of a bound claim', [volume()], [claim()], lost(PVC)],
   ['a terminating claim', [volume(), claim(terminating)], [PV, PVC], lost(PVC)],
   ['a claim without its owner', [volume(), claim(owned)], [PVC], lost(SET)],
+  [
+    'a claim without its second owner',
+    [volume(), set, claim({ ownerReferences: [...owned.ownerReferences, { kind: 'Pod', name: 'p', uid: 'p1' }] })],
+    [PVC],
+    lost('/registry/pods/n/p'),
+  ],
   ['the deletion of an owner', [volume(), claim(owned)], [set], lost(SET)],
   ['a released volume', [volume('Delete', 'c1', 'Released'), claim()], [PV], 'it would be Released'],
   [
