@@ -16,7 +16,7 @@ import type { Position } from './position.ts';
 const FORMAT_VERSION = 2n;
 
 /** What a mirror copies, and where to: cluster IDs and prefixes in hexadecimal. */
-export type MirrorIdentity = Readonly<Record<'source' | 'destination' | 'prefix' | 'dest_prefix', string>>;
+type MirrorIdentity = Readonly<Record<'source' | 'destination' | 'prefix' | 'dest_prefix', string>>;
 
 export interface Checkpoint {
   /** The revision of the source that was completely copied; 0 if there is none yet. */

@@ -162,7 +162,7 @@ describe('a mirror with a checkpoint', () => {
     from.onIdle = [tick, () => to.replace(), tick];
     expect(await follow()).toEqual(watchEnded);
     expect(to.keys()).toEqual(copied);
-    expect(from.client.requests('watch.watch')).toHaveLength(2);
+    expect(from.client.requests('watch.watch')).toMatchObject([{ startRevision: 5n }, { startRevision: 5n }]);
     expect(warnings).toEqual([
       'the destination went back from revision 4 to 1; the destination is empty, so all keys are copied again',
     ]);

@@ -41,6 +41,39 @@ describe('a mirror', () => {
     });
   });
 
+  it('adds a key between two others, and deletes the first', async () => {
+    const { from, to, run } = await afterFirstRun();
+    from.put({ 'p/aa': '2' });
+    from.del('p/a');
+    await run();
+    expect(to.keys()).toEqual({ 'q/aa': '2', 'q/b': '2', 'q/c': '3' });
+  });
+
+  it.each([false, true])('copies before it follows (--resync: %s)', async (resync) => {
+    const { from, follow, checkpoint } = scene();
+    await follow({ resync, prefix: bytes('') });
+    expect(from.client.requests('watch.watch')).toMatchObject([{ startRevision: 5n }]);
+    expect(checkpoint()).toMatchObject({ prefix: '00' });
+  });
+
+  it.each([
+    [{ ...plain, once: false }, false],
+    [plain, true],
+    [{ once: false }, true],
+  ])('with %j limits its requests: %s', async (options, isLimited) => {
+    const { to, run } = scene();
+    const bounds = { signal: new AbortController().signal };
+    to.access.freshBounds = () => bounds;
+    await Promise.allSettled([run(options)]);
+    expect(to.client.calls.find(({ method }) => method === 'kv.put')?.args[1]).toEqual(isLimited ? bounds : {});
+  });
+
+  it('does not take a failed read of the history for a compaction', async () => {
+    const { from, run } = await afterFirstRun();
+    from.before = (_, request) => (Reflect.get(request, 'revision') ? denied() : undefined);
+    await expect(run()).rejects.toThrow('permission denied');
+  });
+
   it('has a durable checkpoint before the first write', async () => {
     const { to, files, run } = scene();
     files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);

@@ -78,6 +78,15 @@ describe('a key that leaves no room for a compare', () => {
     expect(store.keys()).toEqual({ a: large });
   });
 
+  it('is put back if it changed just before the delete', async () => {
+    const store = Object.assign(new KeyStore({ [large]: '' }), limits);
+    store.before = (method) => {
+      if (method === 'del') Object.assign(store, { maxRequestBytes: 1000 }).put({ [large]: 'theirs' });
+    };
+    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(conflict);
+    expect(store.keys()).toEqual({ [large]: 'theirs' });
+  });
+
   it('is not written after a change', async () => {
     const store = Object.assign(new KeyStore({ a: 'theirs' }), limits);
     expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict);
