@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { startCluster } from '../../../src/embed/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { run } from '../../support/run.ts';
 import { subject } from '../../support/subject.ts';
@@ -206,4 +207,26 @@ it('says that kubectl is missing', async () => {
     2,
     'Error: kubectl: cannot be started: not found\n  hint: install kubectl and put it on PATH\n',
   ]);
+});
+
+it('works in plaintext, with a warning unless there is a password', async () => {
+  const cluster = await startCluster();
+  try {
+    const port = Number(cluster.endpoints[0]?.split(':').at(-1));
+    script({ ports: { [`etcd-1:${port}`]: port } });
+    // The first member is down.
+    const plain = `${pod(0)} --endpoints=http://127.0.1.1:${port},http://127.0.1.2:${port}`;
+    expect(await etcdctl(`${plain} put /registry/pods/shop/a 1`)).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('without authentication'),
+    });
+    for (const line of ['user add root:pw', 'auth enable']) await etcdctl(`--endpoints=127.0.0.1:${port} ${line}`);
+    expect(await etcdctl(`${plain} --user=root:pw --dial-timeout=30s get --namespace=shop`)).toEqual({
+      code: 0,
+      out: '/registry/pods/shop/a\n1\n',
+      err: '',
+    });
+  } finally {
+    await cluster.stop();
+  }
 });

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { homedir } from 'node:os';
 
 export interface Script {
   readonly pods: readonly { readonly metadata: { readonly name: string } }[];
@@ -16,7 +17,7 @@ export interface Script {
   readonly loginMs?: number;
 }
 
-const home = process.env.HOME ?? '';
+const home = homedir();
 const script: Script = JSON.parse(readFileSync(`${home}/script.json`, 'utf8'));
 const argv = process.argv.slice(2);
 const args = argv.slice(argv.findIndex((arg) => !arg.startsWith('-')));
