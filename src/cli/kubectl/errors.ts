@@ -31,7 +31,7 @@ const reasons = [
   ['node', /error dialing backend/, "the API server cannot reach the pod's node; try another pod"],
   [
     'api-server',
-    /timed out|timeout|etcdserver:|deadline exceeded|connection to the server|connect to the server|ServiceUnavailable/i,
+    /timed out|timeout|etcdserver:|deadline exceeded|connection to the server|connect to the server|ServiceUnavailable|storage is /i,
     `the API server is unreachable, or its etcd has no quorum: ${onNode}`,
   ],
 ] as const;

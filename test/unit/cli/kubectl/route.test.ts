@@ -74,3 +74,7 @@ it.each(['--kube-pod=', '--kube-pod=-x', '--kube-pod=a/b/c', '--kube-pod=a;b', '
     expect(await runCli([flag, 'get', 'a'], undefined)).toMatchObject({ code: 128, configs: [] });
   },
 );
+
+it('names the quorum if the API server has lost its storage', () => {
+  expect(new KubectlError('Error from server (TooManyRequests): storage is (re)initializing').hint).toContain('quorum');
+});
