@@ -48,14 +48,19 @@ export async function runProgram(
   const program = new Commander(tool).helpOption(false).helpCommand(false).enablePositionalOptions().exitOverride();
   const leaf = names.reduce((parent, name) => parent.command(name), program);
   const specs = { ...inheritedFlags(path), ...command.flags, ...helpFlag(leaf.name()) };
-  for (const [key, spec] of Object.entries(specs)) addOption(leaf, key, spec);
-
   const { assignments, args: operands, argsBeforeDash, stop } = scanFlags(specs, argv);
+  const given = new Set(assignments.map(({ flag }) => flag.key));
+  // Registering all global flags would slow down every start, so those that are not given only get their defaults.
+  const defaults: Record<string, unknown> = {};
+  for (const [key, spec] of Object.entries(specs)) {
+    if (given.has(key) || command.flags?.[key] !== undefined) addOption(leaf, key, spec);
+    else defaults[key] = spec.default;
+  }
+
   let exitCode = 0;
   leaf.argument('[args...]').action(async (args: string[], values: FlagValues<FlagSpecs>) => {
     if (stop instanceof Error) throw stop;
-    const given = new Set(assignments.map(({ flag }) => flag.key));
-    exitCode = await action({ values, invocation: { args, argsBeforeDash, given } });
+    exitCode = await action({ values: { ...defaults, ...values }, invocation: { args, argsBeforeDash, given } });
   });
   const flags = assignments.map(({ flag, text }) => `--${flag.name}=${text}`);
   await program.parseAsync([...names, ...flags, '--', ...operands], { from: 'user' });
