@@ -18,7 +18,10 @@ const MANY_KEYS = 1100;
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
 
 type NamedRow = Row & { readonly name: string };
-type Prepared = NamedRow & Job & { readonly line: string };
+type Prepared = NamedRow & Job;
+
+const lineOf = ({ name, args = '' }: Prepared, { timeoutMs }: World): string =>
+  `${name.replace('TIMEOUT', `${timeoutMs}ms`)} ${args}`.trimEnd();
 
 async function inWorld<T>(
   rows: readonly NamedRow[],
@@ -33,7 +36,7 @@ async function inWorld<T>(
     const jobs: Prepared[] = [];
     for (const row of rows) {
       const job = await row.prepare(world);
-      jobs.push({ ...row, ...job, line: `${row.name} ${job.args ?? ''}`.trimEnd() });
+      jobs.push({ ...row, ...job });
     }
     await state.enter?.(world);
     return await use(world, jobs);
@@ -50,8 +53,8 @@ function countSteps(rows: readonly NamedRow[]): Promise<number[]> {
   if (missing.length > 0) {
     const counted = inWorld(missing, states['twice at once'], embedded, async (world, jobs) => {
       const counts = [];
-      for (const { line } of jobs) {
-        await runProcess(line, { ...world.env, ...stepVariables(world.path('steps')) });
+      for (const job of jobs) {
+        await runProcess(lineOf(job, world), { ...world.env, ...stepVariables(world.path('steps')) });
         counts.push(Number(readFileSync(world.path('steps'), 'utf8')));
       }
       return counts;
@@ -74,7 +77,8 @@ async function runJob(world: World, job: Prepared, stateName: StateName, step: n
   const [before, members] = await Promise.all([world.store.keys(), memberIds(), job.beforeRun?.()]);
   const env = lacks.includes('agreement') && !job.choosesMember ? world.envFor([0, 1]) : world.env;
   const interruptMs = job.waits && lacks.includes('endpoints') ? 3 * world.timeoutMs : undefined;
-  const results = run ? await run(world, job.line, step) : [await runInProcess(job.line, env, interruptMs)];
+  const line = lineOf(job, world);
+  const results = run ? await run(world, line, step) : [await runInProcess(line, env, interruptMs)];
   try {
     const after = await world.store.keys();
     const others = (keys: Keys) => Object.entries(keys).filter(([key]) => !job.writes || !key.startsWith(job.writes));

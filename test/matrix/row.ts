@@ -22,7 +22,7 @@ export interface Job {
   readonly safety?: (outcome: Outcome) => unknown;
 }
 
-/** A row of the matrix. Its name is the beginning of its command line. */
+/** A row of the matrix. Its name is the beginning of its command line, in which `TIMEOUT` is that of the cell. */
 export interface Row {
   /** The command has to succeed in every state that lacks none of these. In the others it may fail. */
   readonly needs: readonly Condition[];

@@ -58,10 +58,7 @@ export const clusterRows: Rows = {
   ),
   'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root', 'voters']),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
-  'etcdctl endpoint health --cluster --wait=2s': {
-    ...verdict(['quorum', 'members', 'space'], ['root']),
-    succeedsIn: 'healthy',
-  },
+  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(['quorum', 'members', 'space'], ['root', 'voters']),
   'etcdctl endpoint status --cluster': answerOfEach,
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
   'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },

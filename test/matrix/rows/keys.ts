@@ -26,11 +26,11 @@ export const keyRows: Rows = {
   'etcdctl top /app/ --limit=1': reading(({ out, before }) =>
     expect(out.includes('/app/large')).toBe('/app/large' in before),
   ),
-  'etcdctl watch /app/late --until=delete --timeout=2s': {
+  'etcdctl watch /app/late --until=delete --timeout=TIMEOUT': {
     ...reading(({ before }) => expect(before).not.toHaveProperty(['/app/late'])),
     succeedsIn: 'healthy',
   },
-  'etcdctl lock /app/lock --ttl=2 -- echo held': {
+  'etcdctl lock /app/lock --ttl=5 -- echo held': {
     needs: ['quorum', 'endpoints', 'space', 'solitude'],
     changes: 'state',
     writes: '/app/lock/',

@@ -5,11 +5,9 @@ import { doctor } from './run-doctor.ts';
 
 describe('the fix and the figures', () => {
   it('for alarms', async () => {
-    const cluster = new SimulatedCluster(1)
-      .set({ size: 950n })
-      .set({
-        status: { errors: [`memberID:${newLockAlarmId()}  alarm:NOSPACE`, 'memberID:26 alarm:CORRUPT', 'alarm:NEW'] },
-      });
+    const cluster = new SimulatedCluster(1).set({ size: 950n }).set({
+      status: { errors: [`memberID:${newLockAlarmId()}  alarm:NOSPACE`, 'memberID:26 alarm:CORRUPT', 'alarm:NEW'] },
+    });
     expect(await doctor(cluster)).toEqual([
       'not ok, passed: members leader certificates space versions learners lag disk network files transport',
       'fail defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
