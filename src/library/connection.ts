@@ -17,6 +17,8 @@ export class Connection {
   readonly client: Client;
   readonly timeoutMs: number;
   readonly retries = new RetryQueue();
+  /** The leases of locks and elections that were released while etcd was unavailable. */
+  readonly abandonedLeases = new Set<bigint>();
   readonly #closed = new AbortController();
 
   constructor(client: Client, timeoutMs: number) {

@@ -52,7 +52,14 @@ export type Condition<Value> = { readonly key: KeyRange } & OneOf<{
   ({ readonly is?: never } | { readonly is: '==' | '!=' | '<' | '>'; readonly exists?: never });
 
 /** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
-export type Operation<Value> =
+export type Operation<Value> = Exclusive<OperationFields<Value>, 'put' | 'touch' | 'delete' | 'get' | 'transaction'>;
+
+/** Forbids in each member of a union those of `Names` that it does not declare. */
+type Exclusive<Union, Names extends string> = Union extends unknown
+  ? Union & { readonly [Other in Exclude<Names, keyof Union>]?: never }
+  : never;
+
+export type OperationFields<Value> =
   | { readonly put: Key; readonly value: Value; readonly lease?: LeaseChoice; readonly previous?: boolean }
   | { readonly touch: Key; readonly lease?: LeaseChoice }
   | { readonly delete: KeyRange; readonly previous?: boolean }

@@ -39,11 +39,11 @@ export async function enterQueue<Result>(
     for (;;) {
       const session = await untilAnswered(() => openSession(connection.client, ttlSeconds, bounds), bounds);
       try {
+        await revokeAbandoned(connection, bounds);
         return [session, await within(enter(session, stop.signal), bounds)];
       } catch (error) {
         await release(connection, session, bounds);
-        const isLeaseGone = error instanceof ClientError && error.message.includes('requested lease not found');
-        if (!isExpired(error) && !isLeaseGone) throw error;
+        if (!isExpired(error) && !isLeaseGone(error)) throw error;
       }
       await pause(RETRY_MS, bounds);
     }
@@ -54,6 +54,19 @@ export async function enterQueue<Result>(
   }
 }
 
+const isLeaseGone = (error: unknown): boolean =>
+  error instanceof ClientError && error.message.includes('requested lease not found');
+
+/** A new etcd leader restarts the TTL of every lease, so after an outage a client would wait behind its own old key. */
+async function revokeAbandoned(connection: Connection, bounds: CallBounds): Promise<void> {
+  const { client, abandonedLeases } = connection;
+  if (abandonedLeases.size === 0) return;
+  const revocations = Array.from(abandonedLeases, (ID) => client.lease.leaseRevoke({ ID }, connection.bounds()));
+  // One more attempt is enough: etcd has just responded, and the leases also expire.
+  abandonedLeases.clear();
+  await within(Promise.allSettled(revocations), bounds);
+}
+
 export const asRefusal = (error: unknown): unknown =>
   error instanceof ConcurrencyError ? new EtcdError('refused', error.message) : error;
 
@@ -61,7 +74,7 @@ export const asRefusal = (error: unknown): unknown =>
 export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claims, { signal }: TurnOptions): Lock {
   const lost = new AbortController();
   const over = childController(session.lost, scope.connection.closed);
-  const lose = (): void => lost.abort();
+  const lose = (): void => lost.abort(new DOMException('the lock or leadership was lost', 'AbortError'));
   over.signal.addEventListener('abort', lose);
   if (over.signal.aborted) lose();
   // If this fails, the lease still tells of the loss.
@@ -76,9 +89,11 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   return { signal: lost.signal, key: scope.name(keyBytes(key)), revision, release: end, [Symbol.asyncDispose]: end };
 }
 
-/** Revokes the lease, which deletes all claims. If that fails, it expires. */
+/** Revokes the lease, which deletes all claims. If that fails, it expires, or the next `enterQueue` revokes it. */
 export async function release(connection: Connection, session: Session, bounds: CallBounds): Promise<void> {
-  const revoked = session.close(connection.bounds()).catch(() => undefined);
+  const revoked = session.close(connection.bounds()).catch((error: unknown) => {
+    if (!isLeaseGone(error)) connection.abandonedLeases.add(session.lease);
+  });
   await within(revoked, bounds)
     .catch(() => within(revoked, { deadline: Deadline.after(CLEANUP_GRACE_MS) }))
     .catch(() => undefined);

@@ -54,7 +54,7 @@ export class Session {
     } catch {
       // Without renewals the lease will expire, so any error counts as the loss of the lease.
     }
-    if (!this.#stop.signal.aborted) this.#lost.abort();
+    if (!this.#stop.signal.aborted) this.#lost.abort(new DOMException('the lease was lost', 'AbortError'));
   }
 }
 

@@ -76,7 +76,10 @@ it('rejects what the types cannot', async () => {
   await rejects('cannot store Map', () => etcd.withValues(json()).put('a', { m: new Map() }));
   await rejects('not before from', () => etcd.delete({ from: 'a', to: '' }));
   await rejects('not before from', () => etcd.delete({ from: '', to: '\0' }));
+  // @ts-expect-error -- also a type error
   await rejects('unknown property', () => etcd.transaction({ do: [{ put: 'a', value: 'x', delete: 'b' }] }));
+  // @ts-expect-error -- also a type error
+  await rejects('unknown property', () => etcd.transaction({ else: [{ get: 'a', touch: 'b' }] }));
   await rejects('at least 1', () => etcd.list('a', { limit: 0 }).next());
   await rejects('must be a number', () => etcd.get('a', { timeoutMs: Number.NaN }));
   await rejects('ttlSeconds must be', () => etcd.lease(0));

@@ -48,6 +48,7 @@ describe('a holder whose place is lost', () => {
       async (held) => {
         await remove(held.key);
         await lost(held);
+        expect(held.signal.reason).toMatchObject({ name: 'AbortError', message: 'the lock or leadership was lost' });
       },
       { ttlSeconds: 600 },
     );

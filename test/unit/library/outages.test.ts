@@ -67,3 +67,25 @@ it.each(['timeout', 'signal', 'close'])('ends every call to a silent server by %
     results.map(() => ({ reason: { name: how === 'signal' ? 'RangeError' : 'EtcdError' } })),
   );
 });
+
+it('does not wait behind its own lock that it released during an outage', async () => {
+  const { cluster, etcd: direct } = await setUp();
+  const { link, endpoints } = await linkTo(cluster);
+  const etcd = await open({ endpoints, timeoutMs: 1000 });
+  const kept = await etcd.lock('kept', { ttlSeconds: 600 });
+  const old = await etcd.lock('l', { ttlSeconds: 600 });
+  link.silence(() => true);
+  await old.release();
+  link.reset();
+  link.heal();
+  expect(await direct.count(old.key)).toBe(1n);
+  const next = await etcd.lock('l', { timeoutMs: 20_000 });
+  expect(Object.keys(await cluster.dump())).toEqual([kept.key, next.key]);
+});
+
+it('says that a lease was lost', async () => {
+  const { etcd } = await setUp();
+  const { id, lost } = await etcd.lease(2);
+  await etcd.rpc.lease.leaseRevoke({ ID: id });
+  await eventually(() => expect(lost.reason).toMatchObject({ name: 'AbortError', message: 'the lease was lost' }));
+});
