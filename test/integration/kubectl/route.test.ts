@@ -181,6 +181,12 @@ it('makes a direct context of an alias on a node', async () => {
   expect(saved('node')).toMatchObject({ version: 1, key: `${home}/client.key` });
 });
 
+it("does not take a local server for the pod's localhost if the alias has no certificates", async () => {
+  const text = `kubectl exec -n kube-system etcd-0 -- etcdctl --endpoints=http://127.0.0.1:${pods.ports[0]}`;
+  await etcdctl('context add plain - --dial-timeout=30s', { text });
+  expect(saved('plain')).toMatchObject({ 'kube-pod': 'kube-system/etcd-0' });
+});
+
 it('finds the pods as a kubectl plugin', async () => {
   const program = join(home, 'bin/kubectl-etcdctl');
   symlinkSync(subject('etcdctl'), program);
