@@ -86,8 +86,9 @@ async function isReachable(
   hasCertificates: boolean,
 ): Promise<boolean> {
   // Without certificates, nothing tells the pod's localhost from an unrelated etcd on this machine.
-  const isLocalhost = (url: string): boolean => includesEndpoint(['127.0.0.1'], url.replace(/:\d+\/?$/, ''));
   const distinct = endpoints.filter((url) => hasCertificates || !isLocalhost(url));
   const results = await Promise.all(distinct.map((url) => acceptsConnections(url, settings.client.dialTimeoutMs)));
   return results.includes(true);
 }
+
+const isLocalhost = (url: string): boolean => includesEndpoint(['127.0.0.1'], url.replace(/:\d+\/?$/, ''));
