@@ -70,10 +70,11 @@ export class LiveContext implements Context {
   }
 
   async connect(changes: ConfigChanges, reword = (text: string) => text): Promise<Client> {
+    const isOneOfSeveral = changes.endpoints?.length === 1 && this.settings.client.endpoints.length > 1;
     const notices: ClientNotices = {
       warn: (text) => this.inform(reword(`Warning: ${text}`)),
       ...(this.settings.debug && { debug: (text: string) => this.note(text) }),
-      ...(this.#waits && { onRetry: (explanations) => void this.#reportRetry(explanations, reword) }),
+      ...(this.#waits && { onRetry: (explanations) => void this.#reportRetry(explanations, isOneOfSeveral, reword) }),
     };
     const client = await this.#openClient(changedConfig(this.settings.client, changes), notices);
     this.#opened.push(client);
@@ -82,10 +83,15 @@ export class LiveContext implements Context {
     return client;
   }
 
-  async #reportRetry(explanations: readonly Explanation[], reword: (text: string) => string): Promise<void> {
+  async #reportRetry(
+    explanations: readonly Explanation[],
+    isOneOfSeveral: boolean,
+    reword: (text: string) => string,
+  ): Promise<void> {
     const { explanationLines } = await import('../client/index.ts');
     const isReached = explanations.every(({ endpoint }) => endpoint === undefined);
-    const what = isReached ? 'no leader can be reached' : 'no endpoint can be reached';
+    const unreachable = isOneOfSeveral ? 'an endpoint cannot be reached' : 'no endpoint can be reached';
+    const what = isReached ? 'no leader can be reached' : unreachable;
     this.note([`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword).join('\n  '));
   }
 

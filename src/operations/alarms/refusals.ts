@@ -1,11 +1,17 @@
 import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
+import { FORMER_MEMBER_FIX } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
 import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.ts';
 
 /** The periodic check of etcd 3.5 raises the alarm without a member. */
-export function corruptError({ member, id }: ActiveAlarm): OperationError {
+export function corruptError({ member, id }: ActiveAlarm, isMember: boolean): OperationError {
   const isKnown = id !== 0n;
+  if (isKnown && !isMember) {
+    return new OperationError('corrupt', `the former member ${formatId(id)} has left a CORRUPT alarm`, {
+      details: [`hint: ${FORMER_MEMBER_FIX}`],
+    });
+  }
   const text = isKnown
     ? `${printable(member)} has a CORRUPT alarm: its data differ from those of the others`
     : 'the cluster has a CORRUPT alarm: the data of its members differ';

@@ -142,7 +142,8 @@ class Resolution {
       return { member: name || formatId(id), id, alarm };
     });
     const corrupt = found.find(({ alarm }) => alarm === AlarmType.CORRUPT);
-    if (corrupt !== undefined) throw corruptError(corrupt);
-    return found;
+    if (corrupt === undefined) return found;
+    const isMember = this.#directory.members.some(({ ID }) => ID === corrupt.id);
+    throw corruptError(corrupt, isMember);
   }
 }

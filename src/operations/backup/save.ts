@@ -10,7 +10,7 @@ import {
   messageOf,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { pickCurrentMember } from '../cluster/index.ts';
+import { corruptIds, pickCurrentMember } from '../cluster/index.ts';
 import { type Disk, localDisk } from './disk.ts';
 import { download, type OnProgress } from './download.ts';
 import { BackupError } from './errors.ts';
@@ -64,6 +64,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   requireDirectory(files, directory);
   const atStart = backupsIn(files, directory);
   const { endpoint, isCurrent, status, warnings } = await pickCurrentMember(access, { signal });
+  const isTrusted = isCurrent && corruptIds(status).length === 0;
   const client = await access.connect({ endpoints: [endpoint] });
   const { header, dbSize } = status ?? (await client.maintenance.status(access.freshBounds()));
   const clusterId = (header?.cluster_id ?? 0n).toString(16);
@@ -94,7 +95,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     const earlier = atStart.filter(isOfCluster);
     const history = await histories.find(
       partPath,
-      (file) => !isCurrent || !earlier.some(({ path }) => path === file.path),
+      (file) => !isTrusted || !earlier.some(({ path }) => path === file.path),
     );
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
@@ -109,7 +110,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
       isCurrent,
     };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
-    if (!isCurrent) return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
+    if (!isTrusted) return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
     const rotation = await rotate(files, histories, { saved, earlier, keep });
     return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
   } finally {

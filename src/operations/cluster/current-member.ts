@@ -6,6 +6,7 @@ import { OperationError } from '../errors.ts';
 import { requestFailure } from './failures.ts';
 import { type Probe, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
+import { corruptIds } from './status-alarms.ts';
 
 /** The member to read a backup or an export from. */
 interface SourceMember {
@@ -54,6 +55,9 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
   const picked = (await firstComplete(access, current, options, warnings)) ?? newest;
   const { endpoint, header, status, doubt } = picked;
   if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
+  // The alarm does not always name the member whose data is wrong.
+  if (corruptIds(status).length > 0)
+    warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
   return { endpoint, isCurrent: isCurrent(picked), header, status, warnings };
 }
 

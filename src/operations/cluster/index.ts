@@ -13,6 +13,7 @@ export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { quotaOf } from './quota.ts';
 export { sleep } from './sleep.ts';
+export { alarmsIn, corruptIds, FORMER_MEMBER_FIX } from './status-alarms.ts';
 export {
   type AnsweringMember,
   type ClusterView,

@@ -33,7 +33,8 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
   let leaderMoved: LeaderMove | undefined;
   const skip = (member: Omit<DefragMember, 'result'>, reason: string, kind: 'notice' | 'warning'): void => {
     members.push({ ...member, result: 'left_out', reason });
-    if (!isDryRun) deps.onProgress({ kind, text: `Skipped etcd member[${member.endpoint}]: ${reason}` });
+    if (!isDryRun)
+      deps.onProgress({ kind, text: `Skipped etcd member[${member.endpoint || 'not started'}]: ${reason}` });
   };
   const take = async (target: Target, lock: DefragLock | undefined): Promise<void> => {
     const member = describeTarget(target);

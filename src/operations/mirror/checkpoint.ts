@@ -28,6 +28,12 @@ export interface Checkpoint {
   readonly destination: Position | undefined;
 }
 
+/** How to continue after one side was restored. */
+export const CONTINUE_HINTS = [
+  'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
+  'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+];
+
 export class CheckpointFile {
   readonly #files: FileSystem;
   readonly #path: string;
@@ -54,8 +60,9 @@ export class CheckpointFile {
       throw this.#refusal(`has version ${number('version')}, and this etcdctl reads up to ${FORMAT_VERSION}`);
     }
     for (const [name, value] of Object.entries(identity)) {
-      if (fields.get(name) !== value)
-        throw this.#refusal(`is of another mirror: its ${name.replace('_', ' ')} differs`);
+      if (fields.get(name) === value) continue;
+      if (fields.has(name) && (name === 'source' || name === 'destination')) throw this.#otherCluster(name);
+      throw this.#refusal(`is of another mirror: its ${name.replace('_', ' ')} differs`);
     }
     const revision = number('revision');
     if (revision < 0n) throw this.#refusal('has no revision');
@@ -95,6 +102,19 @@ export class CheckpointFile {
     } catch (error) {
       throw this.#refusal(`cannot be read: ${messageOf(error)}`);
     }
+  }
+
+  #otherCluster(side: string): OperationError {
+    return new OperationError(
+      'invalid-checkpoint',
+      `the ${side} has another cluster ID than in the checkpoint ${this.#path}`,
+      {
+        details: [
+          'it was restored, or is another cluster; the destination may have the only copy of some keys',
+          ...CONTINUE_HINTS,
+        ],
+      },
+    );
   }
 
   #refusal(problem: string): OperationError {

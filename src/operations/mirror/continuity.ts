@@ -3,7 +3,7 @@ import { concatBytes, equalBytes, quote } from '../../base/index.ts';
 import type { KeyValue } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
 import { isEqual, type Pair, pairs } from './align.ts';
-import type { Checkpoint } from './checkpoint.ts';
+import { type Checkpoint, CONTINUE_HINTS } from './checkpoint.ts';
 import { type Observation, setback } from './position.ts';
 import type { Keys, Side, SideName } from './side.ts';
 import type { Mirror } from './types.ts';
@@ -28,11 +28,7 @@ export function findSetback(checkpoint: Checkpoint, now: Readonly<Record<SideNam
 
 export const historyChanged = (evidence: string, cause = 'it was restored, wiped or replaced'): OperationError =>
   new OperationError('history-changed', `${evidence}: the mirror has stopped`, {
-    details: [
-      `${cause}; the destination may have the only copy of some keys`,
-      'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
-      'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
-    ],
+    details: [`${cause}; the destination may have the only copy of some keys`, ...CONTINUE_HINTS],
   });
 
 const keyDiffers = (key: Uint8Array): OperationError =>

@@ -66,6 +66,14 @@ describe('connect', () => {
     expect(short.opened[0]!.notices).not.toHaveProperty('onRetry');
   });
 
+  it('does not call all endpoints unreachable if it tried one', async () => {
+    const { context, io, opened } = await makeContext({ client: { ...configured, endpoints: ['a:1', 'b:1'] } }, true);
+    await context.connect({ endpoints: ['a:1'] });
+    opened[0]!.notices.onRetry?.([{ endpoint: 'a:1', cause: 'connection refused' }]);
+    await until(() => io.err() !== '');
+    expect(io.err()).toBe('Warning: an endpoint cannot be reached, still trying\n  a:1: connection refused\n');
+  });
+
   it('reports single attempts only with --debug', async () => {
     const loud = await makeContext({ debug: true });
     await loud.context.connect({});

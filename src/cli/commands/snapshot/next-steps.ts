@@ -20,6 +20,7 @@ export function nextSteps(tool: string, restored: RestoredMember, repeated: Repe
   const others = members.filter((member) => member.name !== name);
   const moved = Object.values(movedAside).map((path) => `the old data is in ${path}`);
   const start = others.length === 0 ? 'etcd' : `etcd on all ${members.length}`;
+  const hosts = new Set(members.map(({ peerUrls }) => hostOf(peerUrls[0] ?? '')));
   return [
     ...moved,
     ...(learners.length > 0
@@ -32,6 +33,9 @@ export function nextSteps(tool: string, restored: RestoredMember, repeated: Repe
       (member) =>
         `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(hostOf(member.peerUrls[0] ?? ''))}`,
     ),
+    ...(hosts.size < members.length && repeated.dataDir !== ''
+      ? ['members on the same host need their own directories: change --data-dir in these commands']
+      : []),
     ...(restored.oldRevision === undefined ? unchecked(repeated, bump) : []),
     `then start ${start}; etcdctl endpoint health --cluster --wait=2m`,
   ];

@@ -1,5 +1,12 @@
 import { formatId } from '../../../base/member-ids.ts';
-import { followsLeader, isAnswering, isLockAlarm, LOCK_ALARM_NAME } from '../../cluster/index.ts';
+import {
+  alarmsIn,
+  followsLeader,
+  FORMER_MEMBER_FIX,
+  isAnswering,
+  isLockAlarm,
+  LOCK_ALARM_NAME,
+} from '../../cluster/index.ts';
 import { type Finding, memberName, notChecked } from '../finding.ts';
 import type { Check } from './check.ts';
 
@@ -18,17 +25,16 @@ export const checkAlarms: Check = async (facts) => {
   const alarms = new Map<string, Finding>();
   const states = await facts.states();
   for (const { status } of states.filter(isAnswering)) {
-    for (const error of status.errors) {
-      // The periodic check of etcd 3.5 raises CORRUPT without a member.
-      const [, id = '0', alarm] = /(?:memberID:(\d+)\s+)?alarm:(\w+)/.exec(error) ?? [];
-      if (alarm === undefined) continue;
-      const member = facts.members.find(({ ID }) => ID === BigInt(id));
-      const other = isLockAlarm(BigInt(id)) ? LOCK_ALARM_NAME : formatId(BigInt(id));
+    for (const { id, alarm } of alarmsIn(status)) {
+      const member = facts.members.find(({ ID }) => ID === id);
+      const other = isLockAlarm(id) ? LOCK_ALARM_NAME : formatId(id);
+      const isLeftOver = alarm === 'CORRUPT' && id !== 0n && member === undefined;
       alarms.set(`${id} ${alarm}`, {
         level: 'fail',
-        ...(id !== '0' && { member: member === undefined ? other : memberName(member) }),
+        ...(id !== 0n && { member: member === undefined ? other : memberName(member) }),
         text: `alarm ${alarm}: ${effects[alarm] ?? 'writes may be refused'}`,
         fix: fixes[alarm] ?? 'etcdctl alarm list',
+        ...(isLeftOver && { text: 'alarm CORRUPT of a former member: writes are refused', fix: FORMER_MEMBER_FIX }),
         values: { alarm },
       });
     }

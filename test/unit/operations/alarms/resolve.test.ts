@@ -156,6 +156,16 @@ describe('resolveAlarms', () => {
     ]);
   });
 
+  it('does not suggest replacing a former member', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 26n, alarm: 2 }] });
+    expect(await resolve(cluster)).toEqual([
+      'no change',
+      'not ok, found [], 1 left',
+      'corrupt: the former member 1a has left a CORRUPT alarm',
+      'hint: if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm',
+    ]);
+  });
+
   it('refuses a corruption of an unknown member', async () => {
     const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 0n, alarm: 2 }] });
     expect(await resolve(cluster)).toEqual([

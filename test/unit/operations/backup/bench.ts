@@ -30,6 +30,7 @@ export class BackupBench {
   clusterId = 0xabcn;
   nowMs = Date.UTC(2027, 0, 1);
   isCurrent = true;
+  statusErrors: string[] = [];
   client: FakeClient = fakeClient();
   /** Runs once, in the middle of the next download. */
   midway: (() => unknown) | undefined;
@@ -45,7 +46,7 @@ export class BackupBench {
       kv: { range: this.isCurrent ? { header } : new ClientError('rpc', 'context deadline exceeded') },
       cluster: { memberList: {} },
       maintenance: {
-        status: { header, dbSize: 1000n },
+        status: { header, dbSize: 1000n, errors: this.statusErrors },
         snapshot: stream(this.#send(typeof snapshot === 'string' ? snapshotAfter(snapshot) : snapshot)),
       },
     });

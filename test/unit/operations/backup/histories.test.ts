@@ -116,6 +116,16 @@ it('keeps backups that it may not read', async () => {
   expect(bench.names()).toEqual(['r2', 'r4']);
 });
 
+it('removes nothing during a CORRUPT alarm', async () => {
+  await bench.save('a=1');
+  bench.statusErrors = ['memberID:9 alarm:CORRUPT'];
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({
+    removed: [],
+    warnings: [expect.stringContaining('CORRUPT alarm'), 'no older snapshot was removed'],
+  });
+  expect(bench.names()).toEqual(['r2', 'r3']);
+});
+
 it('removes nothing for a member that is not current', async () => {
   await bench.save('a=1 a=2');
   bench.isCurrent = false;

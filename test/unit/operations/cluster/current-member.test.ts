@@ -43,6 +43,18 @@ describe('pickCurrentMember', () => {
     ]);
   });
 
+  it.each([
+    [
+      'memberID:2  alarm:CORRUPT',
+      ['c3 current at 50 after 0 ms', 'the cluster has a CORRUPT alarm: the data of c3 may be wrong'],
+    ],
+    ['alarm:CORRUPT ', ['c2 current at 50 after 0 ms', 'the cluster has a CORRUPT alarm: the data of c2 may be wrong']],
+    ['memberID:2 alarm:NOSPACE', ['c2 current at 50 after 0 ms']],
+  ])('skips only a member that is named as corrupt: %s', async (error, expected) => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] }).set({ status: { errors: [error] } });
+    expect(await pick(cluster)).toEqual(expected);
+  });
+
   it('keeps a member that only answered earlier', async () => {
     const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c2', 'c3'] }).set({ revision: 48n }, 2);
     cluster.m(2).before.range = () => cluster.m(2).revision++;

@@ -6,16 +6,25 @@ import { doctor } from './run-doctor.ts';
 describe('the fix and the figures', () => {
   it('for alarms', async () => {
     const cluster = new SimulatedCluster(1).set({ size: 950n }).set({
-      status: { errors: [`memberID:${newLockAlarmId()}  alarm:NOSPACE`, 'memberID:26 alarm:CORRUPT', 'alarm:NEW'] },
+      status: {
+        errors: [
+          `memberID:${newLockAlarmId()}  alarm:NOSPACE`,
+          'memberID:26 alarm:CORRUPT',
+          'memberID:1 alarm:CORRUPT',
+          'alarm:NEW',
+        ],
+      },
     });
     expect(await doctor(cluster)).toEqual([
       'not ok, passed: members leader certificates space versions learners lag disk network files transport',
       'fail defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
       'etcdctl alarm resolve',
       'alarm NOSPACE',
-      'fail 1a: alarm CORRUPT: the data of the members differ',
-      'etcdctl endpoint hashkv --cluster tells which member differs; remove it, and add it again without data',
+      'fail 1a: alarm CORRUPT of a former member: writes are refused',
+      'if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm',
       'alarm CORRUPT',
+      'fail m1: alarm CORRUPT: the data of the members differ',
+      'etcdctl endpoint hashkv --cluster tells which member differs; remove it, and add it again without data',
       'fail cluster: alarm NEW: writes may be refused',
       'etcdctl alarm list',
       'alarm NEW',

@@ -210,9 +210,20 @@ describe('a mirror with a checkpoint', () => {
     expect(to.keys()).toEqual({ 'q/b': '2', 'q/c': '3' });
   });
 
+  it.each(['source', 'destination'])('names a restore as a cause of a new ID of the %s', async (side) => {
+    const { files, checkpoint, run } = await afterFirstRun();
+    files.put('/cp', bytes(JSON.stringify({ ...checkpoint(), [side]: 'def' })));
+    expect(await refusalOf(run())).toEqual([
+      'invalid-checkpoint',
+      `the ${side} has another cluster ID than in the checkpoint /cp`,
+      'it was restored, or is another cluster; the destination may have the only copy of some keys',
+      'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
+      'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+    ]);
+  });
+
   it.each([
-    [{ source: 'def' }, 'is of another mirror: its source differs'],
-    [{ destination: 'def' }, 'is of another mirror: its destination differs'],
+    [{ source: undefined }, 'is of another mirror: its source differs'],
     [{ dest_prefix: '00' }, 'is of another mirror: its dest prefix differs'],
     [{ version: 3 }, 'has version 3, and this etcdctl reads up to 2'],
     [{ revision: -1 }, 'has no revision'],

@@ -38,6 +38,17 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
     ]);
   });
 
+  it('says that members on one host cannot share the data directory', async () => {
+    const run = await restore(
+      file,
+      '--as=m',
+      '--data-dir',
+      scratch.path(`${tool}-shared`),
+      '--peer=m2=http://localhost:2381',
+    );
+    expect(run.out).toContain('# on localhost\nmembers on the same host need their own directories');
+  });
+
   it('has all formats', async () => {
     const print = async (format: string) => {
       const run = await restore(file, '--as=m', '--data-dir', scratch.path(`${tool}-${format}`), '-w', format);
