@@ -1,6 +1,6 @@
 import { type Connection, fileFlags } from '../contexts/connection.ts';
 import { flagName } from '../flags/index.ts';
-import { shellWord } from '../shell-text.ts';
+import { shellQuote } from '../../base/index.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { Pod } from './pod.ts';
 
@@ -31,11 +31,11 @@ export function fetchCommands(kubectl: Kubectl, pod: Pod, connection: Connection
   const changed: Connection = { ...connection, ...Object.fromEntries(files.map(({ flag, local }) => [flag, local])) };
   const flags = (['kubePod', 'kubeContext', 'kubeconfig', 'endpoints', ...fileFlags] as const)
     .filter((flag) => changed[flag]?.length)
-    .map((flag) => shellWord(`--${flagName(flag)}=${String(changed[flag])}`));
+    .map((flag) => shellQuote(`--${flagName(flag)}=${String(changed[flag])}`));
   return [
     'If they are mounted from a Secret, name them as secret:NAME/KEY. Otherwise fetch them once, by SSH:',
     ...files.map(({ onNode, local }) =>
-      saved(`ssh ${shellWord(pod.node)} sudo cat ${shellWord(shellWord(onNode))}`, local),
+      saved(`ssh ${shellQuote(pod.node)} sudo cat ${shellQuote(shellQuote(onNode))}`, local),
     ),
     'or with a short-lived pod that mounts only these files:',
     `  ${kubectl.commandLine('run', helperPod, '--image=busybox', '--restart=Never', `--overrides=${JSON.stringify({ spec })}`)}`,
@@ -43,8 +43,8 @@ export function fetchCommands(kubectl: Kubectl, pod: Pod, connection: Connection
     ...files.map(({ flag, local }) => saved(kubectl.commandLine('exec', helperPod, '--', 'cat', `/${flag}`), local)),
     `  ${kubectl.commandLine('delete', 'pod', helperPod, '--now')}`,
     'Then use the copies:',
-    `  etcdctl context add ${shellWord(contextName)} ${flags.join(' ')}`,
+    `  etcdctl context add ${shellQuote(contextName)} ${flags.join(' ')}`,
   ];
 }
 
-const saved = (command: string, file: string): string => `  (umask 077; ${command} > ${shellWord(file)})`;
+const saved = (command: string, file: string): string => `  (umask 077; ${command} > ${shellQuote(file)})`;

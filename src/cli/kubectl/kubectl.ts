@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { delimiter } from 'node:path';
-import { printable } from '../../base/index.ts';
+import { printable, shellQuote } from '../../base/index.ts';
 import type { Io } from '../io.ts';
-import { shellWord } from '../shell-text.ts';
 import { endWithProcess } from './children.ts';
 import { KubectlError, withoutLogLines } from './errors.ts';
 import type { KubeTarget } from './target.ts';
@@ -45,8 +44,8 @@ export class Kubectl {
 
   /** A command line for the user to run. */
   commandLine(...args: readonly string[]): string {
-    const variables = Object.entries(this.#variables).map(([name, value]) => `${name}=${shellWord(value)}`);
-    return [...variables, 'kubectl', ...[...this.#flags, ...args].map(shellWord)].join(' ');
+    const variables = Object.entries(this.#variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
+    return [...variables, 'kubectl', ...[...this.#flags, ...args].map(shellQuote)].join(' ');
   }
 
   /** Returns stdout. @throws {KubectlError} */
