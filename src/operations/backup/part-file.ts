@@ -31,7 +31,11 @@ export class PartFile {
   static create(files: FileSystem, path: string): PartFile {
     const partPath = `${path}.part`;
     try {
-      return new PartFile(files, path, partPath, files.open(partPath, 'replace'));
+      const isTaken = files.stat(partPath)?.kind === 'file';
+      // Usually a killed run left it. If that run is still writing, it fails, instead of both writing into one file.
+      if (isTaken) files.removeTree(partPath);
+      const ownPath = isTaken ? `${path}.${crypto.randomUUID()}.part` : partPath;
+      return new PartFile(files, path, ownPath, files.open(ownPath, 'create'));
     } catch (error) {
       throw new Error(`could not open ${partPath} (${messageOf(error)})`, { cause: error });
     }
@@ -75,6 +79,8 @@ export class PartFile {
   /** Gives the finished file its name. */
   rename(path: string): void {
     try {
+      if (this.#files.stat(this.#partPath)?.size !== this.#written)
+        throw new Error('another process removed or replaced it');
       this.#files.rename(this.#partPath, path);
       this.#isGone = true;
     } catch (error) {

@@ -17,7 +17,14 @@ function syncing() {
   const file = nodeFiles.open(`${path}.part`, 'replace');
   const syncs: { resolve(): void; reject(error: Error): void }[] = [];
   file.fdatasyncAsync = () => new Promise((resolve, reject) => void syncs.push({ resolve, reject }));
-  const part = PartFile.create({ ...nodeFiles, open: () => file }, path);
+  const part = PartFile.create(
+    {
+      ...nodeFiles,
+      stat: vi.fn((name: string) => nodeFiles.stat(name)).mockReturnValueOnce(undefined),
+      open: () => file,
+    },
+    path,
+  );
   part.write(LARGE);
   return { part, path, syncs, close: vi.spyOn(file, 'close'), names: () => readdirSync(directory) };
 }
@@ -84,4 +91,16 @@ it.each([
         () => false,
       ),
   ).toBe(succeeds);
+});
+
+it('never publishes the unfinished file of another run', async () => {
+  const files = new MemoryFiles();
+  const first = PartFile.create(files, '/db');
+  const second = PartFile.create(files, '/db');
+  PartFile.create(files, '/db');
+  first.write(Buffer.from('first'));
+  second.write(Buffer.from('the second'));
+  await second.commit();
+  await expect(first.commit()).rejects.toThrow('another process removed or replaced it');
+  expect(files.stat('/db')?.size).toBe('the second'.length);
 });
