@@ -51,15 +51,16 @@ export type Condition<Value> = { readonly key: KeyRange } & OneOf<{
 }> &
   ({ readonly is?: never } | { readonly is: '==' | '!=' | '<' | '>'; readonly exists?: never });
 
-/** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
-export type Operation<Value> = Exclusive<OperationFields<Value>, 'put' | 'touch' | 'delete' | 'get' | 'transaction'>;
+/** Rejects an operation of two kinds. `Operation` itself does not, so that programs can narrow it with `in`. */
+type SingleOperation<Value> = Exclusive<Operation<Value>, 'put' | 'touch' | 'delete' | 'get' | 'transaction'>;
 
 /** Forbids in each member of a union those of `Names` that it does not declare. */
 type Exclusive<Union, Names extends string> = Union extends unknown
   ? Union & { readonly [Other in Exclude<Names, keyof Union>]?: never }
   : never;
 
-export type OperationFields<Value> =
+/** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
+export type Operation<Value> =
   | { readonly put: Key; readonly value: Value; readonly lease?: LeaseChoice; readonly previous?: boolean }
   | { readonly touch: Key; readonly lease?: LeaseChoice }
   | { readonly delete: KeyRange; readonly previous?: boolean }
@@ -69,8 +70,8 @@ export type OperationFields<Value> =
 /** All of `do` happens if every condition holds, else all of `else`; in one revision, which no one sees in parts. */
 export interface Transaction<Value> {
   readonly if?: readonly Condition<Value>[];
-  readonly do?: readonly Operation<Value>[];
-  readonly else?: readonly Operation<Value>[];
+  readonly do?: readonly SingleOperation<Value>[];
+  readonly else?: readonly SingleOperation<Value>[];
 }
 
 export interface TransactionResult<Value> {

@@ -21,7 +21,7 @@ import {
   typeName,
 } from './check.ts';
 import type { Connection } from './connection.ts';
-import type { Condition, OperationFields, Transaction, TransactionResult } from './data.ts';
+import type { Condition, Operation, Transaction, TransactionResult } from './data.ts';
 import { invalid } from './errors.ts';
 import type { CallOptions } from './options.ts';
 import { rangeRequest, SELECTION } from './reads.ts';
@@ -89,7 +89,7 @@ function compareOf<Value>(scope: Scope<Value>, condition: Condition<Value>): Ini
   throw invalid(`a condition needs exactly one of ${targets.join(', ')}`);
 }
 
-function requestOf<Value>(scope: Scope<Value>, operation: OperationFields<Value>): Init<RequestOp> {
+function requestOf<Value>(scope: Scope<Value>, operation: Operation<Value>): Init<RequestOp> {
   if (typeName(operation) !== 'Object') throw invalid(`an operation must be an object (got ${typeName(operation)})`);
   if ('put' in operation) {
     checkFields('a put', operation, { put: ANY, value: ANY, lease: LEASE_CHOICE, previous: BOOLEAN });
