@@ -10,7 +10,7 @@ import {
   type SnapshotMark,
   WalError,
 } from '../../wal/index.ts';
-import type { Remains } from '../database/remains.ts';
+import { isIntact, type Remains } from '../database/remains.ts';
 import { compareWithLog } from '../log/evidence.ts';
 import type { SurvivingLog } from '../log/surviving-log.ts';
 import { Flag } from '../records.ts';
@@ -62,6 +62,8 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
 
 function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Finding[]> {
   const pages = yield* checkPages(work.files, database.path);
+  // etcd may start if the whole tree is readable, as in a file that has lost only free pages at its end.
+  if (pages?.message.startsWith('truncated database') && isIntact(database)) return [{ ...pages, severity: 'unsafe' }];
   if (pages) return [pages];
   const { records } = work;
   const { buckets, damaged, holes } = database;
