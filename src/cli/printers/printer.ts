@@ -21,6 +21,7 @@ import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints
 import type { ImportReport } from './import-report.ts';
 import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';
 import type { RollbackReport } from './rollback.ts';
+import type { Rows } from './rows.ts';
 import type { StatusColumn } from './status-columns.ts';
 import type { Usage } from '../../operations/usage/index.ts';
 
@@ -181,8 +182,9 @@ export interface Writer {
 /** The export of each format's module. Returns the methods that the format supports. */
 export type PrinterFactory = (options: PrinterOptions) => Partial<Printer>;
 
-/** A result that brings its own text and tree, so that other commands do not load the code that formats it. */
+/** A result that brings its own text, tree and table, so that other commands do not load the code that formats it. */
 export interface Report {
   lines(): readonly string[];
   shape(): Shape;
+  table(): Rows;
 }

@@ -12,6 +12,7 @@ const MAX_VALUE_BYTES = 64;
 const struct = (fields: Readonly<Record<string, Shape | undefined>>): Struct =>
   new Struct(Object.entries(fields).map(([name, value]) => [name, value ?? null]));
 
+const ENTRY_HEAD = ['INDEX', 'TERM', 'COMMITTED', 'USER', 'KIND', 'REQUEST'];
 const STARTS = { yes: 'etcd will start', no: 'etcd will not start', unsafe: 'etcd may fail, or start with wrong data' };
 
 export const inspectionReport = ({ members, furthest }: Inspections): Report => ({
@@ -23,6 +24,18 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
     "not checked: etcd's flags, the other members, and values that the log does not have (pages have no checksums)",
   ],
   shape: () => struct({ members: members.map(inspectionShape), furthest }),
+  table: () => ({
+    head: ['DATA DIRECTORY', 'STARTS', 'FURTHEST', 'DETAILS'],
+    rows: members.map((member) => [
+      printable(member.dataDir),
+      member.starts,
+      String(furthest.includes(member.dataDir)),
+      inspectionLines(member)
+        .slice(1)
+        .map((line) => line.trim())
+        .join('\n'),
+    ]),
+  }),
 });
 
 function inspectionLines({
@@ -76,6 +89,22 @@ export const salvageReport = (result: Salvaged): Report => ({
     const { isAuthEnabled, doubts, ...rest } = result;
     return struct({ ...rest, authEnabled: isAuthEnabled, doubts: doubts.map(doubtShape) });
   },
+  table() {
+    const { verdict, output, revision, keys, isAuthEnabled, doubts } = result;
+    return {
+      head: ['VERDICT', 'SNAPSHOT', 'REVISION', 'KEYS', 'AUTHENTICATION', 'DOUBTS'],
+      rows: [
+        [
+          verdict,
+          printable(output),
+          `${revision}`,
+          `${keys}`,
+          isAuthEnabled ? 'on' : 'off',
+          doubts.flatMap(doubtLines).join('\n'),
+        ],
+      ],
+    };
+  },
 });
 
 const list = <Item>(items: readonly Item[], text: (item: Item) => string): string[] => [
@@ -113,6 +142,17 @@ export const entryReport = ({ index, term, isCommitted, kind, user, content }: L
       .join(' '),
   ],
   shape: () => struct({ index, term, committed: isCommitted, user, kind, request: content }),
+  table: () => ({
+    head: ENTRY_HEAD,
+    rows: [[`${index}`, `${term}`, `${isCommitted}`, printable(user), kind, fieldsText(content)]],
+  }),
+});
+
+/** Several entries as one report, for a table. */
+export const entriesReport = (entries: readonly Report[]): Report => ({
+  lines: () => entries.flatMap((entry) => entry.lines()),
+  shape: () => entries.map((entry) => entry.shape()),
+  table: () => ({ head: ENTRY_HEAD, rows: entries.flatMap((entry) => entry.table().rows) }),
 });
 
 const ENUMS: Readonly<Record<string, object>> = { result: Compare_CompareResult, target: Compare_CompareTarget };

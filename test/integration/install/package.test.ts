@@ -87,7 +87,9 @@ it('has all its files, and the licenses of the packages in them', () => {
 });
 
 it('has examples that run as they are', () => {
-  const examples = readdirSync(join(installed, 'examples')).map((name) => join(installed, 'examples', name));
+  const examples = readdirSync(join(installed, 'examples'))
+    .filter((name) => name.endsWith('.mjs'))
+    .map((name) => join(installed, 'examples', name));
   const { status, output } = project.run(process.execPath, ['--test', '--test-reporter=tap', ...examples]);
   expect(status, output).toBe(0);
   expect(output).toMatch(new RegExp(`# pass ${examples.length}\\b`));

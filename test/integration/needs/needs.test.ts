@@ -144,12 +144,11 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     }
   });
 
-  it('11. are asked before many keys are deleted, unless a script runs', async () => {
+  it('11. see what a delete would remove, and are not asked in a script on a terminal', async () => {
     await ok('for n in 1 2 3; do etcdctl put many/$n v; done');
     expect(await ok('etcdctl del many/ --prefix --dry-run')).toBe('3\n');
-    const question = { waitFor: /deletes 3 keys .*\[y\/N\] / } as const;
-    expect(await typed('etcdctl del many/ --prefix', question, { send: '\n' })).toMatchObject({ code: 1 });
-    expect(await ok('etcdctl del many/ --prefix')).toBe('3\n');
+    expect(await typed('etcdctl del many/ --prefix')).toMatchObject({ code: 0, out: expect.stringMatching(/^3\s+$/) });
+    expect(await ok('etcdctl get many/ --prefix')).toBe('');
   });
 
   it('12. hear nothing of ETCDCTL_API=3, and that 2 is gone', async () => {

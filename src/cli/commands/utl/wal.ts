@@ -2,7 +2,8 @@ import { defineCommand } from '../../command.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { bool, string, uint64 } from '../../flags/index.ts';
-import { entryReport } from '../../printers/rescue.ts';
+import type { Report } from '../../printers/printer.ts';
+import { entriesReport, entryReport } from '../../printers/rescue.ts';
 import { only } from '../arguments.ts';
 import { keyBytes, prefixKeys } from '../ranges.ts';
 import { realFiles, walDirFlag } from './rescue.ts';
@@ -40,9 +41,15 @@ Entries are requests: one that is listed may have been rejected. The exit code i
       keys: hasKey ? keys : undefined,
     };
   },
-  async run({ print }, options) {
+  async run({ print, settings }, options) {
     const { listEntries } = await import('../../../rescue/index.ts');
-    const damages = await listEntries(realFiles, options, (entry) => print.report(entryReport(entry)));
+    // A table needs all rows for the widths of its columns.
+    const rows: Report[] | undefined = settings.format === 'table' ? [] : undefined;
+    const damages = await listEntries(realFiles, options, (entry) => {
+      if (rows) rows.push(entryReport(entry));
+      else print.report(entryReport(entry));
+    });
+    if (rows) print.report(entriesReport(rows));
     if (damages.length === 0) return;
     throw new CliError(ExitCode.Error, 'the log is damaged, so entries may be missing', {
       details: [...damages, 'hint: `etcdutl inspect` shows what to do'],

@@ -14,6 +14,7 @@ type Methods =
   | 'alarmResolution'
   | 'imported'
   | 'rollback'
+  | 'report'
   | 'snapshotSaved';
 
 /** The ends of commands that do more than one request. */
@@ -23,6 +24,10 @@ export function jobTables(show: Show): Pick<Printer, Methods> {
       if (facts !== undefined) show(factTable(facts));
     },
     line: () => undefined,
+    report: (report) => {
+      const table = report.table();
+      show({ ...table, texts: table.head });
+    },
     defrag: (report) => show(defragTable(report)),
     replacement: ({ steps }) =>
       show({

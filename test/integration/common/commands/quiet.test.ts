@@ -30,6 +30,10 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   import: '$E import keys.jsonl --if-exists skip',
   del: '$E del a c',
   txn: 'printf "\\nput a 1\\ndel b c\\n\\n\\n" | $E txn',
+  history: '$E history a',
+  // Before the compaction, which is reported on stderr.
+  'snapshot history': '$E snapshot save whole.db; etcdctl snapshot history whole.db a',
+  rollback: '$E rollback b --to-rev 3 --yes',
   compaction: '$E compaction 2',
   watch: stopped('$E watch a --rev 3'),
   'lease grant': '$E lease grant 100',
@@ -55,7 +59,7 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   'member update': `$E member update ${UNSTARTED} --peer-urls http://127.0.0.1:8`,
   'member remove': `$E member remove ${UNSTARTED}`,
   'member replace': '$E member replace $LEARNER --peer-urls http://127.0.0.1:9 --name new --dry-run',
-  'snapshot save': '$E snapshot save saved.db; $E snapshot save - >piped.db',
+  'snapshot save': '$E snapshot save saved.db; $E snapshot save - >piped.db; $E snapshot save --dir .',
   'snapshot list': 'etcdctl snapshot list .',
   'snapshot status': 'etcdctl snapshot status saved.db -w table',
   'snapshot verify': 'etcdctl snapshot verify saved.db',
@@ -103,6 +107,10 @@ const ETCDUTL: Readonly<Record<string, string>> = {
   'snapshot du': 'etcdutl snapshot du saved.db',
   'snapshot diff': 'etcdutl snapshot diff saved.db saved.db',
   'snapshot get': 'etcdutl snapshot get saved.db a',
+  'snapshot history': 'etcdutl snapshot history whole.db a',
+  salvage: 'etcdutl salvage whole.db --output salvaged.db',
+  inspect: 'etcdutl snapshot restore whole.db --data-dir whole 2>/dev/null; etcdutl inspect whole',
+  wal: 'etcdutl wal whole',
   completion: 'etcdutl completion bash',
   help: 'etcdutl help hashkv',
   version: 'etcdutl version',
@@ -110,7 +118,7 @@ const ETCDUTL: Readonly<Record<string, string>> = {
 
 /** What changes a data directory logs what it did, line by line as Go's etcdutl does. */
 const LOGGING: Readonly<Record<string, readonly [line: string, logged: string]>> = {
-  'snapshot restore': ['etcdutl snapshot restore saved.db --data-dir new', 'restored snapshot'],
+  'snapshot restore': ['etcdutl snapshot restore whole.db --data-dir new', 'restored snapshot'],
   defrag: ['etcdutl defrag --data-dir new', 'finished defragmenting directory'],
   migrate: ['etcdutl migrate --data-dir new --target-version 3.6', 'updated storage version'],
 };
@@ -123,10 +131,10 @@ const leaves = ({ children = [] }: CommandNode): string[] =>
     node.children === undefined ? [node.name] : leaves(node).map((name) => `${node.name} ${name}`),
   );
 
-describe('every command has a line here', () => {
+describe('every command that runs without a terminal has a line here', () => {
   it.each([
-    [etcdctlTree, [...Object.keys(ETCDCTL), ...SLOW, 'snapshot restore']],
-    [etcdutlTree, [...Object.keys(ETCDUTL), ...Object.keys(LOGGING)]],
+    [etcdctlTree, [...Object.keys(ETCDCTL), ...SLOW, 'snapshot restore', 'browse', 'snapshot browse']],
+    [etcdutlTree, [...Object.keys(ETCDUTL), ...Object.keys(LOGGING), 'snapshot browse']],
   ])('$name', (tree, tried) => {
     expect(leaves(tree).toSorted()).toEqual(tried.toSorted());
   });

@@ -266,14 +266,28 @@ export const etcdctlTrials = ({
 export function etcdutlTrials(names: Names): Readonly<Record<string, Trial>> {
   const alike = Object.entries(etcdctlTrials(names));
   const file = `${names.directory}/${names.format}.db`;
+  const restored = `${names.directory}/${names.format}etcdutl`;
   return {
     ...Object.fromEntries(alike.filter(([name]) => /^(?:snapshot (?!save)|version)/.test(name))),
+    inspect: {
+      line: `inspect ${restored}`,
+      yaml: { members: [{ starts: 'yes' }] },
+      row: [restored, 'yes', 'true', any],
+    },
+    wal: { line: `wal ${restored}`, yaml: { index: 3, committed: true }, row: ['1', '1', 'true', '', any, any] },
+    salvage: {
+      line: `salvage ${file} --output ${file}.salvaged`,
+      yaml: { verdict: 'exact' },
+      row: ['exact', `${file}.salvaged`, digits, digits, 'off', ''],
+    },
     hashkv: { line: `hashkv ${file}`, yaml: { hash: number }, row: [digits, digits, any] },
   };
 }
 
 /** Commands without a line above, and why. */
 export const others: Readonly<Record<string, string>> = {
+  browse: 'is interactive',
+  'snapshot browse': 'is interactive',
   'check datascale': 'loads the cluster; its figures are tested in test/unit/cli/commands/check',
   'check perf': 'loads the cluster for a minute; its figures are tested in test/unit/cli/commands/check',
   completion: 'prints a script for a shell',

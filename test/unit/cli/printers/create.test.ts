@@ -53,7 +53,7 @@ const matrix: readonly [readonly PrinterMethod[], readonly Format[]][] = [
   [[...files, 'usage'], ['protobuf']],
   [contexts, ['fields', 'protobuf']],
   [['alarm'], []],
-  [['report'], ['fields', 'table', 'protobuf']],
+  [['report'], ['fields', 'protobuf']],
   [['snapshotFiles'], ['fields', 'protobuf']],
   [['snapshotSaved'], ['fields', 'protobuf']],
   [transitions, ['fields']],

@@ -107,6 +107,9 @@ describe('the cluster is not defragmented', () => {
   it('any further after a voter was added', async () => {
     const cluster = new SimulatedCluster();
     setTimeout(() => cluster.add(), 50);
+    // A member's own list may not have the new voter yet.
+    for (const member of cluster.members)
+      member.before.memberList = ({ linearizable }) => expect(linearizable).toBe(true);
     expect(await defrag(cluster)).toEqual([
       'defragment m2',
       'not ok, m2 done, 2 left',
