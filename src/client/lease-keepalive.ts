@@ -4,6 +4,7 @@ import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../wir
 import type { CallBounds, KeepAliveBounds } from './api.ts';
 import { linkSignals } from './concurrency/abort.ts';
 import { pause, within } from './pause.ts';
+import { clientClosed } from './retry.ts';
 import type { DuplexStream, StreamSource } from './stream-source.ts';
 
 /** A stream of the LeaseKeepAlive RPC. */
@@ -161,6 +162,8 @@ class Renewal {
       over.abort();
       either.release();
     });
+    // A closed client opens no other stream, and the wait for one would keep the process running.
+    if (this.#source.recovery.isClosed === true) throw clientClosed();
     if (!stays) await pause(Math.min(REPLACEMENT_WAIT_MS, this.#answerTimeoutMs), this.#life);
     return stays;
   }

@@ -41,6 +41,10 @@ export class StreamRetryPolicy {
     this.#token = token;
   }
 
+  get isClosed(): boolean {
+    return this.#caller.isClosed;
+  }
+
   /** Records that the current stream works, which resets all counters. */
   progressed(): void {
     this.#hasWorked = true;

@@ -16,6 +16,10 @@ export interface StreamSource<Stream> {
   /** Reports that this stream did not respond in time, so that the next one goes elsewhere. */
   unanswered?(): void;
   /** See StreamRetryPolicy. */
-  readonly recovery: { progressed(): void; after(error: GrpcError | undefined, bounds: CallBounds): Promise<void> };
+  readonly recovery: {
+    readonly isClosed?: boolean;
+    progressed(): void;
+    after(error: GrpcError | undefined, bounds: CallBounds): Promise<void>;
+  };
   fail(error: unknown, bounds: CallBounds): Promise<unknown>;
 }

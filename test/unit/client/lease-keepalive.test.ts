@@ -131,6 +131,24 @@ describe('renewing', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
+  it('does not wait for another stream when the client is closed', async () => {
+    const leases = new FakeLeases(() => 9n);
+    leases.cutAfterMs = 1000;
+    const recovery = {
+      isClosed: true,
+      progressed: () => undefined,
+      after: (error?: GrpcError) => Promise.reject(error),
+    };
+    const renewals = keepAlive(1n, { ...leases.source, recovery, fail: async (error) => error }, {});
+    const ended = vi.fn();
+    renewals
+      .next()
+      .then(() => renewals.next())
+      .catch(ended);
+    await vi.advanceTimersByTimeAsync(1010);
+    expect(ended).toHaveBeenCalledWith(expect.objectContaining({ details: 'the client is closed' }));
+  });
+
   it('continues over a new stream when one is lost or ended', async () => {
     const leases = new FakeLeases(times([9n, unavailable, 9n, 9n, 9n, 9n, 'end', 9n], 0n));
     const state = follow(leases);
