@@ -48,13 +48,19 @@ export async function bulkBench(report: Report, release: EtcdRelease): Promise<v
     });
     await onServer(release, async (endpoint, client) => {
       const scene = { report, tools, endpoint, client, directory };
-      await largeRange(scene);
+      await largeRange(scene, ['json', 'protobuf', 'fields']);
       await largeSnapshot(scene);
     });
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
+
+/** A large range in the default format. */
+export const rangeBench = (report: Report, release: EtcdRelease): Promise<void> =>
+  onServer(release, (endpoint, client) =>
+    largeRange({ report, tools: allTools(release), endpoint, client }, ['simple']),
+  );
 
 /** Objects as Kubernetes stores them, read as stored and as what they are. */
 export async function objectsBench(report: Report, release: EtcdRelease): Promise<void> {
@@ -101,10 +107,13 @@ export const at = (endpoint: string, ...words: readonly string[]): string[] => [
   ...words,
 ];
 
-async function largeRange({ report, tools, endpoint, client }: Scene): Promise<void> {
+async function largeRange(
+  { report, tools, endpoint, client }: Omit<Scene, 'directory'>,
+  formats: readonly string[],
+): Promise<void> {
   const value = Buffer.alloc(VALUE_BYTES, 'v');
   await fill(client, KEYS, (index) => ({ key: bytes(`range/${String(index).padStart(8, '0')}`), value }));
-  for (const format of ['simple', 'json', 'protobuf', 'fields']) {
+  for (const format of formats) {
     report.section(`etcdctl get --prefix of ${KEYS} keys, -w ${format}`, {
       goal: `${AS_GO}, at most 1.5 of its memory`,
     });

@@ -26,7 +26,7 @@ export async function keySpaceBench(report: Report, release: EtcdRelease): Promi
   const value = Buffer.alloc(VALUE_BYTES, 'v');
   await onServer(release, async (endpoint, client) => {
     await fill(client, KEYS, (index) => ({ key: Buffer.from(keyOf(index)), value }));
-    for (const { name: build, argv } of allTools([])(at(endpoint))) {
+    for (const { name: build, argv } of allTools([], false)(at(endpoint))) {
       const compare = async (title: string, goal: string, prefix: string, lines: readonly string[]): Promise<void> => {
         report.section(`${title}${build.slice('ours'.length)}`, { goal: `${goal}, under 150 MB` });
         const contenders = lines.map((name) => ({ name, argv: [...argv, ...name.split(' '), prefix] as const }));

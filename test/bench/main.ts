@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/binaries.ts';
-import { bulkBench, objectsBench } from './bulk.ts';
+import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
 import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
@@ -33,6 +33,7 @@ type Part = (report: Report, release: EtcdRelease, releases: readonly EtcdReleas
 const parts: Readonly<Record<string, Part>> = {
   standalone: standaloneBench,
   client: clientBench,
+  range: rangeBench,
   bulk: bulkBench,
   keys: keySpaceBench,
   objects: objectsBench,

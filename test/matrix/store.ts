@@ -24,7 +24,7 @@ export const under = (prefix: string, keys: Keys): Keys =>
 
 /** Repeats a step until it neither throws nor returns false. An election can interrupt any step on a busy machine. */
 export async function eventually<T>(step: () => T | false | Promise<T | false>): Promise<T> {
-  for (const endMs = Date.now() + 60_000; ; await sleep(50)) {
+  for (const endMs = Date.now() + 60_000; ; await sleep(100)) {
     try {
       const result = await step();
       if (result === false) throw new Error(`still false: ${String(step)}`);

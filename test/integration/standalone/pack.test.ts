@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { version } from '../../../tools/project.ts';
 import { pack } from '../../../tools/standalone/pack.ts';
 import { run } from '../../support/run.ts';
 import { builtFile } from './file.ts';
@@ -22,7 +23,7 @@ it.skipIf(missing.length > 0)(
   async () => {
     const bin = join(directory, 'bin');
     mkdirSync(bin);
-    const archive = join(directory, 'etcdctl-linux-x64.tar.xz');
+    const archive = join(directory, `etcdctl-${version}-linux-x64.tar.xz`);
     // Other tests make hard links to the file meanwhile, which tar takes for a change.
     const copy = mkdtempSync(join(directory, 'copy-'));
     await run({ argv: ['cp', '-a', builtFile(), builtFile('etcdutl'), builtFile('etcd'), copy] });

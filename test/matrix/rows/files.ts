@@ -130,12 +130,13 @@ export const fileRows: Rows = {
     // A log without its database.
     ...onFiles(async ({ world, folder }) => {
       const keys = await world.store.keys();
+      const revision = await world.store.sync();
       // The log records that an entry is committed when the next one is written.
       await world.store.put({ '/other/tick': 'tick' });
       cpSync(join(world.members[0]!.dataDir, 'member/wal'), join(folder, 'data/member/wal'), { recursive: true });
       const output = join(folder, 'salvaged.db');
       return {
-        args: `${join(folder, 'data')} --all-entries --output=${output}`,
+        args: `${join(folder, 'data')} --to-rev=${revision} --output=${output}`,
         goal: async () => expect(await world.keysIn(output)).toEqual(keys),
         safety: () => existsSync(output) && world.must(`etcdutl snapshot verify ${output}`),
       };

@@ -211,7 +211,7 @@ describe('variables', () => {
     });
     expect(variables['ETCDCTL_ENDPOINTS']).toBe('127.0.0.1:1,127.0.0.1:2');
     const rest = Object.entries(variables).filter(([, value]) => value !== undefined);
-    expect(rest.length).toBe(1);
+    expect(Object.fromEntries(rest)).toEqual({ ETCDCTL_ENDPOINTS: expect.any(String), ETCDCTL_CONTEXT: '' });
     expect(Object.keys(variables)).toEqual(
       expect.arrayContaining(['ETCDCTL_CERT', 'ETCDCTL_KEY', 'ETCDCTL_CACERT', 'ETCDCTL_USER', 'ETCDCTL_PASSWORD']),
     );

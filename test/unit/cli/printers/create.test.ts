@@ -57,7 +57,7 @@ const matrix: readonly [readonly PrinterMethod[], readonly Format[]][] = [
   [['snapshotFiles'], ['fields', 'protobuf']],
   [['snapshotSaved'], ['fields', 'protobuf']],
   [transitions, ['fields']],
-  [['outcome', 'line', 'defrag', 'replacement', 'alarmResolution', 'imported'], []],
+  [['outcome', 'line', 'defrag', 'replacement', 'alarmResolution', 'imported', 'rollback'], []],
   [lookUps, ['fields']],
   [authChanges, []],
   [
