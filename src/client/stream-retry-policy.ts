@@ -2,7 +2,7 @@ import { GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import { boundsError, jittered, pause } from './pause.ts';
-import { isGivenUp, isUnanswered, mayBeLost } from './retry.ts';
+import { clientClosed, isGivenUp, isUnanswered, mayBeLost } from './retry.ts';
 
 const FIRST_WAIT_MS = 2;
 const LONGEST_WAIT_MS = 100;
@@ -62,8 +62,8 @@ export class StreamRetryPolicy {
   async after(error: GrpcError | undefined, bounds: CallBounds): Promise<void> {
     const over = boundsError(bounds);
     if (over !== undefined) throw error?.code === over.code ? error : over;
+    if (this.isClosed) throw error ?? clientClosed();
     if (error !== undefined) {
-      if (this.#caller.isClosed) throw error;
       const failure = await this.#renewToken(error, bounds);
       if (failure === undefined) return;
       if (!this.#isPassing(failure)) throw failure;
