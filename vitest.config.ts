@@ -20,7 +20,7 @@ const project = (name: string, include: string, exclude: string[] = []) => ({
     hookTimeout: 60_000,
     pool: 'forks' as const,
     // The cells of the matrix mostly wait for elections and timeouts.
-    ...(name === 'matrix' && { maxConcurrency: 12 }),
+    ...(name === 'matrix' && { maxConcurrency: 6 }),
     isolate: !SHARES_MODULES.includes(name),
   },
 });

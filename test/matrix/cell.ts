@@ -9,11 +9,12 @@ import { APP_USER, type Keys, ROOT } from './store.ts';
 import { World } from './world.ts';
 
 /** Most failing cells wait for a timeout, so it is short. A command that has to succeed may need the long one. */
-const SHORT_TIMEOUT_MS = 1000;
+const SHORT_TIMEOUT_MS = 1500;
 const LONG_TIMEOUT_MS = 8000;
 const CELL_TIMEOUT_MS = 600_000;
 const FEW_KEYS = 30;
-/** More than a page, a transaction and a pipe hold. */
+const SEVERAL_TRANSACTIONS = 560;
+/** More than a page and a pipe hold. */
 const MANY_KEYS = 1100;
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
 
@@ -29,10 +30,16 @@ async function inWorld<T>(
   start: StartServers,
   use: (world: World, jobs: Prepared[]) => Promise<T>,
 ): Promise<T> {
-  const world = new World(start, state.servers);
+  const world = new World(start, {
+    ...state.servers,
+    isOnDisk: state.replacesData ?? rows.some((row) => row.readsDataDirs),
+  });
   try {
-    const isLarge = state.run !== undefined && rows.some(({ changes }) => changes === undefined || changes === 'keys');
-    await world.open(isLarge ? MANY_KEYS : FEW_KEYS, state.needsPastSnapshot ?? false);
+    const isLarge = state.run !== undefined && rows.some(({ changes }) => changes === undefined);
+    await world.open(
+      isLarge ? MANY_KEYS : state.run && rows[0]?.changes === 'keys' ? SEVERAL_TRANSACTIONS : FEW_KEYS,
+      state.replacesData ?? false,
+    );
     const jobs: Prepared[] = [];
     for (const row of rows) {
       const job = await row.prepare(world);

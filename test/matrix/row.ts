@@ -37,6 +37,7 @@ export interface Row {
   /** It waits for a cluster that does not answer, as Go's does, and has to end at SIGINT. */
   readonly waits?: boolean;
   readonly isOffline?: boolean;
+  readonly readsDataDirs?: boolean;
   /** Runs while the cluster is still healthy. */
   prepare(world: World): Job | Promise<Job>;
 }

@@ -14,6 +14,8 @@ export interface ServerOptions {
   readonly maxRequestBytes?: number;
   /** All members advertise the client URL of the first. */
   readonly sharesClientUrl?: boolean;
+  /** The test uses the data directories. Otherwise an embedded cluster is in memory, which is much cheaper. */
+  readonly isOnDisk?: boolean;
 }
 
 export interface Server {
@@ -57,14 +59,13 @@ function nextHost(): string {
     : '127.0.0.1';
 }
 
-export const embedded: StartServers = async (directory, { sharesClientUrl, ...options }) => {
+export const embedded: StartServers = async (directory, { sharesClientUrl, isOnDisk, ...options }) => {
   if (sharesClientUrl) sharedUrls.set(directory, undefined);
   const listen = { host: nextHost(), port: 0 };
   const cluster = await startCluster({
     ...options,
     listen,
-    storage: 'disk',
-    dataDir: directory,
+    ...((isOnDisk || sharesClientUrl) && { storage: 'disk', dataDir: directory }),
     startTimeoutMs: 60_000,
   });
   return {

@@ -31,7 +31,8 @@ export type Condition =
 export interface State {
   readonly lacks: readonly Condition[];
   readonly servers?: Partial<ServerOptions>;
-  readonly needsPastSnapshot?: boolean;
+  /** It calls `World.restart`. */
+  readonly replacesData?: boolean;
   /** The state concerns the command's own process, so it also applies to commands without a cluster. */
   readonly isLocal?: boolean;
   readonly enter?: (world: World) => Promise<unknown>;
@@ -109,10 +110,11 @@ export const states = {
   },
   'member diverged': {
     lacks: ['agreement'],
-    needsPastSnapshot: true,
+    replacesData: true,
     enter: (world) => world.save('now.db').then(() => world.restart(['now.db', 'now.db', 'past.db'])),
   },
   'member never started': {
+    replacesData: true,
     lacks: ['members'],
     enter: (world) => world.save('now.db').then(() => world.restart(['now.db', 'now.db'])),
   },
@@ -138,18 +140,18 @@ export const states = {
   NOSPACE: { lacks: ['space'], servers: { quotaBytes: 1_000_000 }, enter: fill },
   restored: {
     lacks: ['history'],
-    needsPastSnapshot: true,
+    replacesData: true,
     enter: (world) => world.restart(['past.db', 'past.db', 'past.db']),
   },
   'restored, and past the old revision': {
     lacks: ['history'],
-    needsPastSnapshot: true,
+    replacesData: true,
     async enter(world) {
       await world.restart(['past.db', 'past.db', 'past.db']);
       for (let count = 0; count < 10; count++) await world.store.put({ [`/app/c/${count}`]: 'after' });
     },
   },
-  wiped: { lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
+  wiped: { replacesData: true, lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
   'shared client URL': {
     lacks: ['members'],
     servers: { sharesClientUrl: true },

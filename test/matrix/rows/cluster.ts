@@ -30,6 +30,7 @@ const databaseFiles = ({ members }: World): string[] =>
 
 const defragmentation = (expected: number): Row => ({
   needs: [...ADMIN, 'members', 'agreement'],
+  readsDataDirs: true,
   prepare(world) {
     let before: string[] = [];
     const count = () => databaseFiles(world).filter((file, at) => file !== before[at]).length;

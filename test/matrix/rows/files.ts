@@ -40,6 +40,7 @@ async function inputOf(world: World): Promise<Input> {
 const onFiles = (prepare: (input: Input) => Job | Promise<Job>): Row => ({
   needs: ['disk'],
   isOffline: true,
+  readsDataDirs: true,
   async prepare(world) {
     const input = await inputOf(world);
     const original = readFileSync(input.snapshot);

@@ -92,7 +92,7 @@ export const mended: readonly DeliberateDifference[] = [
   },
   {
     id: 'broken-kubernetes-object',
-    row: '`put` of a Kubernetes object to which a line break was added on the way',
+    row: '`put` of a Kubernetes object that was damaged on the way, such as by an added line break',
     reason: "Kubernetes' API server cannot read it, and then lists no object of its kind",
     cases: ['put of a Kubernetes object with a line break behind it'],
     aspects: ['exitCode', 'stdout', 'messages', 'after'],

@@ -137,7 +137,7 @@ describe('renewing', () => {
     const recovery = {
       isClosed: true,
       progressed: () => undefined,
-      after: (error?: GrpcError) => Promise.reject(error),
+      after: (failure?: GrpcError) => Promise.reject(failure),
     };
     const renewals = keepAlive(1n, { ...leases.source, recovery, fail: async (error) => error }, {});
     const ended = vi.fn();
