@@ -32,7 +32,9 @@ export async function whyUnreadable(
   const decoded = decode({ key, value });
   if (decoded.type === 'damaged' && (isObjectKey || isProtobuf(value))) {
     if (withoutLineBreaks(value).some((each) => decode({ key, value: each }).type !== 'damaged')) return addedLineBreak;
-    return isObjectKey ? `it is damaged (${decoded.reason})` : undefined;
+    // The protobuf of every object begins with the tag of its type, which is a line feed.
+    const isCopy = !isProtobuf(value) || /^\r?\n/.test(value.toString('latin1', 4, 6));
+    return isObjectKey && isCopy ? `it is damaged (${decoded.reason})` : undefined;
   }
   if (!isObjectKey) return undefined;
   if (isGetOutput(value)) return 'it is the formatted output of get';
