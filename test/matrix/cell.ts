@@ -8,7 +8,6 @@ import { type State, type StateName, states } from './states.ts';
 import { APP_USER, type Keys, ROOT } from './store.ts';
 import { World } from './world.ts';
 
-/** Most failing cells wait for a timeout, so it is short. A command that has to succeed may need the long one. */
 const SHORT_TIMEOUT_MS = 1500;
 const LONG_TIMEOUT_MS = 8000;
 const CELL_TIMEOUT_MS = 600_000;
@@ -17,6 +16,10 @@ const SEVERAL_TRANSACTIONS = 560;
 /** More than a page and a pipe hold. */
 const MANY_KEYS = 1100;
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
+
+/** Short in the states in which commands wait for it. One that has to succeed may then need the long one. */
+const firstTimeoutMs = ({ lacks, run }: State): number =>
+  run || lacks.includes('members') ? SHORT_TIMEOUT_MS : LONG_TIMEOUT_MS;
 
 type NamedRow = Row & { readonly name: string };
 type Prepared = NamedRow & Job;
@@ -149,7 +152,7 @@ export function testCells(
       const group = row.changes ? [row] : rows.filter((other) => !other.changes && applies(other, state));
       const id = `${group[0]!.name}: ${state}`;
       it.concurrent(`${row.name}: ${state}`, { timeout: CELL_TIMEOUT_MS }, async () => {
-        if (!started.has(id)) started.set(id, runRows(group, state, start, SHORT_TIMEOUT_MS));
+        if (!started.has(id)) started.set(id, runRows(group, state, start, firstTimeoutMs(states[state])));
         await checkSuccess(row, state, start, await (await started.get(id)!)[group.indexOf(row)]!);
       });
     }

@@ -29,7 +29,7 @@ interface SourceOptions {
   readonly discover?: boolean;
 }
 
-/** How long the other endpoints may take once one is known to be current. */
+/** How long the other endpoints may take once enough are known to be current. */
 const GRACE_MS = 1000;
 
 /**
@@ -78,9 +78,11 @@ async function probeAll(
   const done = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, done.signal]) : done.signal;
   const pending = endpoints.map((endpoint) => probeEndpoint(access, endpoint, { ...options, signal }));
+  // Lost data shows only in a comparison, so a single quick member does not end the wait for the others.
+  let missing = endpoints.length > 2 ? 2 : 1;
   const grace = new Promise<undefined>((resolve, reject) => {
     const start = async (result: Probe | ClientError): Promise<void> => {
-      if (!isProbe(result) || !isCurrent(result)) return;
+      if (!isProbe(result) || !isCurrent(result) || --missing > 0) return;
       await sleep(GRACE_MS, signal);
       resolve(undefined);
     };

@@ -78,6 +78,15 @@ describe('pickCurrentMember', () => {
     expect(await pick(cluster)).toEqual(['c1 current at 50 after 3000 ms']);
   });
 
+  it('waits for a second member to compare with', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'busy' }).set({ state: 'up', revision: 7n }, 3);
+    setTimeout(() => cluster.set({ state: 'up' }), 2900);
+    expect(await pick(cluster.with({ endpoints: ['c1', 'c2', 'c3'] }))).toEqual([
+      'c2 current at 50 after 3000 ms',
+      'the data of the members differ: c3 is at revision 7, not 50, and is not used',
+    ]);
+  });
+
   it('finds a current member that is not configured', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }, 1).set({ clusterId: 8n }, 2);
     expect(await pick(cluster)).toEqual(['c3 current at 50 after 2000 ms', 'c1 is not used: it has no leader']);
