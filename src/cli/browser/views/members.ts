@@ -1,11 +1,14 @@
 import { formatSize, shellQuote } from '../../../base/index.ts';
 import { memberName, problemText } from '../../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../../operations/doctor/index.ts';
-import { fit, type Line, span } from '../line.ts';
+import { wrap } from '../../printers/table/wrap.ts';
+import { fit, type Line, type Span, span, type Style } from '../line.ts';
 import type { LiveSource, MemberWithQuota } from '../source.ts';
 import { type Host, TextView } from '../view.ts';
 
 const WIDTHS = [22, 10, 8, 12, 22];
+const TEXT_WIDTH = 74;
+const INDENT = span('     ');
 const LEVELS = { fail: span('FAIL ', 'red'), warn: span('WARN ', 'yellow'), unknown: span('?    ', 'yellow') };
 
 /** The members, and the findings of `doctor`. */
@@ -61,13 +64,17 @@ function memberLine(state: MemberWithQuota): Line {
   ]);
 }
 
+/** Wraps a text at spaces, and indents it below its label. */
+const labelled = (label: Span, text: string, style?: Style): Line[] =>
+  wrap(text, TEXT_WIDTH).map((part, at) => [at === 0 ? label : INDENT, span(part, style)]);
+
 function findingLines({ results }: DoctorReport): Line[] {
   const passed = results.filter(({ findings }) => findings.length === 0).map(({ check }) => check);
   const lines = results.flatMap(({ check, findings }) =>
-    findings.flatMap(({ level, member, text, fix }): Line[] => [
-      [LEVELS[level], span(`${check}: ${member === undefined ? '' : `${member}: `}${text}`)],
-      ...(fix === undefined ? [] : [[span(`     ${fix}`, 'dim')]]),
+    findings.flatMap(({ level, member, text, fix }) => [
+      ...labelled(LEVELS[level], `${check}: ${member === undefined ? '' : `${member}: `}${text}`),
+      ...(fix === undefined ? [] : labelled(INDENT, fix, 'dim')),
     ]),
   );
-  return passed.length === 0 ? lines : [...lines, [span('ok   ', 'green'), span(passed.join(', '))]];
+  return passed.length === 0 ? lines : [...lines, ...labelled(span('ok   ', 'green'), passed.join(', '))];
 }
