@@ -18,6 +18,9 @@ export interface FileLock {
   release(): void;
 }
 
+/** The warning for a change of a database whose lock is not `held`. */
+export const NOT_LOCKED = 'cannot lock the database without a working flock utility: a running etcd may go unnoticed';
+
 export type LockKind = 'shared' | 'exclusive';
 
 /** The type of `lockFile` for a fixed kind of lock, so that tests can replace the function. */

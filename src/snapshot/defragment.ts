@@ -1,5 +1,5 @@
 import { formatMs, formatSize, type FileSystem, type LogSink, nodeFiles } from '../base/index.ts';
-import { lockFile, type TakeLock } from '../base/file-lock.ts';
+import { lockFile, NOT_LOCKED, type TakeLock } from '../base/file-lock.ts';
 import { BboltError, defragmentFile, openDatabase } from '../bbolt/index.ts';
 import { existingDataDir } from '../schema/index.ts';
 import { SnapshotError } from './errors.ts';
@@ -25,6 +25,7 @@ export async function defragment(options: DefragmentOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange, log = () => undefined, signal } = options;
   const { database: path } = existingDataDir(files, options.dataDir);
   const held = await lock(path, options.lockTimeoutMs, signal);
+  if (!held.held) log({ level: 'warn', message: NOT_LOCKED, fields: { path } });
   const startMs = performance.now();
   try {
     log({ level: 'info', message: 'defragmenting', fields: { path, ...sizeFields(pagesSize(files, path)) } });

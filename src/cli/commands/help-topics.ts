@@ -13,8 +13,8 @@ their disks are gone.
 
      etcdctl snapshot save now.db --endpoints=https://127.0.0.1:2379
 
-2. Stop etcd on every host, on the survivors too. On Kubernetes, move etcd.yaml and kube-apiserver.yaml
-   out of /etc/kubernetes/manifests.
+2. Stop etcd on every host, on the survivors too. On Kubernetes, move the files of etcd, kube-apiserver,
+   kube-controller-manager and kube-scheduler out of /etc/kubernetes/manifests.
 
 3. Copy now.db to every host. All of them need the same file.
 

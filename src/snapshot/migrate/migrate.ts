@@ -1,5 +1,5 @@
 import { type FileSystem, type LogSink, nodeFiles } from '../../base/index.ts';
-import { type FileLock, lockFile } from '../../base/file-lock.ts';
+import { type FileLock, lockFile, NOT_LOCKED } from '../../base/file-lock.ts';
 import { BboltError, openDatabase, updateFile } from '../../bbolt/index.ts';
 import { WalError } from '../../wal/index.ts';
 import { SnapshotError } from '../errors.ts';
@@ -32,6 +32,7 @@ export async function migrate(options: MigrateOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange } = options;
   const paths = existingDataDir(files, options.dataDir);
   const held = await lock(paths.database, options.lockTimeoutMs);
+  if (!held.held) options.log?.({ level: 'warn', message: NOT_LOCKED, fields: { path: paths.database } });
   try {
     migrateLocked(files, paths, options);
   } catch (error) {

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { FileLock } from '../../base/file-lock.ts';
+import { type FileLock, NOT_LOCKED } from '../../base/file-lock.ts';
 import { type FileSystem, formatSize, nodeFiles, quote } from '../../base/index.ts';
 import { compareText } from '../../base/peer-urls.ts';
 import { BboltError, type Database, openDatabase } from '../../bbolt/index.ts';
@@ -73,6 +73,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
   };
   try {
     const warnings = checkDirectories(files, dataDir, walDir);
+    if (locks[0]?.held === false) warnings.push(NOT_LOCKED);
     checkRoom(files, options, dataDir, machine);
     const owner = machine.ownerOf(dataDir);
     const old = readRevision(files, staging.target.database);

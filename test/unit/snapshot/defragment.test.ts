@@ -27,6 +27,15 @@ function run(files: MemoryFiles, more: Partial<DefragmentOptions> = {}): { done:
 }
 
 describe('defragmenting a data directory', () => {
+  it('warns if it cannot take the lock', async () => {
+    const { done, told } = run(directory(), { lock: async () => ({ held: false, release: () => undefined }) });
+    await done;
+    expect(told[0]).toMatchObject({
+      level: 'warn',
+      message: expect.stringContaining('a running etcd may go unnoticed'),
+    });
+  });
+
   it('keeps its content in fewer pages, and reports the difference', async () => {
     const files = directory();
     const before = files.bytes(DATABASE).length;
