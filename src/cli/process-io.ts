@@ -1,5 +1,4 @@
 import { fstatSync, readFileSync, write, writeSync } from 'node:fs';
-import process from 'node:process';
 import { builtins, fileError } from '../base/index.ts';
 import { interruptExitCodes } from './exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from './io.ts';

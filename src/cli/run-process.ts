@@ -1,4 +1,3 @@
-import process from 'node:process';
 import { originalArguments, originalEnvironment } from './arguments.ts';
 import type { CommandNode } from './command-node.ts';
 import { main } from './main.ts';

@@ -61,7 +61,7 @@ export async function openFormat(
   const isDecoded = wanted.some((method) => method.startsWith('decoded'));
   const own = {
     ...stepsPrinter(options),
-    ...(await load(format))(options),
+    ...(await load(format, wanted))(options),
     ...(isDecoded && (await loadDecoded(format))?.(options)),
   };
   const refuse = (): never => {
@@ -70,9 +70,11 @@ export async function openFormat(
   return { printer: { ...refusingPrinter(refuse), ...own }, supports: (method) => method in own };
 }
 
-async function load(format: string): Promise<PrinterFactory> {
+async function load(format: string, wanted: readonly PrinterMethod[]): Promise<PrinterFactory> {
   switch (format) {
     case 'simple':
+      // The other printers would be a quarter of the modules that `get` loads.
+      if (wanted.join() === 'get') return (await import('./simple/kv.ts')).kvPrinter;
       return (await import('./simple/index.ts')).simplePrinter;
     case 'json':
       return (await import('./json/index.ts')).jsonPrinter;
