@@ -1,8 +1,12 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { EtcdRelease } from '../support/binaries.ts';
 import { type EtcdCluster, startCluster } from '../support/etcd-server.ts';
 import { allTools, AS_GO, nodeTool } from './contenders.ts';
 import { whileBusy } from './machine.ts';
-import { inTurn, median } from './measure.ts';
+import { type Contender, inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';
 
 /** Turns of each, with so many runs in a row. */
@@ -36,7 +40,7 @@ export async function standaloneBench(
     const isGet = words.includes('get');
     report.section(title, { goal: isGet ? "the CPU time of Go's, at most 1.2 times" : AS_GO });
     const tools = allTools(releases, withNode);
-    report.compare(await inTurn(tools(words, { quiet: true }), TURNS, { repeat: REPEAT }));
+    report.compare(await withNewCopies(tools(words, { quiet: true })));
   };
   await compare('etcdctl version', ['version']);
   await compare('etcdctl --help', ['--help']);
@@ -49,6 +53,21 @@ export async function standaloneBench(
       await compare(`etcdctl del${how}`, [...flags, 'del', 'foo']);
       await compare(`etcdctl endpoint health${how}`, [...flags, 'endpoint', 'health']);
     });
+  }
+}
+
+/** An executable starts up to a fifth slower once the system has evicted parts of it, so all begin in the same state. */
+async function withNewCopies(contenders: readonly Contender[]): ReturnType<typeof inTurn> {
+  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
+  try {
+    const copies = contenders.map(({ argv: [file, ...args], ...rest }, at): Contender => {
+      const copy = file === process.execPath ? file : join(directory, `etcdctl-${at}`);
+      if (copy !== file) execFileSync('cp', [file, copy]);
+      return { ...rest, argv: [copy, ...args] };
+    });
+    return await inTurn(copies, TURNS, { repeat: REPEAT });
+  } finally {
+    rmSync(directory, { recursive: true });
   }
 }
 
