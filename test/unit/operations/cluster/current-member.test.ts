@@ -32,7 +32,7 @@ describe('pickCurrentMember', () => {
       .with({ endpoints: ['c1', 'c2', 'c3'] })
       .set({ state: 'cut off' }, 2)
       .set({ state: 'stalled' }, 3);
-    expect(await pick(cluster)).toEqual(['c1 current at 50 after 1000 ms']);
+    expect(await pick(cluster)).toEqual(['c1 current at 50 after 5000 ms']);
   });
 
   it('skips a member that has lost data', async () => {
