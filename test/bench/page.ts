@@ -70,7 +70,7 @@ function lookUp(results: Results, row: Row) {
   const ours = figure?.contenders.find(
     ({ name }) => name === (row.contender ?? (row.isOnNode ? 'ours, on Node' : 'ours, standalone')),
   );
-  if (!run || !figure || !ours) throw new Error(`no result for ${row.label}`);
+  if (!run || !figure || !ours) return undefined;
   const peer = figure.contenders[0]!;
   const { ratio, cpuRatio } = ours.against[0]!;
   const cells = [
@@ -94,17 +94,19 @@ function conditionsOf({ date, machine, builds: [build] }: Run): string {
 }
 
 export function pageFigures(results: Results): string {
-  const rows = ROWS.map((row) => lookUp(results, row));
+  const rows = ROWS.flatMap((row) => lookUp(results, row) ?? []);
+  const missing = ROWS.filter((row) => !lookUp(results, row)).map(({ label }) => label);
   const figures = table(
-    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is'],
-    rows.map(({ cells, goal, memory, peer }) => [...cells, goal, memory, peer]),
+    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is', 'date'],
+    rows.map(({ cells, goal, memory, peer, run }) => [...cells, goal, memory, peer, run.date]),
   );
   const notes = new Set(rows.flatMap(({ run }) => [conditionsOf(run), ...run.warnings]));
+  if (missing.length > 0) notes.add(`No result is kept for: ${missing.join('; ')}.`);
   return `${figures}\n${[...notes].join('\n')}\n`;
 }
 
 export function readmeFigures(results: Results): string {
-  const rows = ROWS.filter(({ isInReadme }) => isInReadme).map((row) => lookUp(results, row));
+  const rows = ROWS.filter(({ isInReadme }) => isInReadme).flatMap((row) => lookUp(results, row) ?? []);
   return table(
     ['', 'build', 'ours', rows[0]!.peer, 'time ratio', 'CPU ratio'],
     rows.map(({ cells }) => cells),
