@@ -90,19 +90,29 @@ function lookUp(results: Results, row: Row) {
 }
 
 function conditionsOf({ date, machine, builds: [build] }: Run): string {
-  return `Measured on ${date}: ${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}.`;
+  return `${date}, ${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}.`;
 }
 
 export function pageFigures(results: Results): string {
   const rows = ROWS.flatMap((row) => lookUp(results, row) ?? []);
   const missing = ROWS.filter((row) => !lookUp(results, row)).map(({ label }) => label);
+  const runs = [...new Set(rows.map(({ run }) => conditionsOf(run)))];
   const figures = table(
-    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is', 'date'],
-    rows.map(({ cells, goal, memory, peer, run }) => [...cells, goal, memory, peer, run.date]),
+    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is', 'run'],
+    rows.map(({ cells, goal, memory, peer, run }) => [
+      ...cells,
+      goal,
+      memory,
+      peer,
+      `${runs.indexOf(conditionsOf(run)) + 1}`,
+    ]),
   );
-  const notes = new Set(rows.flatMap(({ run }) => [conditionsOf(run), ...run.warnings]));
+  const notes = new Set([
+    ...runs.map((text, at) => `Run ${at + 1}: ${text}`),
+    ...rows.flatMap(({ run }) => run.warnings),
+  ]);
   if (missing.length > 0) notes.add(`No result is kept for: ${missing.join('; ')}.`);
-  return `${figures}\n${[...notes].join('\n')}\n`;
+  return `${figures}\n${[...notes].join('\n\n')}\n`;
 }
 
 export function readmeFigures(results: Results): string {
