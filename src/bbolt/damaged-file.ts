@@ -44,7 +44,7 @@ export class DamagedFile {
     this.#source = source;
     const metas = [0, ...PAGE_SIZES].flatMap((position) => metaAt(file, position) ?? []);
     this.metas = metas.sort((a, b) => Number(b.txid - a.txid));
-    this.pageSize = this.metas[0]?.pageSize ?? this.#guessPageSize(file.size());
+    this.pageSize = this.metas[0]?.pageSize ?? guessPageSize(file);
     this.pageCount = Math.ceil(file.size() / this.pageSize);
     this.#reader = new PageReader(source, this.pageSize, Math.max(this.pageCount, this.metas[0]?.pageCount ?? 0));
   }
@@ -76,7 +76,7 @@ export class DamagedFile {
     const page = new Page();
     for (let id = 2; id < this.pageCount; id++) {
       if (skipped?.has(id)) continue;
-      yield this.#startsPage(id, this.pageSize) && this.#load({ page: id, inline: undefined }, page) ? page : undefined;
+      yield this.#startsPage(id) && this.#load({ page: id, inline: undefined }, page) ? page : undefined;
     }
   }
 
@@ -96,21 +96,26 @@ export class DamagedFile {
     return true;
   }
 
-  #startsPage(id: number, pageSize: number): boolean {
-    this.#source.read(id * pageSize, this.#header, 0, PAGE_HEADER_SIZE);
+  #startsPage(id: number): boolean {
+    this.#source.read(id * this.pageSize, this.#header, 0, PAGE_HEADER_SIZE);
     return isPageHeader(this.#header, 0, id);
   }
+}
 
-  /** Each page starts with its own id, which matches its position only with the correct page size. */
-  #guessPageSize(fileSize: number): number {
-    const matches = PAGE_SIZES.map((size) => {
-      const step = Math.ceil(fileSize / size / SAMPLED_PAGES);
-      let count = 0;
-      for (let id = 2; id * size < fileSize; id += step) if (this.#startsPage(id, size)) count++;
-      return count;
-    });
-    return PAGE_SIZES[matches.indexOf(Math.max(...matches))] ?? DEFAULT_PAGE_SIZE;
-  }
+/** Each page starts with its own id, which matches its position only with the correct page size. */
+function guessPageSize(file: File): number {
+  const fileSize = file.size();
+  const header = Buffer.alloc(PAGE_HEADER_SIZE);
+  const matches = PAGE_SIZES.map((size) => {
+    const step = Math.ceil(fileSize / size / SAMPLED_PAGES);
+    let count = 0;
+    for (let id = 2; id * size < fileSize; id += step) {
+      // Not through the cache, which would read 64 KiB for each header.
+      if (readFully(file, header, id * size) === header.length && isPageHeader(header, 0, id)) count++;
+    }
+    return count;
+  });
+  return PAGE_SIZES[matches.indexOf(Math.max(...matches))] ?? DEFAULT_PAGE_SIZE;
 }
 
 /** A branch element has the first key of its child. A page that was freed and used again rarely has that key. */

@@ -1,7 +1,7 @@
 import { assert } from '../base/index.ts';
 import type { PageSource } from '../bbolt/index.ts';
-import { KeyIndex } from '../mvcc/index.ts';
 import { KeyValueReader, type RevisionKey } from '../schema/index.ts';
+import { KeyIds } from './key-ids.ts';
 
 /** The number of a record in `Records`. A history is a list of rows in the order of their revisions. */
 export type Row = number;
@@ -28,12 +28,15 @@ const CHUNK_ROWS = 8192;
 export class Records {
   readonly #chunks: DataView[] = [];
   readonly #sources: ByteSource[] = [];
-  readonly #keys = new KeyIndex();
+  readonly #keys = new KeyIds();
   readonly #reader = new KeyValueReader();
   #buffer = Buffer.alloc(0);
   #count = 0;
+
   /** Key ids are at least 1 and below this. */
-  keyLimit = 1;
+  get keyLimit(): number {
+    return this.#keys.limit;
+  }
 
   add(revision: RevisionKey, record: KeyValueReader, source: ByteSource, position: number, length: number): Row {
     const row = this.#count++;
@@ -53,19 +56,13 @@ export class Records {
 
   /** Returns the id of a key, and assigns one to a new key. */
   idOf(key: Uint8Array): number {
-    const known = this.#keys.get(key);
-    if (known !== 0) return known;
-    this.#keys.set(key, this.keyLimit);
-    return this.keyLimit++;
+    return this.#keys.idOf(key);
   }
 
   /** Visits the ids of the known keys in the range of a request. */
   eachIdIn(key: Uint8Array, rangeEnd: Uint8Array, visit: (id: number) => void): void {
     if (rangeEnd.length === 0) return visit(this.idOf(key));
-    this.#keys.scan(key, rangeEnd.length === 1 && rangeEnd[0] === 0 ? undefined : rangeEnd, (id) => {
-      visit(id);
-      return true;
-    });
+    this.#keys.scan(key, rangeEnd.length === 1 && rangeEnd[0] === 0 ? undefined : rangeEnd, visit);
   }
 
   main(row: Row): bigint {
@@ -113,7 +110,7 @@ export class Records {
   }
 
   key(row: Row): Uint8Array {
-    return Buffer.from(this.read(row).key);
+    return Buffer.from(this.#keys.keyOf(this.keyId(row)));
   }
 
   /** The last row of each key in a history. */
@@ -126,7 +123,7 @@ export class Records {
   /** The rows of the keys that exist at the end of a history. */
   live(history: readonly Row[]): Row[] {
     // `snapshot restore --bump-revision` writes a record without a key.
-    const noKey = this.#keys.get(new Uint8Array(0));
+    const noKey = this.#keys.find(new Uint8Array(0));
     return this.latest(history).filter((row) => !this.is(row, Flag.TOMBSTONE) && this.keyId(row) !== noKey);
   }
 
