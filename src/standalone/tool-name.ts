@@ -1,7 +1,6 @@
 /**
  * Selects the tool by the name under which the executable was started. Only a name that starts with `etcd` and mentions
- * no client starts the server, which creates a data directory and opens ports. `is_server` in
- * tools/standalone/loader/start.c has the same rule.
+ * no client starts the server, which creates a data directory and opens ports.
  */
 export function toolOf(path: string): 'etcdctl' | 'etcdutl' | 'etcd' {
   const name = path.slice(path.lastIndexOf('/') + 1);

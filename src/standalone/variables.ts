@@ -14,6 +14,7 @@ export const RUNTIME_VARIABLES = {
     // No thread that returns memory to the kernel.
     MIMALLOC_PURGE_DELAY: '-1',
   },
+  /** For etcdutl too, whose memory would otherwise only grow during a long job. */
   server: {
     BUN_JSC_useWarmUpMarkedBlocks: '0',
     // The heap grows by half between two full collections, not to three times its size.

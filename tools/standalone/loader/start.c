@@ -211,11 +211,11 @@ static int has_small_stack(void) {
   return call3(SYS_setrlimit, RLIMIT_STACK, &limit, 0) != 0 || limit.rlim_cur < SMALL_STACK;
 }
 
-/* Only selects the variables. src/standalone/tool-name.ts selects the tool by the same rule. */
-static int is_server(const char *name) {
+/* Whether it is etcd or etcdutl. Only selects the variables: src/standalone/tool-name.ts selects the tool. */
+static int runs_long(const char *name) {
   long size = length(name);
   return size >= 4 && contains(name, 4, "etcd", 0) && !contains(name, size, "ctl", 0x20) &&
-         !contains(name, size, "utl", 0x20) && !contains(name, size, "cli", 0x20);
+         !contains(name, size, "cli", 0x20);
 }
 
 static int is_set(const word *environment, const word *end, const char *variable) {
@@ -246,10 +246,10 @@ word begin(word *from) {
     fail("etcdctl: cannot start: glibc's dynamic linker cannot be mapped: there is too little memory (ulimit -v), or "
          "files in memory may not be executed\n");
 
-  int server = from[0] > 0 && is_server(base_name((const char *)from[1]));
+  int is_long = from[0] > 0 && runs_long(base_name((const char *)from[1]));
   word *to = from - MAX_VARIABLES, *environment = to + 1 + from[0] + 1;
   while (to < environment || *from) *to++ = *from++;
-  to = add_variables(environment, to, server ? settings.server_variables : settings.client_variables);
+  to = add_variables(environment, to, is_long ? settings.server_variables : settings.client_variables);
   if (has_small_stack()) to = add_variables(environment, to, settings.small_stack_variables);
   *to++ = *from++;
   for (;; from += 2) {
