@@ -72,7 +72,7 @@ const inspectionShape = (member: Inspection): Shape =>
 
 const VERDICTS = {
   exact: 'all data comes from files with correct checksums',
-  unverified: 'nothing is missing, but data comes from database pages, which have no checksums',
+  unverified: 'nothing is known to be missing, but data comes from database pages, which have no checksums',
   doubtful: 'the snapshot may differ from what the member had',
 };
 

@@ -130,7 +130,11 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
     ...recreateMissingLeases(job, result, live),
     ...(yield* endDoubts(job, result, source, expectsLog)),
   ];
-  const isComplete = !doubts.some(({ kind }) => kind === 'root' || kind === 'log' || kind === 'entries');
+  // Entries that were only left out are known, unlike those in a gap.
+  const mayHaveGap = job.options.allEntries === true || job.log.reach(result.index) < job.log.lastIndex;
+  const isComplete = !doubts.some(
+    ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
+  );
   const warnings = yield* settleAuth(job, result, source, isComplete);
   if (buckets.count('alarm') > 0) warnings.push('an alarm is active: see `etcdctl alarm list` after the restore');
   if (buckets.count('members') > 1 && job.log.exists && job.options.toRevision === undefined) {

@@ -59,6 +59,12 @@ export class Log {
     return this;
   }
 
+  /** Marks the entries so far as those that `snapshot restore` writes. */
+  restored(): this {
+    this.#record(RecordType.SNAPSHOT, encodeSnapshotMark({ index: this.index, term: 1n }));
+    return this;
+  }
+
   bytes(): Buffer {
     return Buffer.concat([...this.#frames, Buffer.alloc(64)]);
   }

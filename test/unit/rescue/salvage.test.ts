@@ -79,6 +79,7 @@ describe('the entries that salvage applies', () => {
     expect(await run(new Log().add(put('a')).files())).toMatchObject({ verdict: 'exact', keys: 1 });
     const log = new Log({ members: 3n }).add(put('a'));
     expect(await run(log.files())).toMatchObject({ keys: 0, members: 3, doubts: [{ keys: [Buffer.from('a')] }] });
+    expect((await run(log.files())).warnings.join()).not.toContain('authentication');
     expect(await run(log.files(), { allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 1 });
   });
 
