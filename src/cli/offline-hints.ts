@@ -31,7 +31,7 @@ const damagedLog = '`etcdutl inspect DATA-DIR` shows what to do; `etcdutl salvag
 const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   SnapshotError: {
     'digest-missing':
-      'the file was cut short, or is a database copied from a data directory: for the former use `etcdutl salvage`, for the latter give --skip-hash-check',
+      'the file was cut short, or is a database copied from a data directory, which lacks the last writes in the log: use `etcdutl salvage`, or accept a copied database with --skip-hash-check',
     'digest-wrong': `${anotherCopy}, or take it as it is with --skip-hash-check`,
     exists:
       'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
@@ -53,7 +53,7 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'snapshot-mismatch': damagedLog,
   },
   FileError: {
-    EWOULDBLOCK: 'stop that process, or wait longer with --timeout; of a member that runs, take a snapshot',
+    EWOULDBLOCK: "stop that process, or wait longer with etcdutl's --timeout; of a member that runs, take a snapshot",
     ENOSPC: 'free disk space, or choose another directory',
     'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
   },

@@ -13,6 +13,11 @@ their disks are gone.
 
      etcdctl snapshot save now.db --endpoints=https://127.0.0.1:2379
 
+   A member that was started after the loss serves no requests, and a login with a password needs a quorum.
+   In these cases, stop etcd and read its files. Do not copy member/snap/db: the last writes are only in the log.
+
+     etcdutl salvage /var/lib/etcd --all-entries --output now.db
+
 2. Stop etcd on every host, on the survivors too. On Kubernetes, move the files of etcd, kube-apiserver,
    kube-controller-manager and kube-scheduler out of /etc/kubernetes/manifests.
 
@@ -37,8 +42,5 @@ their disks are gone.
 What the survivor had not received before the loss is lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that clients which watch (Kubernetes' controllers) read everything anew.
 Old data stays in /var/lib/etcd.old-<time>: delete it when the cluster works.
-
-Where authentication is on, nobody can log in with a password without a quorum. Stop etcd and copy
-/var/lib/etcd/member/snap/db in place of step 1, and add --skip-hash-check in step 4.
 `;
 }

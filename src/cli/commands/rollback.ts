@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { printable } from '../../base/index.ts';
+import { ClientError } from '../../client/index.ts';
 import {
   applyRollback,
   planRollback,
@@ -62,18 +63,34 @@ async function makePlan(context: Context, options: Options, signal: AbortSignal)
       { access: clusterAccess(context), signal },
       { range, target, dropExpiredLeases, allowVolumeDeletion, encryption },
     );
-  if (from === '')
-    return plan(undoRev > 0n ? { kind: 'undo', revision: undoRev } : { kind: 'revision', revision: toRev });
+  if (undoRev > 0n)
+    return plan({ kind: 'undo', revision: undoRev }).catch((error: unknown) => explainDenial(error, options));
+  if (from === '') return plan({ kind: 'revision', revision: toRev });
   const { liveKeys, verifySnapshot } = await import('../../snapshot/index.ts');
   return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
     // A key that damage hides would be deleted from the cluster.
-    const { isSound, problems } = await verifySnapshot(database.file.path, { signal });
+    const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });
     if (!isSound) {
       throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
         details: [problems[0] ?? 'its digest differs', 'hint: use another backup, or etcdutl salvage'],
       });
     }
+    if (digest === 'absent' && !options.skipHashCheck) {
+      throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
+        details: [
+          "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
+          'hint: make a snapshot of the data directory with etcdutl salvage, or add --skip-hash-check',
+        ],
+      });
+    }
     return plan({ kind: 'snapshot', keys: liveKeys(database, { range: storedRange(range), revision: toRev, signal }) });
+  });
+}
+
+function explainDenial(error: unknown, { args }: Options): never {
+  if (args.length > 0 || !(error instanceof ClientError) || !error.message.includes('permission denied')) throw error;
+  throw new CliError(ExitCode.Error, error.message, {
+    details: ['hint: without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix'],
   });
 }
 

@@ -6,6 +6,7 @@ import type { Situation } from './situation.ts';
 import { explainTls } from './tls.ts';
 
 const CHECK_ENDPOINTS = 'check --endpoints (ETCDCTL_ENDPOINTS)';
+const SILENT_SERVER = `${CHECK_ENDPOINTS}; a member that was started without a quorum is silent too: etcdctl help recovery`;
 const CHECK_ROUTE = `${CHECK_ENDPOINTS}, the network and its firewalls`;
 
 /** A tunnel accepts a connection before it reaches the member, so these say nothing about the member's protocol. */
@@ -86,7 +87,7 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
     case 'ETIMEDOUT':
       return {
         cause: 'the connection was accepted, but the server does not speak: it hangs, or is not etcd',
-        hint: CHECK_ENDPOINTS,
+        hint: SILENT_SERVER,
       };
     case OwnFailureCode.KeepAliveTimeout:
       return {

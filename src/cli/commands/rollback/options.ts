@@ -9,7 +9,8 @@ export const flags = {
   fromKey: bool(false, 'roll back all keys from the key on, in byte order'),
   toRev: int64(0n, 'make the keys equal to this revision; with --from, a revision of the snapshot'),
   undoRev: int64(0n, 'revert only what this revision changed; without a key, in all keys'),
-  from: string('', 'make the keys equal to those in this snapshot or data directory'),
+  from: string('', 'make the keys equal to those in this snapshot'),
+  skipHashCheck: bool(false, 'with --from, accept a database or data directory, which has no digest'),
   dryRun: bool(false, 'print the plan and change nothing'),
   expiredLeases: string(
     'fail',
@@ -30,6 +31,7 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
   if (isUndo && values.undoRev < 2n) throw badArgs('--undo-rev must be at least 2');
   if (given.has('from') && values.from === '') throw badArgs('--from needs a filename');
+  if (values.skipHashCheck && !given.has('from')) throw badArgs('--skip-hash-check needs --from');
   if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
     throw badArgs('--expired-leases must be fail, skip or permanent');
   if (args.length > 2 || (args.length === 0 && !isUndo))

@@ -113,6 +113,15 @@ describeTogether('history and rollback', {}, (scene) => {
       code: 1,
       err: expect.stringContaining('is damaged'),
     });
+    writeFileSync(file, readFileSync(file).subarray(0, -32));
+    expect(await run(`rollback ask --prefix --from ${file} --yes`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('has no digest'),
+    });
+    expect(await run(`rollback ask --prefix --from ${file} --skip-hash-check --dry-run`)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(plan),
+    });
     expect(await stateOf(client.raw, 'ask')).toHaveLength(1);
     expect(await run(line, { tty: true, stdin: 'y\n' })).toMatchObject({
       code: 0,

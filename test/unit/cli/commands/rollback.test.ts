@@ -8,6 +8,7 @@ it.each([
   ['a --to-rev=0', '--to-rev must be at least 1'],
   ['--undo-rev=0', '--undo-rev must be at least 2'],
   ['--to-rev=2 --prefix', 'needs a key'],
+  ['a --to-rev=2 --skip-hash-check', '--skip-hash-check needs --from'],
   ['a --from=', '--from needs a filename'],
   ['a b --prefix --to-rev=2', 'only one of'],
   ['a --to-rev=2 --expired-leases=x', 'must be fail, skip or permanent'],
