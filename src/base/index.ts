@@ -42,6 +42,7 @@ export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { decodeSavedText } from './saved-text.ts';
 export { shellQuote } from './shell-quote.ts';
+export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './si-size.ts';
 export { readBytes, readText, replacePrivateText, writePrivateText } from './text-files.ts';
 export { messageOf, TextError } from './text-error.ts';

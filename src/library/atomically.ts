@@ -1,6 +1,13 @@
-import { Deadline, rawText } from '../base/index.ts';
+import { Deadline, rawText, sharedSignal } from '../base/index.ts';
 import { pause, within } from '../client/index.ts';
-import { Compare_CompareResult, Compare_CompareTarget, type RangeResponse } from '../wire/index.ts';
+import {
+  type Compare,
+  Compare_CompareResult,
+  Compare_CompareTarget,
+  type Init,
+  type KeyValue,
+  type RangeResponse,
+} from '../wire/index.ts';
 import { CALL, check, checkFields, FUNCTION, LEASE_CHOICE } from './check.ts';
 import type { Draft, Key, KeyRange, LeaseChoice } from './data.ts';
 import { EtcdError, invalid, toEtcdError } from './errors.ts';
@@ -8,12 +15,15 @@ import { contains, type WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
 import { read } from './reads.ts';
 import type { Scope } from './scope.ts';
-import { sharedSignal } from './signals.ts';
 import { sendTxn } from './transaction.ts';
 import { leaseFields } from './writes.ts';
 
 const FIRST_BACKOFF_MS = 5;
 const MAX_BACKOFF_MS = 1000;
+/** etcd's default for --max-txn-ops. */
+const MAX_COMPARES = 128;
+/** Values are only compared while the request stays far below any server's limit. */
+const MAX_BYTES_WITH_VALUES = 64 * 1024;
 
 /** See Etcd.atomically. */
 export async function atomically<Value, T>(
@@ -57,6 +67,30 @@ export async function atomically<Value, T>(
   } catch (error) {
     throw toEtcdError(error, options.signal);
   }
+}
+
+/**
+ * The conditions under which the keys are as they were read. After a restore, another value can have the same revision,
+ * so values are compared too, as far as they fit.
+ */
+function unchanged(
+  reads: readonly { readonly key: Uint8Array; readonly found: KeyValue | undefined }[],
+  putBytes: number,
+): Init<Compare>[] {
+  const result = Compare_CompareResult.EQUAL;
+  const compares: Init<Compare>[] = reads.map(({ key, found }) => ({
+    key,
+    result,
+    target: Compare_CompareTarget.MOD,
+    mod_revision: found?.mod_revision ?? 0n,
+  }));
+  let freeBytes = MAX_BYTES_WITH_VALUES - putBytes;
+  for (const { key, found } of reads) {
+    if (!found || found.value.length > freeBytes || compares.length >= MAX_COMPARES) continue;
+    freeBytes -= key.length + found.value.length;
+    compares.push({ key, result, target: Compare_CompareTarget.VALUE, value: found.value });
+  }
+  return compares;
 }
 
 /** The reads and pending writes of one run of the work. */
@@ -117,14 +151,11 @@ class Attempt<Value> implements Draft<Value> {
         return { request_put: { key, value, ...leaseFields(isNew && lease === 'keep' ? 0n : lease) } };
       }),
     );
-    const compare = await Promise.all(
-      Array.from(this.#reads.values(), async ({ key, response }) => ({
-        key,
-        result: Compare_CompareResult.EQUAL,
-        target: Compare_CompareTarget.MOD,
-        mod_revision: (await response).kvs[0]?.mod_revision ?? 0n,
-      })),
+    const reads = await Promise.all(
+      Array.from(this.#reads.values(), async ({ key, response }) => ({ key, found: (await response).kvs[0] })),
     );
+    const putBytes = puts.reduce((sum, { request_put: { value } }) => sum + value.length, 0);
+    const compare = unchanged(reads, putBytes);
     const success = [...puts, ...this.#deletes.map((range) => ({ request_delete_range: range }))];
     return (
       success.length === 0 || (await sendTxn(this.#scope.connection, { compare, success }, this.#limits())).succeeded

@@ -49,7 +49,7 @@ export const json = <Value>(): Codec<Value> => ({
 /** JSON.stringify would silently write null or an object without the contents for these. */
 function rejectLossy(_key: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`JSON cannot store ${value}`);
-  if (typeof value === 'object' && /^(Map|Set|Promise|RegExp|ArrayBuffer|\w+Array)$/.test(typeName(value))) {
+  if (typeof value === 'object' && /^(Map|Set|Error|Promise|RegExp|ArrayBuffer|\w+Array)$/.test(typeName(value))) {
     throw new TypeError(`JSON cannot store ${typeName(value)}`);
   }
   return value;

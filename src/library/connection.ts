@@ -1,9 +1,8 @@
-import { Deadline, rawText } from '../base/index.ts';
+import { Deadline, rawText, sharedSignal } from '../base/index.ts';
 import type { CallBounds, Client } from '../client/index.ts';
 import { EtcdError, toEtcdError } from './errors.ts';
 import type { CallOptions } from './options.ts';
 import { RetryQueue } from './retry-queue.ts';
-import { sharedSignal } from './signals.ts';
 import { isTraced, trace } from './tracing.ts';
 
 interface Request {

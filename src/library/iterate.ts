@@ -1,8 +1,8 @@
+import { childController } from '../base/index.ts';
 import { checkFields, type Rules } from './check.ts';
 import { toEtcdError } from './errors.ts';
 import { OneByOne } from './one-by-one.ts';
 import type { CallOptions } from './options.ts';
-import { childController } from './signals.ts';
 
 /**
  * Returns an iterator that begins at its first `next()`, and whose `return()` cancels the request that it waits for.

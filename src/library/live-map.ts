@@ -1,10 +1,10 @@
+import { childController } from '../base/index.ts';
 import { CALL, checkFields, FUNCTION } from './check.ts';
 import type { Change, KeyRange } from './data.ts';
 import { invalid } from './errors.ts';
 import type { LiveMap, LiveMapOptions } from './handles.ts';
 import { Replica } from './replica.ts';
 import type { Scope } from './scope.ts';
-import { childController } from './signals.ts';
 import { changeOf, type KeyEvent } from './watch.ts';
 
 /** See Etcd.liveMap. */

@@ -1,4 +1,4 @@
-import { equalBytes, rawText } from '../base/index.ts';
+import { childController, equalBytes, rawText } from '../base/index.ts';
 import { pause } from '../client/index.ts';
 import { Event_EventType, type KeyValue } from '../wire/index.ts';
 import type { Connection } from './connection.ts';
@@ -6,7 +6,6 @@ import { EtcdError, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
 import { pagesOf } from './reads.ts';
-import { childController } from './signals.ts';
 import { type KeyEvent, openWatch, putEvent } from './watch.ts';
 
 const FIRST_BACKOFF_MS = 50;

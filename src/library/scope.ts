@@ -45,18 +45,22 @@ export class Scope<Value> {
     try {
       const encoded = this.#codec.encode(value);
       if (!isBytes(encoded)) throw new TypeError(`the codec returned ${typeName(encoded)}, not a Uint8Array`);
-      return encoded;
+      // The request is sent later, when the program may have reused a buffer of its own.
+      return Object.is(this.#codec, text) ? encoded : Buffer.from(encoded);
     } catch (error) {
       throw this.#codecError('encode', key, error, false);
     }
   }
 
-  /** Decodes a value that may be written back, so `text` must not replace any of its bytes. */
+  /**
+   * Decodes a value that may be written back, so `text` must not replace any of its bytes. Decodes a copy, because the
+   * program may change the result in place.
+   */
   decodeExactly(key: Uint8Array, value: Uint8Array): Value {
     if (Object.is(this.#codec, text) && utf8DecodeStrict(value) === undefined) {
       throw this.#codecError('decode', key, new TypeError('not valid UTF-8'), false);
     }
-    return this.#decode(key, value, false);
+    return this.#decode(key, Buffer.from(value), false);
   }
 
   /** @param isApplied whether `kv` is from the response to a write */

@@ -1,8 +1,8 @@
+import { sharedSignal } from '../base/index.ts';
 import { type Client, type ClientConfig, openClient } from '../client/index.ts';
 import { ANY, CALL, check, checkFields, CODEC, COUNT, type Rules, STRING, TEXT_OR_BYTES } from './check.ts';
 import { invalid } from './errors.ts';
 import type { ConnectOptions } from './options.ts';
-import { sharedSignal } from './signals.ts';
 import { namesOf, tlsOptionsOf } from './tls.ts';
 import { publish } from './tracing.ts';
 

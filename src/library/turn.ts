@@ -1,5 +1,5 @@
 /** What locks and elections share: waiting in a queue under a lease, and noticing the loss of the place. */
-import { Deadline } from '../base/index.ts';
+import { childController, Deadline } from '../base/index.ts';
 import { ConcurrencyError, isExpired, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
 import { type CallBounds, ClientError, pause, within } from '../client/index.ts';
 import { BOOLEAN, CALL, type Rules, TTL } from './check.ts';
@@ -9,7 +9,6 @@ import type { Lock } from './handles.ts';
 import { keyBytes } from './keys.ts';
 import type { TurnOptions } from './options.ts';
 import type { Scope } from './scope.ts';
-import { childController } from './signals.ts';
 
 const TTL_SECONDS = 30;
 const RETRY_MS = 200;

@@ -1,4 +1,4 @@
-import { rawText } from '../base/index.ts';
+import { childController, rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
 import { type Event, Event_EventType, type KeyValue, WatchCreateRequest_FilterType as Filter } from '../wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
@@ -10,7 +10,6 @@ import { OneByOne } from './one-by-one.ts';
 import type { CallOptions, WatchOptions } from './options.ts';
 import { type Pages, pagesOf, prefetched } from './reads.ts';
 import type { Scope } from './scope.ts';
-import { childController } from './signals.ts';
 import { publish } from './tracing.ts';
 
 export type KeyEvent = Event & { readonly kv: KeyValue };

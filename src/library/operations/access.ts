@@ -1,10 +1,9 @@
-import { Deadline } from '../../base/index.ts';
+import { childController, Deadline } from '../../base/index.ts';
 import { type Client, type ClientConfig, openClient, pause } from '../../client/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { EtcdError, toEtcdError } from '../errors.ts';
 import type { CallOptions, ConnectOptions } from '../options.ts';
 import { readSettings } from '../settings.ts';
-import { childController } from '../signals.ts';
 
 /** Runs an operation with connections of its own, and closes them. `limits` are those of the whole operation. */
 export async function withCluster<T>(

@@ -1,3 +1,4 @@
+import { childController } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import type { ResponseHeader, StatusResponse } from '../../wire/index.ts';
@@ -75,8 +76,8 @@ async function probeAll(
   endpoints: readonly string[],
   options: SourceOptions,
 ): Promise<(Probe | ClientError | undefined)[]> {
-  const done = new AbortController();
-  const signal = options.signal ? AbortSignal.any([options.signal, done.signal]) : done.signal;
+  const done = childController(options.signal);
+  const { signal } = done;
   const pending = endpoints.map((endpoint) => probeEndpoint(access, endpoint, { ...options, signal }));
   // Lost data shows only in a comparison, so a single quick member does not end the wait for the others.
   let missing = endpoints.length > 2 ? 2 : 1;

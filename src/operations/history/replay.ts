@@ -2,6 +2,7 @@
  * Reads past events with a watch. A watch has no end, so this has to find out when it has caught up: from an event of
  * the last revision, or from the answer to a progress request.
  */
+import { childController } from '../../base/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import type { Event, KeyValue } from '../../wire/index.ts';
 import { sleep } from '../cluster/index.ts';
@@ -32,8 +33,8 @@ export async function replay(
   signal: AbortSignal | undefined,
   visit: (type: Event['type'], kv: KeyValue) => void,
 ): Promise<bigint | undefined> {
-  const stop = new AbortController();
-  const stopped = signal ? AbortSignal.any([signal, stop.signal]) : stop.signal;
+  const stop = childController(signal);
+  const stopped = stop.signal;
   const isEarly = answersEarly(store.version);
   const poller = new Poller(store, range, isEarly);
   poller.run(stopped).catch((error: unknown) => stop.abort(error));

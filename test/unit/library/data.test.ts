@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, json, keyBytes } from '../../../src/library/index.ts';
-import { all, eventually, open, setUp } from './support.ts';
+import { all, eventually, linkTo, open, setUp } from './support.ts';
 
 it('keeps ranges, transactions, watches and locks inside a namespace', async () => {
   const { etcd, cluster } = await setUp({ data: { a: '', 'n/m/a': '1', 'n/z': '' } });
@@ -92,6 +92,45 @@ describe('update and atomically', () => {
       seen.push((await draft.get('c'))!);
     });
     expect([seen, await cluster.dump('c')]).toEqual([expected, { c: '22' }]);
+  });
+
+  it('do not overwrite another value with the same revision, as after a restore', async () => {
+    const before = await setUp({ data: { n: '500' } });
+    const after = await setUp({ data: { n: '7' } });
+    const { link, endpoints } = await linkTo(before.cluster);
+    const { port } = link;
+    const etcd = await open({ endpoints });
+    await etcd.update('n', async (old) => {
+      if (old === '500') {
+        await link.close();
+        await linkTo(after.cluster, port);
+        await etcd.get('n');
+      }
+      return String(Number(old) + 1);
+    });
+    expect(await after.cluster.dump()).toEqual({ n: '8' });
+  });
+
+  it('fit 128 keys, or the largest value, into a request', async () => {
+    const keys = Array.from({ length: 128 }, (_, index) => `k${index}`);
+    const large = 'v'.repeat(1_500_000);
+    const { etcd } = await setUp({ data: { ...Object.fromEntries(keys.map((key) => [key, '1'])), large } });
+    await etcd.atomically((draft) => keys.forEach((key) => draft.put(key, '2')));
+    expect((await etcd.get('k127'))?.value).toBe('2');
+    expect(await etcd.update('large', (old) => `${old}!`)).toHaveLength(large.length + 1);
+  });
+
+  it('store bytes as they were at the call, and allow changing them in place', async () => {
+    const { etcd, cluster } = await setUp();
+    const raw = etcd.withValues(bytes);
+    const buffer = Buffer.from('1');
+    await raw.atomically((draft) => {
+      draft.put('a', buffer);
+      draft.put('b', buffer.fill('2'));
+    });
+    await Promise.all([raw.put('c', buffer), raw.put('d', buffer.fill('3'))]);
+    await raw.update('d', (old) => old!.fill(0x34), { timeoutMs: 30_000 });
+    expect(await cluster.dump()).toEqual({ a: '1', b: '2', c: '2', d: '4' });
   });
 
   it('time out while the callback waits', async () => {

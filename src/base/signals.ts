@@ -11,7 +11,10 @@ export function sharedSignal(signal: AbortSignal | undefined): { readonly signal
   return { signal };
 }
 
-/** Returns a controller that also aborts with any of the signals. Aborting it removes its listeners from them. */
+/**
+ * Returns a controller that also aborts with any of the signals. Aborting it removes its listeners from them.
+ * Node.js before 20.3 has no `AbortSignal.any`.
+ */
 export function childController(...parents: readonly (AbortSignal | undefined)[]): AbortController {
   const child = new AbortController();
   sharedSignal(child.signal);
