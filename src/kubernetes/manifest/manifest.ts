@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../base/index.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
+import { applyWarnings } from './apply-limits.ts';
 import type { Draft, ManifestOptions } from './draft.ts';
 import { resets } from './resets.ts';
 import { convertToServedVersion } from './versions.ts';
@@ -36,7 +37,7 @@ export function manifestOf(stored: JsonObject, options: ManifestOptions): Manife
   if (problem !== undefined) return { problem };
   resets.get(groupKindOf(stored))?.(draft);
   resetMetadata(draft);
-  return { object, warnings: draft.warnings };
+  return { object, warnings: [...draft.warnings, ...applyWarnings(object, options.definition !== undefined)] };
 }
 
 function resetMetadata({ object, warnings }: Draft): void {

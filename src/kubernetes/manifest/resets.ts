@@ -58,6 +58,9 @@ function resetService(draft: Draft): void {
   const applied = objectAt(lastApplied(draft.stored), 'spec');
   const isChosen = (field: string): boolean => Boolean(applied[field]) || isSetByClient(draft, `f:${field}`);
   const addresses = ['clusterIP', 'clusterIPs'];
+  const hasRecord = Object.keys(applied).length + objectsAt(draft.stored, 'metadata', 'managedFields').length > 0;
+  if (!hasRecord && !['', 'None'].includes(textAt(spec, 'clusterIP')))
+    draft.warnings.push('nothing records whether a client chose its cluster IP and node ports, so it gets new ones');
   if (spec['clusterIP'] !== 'None' && !addresses.some(isChosen)) remove(spec, ...addresses);
   if (!isChosen('healthCheckNodePort')) remove(spec, 'healthCheckNodePort');
   const appliedPorts = objectsAt(applied, 'ports').map((port) => Number(port['nodePort']));

@@ -18,7 +18,7 @@ import {
 import type { KeyValue } from '../../wire/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';
 import { keyOf, type ObjectStore } from './store.ts';
-import { boundVolumes, volumeKeyOf, volumesOf } from './volumes.ts';
+import { currentBindings, volumeKeyOf, volumesOf } from './volumes.ts';
 
 interface Dependencies {
   /** Where the objects were read. */
@@ -28,10 +28,16 @@ interface Dependencies {
   readonly encryption: EncryptionConfig | undefined;
 }
 
+interface Omission {
+  readonly kind: string;
+  readonly name: string;
+  readonly reason: string;
+}
+
 export interface Manifests {
   /** In the order in which they can be created. */
   readonly objects: readonly JsonObject[];
-  readonly omitted: readonly { readonly kind: string; readonly name: string; readonly reason: string }[];
+  readonly omitted: readonly Omission[];
   readonly warnings: readonly string[];
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
@@ -51,9 +57,15 @@ export async function buildManifests(
   if (isWholeNamespace) refuseTerminating(stored);
   const { kept, omitted } = partition(stored, isWholeNamespace);
   const volumes = isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
-  const entries = [...kept, ...volumes];
-  const bound = current && (await boundVolumes(current, entries, encryption));
-  const rebound = new Set(volumes.filter(({ key }) => bound?.has(key) !== true));
+  const { bound, taken } = await currentBindings(current, [...kept, ...volumes], encryption);
+  for (const [key, claim] of taken) {
+    const reason = `has been given to the claim ${claim}`;
+    const volume = volumes.find((each) => each.key === key);
+    if (volume === undefined) throw refusal(key, `the volume ${reason}`, '--decode prints it');
+    omitted.push({ kind: 'PersistentVolume', name: nameOf(volume.object), reason });
+  }
+  const entries = [...kept, ...volumes.filter(({ key }) => !taken.has(key))];
+  const rebound = new Set(volumes.filter(({ key }) => !taken.has(key) && !bound.has(key)));
   const definitions = await readDefinitions(store, entries, encryption);
   const keys = new Set(entries.map(({ key }) => key));
   const warnings: string[] = [];
@@ -79,13 +91,10 @@ function refuseTerminating(entries: readonly Entry[]): void {
   );
 }
 
-function partition(
-  entries: readonly Entry[],
-  isWholeNamespace: boolean,
-): Pick<Manifests, 'omitted'> & { kept: Entry[] } {
+function partition(entries: readonly Entry[], isWholeNamespace: boolean): { kept: Entry[]; omitted: Omission[] } {
   const whyOmitted = isWholeNamespace ? namespaceOmissions(entries.map(({ object }) => object)) : undefined;
   const kept: Entry[] = [];
-  const omitted: Manifests['omitted'][number][] = [];
+  const omitted: Omission[] = [];
   for (const entry of entries) {
     const { key, object } = entry;
     const reason = whyNotRestorable(object) ?? whyOmitted?.(object);

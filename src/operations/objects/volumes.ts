@@ -1,5 +1,5 @@
 import { type EncryptionConfig, groupKindOf, nameOf, rootOf, textAt } from '../../kubernetes/index.ts';
-import { decodeEntries, type Entry, refusal } from './entries.ts';
+import { decodeEntries, type Entry } from './entries.ts';
 import type { ObjectStore } from './store.ts';
 
 /** The key of the volume that a claim names; undefined for other objects. */
@@ -26,26 +26,26 @@ export async function volumesOf(
   );
 }
 
-/**
- * Returns the keys of the volumes that are bound now. Resetting their binding would make the claim Lost.
- * @throws {OperationError} if a volume has been given to another claim
- */
-export async function boundVolumes(
-  current: ObjectStore,
+export interface Bindings {
+  /** The keys of the volumes that are bound to their claim. Resetting the binding would make the claim Lost. */
+  readonly bound: ReadonlySet<string>;
+  /** The other claim that a volume has been given to, by key. Even if it is released, it may have that claim's data. */
+  readonly taken: ReadonlyMap<string, string>;
+}
+
+/** Compares the volumes among `entries` with their current state, if that is known. */
+export async function currentBindings(
+  current: ObjectStore | undefined,
   entries: readonly Entry[],
   encryption: EncryptionConfig | undefined,
-): Promise<Set<string>> {
+): Promise<Bindings> {
   const volumes = entries.filter(({ object }) => groupKindOf(object) === 'PersistentVolume');
   const claims = new Map(volumes.map((volume) => [volume.key, claimOf(volume)]));
-  const existing = await decodeEntries(await current.lookUp(new Set(claims.keys())), encryption);
+  const existing = current ? await decodeEntries(await current.lookUp(new Set(claims.keys())), encryption) : [];
   const bound = existing.filter(({ object }) => textAt(object, 'status', 'phase') === 'Bound');
-  const taken = bound.find((volume) => claimOf(volume) !== claims.get(volume.key));
-  if (taken !== undefined) {
-    throw refusal(
-      taken.key,
-      `the volume is now bound to the claim ${claimOf(taken)}`,
-      'select the other objects with --kind',
-    );
-  }
-  return new Set(bound.map(({ key }) => key));
+  const taken = existing.filter((volume) => ![claims.get(volume.key), '/'].includes(claimOf(volume)));
+  return {
+    bound: new Set(bound.map(({ key }) => key)),
+    taken: new Map(taken.map((volume) => [volume.key, claimOf(volume)])),
+  };
 }

@@ -50,6 +50,25 @@ describe('manifestOf', () => {
     expect(specOf(object('example.test/v1', 'Service', { spec }))).toEqual(spec);
   });
 
+  it('says that a Service without a record of its client gets new addresses', () => {
+    const warningsOf = (metadata: JsonObject, clusterIP: string) =>
+      manifestOf(object('v1', 'Service', { metadata, spec: { clusterIP } }), {}).warnings;
+    expect(warningsOf({}, '127.96.0.9')).toEqual([expect.stringContaining('gets new ones')]);
+    expect([warningsOf({}, 'None'), warningsOf({ managedFields: [{}] }, '127.96.0.9')]).toEqual([[], []]);
+  });
+
+  it.each<[JsonObject, string[]]>([
+    [{ env: [{ name: 'A' }, { name: 'A' }] }, ['rejects its duplicates in env']],
+    [{ ports: [{ containerPort: 80 }, { containerPort: 80 }] }, ['rejects its duplicates in ports']],
+    [{ ports: [{ containerPort: 80 }, { containerPort: 80, protocol: 'UDP' }, { port: 1 }, { port: 2 }] }, []],
+    [{ args: ['\u007f', '\u0092'] }, ['rejects its control characters']],
+    [{ args: ['a\u0085b'] }, ['turns its U+0085 into a space']],
+    [{ args: ['\u001b\u2028\ufeffé'] }, []],
+  ])('warns of what server-side apply does not restore: %j', (container, expected) => {
+    const { warnings } = manifestOf(object('v1', 'Pod', { spec: { containers: [container] } }), {});
+    expect(warnings).toEqual(expected.map((text) => expect.stringContaining(text)));
+  });
+
   it('removes owners and the finalizers of a deletion', () => {
     const metadata = { ownerReferences: [{ kind: 'A', name: 'a' }], finalizers: ['orphan', 'own'] };
     expect(manifestOf(object('v1', 'Secret', { metadata }), {})).toEqual({

@@ -140,17 +140,25 @@ describe('buildManifests', () => {
     });
   });
 
-  it('keeps the binding of a volume that is in use, and refuses to take one from another claim', async () => {
+  it('keeps the binding of a volume that is in use', async () => {
     expect(await build(claim, volume('c'), true, volume('c'))).toEqual({
       objects: [restored(), claimObject],
       omitted: [],
       warnings: [],
       rebindsVolumes: false,
     });
-    await expect(build(claim, volume('c'), true, volume('new'))).rejects.toMatchObject({
+  });
+
+  it.each(['Bound', 'Released'])('does not take a volume from another claim (%s)', async (phase) => {
+    expect(await build(claim, volume('c'), true, volume('new', phase))).toEqual({
+      objects: [claimObject],
+      omitted: [{ kind: 'PersistentVolume', name: 'v', reason: 'has been given to the claim shop/new' }],
+      warnings: [expect.stringContaining('the claim stays Pending')],
+      rebindsVolumes: false,
+    });
+    await expect(build(volume('c'), {}, false, volume('new', phase))).rejects.toMatchObject({
       reason: 'not-restorable',
-      message: '/registry/persistentvolumes/v: the volume is now bound to the claim shop/new',
-      details: ['select the other objects with --kind'],
+      message: '/registry/persistentvolumes/v: the volume has been given to the claim shop/new',
     });
   });
 
