@@ -26,13 +26,13 @@ const reasons = [
   [
     'pod',
     /error forwarding|lost connection to pod|pod is not running/,
-    'the pod is stopped or restarting, or etcd does not listen on this port of its localhost',
+    'the pod is stopped or restarting, or etcd does not listen on this port of its localhost; --kube-pod can name another one',
   ],
   ['node', /error dialing backend/, "the API server cannot reach the pod's node; try another pod"],
   [
     'api-server',
     /timed out|timeout|etcdserver:|deadline exceeded|connection to the server|connect to the server|ServiceUnavailable|storage is /i,
-    `the API server is unreachable, or its etcd has no quorum: ${onNode}`,
+    `the API server is unreachable, or its etcd has a frozen member or no quorum: try again, or ${onNode}`,
   ],
 ] as const;
 

@@ -33,11 +33,13 @@ const withSiblings = (named: Pod, pods: readonly Pod[]): Pods => ({
 export async function readPods(kubectl: Kubectl, namespace: string, name: string): Promise<Pods> {
   let pods: Pod[] = [];
   for (const selector of new Set([selectors.get(namespace), undefined])) {
-    pods = await list(kubectl, selector).catch(async (error: unknown) => {
-      if (error instanceof KubectlError && error.reason === 'forbidden')
-        return [readPod(await get(kubectl, 'pod', name))];
-      throw error;
-    });
+    try {
+      pods = await list(kubectl, selector);
+    } catch (error) {
+      if (!(error instanceof KubectlError) || error.reason !== 'forbidden') throw error;
+      const only = readPod(await get(kubectl, 'pod', name));
+      return { named: only, all: [only], isPartial: true };
+    }
     const named = pods.find((pod) => pod.name === name);
     if (named !== undefined) return withSiblings(named, pods);
   }

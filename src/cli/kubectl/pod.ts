@@ -75,6 +75,8 @@ function hostPathOf(pod: JsonObject, container: JsonObject, path: string): strin
 export interface Pods {
   readonly named: Pod;
   readonly all: readonly Pod[];
+  /** The user may not list pods, so `all` has only the named one. */
+  readonly isPartial?: boolean;
 }
 
 const urlsOf = (pod: Pod, flag: string): string[] =>
@@ -100,6 +102,7 @@ function candidates({ named, all }: Pods, host: string): readonly Pod[] {
 export function podOfHost(pods: Pods, host: string): Pod {
   const found = candidates(pods, host.toLowerCase());
   if (found[0] !== undefined && found.length === 1) return found[0];
+  if (pods.isPartial) throw routeError(`the pod with the address ${host} is unknown without the right to list pods`);
   const names = pods.all.map(({ name }) => name).join(', ');
   throw routeError(`${found.length} pods have the address ${host}; the pods of this cluster are ${names}`);
 }

@@ -126,6 +126,13 @@ function explainAccess(
         cause: 'authentication is on, and the request came without a user',
         hint: `give ${USER_FLAG}, or a client certificate whose CN is a user`,
       };
+    case 'user name not found':
+      // Requests about users get this message for the user that they name.
+      if (named !== undefined || !tls?.certFile || rpc === undefined || rpc.includes('.Auth/')) return undefined;
+      return {
+        cause: `the CN in ${tls.certFile} is not a user of etcd`,
+        hint: `give ${USER_FLAG}, or another certificate`,
+      };
     case 'permission denied': {
       const who =
         named ??

@@ -126,6 +126,13 @@ it('reaches the named pod without the right to list pods, and shows the prompt o
   });
 });
 
+it('names the missing right when other members cannot be reached', async () => {
+  script({ failures: { 'get pods': 'Error from server (Forbidden): pods is forbidden' } });
+  const { out, err } = await etcdctl(`${route} --command-timeout=2s doctor`);
+  expect(err).toContain('without the right to list pods only etcd-0 can be reached');
+  expect(out).not.toContain('the pods of this cluster are');
+});
+
 it("refuses another member's certificate", async () => {
   script({ ports: { [`etcd-0:${pods.ports[0]}`]: pods.ports[1] } });
   await eventually(async () =>

@@ -21,6 +21,12 @@ const status = (code: number, details: string): GrpcError => new GrpcError(code,
 describe('an answer of the server', () => {
   it.each<[string, Partial<Situation>, RegExp]>([
     [
+      'user name not found',
+      { tls: files, rpc: '/etcdserverpb.Maintenance/Snapshot' },
+      /the CN in cli.crt is not a user/,
+    ],
+    ['user name not found', { tls: files, rpc: '/etcdserverpb.Auth/UserGet' }, /^(?![^]*CN)/],
+    [
       'user name is empty',
       {},
       /came without a user\nhint: give --user NAME\[:PASSWORD\] \(ETCDCTL_USER\), or a client certificate/,
