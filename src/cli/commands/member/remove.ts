@@ -29,7 +29,8 @@ export const command = defineCommand({
   run: async (context, text) => {
     const found = await findMember(context, text, memberIdArgument);
     // Go's etcdctl accepts an ID without a question, and scripts for it also run on terminals.
-    if (!/^[\da-f]+$/i.test(text) || context.settings.context?.isProtected) await confirmRemoval(context, found);
+    const isId = /^[\da-f]+$/i.test(text) && BigInt(`0x${text}`) === found.id;
+    if (!isId || context.settings.context?.isProtected) await confirmRemoval(context, found);
     const { cluster } = await context.client();
     context.print.memberRemove(found.id, await cluster.memberRemove({ ID: found.id }, context.freshBounds()));
   },

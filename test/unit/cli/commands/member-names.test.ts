@@ -75,6 +75,7 @@ describe('member remove on a terminal', () => {
       { status: { header: { member_id: 0xa1n }, leader: 1n } },
       'm1 of m1, a1, cafe is running. Remove it? [y/N] ',
     ],
+    ['cafe', { status: notReady }, 'cafe of m1, a1, cafe is not known to be in service. Remove it? [y/N] '],
     [
       'm1',
       { status: notReady },
