@@ -3,7 +3,7 @@ import type { KeyValue } from '../../wire/index.ts';
 import { idOf } from './source.ts';
 
 const SECRET_NAME = /secret|passw(?:or)?d|token|credential|(?:private|api|access)[-_]?key/i;
-const SECRET_FIELD = new RegExp(`(?:${SECRET_NAME.source})s?["']?[ \\t]*[:=]`, 'i');
+const SECRET_FIELD = new RegExp(`(?:${SECRET_NAME.source})s?["']?[ \\t]*[:=>]`, 'i');
 const KEY_OR_LOGIN = /PRIVATE KEY-----|:\/\/[^\s/:@]{0,200}:[^\s/@]{1,200}@/;
 
 /** Whether a value stays hidden until the user asks for it. */
