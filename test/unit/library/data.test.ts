@@ -102,7 +102,7 @@ describe('update and atomically', () => {
     const etcd = await open({ endpoints });
     await etcd.update('n', async (old) => {
       if (old === '500') {
-        await link.close();
+        link.close();
         await linkTo(after.cluster, port);
         await etcd.get('n');
       }
