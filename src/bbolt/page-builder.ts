@@ -1,6 +1,8 @@
 import { ELEMENT_SIZE, PAGE_HEADER_SIZE, PageFlag } from './format.ts';
 import { elementSize, type SplitRule } from './split.ts';
 
+const MAX_SPARE_BYTES = 256 * 1024;
+
 /**
  * Collects the elements of one level of a tree until they fill a page. Copies keys and values into one buffer, in the
  * layout that they have on the page after the element table.
@@ -8,13 +10,15 @@ import { elementSize, type SplitRule } from './split.ts';
 export class PageBuilder {
   readonly isLeaf: boolean;
   readonly #rule: SplitRule;
-  /** Keys and values, in order. */
+  /** Keys and values, in order, from `#start` on. */
   #data = Buffer.alloc(4096);
-  /** The end of each element's data in `#data`. */
-  #ends: number[] = [];
-  #keySizes: number[] = [];
+  #start = 0;
+  #count = 0;
+  /** The end of each element's data, counted from `#start`. These arrays are reused, so they may be longer than `#count`. */
+  readonly #ends: number[] = [];
+  readonly #keySizes: number[] = [];
   /** A leaf element's flags, or a branch element's child page. */
-  #marks: number[] = [];
+  readonly #marks: number[] = [];
   /** The number of elements that fit on the first page; undefined while all of them do. */
   #full: number | undefined;
   /** The size in bytes of a page with all elements. */
@@ -26,7 +30,7 @@ export class PageBuilder {
   }
 
   get count(): number {
-    return this.#ends.length;
+    return this.#count;
   }
 
   get size(): number {
@@ -35,21 +39,21 @@ export class PageBuilder {
 
   /** The first element's key: a view, valid until elements are added or dropped. */
   get firstKey(): Buffer {
-    return this.#data.subarray(0, this.#keySizes[0] ?? 0);
+    return this.#data.subarray(this.#start, this.#start + (this.#count > 0 ? (this.#keySizes[0] ?? 0) : 0));
   }
 
   /** @param mark a leaf element's flags, or a branch element's child page */
   add(key: Uint8Array, value: Uint8Array, mark: number): void {
     const start = this.#dataEnd(this.count);
     const end = start + key.length + value.length;
-    if (end > this.#data.length) this.#grow(end);
-    this.#data.set(key, start);
-    this.#data.set(value, start + key.length);
+    if (this.#start + end > this.#data.length) this.#makeRoom(end);
+    this.#data.set(key, this.#start + start);
+    this.#data.set(value, this.#start + start + key.length);
     const size = elementSize(key.length, value.length);
     if (this.#full === undefined && this.#rule.isFull(this.count, this.#size, size)) this.#full = this.count;
-    this.#ends.push(end);
-    this.#keySizes.push(key.length);
-    this.#marks.push(mark);
+    this.#ends[this.#count] = end;
+    this.#keySizes[this.#count] = key.length;
+    this.#marks[this.#count++] = mark;
     this.#size += size;
   }
 
@@ -78,12 +82,11 @@ export class PageBuilder {
 
   /** Writes a page with the first `count` elements into a zeroed buffer of at least `sizeOf(count)` bytes. */
   write(count: number, page: Buffer, id: number, overflow: number): void {
-    const view = new DataView(page.buffer, page.byteOffset, page.byteLength);
-    view.setUint32(0, id % 2 ** 32, true);
-    view.setUint32(4, Math.floor(id / 2 ** 32), true);
-    view.setUint16(8, this.isLeaf ? PageFlag.leaf : PageFlag.branch, true);
-    view.setUint16(10, count, true);
-    view.setUint32(12, overflow, true);
+    page.writeUInt32LE(id % 2 ** 32, 0);
+    page.writeUInt32LE(Math.floor(id / 2 ** 32), 4);
+    page.writeUInt16LE(this.isLeaf ? PageFlag.leaf : PageFlag.branch, 8);
+    page.writeUInt16LE(count, 10);
+    page.writeUInt32LE(overflow, 12);
     const tableEnd = PAGE_HEADER_SIZE + count * ELEMENT_SIZE;
     for (let i = 0; i < count; i++) {
       const at = PAGE_HEADER_SIZE + i * ELEMENT_SIZE;
@@ -91,19 +94,22 @@ export class PageBuilder {
       const keySize = this.#keySizes[i] ?? 0;
       const mark = this.#marks[i] ?? 0;
       const position = tableEnd + start - at;
-      if (this.isLeaf) writeLeafElement(view, at, mark, position, keySize, this.#dataEnd(i + 1) - start - keySize);
-      else writeBranchElement(view, at, position, keySize, mark);
+      if (this.isLeaf) writeLeafElement(page, at, mark, position, keySize, this.#dataEnd(i + 1) - start - keySize);
+      else writeBranchElement(page, at, position, keySize, mark);
     }
-    this.#data.copy(page, tableEnd, 0, this.#dataEnd(count));
+    this.#data.copy(page, tableEnd, this.#start, this.#start + this.#dataEnd(count));
   }
 
   /** Removes the first `count` elements. */
   drop(count: number): void {
     const cut = this.#dataEnd(count);
-    this.#data.copyWithin(0, cut, this.#dataEnd(this.count));
-    this.#ends = this.#ends.slice(count).map((end) => end - cut);
-    this.#keySizes = this.#keySizes.slice(count);
-    this.#marks = this.#marks.slice(count);
+    this.#start += cut;
+    this.#count -= count;
+    for (let i = 0; i < this.#count; i++) {
+      this.#ends[i] = this.#dataEnd(count + i + 1) - cut;
+      this.#keySizes[i] = this.#keySizes[count + i] ?? 0;
+      this.#marks[i] = this.#marks[count + i] ?? 0;
+    }
     this.#recount();
   }
 
@@ -121,23 +127,27 @@ export class PageBuilder {
     return count === 0 ? 0 : (this.#ends[count - 1] ?? 0);
   }
 
-  #grow(size: number): void {
-    const data = Buffer.alloc(Math.max(size, this.#data.length * 2));
-    this.#data.copy(data);
+  /** Moves the elements to the start of a buffer of at least `size` bytes. */
+  #makeRoom(size: number): void {
+    // Spare room keeps a builder that goes on to further pages from moving its last elements for each of them.
+    const wanted = size + (this.#start > 0 ? Math.min(7 * size, MAX_SPARE_BYTES) : 0);
+    const data = wanted <= this.#data.length ? this.#data : Buffer.alloc(Math.max(wanted, this.#data.length * 2));
+    this.#data.copy(data, 0, this.#start, this.#start + this.#dataEnd(this.count));
     this.#data = data;
+    this.#start = 0;
   }
 }
 
-function writeLeafElement(view: DataView, at: number, flags: number, position: number, key: number, value: number) {
-  view.setUint32(at, flags, true);
-  view.setUint32(at + 4, position, true);
-  view.setUint32(at + 8, key, true);
-  view.setUint32(at + 12, value, true);
+function writeLeafElement(page: Buffer, at: number, flags: number, position: number, key: number, value: number) {
+  page.writeUInt32LE(flags, at);
+  page.writeUInt32LE(position, at + 4);
+  page.writeUInt32LE(key, at + 8);
+  page.writeUInt32LE(value, at + 12);
 }
 
-function writeBranchElement(view: DataView, at: number, position: number, key: number, child: number) {
-  view.setUint32(at, position, true);
-  view.setUint32(at + 4, key, true);
-  view.setUint32(at + 8, child % 2 ** 32, true);
-  view.setUint32(at + 12, Math.floor(child / 2 ** 32), true);
+function writeBranchElement(page: Buffer, at: number, position: number, key: number, child: number) {
+  page.writeUInt32LE(position, at);
+  page.writeUInt32LE(key, at + 4);
+  page.writeUInt32LE(child % 2 ** 32, at + 8);
+  page.writeUInt32LE(Math.floor(child / 2 ** 32), at + 12);
 }

@@ -39,7 +39,7 @@ export class PageSource {
     }
     const stretch = this.#stretchOf(position - inChunk);
     if (position + length > stretch.end) this.#fail(position + length);
-    into.set(stretch.view(position, length), offset);
+    stretch.copy(position, into, offset, length);
   }
 
   /** Returns the cached part of the file that contains the chunk at `at`. Reads it if necessary. */
@@ -63,7 +63,7 @@ export class PageSource {
 
 /** A cached part of the file. */
 class Stretch {
-  readonly #buffer: Uint8Array<ArrayBuffer>;
+  readonly #buffer: Buffer;
   /** The file offset of the first byte. */
   start = Number.NaN;
   /** The file offset after the last byte read. At the end of the file, the buffer is not full. */
@@ -84,7 +84,8 @@ class Stretch {
     return position >= this.start && position < this.start + this.#buffer.length;
   }
 
-  view(position: number, length: number): Uint8Array {
-    return new Uint8Array(this.#buffer.buffer, position - this.start, length);
+  copy(position: number, into: Buffer, offset: number, length: number): void {
+    const start = position - this.start;
+    this.#buffer.copy(into, offset, start, start + length);
   }
 }

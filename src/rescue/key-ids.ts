@@ -26,19 +26,19 @@ export class KeyIds {
 
   /** Returns 0 for an unknown key. */
   find(key: Uint8Array): number {
-    return this.#slots[this.#slotOf(key, this.#hash(key)) + 1] ?? 0;
+    return this.#slots[this.#slotOf(key, 0, key.length, this.#hash(key, 0, key.length)) + 1] ?? 0;
   }
 
-  /** Returns the id of a key, and assigns one to a new key. */
-  idOf(key: Uint8Array): number {
-    const hash = this.#hash(key);
-    const slot = this.#slotOf(key, hash);
+  /** Returns the id of the key `bytes[start, end)`, and assigns one to a new key. */
+  idOf(bytes: Uint8Array, start = 0, end = bytes.length): number {
+    const hash = this.#hash(bytes, start, end);
+    const slot = this.#slotOf(bytes, start, end, hash);
     const known = this.#slots[slot + 1] ?? 0;
     if (known !== 0) return known;
     const id = this.limit++;
     this.#slots[slot] = hash;
     this.#slots[slot + 1] = id;
-    this.#store(id, key);
+    this.#store(id, bytes.subarray(start, end));
     if (4 * this.limit > this.#slots.length) this.#grow();
     return id;
   }
@@ -63,28 +63,28 @@ export class KeyIds {
   }
 
   /** FNV-1a. Its low bits, which select the slot, depend only on the low bits of each byte until they are mixed. */
-  #hash(key: Uint8Array): number {
+  #hash(bytes: Uint8Array, start: number, end: number): number {
     let hash = this.#seed;
-    for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] ?? 0), 0x01000193);
+    for (let i = start; i < end; i++) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x01000193);
     hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
     return hash ^ (hash >>> 13);
   }
 
   /** The position in `#slots` of this key, or of the free slot for it. */
-  #slotOf(key: Uint8Array, hash: number): number {
+  #slotOf(bytes: Uint8Array, start: number, end: number, hash: number): number {
     const slots = this.#slots;
     const mask = slots.length - 2;
     for (let slot = hash & mask; ; slot = (slot + 2) & mask) {
       const id = slots[slot + 1] ?? 0;
-      if (id === 0 || (slots[slot] === hash && this.#isKeyOf(id, key))) return slot;
+      if (id === 0 || (slots[slot] === hash && this.#isKeyOf(id, bytes, start, end))) return slot;
     }
   }
 
-  #isKeyOf(id: number, key: Uint8Array): boolean {
+  #isKeyOf(id: number, bytes: Uint8Array, start: number, end: number): boolean {
     const chunk = this.#chunks[this.#place(id, Place.CHUNK)] ?? NO_BYTES;
-    const start = this.#place(id, Place.START);
-    if (this.#place(id, Place.END) - start !== key.length) return false;
-    for (let i = 0; i < key.length; i++) if (chunk[start + i] !== key[i]) return false;
+    let at = this.#place(id, Place.START);
+    if (this.#place(id, Place.END) - at !== end - start) return false;
+    for (let i = start; i < end; i++) if (chunk[at++] !== bytes[i]) return false;
     return true;
   }
 

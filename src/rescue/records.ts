@@ -1,6 +1,6 @@
 import { assert } from '../base/index.ts';
 import type { PageSource } from '../bbolt/index.ts';
-import { KeyValueReader, type RevisionKey } from '../schema/index.ts';
+import { encodeRevisionKey, KeyValueReader, type RevisionKey, writeRevisionHalves } from '../schema/index.ts';
 import { KeyIds } from './key-ids.ts';
 
 /** The number of a record in `Records`. A history is a list of rows in the order of their revisions. */
@@ -22,7 +22,8 @@ export const Flag = {
 
 const Field = { MAIN: 0, POSITION: 8, SUB: 16, KEY: 20, LENGTH: 24, SOURCE: 28, FLAGS: 30 } as const;
 const ROW_BYTES = 32;
-const CHUNK_ROWS = 8192;
+const CHUNK_BITS = 13;
+const CHUNK_ROWS = 1 << CHUNK_BITS;
 
 /** The revision, key and position of the records of the bucket `key` in all inputs, in 32 bytes each. */
 export class Records {
@@ -30,8 +31,12 @@ export class Records {
   readonly #sources: ByteSource[] = [];
   readonly #keys = new KeyIds();
   readonly #reader = new KeyValueReader();
+  readonly #revisionKey = encodeRevisionKey(0n, 0, false);
+  readonly #tombstoneKey = encodeRevisionKey(0n, 0, true);
   #buffer = Buffer.alloc(0);
   #count = 0;
+  /** The index of the source of the last row. */
+  #source = 0;
 
   /** Key ids are at least 1 and below this. */
   get keyLimit(): number {
@@ -41,15 +46,18 @@ export class Records {
   add(revision: RevisionKey, record: KeyValueReader, source: ByteSource, position: number, length: number): Row {
     const row = this.#count++;
     if (row % CHUNK_ROWS === 0) this.#chunks.push(new DataView(new ArrayBuffer(CHUNK_ROWS * ROW_BYTES)));
-    if (!this.#sources.includes(source)) this.#sources.push(source);
+    if (source !== this.#sources[this.#source]) {
+      if (!this.#sources.includes(source)) this.#sources.push(source);
+      this.#source = this.#sources.indexOf(source);
+    }
     const chunk = this.#chunk(row);
     chunk.setUint32(at(row, Field.MAIN), revision.mainHigh);
     chunk.setUint32(at(row, Field.MAIN) + 4, revision.mainLow);
     chunk.setUint32(at(row, Field.SUB), revision.subLow);
-    chunk.setUint32(at(row, Field.KEY), this.idOf(record.key));
+    chunk.setUint32(at(row, Field.KEY), this.#keys.idOf(record.bytes, record.keyStart, record.keyEnd));
     chunk.setFloat64(at(row, Field.POSITION), position);
     chunk.setUint32(at(row, Field.LENGTH), length);
-    chunk.setUint16(at(row, Field.SOURCE), this.#sources.indexOf(source));
+    chunk.setUint16(at(row, Field.SOURCE), this.#source);
     this.mark(row, (revision.isTombstone ? Flag.TOMBSTONE : 0) | (record.hasLease ? Flag.LEASED : 0));
     return row;
   }
@@ -88,7 +96,21 @@ export class Records {
 
   /** Orders rows by revision. */
   compare(a: Row, b: Row): number {
-    return Number(this.main(a) - this.main(b)) || this.sub(a) - this.sub(b);
+    return this.#distance(a, b) || this.sub(a) - this.sub(b);
+  }
+
+  /** Whether etcd writes `row` right after `previous`: in the same revision, or as the first record of the next one. */
+  follows(row: Row, previous: Row): boolean {
+    const sub = this.sub(row);
+    const distance = this.#distance(row, previous);
+    return sub === 0 ? distance === 1 : distance === 0 && sub === this.sub(previous) + 1;
+  }
+
+  /** The key of the record in the database, valid until the next call. */
+  revisionKey(row: Row): Uint8Array {
+    const key = this.is(row, Flag.TOMBSTONE) ? this.#tombstoneKey : this.#revisionKey;
+    writeRevisionHalves(key, this.#high(row), this.#low(row), this.sub(row));
+    return key;
   }
 
   /** The encoded record, valid until the next read. */
@@ -115,9 +137,15 @@ export class Records {
 
   /** The last row of each key in a history. */
   latest(history: readonly Row[]): Row[] {
-    const last = new Uint32Array(this.keyLimit);
-    for (const row of history) last[this.keyId(row)] = row;
-    return history.filter((row) => last[this.keyId(row)] === row);
+    const isSeen = new Uint8Array(this.keyLimit);
+    const rows: Row[] = [];
+    for (let i = history.length - 1; i >= 0; i--) {
+      const row = history[i] ?? 0;
+      const id = this.keyId(row);
+      if (isSeen[id] === 0) rows.push(row);
+      isSeen[id] = 1;
+    }
+    return rows.reverse();
   }
 
   /** The rows of the keys that exist at the end of a history. */
@@ -129,7 +157,18 @@ export class Records {
 
   /** The part of a history up to and including a revision. */
   upTo(history: readonly Row[], revision: bigint): Row[] {
-    return history.slice(0, history.findLastIndex((row) => this.main(row) <= revision) + 1);
+    return history.slice(0, this.countUpTo(history, revision));
+  }
+
+  /** The number of rows of a history up to and including a revision. */
+  countUpTo(history: readonly Row[], revision: bigint): number {
+    let low = 0;
+    for (let high = history.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (this.main(history[middle] ?? 0) <= revision) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   /** The revision of the last record; 1, as in a new store, if there is none. */
@@ -138,11 +177,24 @@ export class Records {
     return last === undefined ? 1n : this.main(last);
   }
 
+  /** The difference of two main revisions, without bigint. It is exact up to 2^53. */
+  #distance(a: Row, b: Row): number {
+    return (this.#high(a) - this.#high(b)) * 2 ** 32 + (this.#low(a) - this.#low(b));
+  }
+
+  #high(row: Row): number {
+    return this.#chunk(row).getUint32(at(row, Field.MAIN));
+  }
+
+  #low(row: Row): number {
+    return this.#chunk(row).getUint32(at(row, Field.MAIN) + 4);
+  }
+
   #chunk(row: Row): DataView {
-    const chunk = this.#chunks[Math.floor(row / CHUNK_ROWS)];
+    const chunk = this.#chunks[row >>> CHUNK_BITS];
     assert(chunk !== undefined, 'unknown record');
     return chunk;
   }
 }
 
-const at = (row: Row, field: number): number => (row % CHUNK_ROWS) * ROW_BYTES + field;
+const at = (row: Row, field: number): number => (row & (CHUNK_ROWS - 1)) * ROW_BYTES + field;

@@ -27,6 +27,7 @@ export {
   RevisionKey,
   type RevisionLimit,
   revisionLimit,
+  writeRevisionHalves,
   writeRevisionKey,
 } from './revision-key.ts';
 export { type V2Node, v2Node } from './v2-store.ts';

@@ -17,18 +17,19 @@ export function encodeRevisionKey(main: bigint, sub: number, isTombstone: boolea
 /** Writes a key and returns its length, 17 or 18 bytes. */
 export function writeRevisionKey(bytes: Uint8Array, main: bigint, sub: number, isTombstone: boolean): number {
   const small = Number(main);
-  if (small <= Number.MAX_SAFE_INTEGER) {
-    writeUint32(bytes, 0, Math.floor(small / WORD));
-    writeUint32(bytes, 4, small % WORD);
-  } else {
-    writeUint32(bytes, 0, Number(main >> 32n));
-    writeUint32(bytes, 4, Number(main & 0xffff_ffffn));
-  }
+  if (small <= Number.MAX_SAFE_INTEGER) writeRevisionHalves(bytes, Math.floor(small / WORD), small % WORD, sub);
+  else writeRevisionHalves(bytes, Number(main >> 32n), Number(main & 0xffff_ffffn), sub);
+  if (isTombstone) bytes[SIZE] = TOMBSTONE;
+  return isTombstone ? MARKED_SIZE : SIZE;
+}
+
+/** Writes the first 17 bytes of a key, from the halves of its main revision. */
+export function writeRevisionHalves(bytes: Uint8Array, high: number, low: number, sub: number): void {
+  writeUint32(bytes, 0, high);
+  writeUint32(bytes, 4, low);
   bytes[8] = SEPARATOR;
   writeUint32(bytes, 9, Math.floor(sub / WORD));
   writeUint32(bytes, 13, sub % WORD);
-  if (isTombstone) bytes[SIZE] = TOMBSTONE;
-  return isTombstone ? MARKED_SIZE : SIZE;
 }
 
 /**

@@ -116,6 +116,13 @@ export class KeyValueReader {
     return this.#numbers[4] === high && this.#numbers[5] === low;
   }
 
+  /** Whether `mod_revision` is the revision with these halves, and `create_revision` is not later. */
+  fitsRevision(high: number, low: number): boolean {
+    const createdHigh = this.#numbers[4] ?? 0;
+    const isCreated = createdHigh === high ? (this.#numbers[5] ?? 0) <= low : createdHigh < high;
+    return isCreated && this.#numbers[6] === high && this.#numbers[7] === low;
+  }
+
   #number(field: number): bigint {
     return joinHalves(this.#numbers[field * 2] ?? 0, this.#numbers[field * 2 + 1] ?? 0);
   }

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ExitCode } from '../../src/cli/exit-codes.ts';
-import { standalonePath } from './contenders.ts';
+import type { EtcdRelease } from '../support/binaries.ts';
+import { goName, standalonePath } from './contenders.ts';
 import { Log, put, WAL } from '../unit/rescue/fixture.ts';
 import { type Contender, inTurn } from './measure.ts';
 import { writeSnapshot } from './offline.ts';
@@ -12,20 +13,20 @@ const SIZES_MIB = [205, 2048];
 /** The log of the larger size fills one segment. */
 const PUTS_PER_MIB = 28;
 
-/** `etcdutl salvage` of a database without meta pages, beside our `snapshot restore` of the undamaged file. */
-export async function salvageBench(report: Report): Promise<void> {
+/** `etcdutl salvage` of a database without meta pages, beside our and Go's `snapshot restore` of the undamaged file. */
+export async function salvageBench(report: Report, release: EtcdRelease): Promise<void> {
   for (const mib of SIZES_MIB) {
     const directory = mkdtempSync(join(tmpdir(), 'bench-'));
     try {
       report.section(`etcdutl salvage of ${mib} MiB`, { goal: 'three times snapshot restore, 500 MB of memory' });
-      await measure(report, directory, mib);
+      await measure(report, release, directory, mib);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
   }
 }
 
-async function measure(report: Report, directory: string, mib: number): Promise<void> {
+async function measure(report: Report, release: EtcdRelease, directory: string, mib: number): Promise<void> {
   const path = join(directory, 'snap.db');
   const output = join(directory, 'output');
   const walDir = join(directory, 'wal');
@@ -37,19 +38,22 @@ async function measure(report: Report, directory: string, mib: number): Promise<
   writeFileSync(join(walDir, basename(WAL)), log.commit().bytes());
   report.note(`The database has ${records} records, and the log ${mib * PUTS_PER_MIB} later puts.`);
 
-  const etcdutl = (name: string, exitCode: number, ...args: string[]): Contender => ({
+  const contender = (name: string, exitCode: number, ...args: string[]): Contender => ({
     name,
-    argv: ['sh', '-c', `"$@"; test $? = ${exitCode}`, 'sh', standalonePath('etcdutl'), ...args],
+    argv: ['sh', '-c', `"$@"; test $? = ${exitCode}`, 'sh', ...args],
     prepare: () => rmSync(output, { recursive: true, force: true }),
     quiet: true,
   });
-  const run = (...contenders: Contender[]) => inTurn(contenders, 2, { warmUps: 0 });
-  const restore = await run(etcdutl('snapshot restore', 0, 'snapshot', 'restore', path, `--data-dir=${output}`));
-  writeFileSync(path, Buffer.alloc(2 * 4096), { flag: 'r+' });
-  const args = ['salvage', path, `--output=${output}`];
-  const salvage = await run(
-    etcdutl('salvage', ExitCode.Doubtful, ...args),
-    etcdutl('salvage with a log', ExitCode.Doubtful, ...args, `--wal-dir=${walDir}`),
-  );
-  report.compare(new Map([...restore, ...salvage]));
+  const damaged = join(directory, 'damaged.db');
+  copyFileSync(path, damaged);
+  writeFileSync(damaged, Buffer.alloc(2 * 4096), { flag: 'r+' });
+  const restore = ['snapshot', 'restore', path, `--data-dir=${output}`];
+  const salvage = [standalonePath('etcdutl'), 'salvage', damaged, `--output=${output}`];
+  const contenders = [
+    contender('snapshot restore', 0, standalonePath('etcdutl'), ...restore),
+    ...(release.etcdutl === undefined ? [] : [contender(goName(release), 0, release.etcdutl, ...restore)]),
+    contender('salvage', ExitCode.Doubtful, ...salvage),
+    contender('salvage with a log', ExitCode.Doubtful, ...salvage, `--wal-dir=${walDir}`),
+  ];
+  report.compare(await inTurn(contenders, 5));
 }

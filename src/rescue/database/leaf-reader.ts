@@ -63,8 +63,7 @@ export class LeafReader {
     // `snapshot restore --bump-revision` writes an empty record.
     if (record.keyStart === record.keyEnd) return start === end && !revision.isTombstone;
     if (revision.isTombstone) return record.keyEnd === end;
-    const { main } = revision;
-    return record.modRevision === main && record.hasVersion && record.createRevision <= main;
+    return record.hasVersion && record.fitsRevision(revision.mainHigh, revision.mainLow);
   }
 }
 

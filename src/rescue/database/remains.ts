@@ -80,16 +80,15 @@ function endOf({ to }: TreePart): bigint {
 
 /** After the compacted revision, every revision has records, numbered from 0. */
 function* missingRevisions(records: Records, history: readonly Row[], compacted: bigint): Generator<RevisionRange> {
-  let previous = max(compacted, 1n);
-  let previousSub = 0;
-  for (const row of history) {
-    const main = records.main(row);
-    if (main <= compacted) continue;
-    const sub = records.sub(row);
-    const isNext = sub === 0 ? main === previous + 1n : main === previous && sub === previousSub + 1;
-    if (!isNext) yield { from: previous, to: main };
-    previous = main;
-    previousSub = sub;
+  const start = max(compacted, 1n);
+  let previous: Row | undefined;
+  for (const row of history.slice(records.countUpTo(history, compacted))) {
+    const isNext =
+      previous === undefined
+        ? records.main(row) === start + 1n && records.sub(row) === 0
+        : records.follows(row, previous);
+    if (!isNext) yield { from: previous === undefined ? start : records.main(previous), to: records.main(row) };
+    previous = row;
   }
 }
 

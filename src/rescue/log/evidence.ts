@@ -81,10 +81,13 @@ export function* findAnchor(
     const match = matches.get(print);
     if (match) match.rows++;
   }
+  const keyIds = new Set(puts.map(({ row }) => records.keyId(row)));
   work.begin('aligning the log', Number(log.lastIndex - log.firstIndex));
   for (const entry of puts.length > 0 ? log.entries() : []) {
     if (work.step()) yield;
-    for (const put of operationsOf(entry).puts) matches.get(fingerprint(put))?.indexes.add(entry.index);
+    for (const put of operationsOf(entry).puts) {
+      if (keyIds.has(records.idOf(put.key))) matches.get(fingerprint(put))?.indexes.add(entry.index);
+    }
   }
   for (const { row, print } of puts.reverse()) {
     const match = matches.get(print);

@@ -13,7 +13,7 @@ import type { Doubt } from './result.ts';
 
 /** Repeats the bump that the restored database shows: a record without a key after those of the snapshot. */
 export function withBump({ work: { records }, options }: Job, snapshot: MemberState, restored: Remains): MemberState {
-  const row = restored.history[records.upTo(restored.history, snapshot.revision).length];
+  const row = restored.history[records.countUpTo(restored.history, snapshot.revision)];
   if (row === undefined || records.key(row).length > 0) return snapshot;
   const revision = records.main(row);
   const { toRevision = revision } = options;

@@ -29,7 +29,7 @@ export function recreateLease(buckets: Buckets, id: bigint): void {
 /** Fills the holes of a database from an earlier state of the same history. */
 export function withEarlierState({ work: { records } }: Job, database: Remains, earlier: MemberState): Remains {
   if (earlier.revision >= database.buckets.compactRevision && earlier.revision <= database.revision) {
-    const later = database.history.slice(records.upTo(database.history, earlier.revision).length);
+    const later = database.history.slice(records.countUpTo(database.history, earlier.revision));
     const holes = clipRanges(database.holes, earlier.revision + 1n, maxInt64);
     return { ...database, history: earlier.history.concat(later), holes };
   }
@@ -144,7 +144,7 @@ function startingPoints({ work, log }: Job, database: Remains): ReturnType<typeo
   const holes = clipRanges(database.holes, compactRevision + 1n, maxInt64);
   if (!log.exists || (holes.length === 0 && database.origin !== 'scan' && !database.damaged.has('meta'))) return [];
   // Earlier states cannot be rebuilt, because the compaction removed their records.
-  const rows = database.history.slice(records.upTo(database.history, compactRevision).length);
+  const rows = database.history.slice(records.countUpTo(database.history, compactRevision));
   const ends = new Set(
     [holes[0]?.from, holes.at(-1)?.from, maxInt64].map((end = maxInt64) => min(end, database.revision)),
   );

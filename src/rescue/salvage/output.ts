@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { discardTree, EarlySync, type File, type FileSystem, readFully, writeFully } from '../../base/index.ts';
 import { BulkWriter, PageSource } from '../../bbolt/index.ts';
 import { OperationError } from '../../operations/index.ts';
-import { BUCKETS, encodeRevisionKey } from '../../schema/index.ts';
+import { BUCKETS } from '../../schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
-import { Flag, type Row } from '../records.ts';
+import type { Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -92,10 +92,7 @@ function* writeDatabase(
     writer.beginBucket(name);
     for (const [key, value] of buckets.records(name)) writer.put(key, value);
     for (const row of name === 'key' ? history : []) {
-      writer.put(
-        encodeRevisionKey(records.main(row), records.sub(row), records.is(row, Flag.TOMBSTONE)),
-        records.bytes(row),
-      );
+      writer.put(records.revisionKey(row), records.bytes(row));
       if (work.step()) yield sync.grown(writer.size);
     }
     writer.endBucket();
