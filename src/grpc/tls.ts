@@ -24,11 +24,14 @@ export interface TlsContext {
 export function createContext(options: TlsOptions): TlsContext {
   const { cert, key } = options;
   const authorities = authoritiesOf(options);
+  const isBun = 'bun' in process.versions;
   const secureContext = builtins.tls.createSecureContext({
     minVersion: 'TLSv1.2',
-    // `ca` may contain only an intermediate CA or the server's own certificate.
-    allowPartialTrustChain: true,
-    ...('bun' in process.versions && { ecdhCurve: BORINGSSL_GROUPS }),
+    // `ca` may contain only an intermediate CA or the server's own certificate. Bun takes 4 ms more with this option.
+    ...((!isBun || options.ca === undefined || options.hasSignedAuthorities === true) && {
+      allowPartialTrustChain: true,
+    }),
+    ...(isBun && { ecdhCurve: BORINGSSL_GROUPS }),
     ...(authorities === undefined ? {} : { ca: authorities }),
     ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
     ...(key === undefined ? {} : { key: Buffer.from(key) }),

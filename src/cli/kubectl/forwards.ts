@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '../../base/index.ts';
 import { KubectlError } from './errors.ts';
-import type { Kubectl } from './kubectl.ts';
+import type { Forward, Kubectl } from './kubectl.ts';
 
 const FIRST_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 4000;
@@ -17,7 +17,7 @@ interface Failure {
 export class Forwards {
   readonly #kubectl: Pick<Kubectl, 'forward'>;
   readonly #clock: Pick<Clock, 'nowMs'>;
-  readonly #ports = new Map<string, Promise<number>>();
+  readonly #forwards = new Map<string, Promise<Forward>>();
   readonly #failures = new Map<string, Failure>();
 
   constructor(kubectl: Pick<Kubectl, 'forward'>, clock: Pick<Clock, 'nowMs'> = systemClock) {
@@ -26,25 +26,32 @@ export class Forwards {
   }
 
   /** @throws {KubectlError} during the back-off the last one at once, so that a client tries another member */
-  localPort(pod: string, port: number): Promise<number> {
+  async localPort(pod: string, port: number): Promise<number> {
     const id = `${pod}:${port}`;
     const failure = this.#recent(id);
-    if (failure !== undefined && this.#clock.nowMs() < failure.atMs + failure.backoffMs)
-      return Promise.reject(failure.error);
-    const localPort = this.#ports.get(id) ?? this.#start(id, pod, port);
-    this.#ports.set(id, localPort);
-    return localPort;
+    if (failure !== undefined && this.#clock.nowMs() < failure.atMs + failure.backoffMs) throw failure.error;
+    const forward = this.#forwards.get(id) ?? this.#start(id, pod, port);
+    this.#forwards.set(id, forward);
+    return (await forward).localPort;
+  }
+
+  /** Ends a forward as soon as it is open. */
+  close(pod: string, port: number): void {
+    this.#forwards.get(`${pod}:${port}`)?.then(
+      (forward) => forward.stop(),
+      () => undefined,
+    );
   }
 
   recentFailure(pod: string, port: number): KubectlError | undefined {
     return this.#recent(`${pod}:${port}`)?.error;
   }
 
-  async #start(id: string, pod: string, port: number): Promise<number> {
+  async #start(id: string, pod: string, port: number): Promise<Forward> {
     try {
-      const { localPort, ended } = await this.#kubectl.forward(pod, port);
-      void ended.then((error) => this.#fail(id, error));
-      return localPort;
+      const forward = await this.#kubectl.forward(pod, port);
+      void forward.ended.then((error) => this.#fail(id, error));
+      return forward;
     } catch (error) {
       if (error instanceof KubectlError) this.#fail(id, error);
       throw error;
@@ -54,7 +61,7 @@ export class Forwards {
   #fail(id: string, error: KubectlError): void {
     const previous = this.#recent(id);
     const backoffMs = previous === undefined ? FIRST_BACKOFF_MS : Math.min(2 * previous.backoffMs, MAX_BACKOFF_MS);
-    this.#ports.delete(id);
+    this.#forwards.delete(id);
     this.#failures.set(id, { error, atMs: this.#clock.nowMs(), backoffMs });
   }
 

@@ -11,6 +11,8 @@ const SLOW_MS = 3000;
 const LOGIN_TIMEOUT_MS = 120_000;
 const RESPONSE_TIMEOUT_MS = 15_000;
 const MAX_STDERR_LENGTH = 16_384;
+/** kubectl spends a sixth of its start on collecting garbage. This costs 3 MB. The user's own setting takes precedence. */
+const GO_VARIABLES = { GOGC: '400' };
 
 interface Running {
   /** Resolves when kubectl has ended; to undefined if it succeeded. */
@@ -22,6 +24,7 @@ interface Running {
 export interface Forward {
   readonly localPort: number;
   readonly ended: Promise<KubectlError>;
+  stop(): void;
 }
 
 /** Runs kubectl for one cluster and namespace, without a shell. */
@@ -75,14 +78,14 @@ export class Kubectl {
     const ended = running.ended.then((error) => error ?? new KubectlError(running.stderr()));
     const localPort = await this.#withTimeout(running, Promise.race([listening, ended]));
     if (localPort instanceof KubectlError) throw localPort;
-    return { localPort, ended };
+    return { localPort, ended, stop: () => running.stop('the forward was closed') };
   }
 
   #start(args: readonly string[], onOutput: (chunk: Buffer) => void): Running {
     // Our variables may hold etcd's password.
     const inherited = Object.entries(this.#io.env).filter(([name]) => !name.startsWith('ETCDCTL_'));
     const child = spawn('kubectl', [...this.#flags, ...args], {
-      env: { ...Object.fromEntries(inherited), ...this.#variables },
+      env: { ...GO_VARIABLES, ...Object.fromEntries(inherited), ...this.#variables },
       // A login plugin may ask on the terminal. Piped input belongs to the command.
       stdio: [this.#io.stdin.isTty ? 'inherit' : 'ignore', 'pipe', 'pipe'],
     });

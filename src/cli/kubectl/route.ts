@@ -72,6 +72,7 @@ export async function openRoute(
   ]);
   for (const [source, content] of certificates) provideTlsFile(source, content);
   const endpoints = connection.endpoints === undefined ? [defaultEndpoint(pods)] : config.endpoints;
+  if (portOf(endpoints) !== portOf(config.endpoints)) forwards.close(pod, portOf(config.endpoints));
   const timeoutMs = 2 * (performance.now() - startMs) + START_MARGIN_MS;
   const client = { ...config, endpoints, tunnel: new PodTunnel(pods, forwards, timeoutMs) };
   const open = ({ name }: Pod): Promise<number> => forwards.localPort(name, portOf(endpoints));

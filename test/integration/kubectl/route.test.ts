@@ -157,6 +157,8 @@ it('restarts kubectl under a watch, and ends it on a signal', async () => {
   watch.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
   try {
     await eventually(() => expect(out).toBe('PUT\na\n1\n'));
+    // The forward to the default port, which was opened before the pod's port was known, ends.
+    await eventually(() => expect(forwards().filter(({ pid }) => isRunning(pid))).toHaveLength(1));
     for (const { pid } of forwards()) if (isRunning(pid)) process.kill(pid);
     await etcdctl(`${route} put ab 2`);
     await eventually(() => expect(out).toBe('PUT\na\n1\nPUT\nab\n2\n'));
