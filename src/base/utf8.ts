@@ -14,6 +14,9 @@ export function utf8Encode(text: string): Uint8Array {
 /** Decodes bytes that are completely valid UTF-8; otherwise returns undefined. */
 export function utf8DecodeStrict(bytes: Uint8Array): string | undefined {
   try {
+    // Faster than TextDecoder. It replaces invalid bytes, so only a text with the replacement needs the strict decoder.
+    const text = Buffer.isBuffer(bytes) ? bytes.toString() : undefined;
+    if (text?.includes('\ufffd') === false) return text;
     strictDecoder ??= new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
     return strictDecoder.decode(bytes);
   } catch {

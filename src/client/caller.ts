@@ -51,6 +51,7 @@ export class Caller {
     const attempts = new Attempts(method.path, bounds);
     const isSignIn = method.path === AUTHENTICATE;
     const repeatable = isRepeatable(method.path);
+    const { deadline, signal } = bounds;
     let renewals = 0;
     for (let attempt = 0; ; attempt++) {
       const node =
@@ -61,9 +62,14 @@ export class Caller {
       const { token } = this;
       // The server would reject Authenticate because of an expired token.
       const metadata = isSignIn ? API_VERSION : this.metadata();
-      const responded = this.expectResponse(node, bounds.deadline?.remainingMs());
+      const responded = this.expectResponse(node, deadline?.remainingMs());
       try {
-        const response = await node.link.unary(method, request, { ...bounds, metadata, isRepeatable: repeatable });
+        const response = await node.link.unary(method, request, {
+          deadline,
+          signal,
+          metadata,
+          isRepeatable: repeatable,
+        });
         responded();
         node.failure = undefined;
         if (method.path === RANGE) this.#unconfirmedToken = undefined;
@@ -81,7 +87,7 @@ export class Caller {
         this.failed(node, error);
         if (this.isClosed || !attempts.mayGoOnAfter(error, this.endpointCount)) throw error;
         // The server took seconds to answer this, and a call without a deadline may go on for minutes.
-        if (bounds.deadline?.isFinite !== true && lacksAgreement(error)) this.stalled();
+        if (deadline?.isFinite !== true && lacksAgreement(error)) this.stalled();
         // Wait briefly after each round over all endpoints.
         if ((attempt + 1) % this.endpointCount === 0) await pause(jittered(ROUND_WAIT_MS), bounds);
       }

@@ -94,8 +94,8 @@ export type Metadata = Readonly<Record<string, string | Uint8Array>>;
 
 export interface CallOptions {
   readonly metadata?: Metadata;
-  readonly deadline?: Deadline;
-  readonly signal?: AbortSignal;
+  readonly deadline?: Deadline | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** Whether the caller can repeat the call elsewhere, so that `Channel.retire` may end it. */
   readonly isRepeatable?: boolean;
 }

@@ -58,17 +58,17 @@ export class HpackEncoder {
   }
 
   #encode(headers: SentHeaders): Buffer {
-    const parts: Buffer[] = [];
-    if (this.#mustTell) parts.push(integer(0x20, 5, 0));
+    // One character for each byte: a buffer for each field would cost a tenth of a small call.
+    let block = this.#mustTell ? integer(0x20, 5, 0) : '';
     this.#mustTell = false;
-    for (const [name, value] of Object.entries(headers)) parts.push(...this.#field(name, value));
-    return Buffer.concat(parts);
+    for (const [name, value] of Object.entries(headers)) block += this.#field(name, value);
+    return Buffer.from(block, 'latin1');
   }
 
-  #field(name: string, value: string): Buffer[] {
+  #field(name: string, value: string): string {
     const line = `${name}: ${value}`;
     const number = staticNumbers.get(line) ?? this.#numberOf(line);
-    if (number !== undefined) return [integer(0x80, 7, number)];
+    if (number !== undefined) return integer(0x80, 7, number);
     const nameNumber = staticNumbers.get(name) ?? 0;
     const bytes = name.length + value.length + ENTRY_OVERHEAD_BYTES;
     const isKept = !changing.has(name) && !secrets.has(name) && bytes <= this.#freeBytes;
@@ -77,7 +77,7 @@ export class HpackEncoder {
       this.#kept.set(line, this.#kept.size);
     }
     const start = isKept ? integer(0x40, 6, nameNumber) : integer(secrets.has(name) ? 0x10 : 0, 4, nameNumber);
-    return nameNumber === 0 ? [start, ...string(name), ...string(value)] : [start, ...string(value)];
+    return start + (nameNumber === 0 ? string(name) : '') + string(value);
   }
 
   #numberOf(line: string): number | undefined {
@@ -86,13 +86,13 @@ export class HpackEncoder {
   }
 }
 
-function integer(start: number, bits: number, value: number): Buffer {
+function integer(start: number, bits: number, value: number): string {
   const most = 2 ** bits - 1;
-  if (value < most) return Buffer.from([start | value]);
+  if (value < most) return String.fromCharCode(start | value);
   const bytes = [start | most];
   let rest = value - most;
   for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push((rest % 128) | 0x80);
-  return Buffer.from([...bytes, rest]);
+  return String.fromCharCode(...bytes, rest);
 }
 
-const string = (text: string): Buffer[] => [integer(0, 7, text.length), Buffer.from(text, 'latin1')];
+const string = (text: string): string => integer(0, 7, text.length) + text;
