@@ -26,6 +26,8 @@ import { filesOf, noLock, readSnapshot, salvaged } from './salvaged.ts';
 const SEED = Number(process.env.RESCUE_SEED ?? 1);
 const ROUNDS = Number(process.env.RESCUE_ROUNDS ?? 1);
 const TIMEOUT_MS = 300_000 * ROUNDS;
+/** Of the whole test process, with its copies of the data directories. */
+const MAX_MEMORY_KIB = 1024 * 1024;
 const PAIRS = Object.entries(DATABASE_DAMAGES).flatMap((database) =>
   Object.entries(LOG_DAMAGES).map((log) => [...database, ...log] as const),
 );
@@ -108,8 +110,10 @@ describeEtcd('rescue of data written by etcd', (release) => {
       counts[verdict] = (counts[verdict] ?? 0) + 1;
       failures.push(...broken.map((what) => `case ${i}, database: ${database}, log: ${log}: ${what}`));
     }
-    if (process.env.RESCUE_ROUNDS) console.log(release.version, counts);
+    if (process.env.RESCUE_ROUNDS) console.log(release.version, counts, `${process.resourceUsage().maxRSS} KiB`);
     expect(failures).toEqual([]);
+    // A damaged size or count must not decide how much is allocated.
+    expect(process.resourceUsage().maxRSS).toBeLessThan(MAX_MEMORY_KIB);
   });
 
   it('calls a snapshot exact only if its digest matches, and needs no freelist', async () => {
