@@ -17,7 +17,7 @@ export function countingIndex(keys: Iterable<string>) {
   };
   const value = new Uint8Array(0);
   const read: ReadRange = async ({ key, range_end, limit = 0n, count_only }) => {
-    const [start, end] = [textOf(key), textOf(range_end)];
+    const [start, end] = [textOf(key), textOf(range_end) || `${textOf(key)}\0`];
     if (end !== '\0' && start >= end) throw new Error('the range is empty');
     if (++cost.requests > sorted.length + 100) throw new Error('too many requests');
     const first = indexOf(start);

@@ -3,7 +3,7 @@ import { type CallBounds, type Client, ClientError } from '../../client/index.ts
 import { eachKey, type PageOfKeys, type ReadRange, readPages } from '../../client/pages.ts';
 import { createInspector, isAnswering, isDenied, quotaOf, viewCluster } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
-import { type ListEntry, listKeys } from '../../operations/list/index.ts';
+import { type ListEntry, listInParts } from '../../operations/list/index.ts';
 import { clusterAccess } from '../cluster-access.ts';
 import { prefixKeys } from '../commands/ranges.ts';
 import type { Context } from '../context.ts';
@@ -27,7 +27,7 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
     commandLine: (command) => ['etcdctl', ...(stored ? [`--context=${stored.name}`] : []), ...command.split(' ')],
     async *list(prefix, depth, signal) {
       try {
-        for await (const { entries } of listKeys(reader(signal), { prefix, delimiter, depth, counts: depth === 1 }))
+        for await (const { entries } of listInParts(reader(signal), { prefix, delimiter, depth, counts: depth === 1 }))
           yield* entries;
       } catch (error) {
         if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;

@@ -1,6 +1,12 @@
 import { formatMs } from '../../base/index.ts';
 import { type KeyReader, openKeyReader, prefixRange } from '../../operations/keys/index.ts';
-import { type ListEntry, listKeys, listKubernetes, type ListOptions, listTree } from '../../operations/list/index.ts';
+import {
+  type ListEntry,
+  listInParts,
+  listKubernetes,
+  type ListOptions,
+  listTree,
+} from '../../operations/list/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
 import { defineCommand, type Invocation } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -72,7 +78,7 @@ async function list(context: Context, request: Options, signal?: AbortSignal): P
 async function* entriesOf({ range }: KeyReader, listing: Options & ListOptions): AsyncGenerator<ListEntry, undefined> {
   if (listing.by !== 'prefix') yield* listKubernetes(range, listing, listing.by);
   else if (listing.tree) yield* listTree(range, listing);
-  else for await (const { entries } of listKeys(range, listing)) yield* entries;
+  else for await (const { entries } of listInParts(range, listing)) yield* entries;
 }
 
 export const command = defineCommand({

@@ -25,7 +25,7 @@ export interface ListEntry {
   readonly keys: number | undefined;
 }
 
-interface ListPage {
+export interface ListPage {
   /** The same in all pages. */
   readonly revision: bigint;
   readonly entries: readonly ListEntry[];
@@ -36,16 +36,20 @@ const KEYS_PER_ENTRY = 128;
 const MAX_PAGE_KEYS = 8192;
 /** The server counts this many keys in about the time of one request. */
 const FEW_KEYS = 5000n;
+/** Up to this many large prefixes cost less with requests to the end of the range than with windows. */
+const FEW_PREFIXES = 4n;
 
 /**
  * Yields the names below a prefix in key order, all at one revision. There is at least one page, and pages may be empty.
+ * @param part lists only this part of the prefix, which must not begin or end inside a name
  * @throws the errors of `read`
  */
 export async function* listKeys(
   read: ReadRange<PageOfKeys>,
   options: ListOptions,
+  part?: ReturnType<typeof prefixRange>,
 ): AsyncGenerator<ListPage, undefined> {
-  const whole = prefixRange(options.prefix);
+  const whole = part ?? prefixRange(options.prefix);
   let { revision = 0n } = options;
   let range = whole;
   let limit = KEYS_PER_ENTRY;
@@ -53,8 +57,12 @@ export async function* listKeys(
   let lastSkipped = 0n;
   const countKeys = async (key: Uint8Array, range_end: Uint8Array): Promise<bigint> =>
     (await read({ key, range_end, revision, count_only: true })).count;
+  const readKeys = async (keys: typeof whole) =>
+    (await readPage(read, { revision, keys_only: true }, keys, limit)).response;
+  let next: Awaited<ReturnType<typeof readKeys>> | undefined;
   for (;;) {
-    const { header, kvs, more, count } = (await readPage(read, { revision, keys_only: true }, range, limit)).response;
+    const { header, kvs, more, count } = next ?? (await readKeys(range));
+    next = undefined;
     revision ||= header?.revision ?? 0n;
     const reachesEnd = equalBytes(range.range_end, whole.range_end);
     const groups = groupPage(kvs, options);
@@ -62,7 +70,15 @@ export async function* listKeys(
     const after = last && (last.isLevel ? prefixEnd(last.name) : keyAfter(last.name));
     const isInside = after === undefined || endsBefore(after, range.range_end);
     const isCut = more || !(isInside || reachesEnd);
-    if (after && last.isLevel && isCut && (options.counts || !last.isPrefix)) {
+    // A part usually has few prefixes.
+    const isNearEnd = lastSkipped > 0n ? count <= FEW_PREFIXES * lastSkipped : part !== undefined;
+    if (after && last.isLevel && more && isInside && reachesEnd && isNearEnd && last.keys >= KEYS_PER_ENTRY) {
+      // The count of the next page also gives that of this prefix.
+      next = await readKeys({ key: after, range_end: whole.range_end });
+      lastSkipped = count - BigInt(kvs.length - last.keys) - next.count;
+      last.keys = Number(lastSkipped);
+      last.isPrefix ||= last.keys > 1;
+    } else if (after && last.isLevel && isCut && (options.counts || !last.isPrefix)) {
       // The server walks over all keys that it counts. If the window is probably little more than this prefix, it is
       // cheaper to count the others.
       lastSkipped =
@@ -81,7 +97,8 @@ export async function* listKeys(
     windows ??= new RangeWindows(kvs.at(0)?.key ?? key, whole.range_end);
     windows.record(after, kvs.length, count);
     if (more) limit = Math.min(groups.length * KEYS_PER_ENTRY, MAX_PAGE_KEYS);
-    range = { key, range_end: reachesEnd && count <= FEW_KEYS ? whole.range_end : windows.endFrom(key, limit) };
+    const toEnd = next !== undefined || (reachesEnd && count <= FEW_KEYS);
+    range = { key, range_end: toEnd ? whole.range_end : windows.endFrom(key, limit) };
   }
 }
 

@@ -1,4 +1,5 @@
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import { listInParts } from './in-parts.ts';
 import { type ListEntry, listKeys, type ListOptions } from './list-keys.ts';
 
 export interface TreeEntry extends ListEntry {
@@ -23,7 +24,9 @@ export async function* listTree(
       yield* listTree(read, { ...options, prefix: entry.name, revision }, isLast);
   }
   let previous: ListEntry | undefined;
-  for await (const page of listKeys(read, { ...options, depth: 1 })) {
+  // Most levels further down are small, and each would cost a request for every part.
+  const list = above.length === 0 ? listInParts : listKeys;
+  for await (const page of list(read, { ...options, depth: 1 })) {
     ({ revision } = page);
     for (const entry of page.entries) {
       yield* visit(previous, false);

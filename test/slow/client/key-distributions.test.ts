@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readPages } from '../../../src/client/pages.ts';
-import { listKeys } from '../../../src/operations/list/index.ts';
+import { listInParts, listKeys } from '../../../src/operations/list/index.ts';
 import { countingIndex } from '../../support/counting-index.ts';
 import { bytes, text } from '../../support/key-store.ts';
 import { Random } from '../../support/random.ts';
@@ -43,7 +43,7 @@ describe.each<[string, (n: number, random: Random) => string]>([
     expect(cost.requests).toBeLessThan((5 * KEYS) / PAGE_KEYS);
   });
 
-  it('are listed with exact counts', async () => {
+  it.each([listKeys, listInParts])('are listed with exact counts (%#)', async (list) => {
     const { read, sorted, cost } = indexOf();
     const expected = new Map<string, number>();
     for (const key of sorted.slice(1, -1)) {
@@ -51,7 +51,7 @@ describe.each<[string, (n: number, random: Random) => string]>([
       expected.set(level, (expected.get(level) ?? 0) + 1);
     }
     const found: string[] = [];
-    for await (const { entries } of listKeys(read, { prefix: bytes('/'), delimiter: bytes('/'), counts: true })) {
+    for await (const { entries } of list(read, { prefix: bytes('/'), delimiter: bytes('/'), counts: true })) {
       found.push(...entries.map((entry) => `${text(entry.name)},${entry.keys}`));
     }
     expect(found.join() === [...expected].join()).toBe(true);

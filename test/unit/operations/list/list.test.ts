@@ -1,6 +1,8 @@
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import {
   type ListEntry,
+  listInParts,
   listKeys,
   listKubernetes,
   type ListOptions,
@@ -13,11 +15,11 @@ const all = { prefix: bytes(''), delimiter: bytes('/'), counts: true };
 const shown = ({ name, isPrefix, keys }: ListEntry): string => `${text(name)}${isPrefix ? '*' : ''}=${keys}`;
 const numbered = (prefix: string, length: number): string[] => Array.from({ length }, (_, n) => `${prefix}${1000 + n}`);
 
-async function list(keys: readonly string[], options: Partial<ListOptions> = {}) {
+async function list(keys: readonly string[], options: Partial<ListOptions> = {}, lister = listKeys) {
   const index = countingIndex(keys);
   const read = vi.fn<typeof index.read>(index.read);
   const names: string[] = [];
-  for await (const { entries } of listKeys(read, { ...all, ...options })) names.push(...entries.map(shown));
+  for await (const { entries } of lister(read, { ...all, ...options })) names.push(...entries.map(shown));
   return { names, cost: index.cost, requests: read.mock.calls.flat() };
 }
 
@@ -69,13 +71,42 @@ describe('listKeys', () => {
   });
 });
 
+describe('listInParts', () => {
+  it('lists what listKeys lists', async () => {
+    const name = fc.string({ unit: fc.constantFrom('/', '0', 'a', 'b', 'z', '{', '\xff'), maxLength: 3 });
+    const groups = fc.array(fc.tuple(name, fc.constantFrom(0, 1, 127, 128, 129, 300)), { maxLength: 12 });
+    const property = fc.asyncProperty(groups, name, fc.boolean(), async (sizes, prefix, counts) => {
+      const keys = sizes.flatMap(([each, size]) => [each, `${each}/`, ...numbered(`${each}/`, size)].filter(Boolean));
+      const options = { prefix: bytes(prefix.slice(0, 1)), counts };
+      expect((await list(keys, options, listInParts)).names).toEqual((await list(keys, options)).names);
+    });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
+  });
+
+  it('makes the server count most keys only once, at one revision', async () => {
+    const folders = ['events/', 'leases/', 'pods/', 'secrets/', 'services/'];
+    const keys = folders.flatMap((name) => numbered(name, 6000));
+    const { names, cost, requests } = await list(keys, {}, listInParts);
+    expect(names).toEqual(folders.map((name) => `${name}*=6000`));
+    expect(cost.walked).toBe(36_000);
+    expect(new Set(requests.slice(1).map(({ revision }) => revision))).toEqual(new Set([1n]));
+  });
+
+  it('yields nothing if a later part is denied', async () => {
+    const { read } = countingIndex(['a', 'z']);
+    const denying: typeof read = (request) =>
+      text(request.key!) === 'z' ? Promise.reject(new Error('denied')) : read(request);
+    await expect(listInParts(denying, all).next()).rejects.toThrow('denied');
+  });
+});
+
 it('listTree descends to a depth, at one revision', async () => {
   const read = vi.fn<ReturnType<typeof countingIndex>['read']>(countingIndex(['a/', 'a/x/1', 'b']).read);
   const lines: string[] = [];
   for await (const entry of listTree(read, { ...all, depth: 2 }))
     lines.push(`${shown(entry)} ${entry.parentLength} ${entry.isLast.join()}`);
   expect(lines).toEqual(['a/*=2 0 false', 'a/=1 2 false,false', 'a/x/*=1 2 false,true', 'b=1 0 true']);
-  expect(read.mock.calls.flat()).toMatchObject([{ revision: 0n }, { revision: 1n }]);
+  expect(new Set(read.mock.calls.slice(1).map(([{ revision }]) => revision))).toEqual(new Set([1n]));
 });
 
 it('listKubernetes counts by namespace', async () => {

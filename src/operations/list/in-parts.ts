@@ -1,0 +1,43 @@
+import { concatBytes } from '../../base/index.ts';
+import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import { prefixRange } from '../keys/prefix.ts';
+import { listKeys, type ListOptions, type ListPage } from './list-keys.ts';
+
+/** A part begins at each of these bytes after the prefix. */
+const BOUNDARIES = Buffer.from('0123456789abcdefghijklmnopqrstuvwxyz');
+/** A part is read ahead until it has this many pages or entries. */
+const MAX_AHEAD_PAGES = 8;
+const MAX_AHEAD_ENTRIES = 64;
+
+type Pages = AsyncGenerator<ListPage, undefined>;
+
+/**
+ * Like `listKeys`, for a level that may have very many keys below it. Whatever the limit, etcd counts all keys of a
+ * request's range, on one thread and while writes wait for its index. So the prefix is split by the next byte, and the
+ * parts are read at the same time. That costs a small level one more round trip.
+ */
+export async function* listInParts(read: ReadRange<PageOfKeys>, options: ListOptions): Pages {
+  const { key, range_end } = prefixRange(options.prefix);
+  const revision = options.revision || ((await read({ key, count_only: true })).header?.revision ?? 0n);
+  const starts = [key, ...Array.from(BOUNDARIES, (byte) => concatBytes([options.prefix, Uint8Array.of(byte)]))];
+  const parts = starts.map((start, at) =>
+    listKeys(read, { ...options, revision }, { key: start, range_end: starts[at + 1] ?? range_end }),
+  );
+  // Nothing is yielded before this, so a user who may read only some parts gets no partial list.
+  const ahead = await Promise.all(parts.map(readAhead));
+  for (const [at, part] of parts.entries()) {
+    yield* ahead[at] ?? [];
+    yield* part;
+  }
+}
+
+async function readAhead(part: Pages): Promise<ListPage[]> {
+  const pages: ListPage[] = [];
+  for (let entries = 0; pages.length < MAX_AHEAD_PAGES && entries < MAX_AHEAD_ENTRIES; ) {
+    const { done, value } = await part.next();
+    if (done) break;
+    pages.push(value);
+    entries += value.entries.length;
+  }
+  return pages;
+}
