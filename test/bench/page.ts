@@ -8,6 +8,8 @@ interface Row {
   readonly figure?: string;
   /** By default the build. */
   readonly contender?: string;
+  /** Which of those that it is compared with; by default the first. */
+  readonly peer?: number;
   readonly isOnNode?: boolean;
   readonly isInReadme?: boolean;
   /** The highest ratio that is wanted. */
@@ -17,6 +19,7 @@ interface Row {
 
 const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
 const LISTING = { section: 'ls of 1000000 keys in 20 folders, standalone', goal: 0.25 };
+const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salvage with a log', goal: 3 };
 const SERVER = { section: 'Server, one member', goal: 1 };
 
 const ROWS: readonly Row[] = [
@@ -44,7 +47,9 @@ const ROWS: readonly Row[] = [
     contender: 'rollback',
     goal: 1,
   },
-  { label: '`salvage`, 2 GiB', section: 'etcdutl salvage of 2048 MiB', contender: 'salvage with a log', goal: 3 },
+  { ...SALVAGE, label: '`salvage`, 2 GiB', contender: 'ours, salvage' },
+  { ...SALVAGE, label: '`salvage`, 2 GiB and a log' },
+  { ...SALVAGE, label: '`salvage`, 2 GiB and a log', peer: 1 },
   {
     label: 'library: gets',
     section: 'Client for Node programs',
@@ -70,9 +75,10 @@ function lookUp(results: Results, row: Row) {
   const ours = figure?.contenders.find(
     ({ name }) => name === (row.contender ?? (row.isOnNode ? 'ours, on Node' : 'ours, standalone')),
   );
-  if (!run || !figure || !ours) return undefined;
-  const peer = figure.contenders[0]!;
-  const { ratio, cpuRatio } = ours.against[0]!;
+  const against = ours?.against[row.peer ?? 0];
+  if (!run || !figure || !ours || !against) return undefined;
+  const { base, ratio, cpuRatio } = against;
+  const peer = figure.contenders.find(({ name }) => name === base)!;
   const cells = [
     row.label,
     row.isOnNode ? 'Node.js' : 'standalone',
@@ -93,6 +99,14 @@ function conditionsOf({ date, machine, builds: [build] }: Run): string {
   return `${date}, ${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}.`;
 }
 
+/** The warnings of the parts that have a row, in one paragraph. */
+function warningsOf(results: Results, rows: readonly { readonly run: Run }[]): string[] {
+  const warnings = Object.entries(results)
+    .filter(([, run]) => rows.some((row) => row.run === run))
+    .flatMap(([part, run]) => run.warnings.map((text) => `Part \`${part}\`: ${text}`));
+  return warnings.length > 0 ? [warnings.join('\n')] : [];
+}
+
 export function pageFigures(results: Results): string {
   const rows = ROWS.flatMap((row) => lookUp(results, row) ?? []);
   const missing = ROWS.filter((row) => !lookUp(results, row)).map(({ label }) => label);
@@ -107,10 +121,7 @@ export function pageFigures(results: Results): string {
       `${runs.indexOf(conditionsOf(run)) + 1}`,
     ]),
   );
-  const notes = new Set([
-    ...runs.map((text, at) => `Run ${at + 1}: ${text}`),
-    ...rows.flatMap(({ run }) => run.warnings),
-  ]);
+  const notes = new Set([...runs.map((text, at) => `Run ${at + 1}: ${text}`), ...warningsOf(results, rows)]);
   if (missing.length > 0) notes.add(`No result is kept for: ${missing.join('; ')}.`);
   return `${figures}\n${[...notes].join('\n\n')}\n`;
 }

@@ -51,9 +51,11 @@ async function measure(report: Report, release: EtcdRelease, directory: string, 
   const salvage = [standalonePath('etcdutl'), 'salvage', damaged, `--output=${output}`];
   const contenders = [
     contender('snapshot restore', 0, standalonePath('etcdutl'), ...restore),
-    ...(release.etcdutl === undefined ? [] : [contender(goName(release), 0, release.etcdutl, ...restore)]),
-    contender('salvage', ExitCode.Doubtful, ...salvage),
-    contender('salvage with a log', ExitCode.Doubtful, ...salvage, `--wal-dir=${walDir}`),
+    ...(release.etcdutl === undefined
+      ? []
+      : [contender(`restore of ${goName(release)}`, 0, release.etcdutl, ...restore)]),
+    contender('ours, salvage', ExitCode.Doubtful, ...salvage),
+    contender('ours, salvage with a log', ExitCode.Doubtful, ...salvage, `--wal-dir=${walDir}`),
   ];
   report.compare(await inTurn(contenders, 5));
 }
