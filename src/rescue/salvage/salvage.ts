@@ -130,8 +130,9 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
     ...recreateMissingLeases(job, result, live),
     ...(yield* endDoubts(job, result, source, expectsLog)),
   ];
-  // Entries that were only left out are known, unlike those in a gap.
-  const mayHaveGap = job.options.allEntries === true || job.log.reach(result.index) < job.log.lastIndex;
+  // Uncommitted entries are known, unlike those in a gap. The log of a restore does not continue the index of its backup.
+  const start = job.log.isRestored ? 0n : (database?.buckets.index ?? 0n);
+  const mayHaveGap = job.log.reach(start) < job.log.lastIndex;
   const isComplete = !doubts.some(
     ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
   );

@@ -79,7 +79,8 @@ describe('the entries that salvage applies', () => {
     expect(await run(new Log().add(put('a')).files())).toMatchObject({ verdict: 'exact', keys: 1 });
     const log = new Log({ members: 3n }).add(put('a'));
     expect(await run(log.files())).toMatchObject({ keys: 0, members: 3, doubts: [{ keys: [Buffer.from('a')] }] });
-    expect((await run(log.files())).warnings.join()).not.toContain('authentication');
+    for (const allEntries of [false, true])
+      expect((await run(log.files(), { allEntries })).warnings.join()).not.toContain('authentication');
     expect(await run(log.files(), { allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 1 });
   });
 
@@ -97,7 +98,11 @@ describe('the entries that salvage applies', () => {
     const files = abc().files();
     corrupt(files, WAL, 'value of b');
     expect(await run(files)).toMatchObject({ keys: 1, doubts: [{ kind: 'entries', keys: [Buffer.from('c')] }] });
-    expect(await run(files, { output: '/all.db', allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 2 });
+    expect(await run(files, { output: '/all.db', allEntries: true })).toMatchObject({
+      verdict: 'doubtful',
+      keys: 2,
+      warnings: [expect.stringContaining('authentication is OFF')],
+    });
   });
 
   it('rebuild a lost page although the start of the log is lost too', async () => {

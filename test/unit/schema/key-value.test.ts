@@ -136,3 +136,16 @@ describe('a revision', () => {
     expect(key.isTombstone).toBe(false);
   });
 });
+
+it.each([
+  [2n ** 32n + 5n, 2n ** 32n + 5n, true],
+  [7n, 2n ** 32n + 5n, true],
+  [2n ** 32n + 6n, 2n ** 32n + 5n, false],
+  [2n ** 33n, 2n ** 32n + 5n, false],
+  [5n, 5n, false],
+])('a record created at %s and modified at %s fits revision 2^32 + 5: %s', (created, modified, fits) => {
+  const message = KeyValue.encode(KeyValue.create({ create_revision: created, mod_revision: modified })).finish();
+  const reader = new KeyValueReader();
+  reader.read(message, 0, message.length);
+  expect(reader.fitsRevision(1, 5)).toBe(fits);
+});
