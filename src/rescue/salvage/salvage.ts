@@ -1,4 +1,4 @@
-import { basename, dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { FileError } from '../../base/index.ts';
 import { OperationError } from '../../operations/index.ts';
 import { encodeRevisionKey, META, snapDatabaseName } from '../../schema/index.ts';
@@ -17,8 +17,8 @@ import type { Job } from './replay.ts';
 import type { Salvaged, SalvageOptions } from './result.ts';
 
 export interface SalvageDependencies extends RescueDependencies {
-  /** The absolute path of an existing file, without symbolic links. */
-  readonly realPath: (path: string) => string;
+  /** Whether an existing directory is `ancestor` or below it, also through symbolic links. */
+  readonly isInside: (directory: string, ancestor: string) => boolean;
 }
 
 interface SourcePaths {
@@ -61,7 +61,7 @@ export async function salvage(dependencies: SalvageDependencies, options: Salvag
 }
 
 async function checkPaths(
-  { files, realPath }: SalvageDependencies,
+  { files, isInside }: SalvageDependencies,
   { source, output, walDir, base }: SalvageOptions,
 ): Promise<SourcePaths> {
   for (const path of [source, dirname(output), ...(base === undefined ? [] : [base])]) {
@@ -75,9 +75,8 @@ async function checkPaths(
   refuseExisting(files, output);
   const paths: SourcePaths =
     files.stat(source)?.kind === 'file' ? { database: source, walDir } : findDataDir(files, source, walDir);
-  const target = join(realPath(dirname(output)), basename(output));
   for (const directory of [paths.dataDir, paths.walDir]) {
-    if (directory === undefined || !files.stat(directory) || !target.startsWith(realPath(directory) + sep)) continue;
+    if (directory === undefined || !files.stat(directory) || !isInside(dirname(output), directory)) continue;
     throw new OperationError('in-source', `${output} is inside ${directory}, which salvage does not change`, {
       details: ['hint: choose another --output, on another disk if this one is failing'],
     });

@@ -22,7 +22,7 @@ export async function salvaged(
 ): Promise<Salvaged & { model: Model }> {
   files.calls.length = 0;
   const result = await salvage(
-    { files, lock: noLock, realPath: (path) => path },
+    { files, lock: noLock, isInside: (directory, ancestor) => directory.startsWith(ancestor) },
     { source: '/data', output: '/out.db', lockTimeoutMs: 0, bcryptCost: 4, ...options },
   );
   expect(

@@ -117,6 +117,7 @@ describe.skipIf(why !== undefined)('in a root with itself and a place for data',
     };
     expect(await etcdutl('snapshot', 'status', '/tmp/db')).toMatch(/^[0-9a-f]+, 2, 1, /);
     expect(await etcdutl('snapshot', 'restore', '/tmp/db', '--data-dir=/tmp/restored')).toContain('restored snapshot');
+    expect(await etcdutl('salvage', '/tmp/restored', '--output=/tmp/salvaged')).toContain('keys: 1,');
     expect(await root.list()).toContain(join('tmp', 'restored', 'member', 'snap', 'db'));
   });
 });

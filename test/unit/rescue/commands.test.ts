@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -66,6 +66,17 @@ describe('etcdutl', () => {
     expect((await etcdutl('inspect', long, await dataDir(new Log({ clusterId: 8n })))).out).toContain(
       'furthest: unknown',
     );
+  });
+
+  it('salvage does not write into its source, also through a symbolic link', async () => {
+    const directory = await dataDir(new Log().add(put('a')));
+    symlinkSync(join(directory, 'member/snap'), join(root, 'link'));
+    for (const output of [`${directory}/out.db`, `${root}/link/out.db`]) {
+      expect(await etcdutl('salvage', directory, `--output=${output}`)).toMatchObject({
+        code: 1,
+        err: expect.stringContaining('which salvage does not change'),
+      });
+    }
   });
 
   it('salvage has an exit code for each verdict', async () => {

@@ -94,7 +94,7 @@ export class Log {
 export const dependenciesOf = (files: MemoryFiles) => ({
   files,
   lock: async () => ({ held: true, release: () => undefined }),
-  realPath: (path: string) => path.replace('/link', '/data'),
+  isInside: (directory: string, ancestor: string) => directory.replace('/link', '/data').startsWith(ancestor),
 });
 
 export const run = (files: MemoryFiles, options: Partial<SalvageOptions> = {}) =>

@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { defineCommand } from '../../command.ts';
 import { badArgs } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
@@ -19,6 +19,23 @@ const flags = {
 } as const;
 
 const EXIT_CODES = { exact: ExitCode.Success, unverified: ExitCode.Unverified, doubtful: ExitCode.Doubtful };
+
+/** Compares inodes, because Bun's `realpath` needs /proc, which a rescue system may lack. */
+function isInside(directory: string, ancestor: string): boolean {
+  const wanted = inodeOf(ancestor);
+  // Not `join`, which would resolve `..` without following symbolic links.
+  for (let path = directory, below = ''; ; path += '/..') {
+    const inode = inodeOf(path);
+    if (inode === wanted) return true;
+    if (inode === below) return false;
+    below = inode;
+  }
+}
+
+function inodeOf(path: string): string {
+  const { dev, ino } = statSync(path, { bigint: true });
+  return `${dev}:${ino}`;
+}
 
 export const command = defineCommand({
   usage: '<data-dir|filename> --output <filename> [options]',
@@ -52,9 +69,7 @@ Exit codes: 0, the result is exact; 6, it is complete, but no checksum covers it
   },
   async run(context, options) {
     const { salvage } = await import('../../../rescue/index.ts');
-    const result = await withProgress(context.io, (dependencies) =>
-      salvage({ ...dependencies, realPath: realpathSync.native }, options),
-    );
+    const result = await withProgress(context.io, (dependencies) => salvage({ ...dependencies, isInside }, options));
     context.print.report(salvageReport(result));
     for (const warning of result.warnings) context.note(`Warning: ${warning}`);
     return EXIT_CODES[result.verdict];
