@@ -41,7 +41,7 @@ export const command = defineCommand({
   usage: '<data-dir|filename> --output <filename> [options]',
   long: `Recover a snapshot from a damaged data directory, database or snapshot. Never writes to the source.
 
-Exit codes: 0, the result is exact; 6, it is complete, but no checksum covers its values;
+Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no checksum covers its values;
 7, it is doubtful, and the report names the keys or revisions; 1, it failed.`,
   examples: [
     'etcdutl salvage /var/lib/etcd --output salvaged.db',
