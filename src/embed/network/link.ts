@@ -132,13 +132,16 @@ export class InProcessLink implements PeerLink {
     this.#network.leave(this);
   }
 
-  /** Delivers something to another member. It is lost if that member has stopped or is partitioned by then. */
+  /**
+   * Delivers something to another member. It is lost if that member has stopped or is partitioned by then. As with TCP, a
+   * later run of the member does not get it: an old heartbeat would make a member with restored data fail.
+   */
   #carry(to: bigint, arrive: (link: InProcessLink) => void, lose: () => void = () => undefined): void {
     const { faults, delivery } = this.#network;
     const from = this.self.id;
+    const link = this.#network.at(to);
     delivery.send(`${from}>${to}`, faults.delayMs(from, to), () => {
-      const link = this.#network.isCut(from, to) ? undefined : this.#network.at(to);
-      if (link === undefined) lose();
+      if (link === undefined || this.#network.isCut(from, to)) lose();
       else link.#whenAwake(() => arrive(link), lose);
     });
   }

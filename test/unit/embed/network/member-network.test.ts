@@ -60,6 +60,15 @@ describe('messages', () => {
     expect(b.heard).toEqual([]);
   });
 
+  it('are dropped when the receiver has restarted since they were sent', async () => {
+    const { station, a, b } = trio();
+    a.say(2n, 1);
+    b.link.close();
+    const again = station(2n);
+    await settle();
+    expect(again.heard).toEqual([]);
+  });
+
   it('reach a member that rejoins under its id', async () => {
     const { station, a, b } = trio();
     b.link.close();
