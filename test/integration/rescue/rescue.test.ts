@@ -8,6 +8,7 @@ import { describeEtcd } from '../../support/describe-etcd.ts';
 import { ROOT } from '../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { Gateway } from '../../support/gateway.ts';
+import { peakKib } from '../../support/peak-memory.mjs';
 import { Random } from '../../support/random.ts';
 import { damaged, DATABASE_DAMAGES, destroyFreelist, LOG_DAMAGES, PAGE } from './damage.ts';
 import {
@@ -110,10 +111,10 @@ describeEtcd('rescue of data written by etcd', (release) => {
       counts[verdict] = (counts[verdict] ?? 0) + 1;
       failures.push(...broken.map((what) => `case ${i}, database: ${database}, log: ${log}: ${what}`));
     }
-    if (process.env.RESCUE_ROUNDS) console.log(release.version, counts, `${process.resourceUsage().maxRSS} KiB`);
+    if (process.env.RESCUE_ROUNDS) console.log(release.version, counts, `${peakKib()} KiB`);
     expect(failures).toEqual([]);
     // A damaged size or count must not decide how much is allocated.
-    expect(process.resourceUsage().maxRSS).toBeLessThan(MAX_MEMORY_KIB);
+    expect(peakKib()).toBeLessThan(MAX_MEMORY_KIB);
   });
 
   it('calls a snapshot exact only if its digest matches, and needs no freelist', async () => {

@@ -101,7 +101,8 @@ describe('du of a store of 120 MB', () => {
   afterAll(() => cluster?.stop());
 
   it('takes much less memory than that', async () => {
-    const tellMemory = "process.on('exit',()=>console.error(process.resourceUsage().maxRSS))";
+    const helper = new URL('../../../support/peak-memory.mjs', import.meta.url);
+    const tellMemory = `import { peakKib } from '${helper}'; process.on('exit', () => console.error(peakKib()));`;
     const peakKb = async (prefix: string): Promise<number> => {
       const argv = [subject('etcdctl'), 'du', prefix, '--depth=0', `--endpoints=${cluster.endpoints.join()}`] as const;
       const env = {
