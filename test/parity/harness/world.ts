@@ -48,6 +48,8 @@ export class World {
   readonly #home: string;
   readonly #isOurs: boolean;
   #number = 0;
+  /** The gauge's value for no watchers: etcd 3.4 can count one cancellation twice, and the gauge stays too low. */
+  #noWatchers = 0;
 
   private constructor(cluster: EtcdCluster, tool: Tool, home: string, knownIds: ReadonlySet<string>) {
     this.cluster = cluster;
@@ -79,6 +81,7 @@ export class World {
     this.#number = number;
     await this.#freshDirectory();
     await chooseContext(this.#directory('config'), parityCase);
+    if (parityCase.steps?.some((step) => 'watchers' in step)) await this.#countWatchers();
     const stdin = parityCase.stdin;
     const result = await run({
       argv: ['sh', '-c', this.#script(parityCase)],
@@ -171,14 +174,19 @@ export class World {
   }
 
   async #watchers(count: number): Promise<void> {
-    const { gateway } = this.cluster;
     let seen = -1;
     for (let tries = 0; tries < 500; tries += 1) {
-      seen = await gateway.metric('etcd_debugging_mvcc_watcher_total');
+      seen = await this.#countWatchers();
       if (seen === count) return;
       await sleep(10);
     }
     throw new Error(`there are ${seen} watchers, not ${count}`);
+  }
+
+  async #countWatchers(): Promise<number> {
+    const gauge = await this.cluster.gateway.metric('etcd_debugging_mvcc_watcher_total');
+    this.#noWatchers = Math.min(this.#noWatchers, gauge);
+    return gauge - this.#noWatchers;
   }
 
   /** Ends what a case left running: the processes whose ids it wrote down. */
