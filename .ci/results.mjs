@@ -4,6 +4,7 @@
 // A file of results may have another beside it, FILE.again: of the failed files, run once more by themselves.
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 
 /** One failure of these is a bug, however rare: unit, matrix, crash, simulation and lock tests. */
 const NEVER_AGAIN = /^test\/(unit|matrix|slow\/(raft|member))\/|\b(crash|kill|sim|lock|concurrency|two-holders|guarantees)/;
@@ -34,9 +35,32 @@ function flakyFiles(path, first, again) {
     });
 }
 
+const MAX_FAILURES = 12;
+const MAX_MESSAGE_LINES = 6;
+const MAX_LINE_LENGTH = 240;
+
+/** Each failure with the start of its message, because a CI system may keep only the end of a log. */
+function describeFailures(path, { testResults }) {
+  return testResults
+    .filter(({ status }) => status === 'failed')
+    .flatMap(({ name, message, assertionResults }) => {
+      const tests = assertionResults.filter(({ status }) => status === 'failed');
+      const failed = tests.length > 0 ? tests : [{ fullName: 'outside of its tests', failureMessages: [message] }];
+      return failed.map(({ fullName, failureMessages }) =>
+        [
+          `failed (${basename(path)}): ${relative('.', name)}: ${fullName}`,
+          ...stripVTControlCharacters(failureMessages.join('\n'))
+            .split('\n', MAX_MESSAGE_LINES)
+            .map((line) => `  ${line.slice(0, MAX_LINE_LENGTH)}`),
+        ].join('\n'),
+      );
+    });
+}
+
 function count(paths) {
   const sum = { passed: 0, failed: 0, skipped: 0, again: 0 };
   const flaky = [];
+  const described = [];
   for (const path of paths) {
     if (!existsSync(path)) {
       console.log(`no results in ${path}: the checks or the build failed, before any test`);
@@ -48,6 +72,7 @@ function count(paths) {
     sum.skipped += first.numPendingTests;
     if (!existsSync(`${path}.again`)) {
       sum.failed += failures(first);
+      described.push(...describeFailures(path, first));
       continue;
     }
     const again = read(`${path}.again`);
@@ -56,11 +81,13 @@ function count(paths) {
     sum.again += mended.length;
     sum.passed += mended.length;
     sum.failed += failures(again);
+    described.push(...describeFailures(path, again));
     flaky.push(...flakyFiles(path, first, again));
   }
   const { passed, failed, skipped, again } = sum;
   for (const line of flaky) console.log(line);
   if (flaky.length > 0) console.log('flaky files failed, and passed when run again by themselves: find out why');
+  for (const failure of described.slice(0, MAX_FAILURES)) console.log(failure);
   const told = again === 0 ? '' : ` (${again} only when run again)`;
   console.log(`${passed} passed${told}, ${failed} failed, ${skipped} skipped`);
   return failed === 0;

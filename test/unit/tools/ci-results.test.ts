@@ -17,6 +17,7 @@ function write(name: string, files: Readonly<Record<string, Readonly<Record<stri
     assertionResults: Object.entries(outcomes).map(([fullName, passed]) => ({
       fullName,
       status: passed ? 'passed' : 'failed',
+      failureMessages: passed ? [] : ['Error: \u001b[31mwrong\u001b[39m'],
     })),
   }));
   const counts = { numPassedTests: tests.length - failed, numFailedTests: failed, numPendingTests: 0 };
@@ -49,7 +50,15 @@ describe('the last lines of .ci/run', () => {
     write('server.again', { 'test/a.test.ts': { 'a one': false, 'a two': true } });
     const { exitCode, stdout } = await count(path);
     expect(exitCode).toBe(1);
-    expect(stdout.toString()).toBe('1 passed, 1 failed, 0 skipped\n');
+    expect(stdout.toString()).toBe(
+      'failed (server): test/a.test.ts: a one\n  Error: wrong\n1 passed, 1 failed, 0 skipped\n',
+    );
+  });
+
+  it('name a test that failed and was not run again', async () => {
+    const { exitCode, stdout } = await count(write('compiled', { 'test/a.test.ts': { 'a one': false } }));
+    expect(exitCode).toBe(1);
+    expect(stdout.toString()).toContain('failed (compiled): test/a.test.ts: a one\n  Error: wrong\n');
   });
 });
 
