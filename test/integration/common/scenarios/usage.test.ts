@@ -102,7 +102,7 @@ describe('du of a store of 120 MB', () => {
 
   it('takes much less memory than that', async () => {
     const helper = new URL('../../../support/peak-memory.mjs', import.meta.url);
-    const tellMemory = `import { peakKib } from '${helper}'; process.on('exit', () => console.error(peakKib()));`;
+    const tellMemory = `import { peakKib } from '${helper.href}'; process.on('exit', () => console.error(peakKib()));`;
     const peakKb = async (prefix: string): Promise<number> => {
       const argv = [subject('etcdctl'), 'du', prefix, '--depth=0', `--endpoints=${cluster.endpoints.join()}`] as const;
       const env = {
