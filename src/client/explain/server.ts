@@ -90,13 +90,20 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
   },
 };
 
-function explainRevision(said: string, { revision, compactRevision }: Situation): Explanation | undefined {
+const COMPACT_RPC = '/etcdserverpb.KV/Compact';
+const USE_LATEST = 'compaction --latest uses the current revision';
+
+function explainRevision(said: string, { revision, compactRevision, rpc }: Situation): Explanation | undefined {
+  // `compaction` takes its revision as an argument.
+  const isCompaction = rpc === COMPACT_RPC;
   if (said === 'mvcc: required revision is a future revision') {
     const where =
       revision === undefined ? 'the cluster has not reached this revision' : `the cluster is at revision ${revision}`;
-    return { cause: where, hint: 'check --rev' };
+    return { cause: where, hint: isCompaction ? USE_LATEST : 'check --rev' };
   }
   if (said === 'mvcc: required revision has been compacted') {
+    if (isCompaction)
+      return { cause: 'the history is already compacted at this revision or a later one', hint: USE_LATEST };
     const where =
       compactRevision === undefined ? 'the history at this revision' : `the history before revision ${compactRevision}`;
     return { cause: `${where} has been thrown away by compaction`, hint: 'use a newer --rev, or none' };
@@ -105,8 +112,7 @@ function explainRevision(said: string, { revision, compactRevision }: Situation)
 }
 
 /** Whether key permissions can allow an RPC. All other RPCs that need a permission require the role root. */
-const asksForKeys = (rpc: string): boolean =>
-  /^\/etcdserverpb\.(KV|Watch|Lease)\//.test(rpc) && rpc !== '/etcdserverpb.KV/Compact';
+const asksForKeys = (rpc: string): boolean => /^\/etcdserverpb\.(KV|Watch|Lease)\//.test(rpc) && rpc !== COMPACT_RPC;
 
 const USER_FLAG = '--user NAME[:PASSWORD] (ETCDCTL_USER)';
 

@@ -60,6 +60,16 @@ describe('an answer of the server', () => {
     ['mvcc: database space exceeded', {}, /quota.*NOSPACE[^]*alarm resolve/],
     ['mvcc: required revision has been compacted', {}, /history at this revision.*compaction\nhint: use a newer --rev/],
     ['mvcc: required revision is a future revision', {}, /has not reached this revision\nhint: check --rev/],
+    [
+      'mvcc: required revision has been compacted',
+      { rpc: '/etcdserverpb.KV/Compact' },
+      /already.*\nhint: compaction --latest/,
+    ],
+    [
+      'mvcc: required revision is a future revision',
+      { rpc: '/etcdserverpb.KV/Compact' },
+      /\nhint: compaction --latest/,
+    ],
     ['request is too large', {}, /server's limit[^]*--max-request-bytes on the servers/],
     ['too many requests', {}, /too many requests waiting/],
     ['corrupt cluster', {}, /CORRUPT alarm/],
