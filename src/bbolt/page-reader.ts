@@ -36,7 +36,7 @@ export class PageReader {
     this.#source.read(id * this.pageSize, bytes, 0, this.pageSize);
     page.id = id;
     page.setBytes(bytes);
-    if (page.ownId !== id) throw corruptPage(id, `identifies itself as page ${page.ownId}`);
+    if (page.ownId !== id) throw corruptPage(id, `identifies itself as page ${bytes.readBigUInt64LE(0)}`);
     if (id + page.overflow >= this.pageCount) {
       throw corruptPage(id, `its ${page.overflow} overflow pages are out of bounds: ${this.pageCount}`);
     }

@@ -60,7 +60,11 @@ const table: readonly (readonly [string, Damage, RegExp])[] = [
     /overflow pages are out of bounds/,
   ],
   ['a page of another type', pages((f) => f.page(leaf).writeUInt16LE(0x40, 8)), /invalid type/],
-  ['a page that is another', pages((f) => f.page(leaf).writeUInt32LE(77, 0)), /identifies itself as page 77/],
+  [
+    'a page that is another',
+    pages((f) => f.page(leaf).writeBigUInt64LE(2n ** 60n + 1n, 0)),
+    /identifies itself as page 1152921504606846977/,
+  ],
   ['records that are none', pages((f) => f.page(leaf).fill(0xff, 600)), /invalid separator|errors found/],
 ];
 
