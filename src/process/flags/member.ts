@@ -1,7 +1,7 @@
 import { flagGroup } from './flag.ts';
 
 const IN_MEMORY = 'the whole database is held in memory here';
-const BATCHES = 'changes are in the log first; the database takes them every 100ms or 10000';
+const BATCHES = 'changes are in the log first; the database takes them every 100ms or 10000 changes';
 const NOT_OURS = 'the platform offers no such socket option';
 
 export const memberFlags = flagGroup('Member', [
