@@ -1,4 +1,4 @@
-import { Etcd3, type IOptions } from 'etcd3';
+import { ClientClosedError, Etcd3, type ICallable, type IOptions } from 'etcd3';
 import type { ClientOptions, ClientTls } from '../api.ts';
 import { type Channels, InProcessPool, type Login } from './in-process-pool.ts';
 
@@ -41,6 +41,15 @@ function optionsFor({ endpoints, tls, login }: Access, options: Etcd3Options): I
 
 const loginOf = ({ auth }: Etcd3Options): Login | undefined => auth;
 
+/** etcd3 reopens a failed watch stream even after `close`, and its timers would keep the process running forever. */
+const CLOSED_POOL: ICallable<unknown> = {
+  callOptionsFactory: undefined,
+  exec: (service) => Promise.reject(new ClientClosedError(service)),
+  withConnection: (service) =>
+    service === 'Watch' ? new Promise(() => undefined) : Promise.reject(new ClientClosedError(service)),
+  markFailed: () => undefined,
+};
+
 class EmbeddedEtcd3 extends Etcd3 {
   readonly #closed: (client: Etcd3) => void;
 
@@ -51,6 +60,7 @@ class EmbeddedEtcd3 extends Etcd3 {
 
   override close(): void {
     super.close();
+    this.mock(CLOSED_POOL);
     this.#closed(this);
   }
 }
