@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 
 /** A folder of test/ is a project, so a new test file belongs to one by its place: see docs/internals/testing.md. */
@@ -6,14 +7,26 @@ const OTHERS = ['unit', 'parity', 'slow', 'matrix'];
 /** Unit tests share the modules of a worker: most of their time would go into loading them anew for each file. */
 const SHARES_MODULES = ['unit'];
 
+/**
+ * Except those that use or measure what belongs to the whole process. A timer or socket of an earlier file may still be
+ * active, and would start fake timers or change the figures. `simulated-cluster`, `run-defrag` and `run-doctor` fake timers.
+ */
+const NEEDS_OWN_PROCESS =
+  /useFakeTimers|stubGlobal|spyOn\((Math|performance)|memoryUsage|getActiveResourcesInfo|\/(simulated-cluster|run-defrag|run-doctor)\.ts/;
+
+const isolatedUnits = readdirSync(new URL('test/unit', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => `test/unit/${name}`)
+  .filter((path) => NEEDS_OWN_PROCESS.test(readFileSync(new URL(path, import.meta.url), 'utf8')));
+
 const sourceOf = (module: string): string => new URL(`src/${module}/index.ts`, import.meta.url).pathname;
 
-const project = (name: string, include: string, exclude: string[] = []) => ({
+const project = (name: string, include: string[], exclude: string[] = []) => ({
   // The examples import the package by its name; here that is its source.
   resolve: { alias: { 'etcdctl/client': sourceOf('library'), etcdctl: sourceOf('embed') } },
   test: {
     name,
-    include: [include],
+    include,
     exclude,
     // Only ends what hangs: a busy machine takes many times as long as an idle one.
     testTimeout: 60_000,
@@ -28,11 +41,12 @@ const project = (name: string, include: string, exclude: string[] = []) => ({
 export default defineConfig({
   test: {
     projects: [
-      ...OTHERS.map((name) => project(name, `test/${name}/**/*.test.ts`)),
+      ...OTHERS.map((name) => project(name, [`test/${name}/**/*.test.ts`], isolatedUnits)),
+      project('unit-isolated', isolatedUnits),
       // And whatever lies outside of these folders: no test is left out.
       project(
         'integration',
-        'test/**/*.test.ts',
+        ['test/**/*.test.ts'],
         OTHERS.map((name) => `test/${name}/**`),
       ),
     ],
