@@ -14,6 +14,8 @@ interface SourceMember {
   readonly endpoint: string;
   /** Whether it has applied all that was committed before the call. If not, no member that answers has. */
   readonly isCurrent: boolean;
+  /** Whether the members that serve linearizable reads were all rejected, as for lost data. */
+  readonly hasRejectedOthers: boolean;
   /** Cluster ID, member ID, term and revision. Undefined if the user may read neither the status nor `key`. */
   readonly header: ResponseHeader | undefined;
   /** Undefined if the user may not read it. */
@@ -49,17 +51,19 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
     .filter((probe) => !probes.includes(probe))
     .map(({ endpoint }) => `${endpoint} belongs to another cluster and is not used`);
   let current = probes.filter(isCurrent);
-  if (current.length === 0 && options.discover !== false) {
-    current = await discoverCurrent(access, newest, options);
-    if (current.length > 0) warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
-  }
-  const picked = (await firstComplete(access, current, options, warnings)) ?? newest;
+  if (current.length === 0 && options.discover !== false) current = await discoverCurrent(access, newest, options);
+  const highest = await highestRevision(access, current, probes, options);
+  const complete = await firstComplete(access, current, highest, options, warnings);
+  const picked = complete ?? newest;
+  if (!probes.includes(picked) && !probes.some(isCurrent))
+    warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
   const { endpoint, header, status, doubt } = picked;
   if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
   // The alarm does not always name the member whose data is wrong.
   if (corruptIds(status).length > 0)
     warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
-  return { endpoint, isCurrent: isCurrent(picked), header, status, warnings };
+  const hasRejectedOthers = complete === undefined && current.length > 0;
+  return { endpoint, isCurrent: isCurrent(picked), hasRejectedOthers, header, status, warnings };
 }
 
 const isProbe = (result: Probe | ClientError | undefined): result is Probe =>
@@ -68,6 +72,8 @@ const isCurrent = ({ doubt }: Probe): boolean => doubt === undefined;
 const revisionOf = ({ header }: Probe): bigint => header?.revision ?? 0n;
 const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;
 const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) - revisionOf(a));
+const isNamedCorrupt = ({ status, header }: Probe): boolean =>
+  corruptIds(status).some((id) => id === header?.member_id);
 const leads = ({ status, header }: Probe): number => Number(status?.leader === header?.member_id);
 
 /** An endpoint that is down does not delay the others. Its result is then undefined. */
@@ -119,16 +125,37 @@ async function discoverCurrent(access: ClusterAccess, known: Probe, options: Sou
 }
 
 /**
+ * The revision that a complete member must have. A slow member counts too, if it follows a leader. One that stays
+ * without a leader may be left from before a restore.
+ */
+async function highestRevision(
+  access: ClusterAccess,
+  current: readonly Probe[],
+  probes: readonly Probe[],
+  options: SourceOptions,
+): Promise<bigint> {
+  const [highest] = current.toSorted(byRevision).map(revisionOf);
+  if (highest === undefined) return 0n;
+  const ahead = probes.filter((probe) => revisionOf(probe) > highest && !isNamedCorrupt(probe)).toSorted(byRevision);
+  for (const probe of ahead) {
+    // An election may have ended since the first answer.
+    const latest = probe.status?.leader === 0n ? await probeEndpoint(access, probe.endpoint, options) : probe;
+    if (isProbe(latest) && (isCurrent(latest) || latest.status?.leader !== 0n)) return revisionOf(probe);
+  }
+  return highest;
+}
+
+/**
  * A member that has lost data still serves linearizable reads. It shows by returning a lower revision than another
  * member returned earlier.
  */
 async function firstComplete(
   access: ClusterAccess,
   current: readonly Probe[],
+  highest: bigint,
   options: SourceOptions,
   warnings: string[],
 ): Promise<Probe | undefined> {
-  const [highest = 0n] = current.toSorted(byRevision).map(revisionOf);
   const complete: Probe[] = [];
   for (const first of current) {
     const probe = revisionOf(first) === highest ? first : await probeEndpoint(access, first.endpoint, options);

@@ -86,8 +86,11 @@ export async function connectToCurrent(
   onWarning: (text: string) => void,
 ): Promise<Client> {
   if (access.endpoints.length === 1) return access.client();
-  const { endpoint, isCurrent, warnings } = await pickCurrentMember(access, { key, discover: false });
-  if (!isCurrent) return access.client();
+  const { endpoint, isCurrent, hasRejectedOthers, warnings } = await pickCurrentMember(access, {
+    key,
+    discover: false,
+  });
+  if (!isCurrent && !hasRejectedOthers) return access.client();
   for (const warning of warnings) onWarning(warning);
   return connectTo(access, endpoint);
 }

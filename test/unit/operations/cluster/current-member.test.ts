@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pickCurrentMember } from '../../../../src/operations/cluster/index.ts';
+import { connectToCurrent } from '../../../../src/operations/keys/reader.ts';
 import { denied, errorLines, finish, inTurn, SimulatedCluster, timeout } from './simulated-cluster.ts';
 
 async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCurrentMember>[1] = {}) {
@@ -90,6 +91,52 @@ describe('pickCurrentMember', () => {
   it('finds a current member that is not configured', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }, 1).set({ clusterId: 8n }, 2);
     expect(await pick(cluster)).toEqual(['c3 current at 50 after 2000 ms', 'c1 is not used: it has no leader']);
+  });
+
+  it.each([[['c1', 'c2']], [['c1', 'c2', 'c3']]])(
+    'does not prefer a member that has lost data to slow ones in %j',
+    async (endpoints) => {
+      const cluster = new SimulatedCluster()
+        .with({ endpoints })
+        .set({ state: 'stalled' }, 1)
+        .set({ state: 'stalled' }, 2)
+        .set({ revision: 7n }, 3);
+      expect(await pick(cluster)).toEqual([
+        'c1 stale at 50 after 5000 ms',
+        'the data of the members differ: c3 is at revision 7, not 50, and is not used',
+        'c1 may lack recent writes: a linearizable read failed: context deadline exceeded',
+      ]);
+    },
+  );
+
+  it('compares with a member that had no leader only at first', async () => {
+    const cluster = new SimulatedCluster()
+      .set({ state: 'cut off' }, 1)
+      .set({ revision: 7n }, 2)
+      .set({ revision: 7n }, 3);
+    cluster.m(2).before.status = () => void cluster.set({ state: 'up' }, 1);
+    expect((await pick(cluster))[0]).toMatch(/^c1 stale at 50/);
+  });
+
+  it('does not compare with a member that stays without a leader', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'cut off', revision: 99n }, 1);
+    expect((await pick(cluster))[0]).toMatch(/^c[23] current at 50/);
+  });
+
+  it('does not compare with a member that is named as corrupt', async () => {
+    const cluster = new SimulatedCluster().set({ revision: 99n, status: { errors: ['memberID:1 alarm:CORRUPT'] } }, 1);
+    expect((await pick(cluster))[0]).toMatch(/^c[23] current at 50/);
+  });
+
+  it('keeps writes away from a member that has lost data while the others are slow', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c3', 'c1', 'c2'] })
+      .set({ state: 'stalled' }, 2)
+      .set({ state: 'stalled' }, 1)
+      .set({ revision: 7n }, 3);
+    const warnings: string[] = [];
+    await finish(connectToCurrent(cluster.dependencies().access, Buffer.from('a'), (text) => warnings.push(text)));
+    expect(warnings).toEqual([expect.stringContaining('c3 is at revision 7'), expect.stringMatching(/^c1 may lack/)]);
   });
 
   it('stays with the endpoints on request', async () => {
