@@ -91,7 +91,6 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
 };
 
 const COMPACT_RPC = '/etcdserverpb.KV/Compact';
-const USE_LATEST = 'compaction --latest uses the current revision';
 
 function explainRevision(said: string, { revision, compactRevision, rpc }: Situation): Explanation | undefined {
   // `compaction` takes its revision as an argument.
@@ -99,11 +98,13 @@ function explainRevision(said: string, { revision, compactRevision, rpc }: Situa
   if (said === 'mvcc: required revision is a future revision') {
     const where =
       revision === undefined ? 'the cluster has not reached this revision' : `the cluster is at revision ${revision}`;
-    return { cause: where, hint: isCompaction ? USE_LATEST : 'check --rev' };
+    return { cause: where, hint: isCompaction ? 'check the revision' : 'check --rev' };
   }
   if (said === 'mvcc: required revision has been compacted') {
-    if (isCompaction)
-      return { cause: 'the history is already compacted at this revision or a later one', hint: USE_LATEST };
+    if (isCompaction) {
+      const cause = 'the history is already compacted at this revision or a later one';
+      return { cause, hint: 'to remove more of it, give a newer revision' };
+    }
     const where =
       compactRevision === undefined ? 'the history at this revision' : `the history before revision ${compactRevision}`;
     return { cause: `${where} has been thrown away by compaction`, hint: 'use a newer --rev, or none' };

@@ -63,13 +63,9 @@ describe('an answer of the server', () => {
     [
       'mvcc: required revision has been compacted',
       { rpc: '/etcdserverpb.KV/Compact' },
-      /already.*\nhint: compaction --latest/,
+      /already.*\nhint: to remove more of it, give a newer revision/,
     ],
-    [
-      'mvcc: required revision is a future revision',
-      { rpc: '/etcdserverpb.KV/Compact' },
-      /\nhint: compaction --latest/,
-    ],
+    ['mvcc: required revision is a future revision', { rpc: '/etcdserverpb.KV/Compact' }, /\nhint: check the revision/],
     ['request is too large', {}, /server's limit[^]*--max-request-bytes on the servers/],
     ['too many requests', {}, /too many requests waiting/],
     ['corrupt cluster', {}, /CORRUPT alarm/],
