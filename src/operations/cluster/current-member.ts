@@ -7,7 +7,7 @@ import { OperationError } from '../errors.ts';
 import { requestFailure } from './failures.ts';
 import { type Probe, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
-import { corruptIds } from './status-alarms.ts';
+import { corruptIds, hasOwnCorruptAlarm } from './status-alarms.ts';
 
 /** The member to read a backup or an export from. */
 interface SourceMember {
@@ -72,8 +72,6 @@ const isCurrent = ({ doubt }: Probe): boolean => doubt === undefined;
 const revisionOf = ({ header }: Probe): bigint => header?.revision ?? 0n;
 const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;
 const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) - revisionOf(a));
-const isNamedCorrupt = ({ status, header }: Probe): boolean =>
-  corruptIds(status).some((id) => id === header?.member_id);
 const leads = ({ status, header }: Probe): number => Number(status?.leader === header?.member_id);
 
 /** An endpoint that is down does not delay the others. Its result is then undefined. */
@@ -136,7 +134,9 @@ async function highestRevision(
 ): Promise<bigint> {
   const [highest] = current.toSorted(byRevision).map(revisionOf);
   if (highest === undefined) return 0n;
-  const ahead = probes.filter((probe) => revisionOf(probe) > highest && !isNamedCorrupt(probe)).toSorted(byRevision);
+  const ahead = probes
+    .filter((probe) => revisionOf(probe) > highest && !hasOwnCorruptAlarm(probe.status))
+    .toSorted(byRevision);
   for (const probe of ahead) {
     // An election may have ended since the first answer.
     const latest = probe.status?.leader === 0n ? await probeEndpoint(access, probe.endpoint, options) : probe;

@@ -5,7 +5,7 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';
 import { ELECTION_MS } from './members.ts';
-import { corruptIds } from './status-alarms.ts';
+import { hasOwnCorruptAlarm } from './status-alarms.ts';
 
 /** The key that `endpoint health` reads. */
 const HEALTH_KEY = utf8Encode('health');
@@ -53,8 +53,7 @@ export async function probeEndpoint(
   const status = answer instanceof ClientError ? undefined : answer;
   const probe = { endpoint, client, status, header: status?.header };
   if (status?.isLearner) return { ...probe, doubt: 'it is a learner' };
-  if (corruptIds(status).some((id) => id === probe.header?.member_id))
-    return { ...probe, doubt: 'it has a CORRUPT alarm' };
+  if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
   const hasNoLeader = status?.leader === 0n;
   const election = hasNoLeader && { deadline: Deadline.after(Math.min(ELECTION_MS, access.requestTimeoutMs)) };
   const read = await readLinearizable(client, { ...bounds(), ...election }, key).catch(requestFailure);

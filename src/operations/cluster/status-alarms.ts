@@ -13,3 +13,7 @@ export const corruptIds = (status: StatusResponse | undefined): bigint[] =>
 
 /** A CORRUPT alarm stays when its member is replaced or the cluster is restored. */
 export const FORMER_MEMBER_FIX = 'if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm';
+
+/** Whether a CORRUPT alarm names the member that sent this status. */
+export const hasOwnCorruptAlarm = (status: StatusResponse | undefined): boolean =>
+  corruptIds(status).some((id) => id === status?.header?.member_id);
