@@ -4,6 +4,7 @@ import { KeyIndex } from '../mvcc/index.ts';
 const FIRST_SLOTS = 1024;
 const CHUNK_BYTES = 256 * 1024;
 const NO_BYTES = new Uint8Array(0);
+const NO_WORDS = new DataView(NO_BYTES.buffer);
 
 /** What `#places` has for each id. */
 const Place = { CHUNK: 0, START: 1, END: 2, FIELDS: 3 } as const;
@@ -11,7 +12,8 @@ const Place = { CHUNK: 0, START: 1, END: 2, FIELDS: 3 } as const;
 /**
  * Numbers keys from 1, in the order in which they are added. Every record of a database needs a lookup, and few logs
  * have requests for ranges. So this is a hash table, and the keys are only sorted when a range is requested. A Map would
- * need a string for each lookup, and holds at most 2^24 keys.
+ * need a string for each lookup, and holds at most 2^24 keys. Keys are hashed and compared four bytes at a time,
+ * which takes half the time or less in the standalone executable.
  */
 export class KeyIds {
   /** All ids are below this. */
@@ -20,19 +22,26 @@ export class KeyIds {
   /** Pairs of a hash and an id; the id 0 marks a free slot. At most half of the slots are used. */
   #slots = new Int32Array(2 * FIRST_SLOTS);
   #places = new Uint32Array(FIRST_SLOTS * Place.FIELDS);
-  readonly #chunks: Uint8Array[] = [];
+  readonly #chunks: DataView[] = [];
+  /** The bytes of the last chunk. */
+  #lastChunk = NO_BYTES;
   #usedBytes = 0;
+  /** The buffer of the last lookup, usually that of a page, and a view of it. */
+  #bytes: Uint8Array = NO_BYTES;
+  #words: DataView = NO_WORDS;
   readonly #sorted = new KeyIndex();
 
   /** Returns 0 for an unknown key. */
   find(key: Uint8Array): number {
-    return this.#slots[this.#slotOf(key, 0, key.length, this.#hash(key, 0, key.length)) + 1] ?? 0;
+    const words = this.#wordsOf(key);
+    return this.#slots[this.#slotOf(words, 0, key.length, this.#hash(words, 0, key.length)) + 1] ?? 0;
   }
 
   /** Returns the id of the key `bytes[start, end)`, and assigns one to a new key. */
   idOf(bytes: Uint8Array, start = 0, end = bytes.length): number {
-    const hash = this.#hash(bytes, start, end);
-    const slot = this.#slotOf(bytes, start, end, hash);
+    const words = this.#wordsOf(bytes);
+    const hash = this.#hash(words, start, end);
+    const slot = this.#slotOf(words, start, end, hash);
     const known = this.#slots[slot + 1] ?? 0;
     if (known !== 0) return known;
     const id = this.limit++;
@@ -45,8 +54,9 @@ export class KeyIds {
 
   /** A view that must not be modified. */
   keyOf(id: number): Uint8Array {
-    const chunk = this.#chunks[this.#place(id, Place.CHUNK)] ?? NO_BYTES;
-    return chunk.subarray(this.#place(id, Place.START), this.#place(id, Place.END));
+    const chunk = this.#chunks[this.#place(id, Place.CHUNK)] ?? NO_WORDS;
+    const start = this.#place(id, Place.START);
+    return new Uint8Array(chunk.buffer, start, this.#place(id, Place.END) - start);
   }
 
   /** Visits the ids of the keys from `start` up to, but excluding, `end`. Without `end`, it includes the last key. */
@@ -62,29 +72,44 @@ export class KeyIds {
     });
   }
 
-  /** FNV-1a. Its low bits, which select the slot, depend only on the low bits of each byte until they are mixed. */
-  #hash(bytes: Uint8Array, start: number, end: number): number {
-    let hash = this.#seed;
-    for (let i = start; i < end; i++) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x01000193);
+  #wordsOf(bytes: Uint8Array): DataView {
+    if (bytes !== this.#bytes) {
+      this.#bytes = bytes;
+      this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    }
+    return this.#words;
+  }
+
+  /** A product moves bits only upwards, and the low bits select the slot. So each step shifts the high bits down. */
+  #hash(words: DataView, start: number, end: number): number {
+    let hash = this.#seed ^ (end - start);
+    let at = start;
+    for (; at + 4 <= end; at += 4) {
+      hash = Math.imul(hash ^ words.getInt32(at, true), 0x2c1b3c6d);
+      hash ^= hash >>> 15;
+    }
+    for (; at < end; at++) hash = Math.imul(hash ^ words.getUint8(at), 0x01000193);
     hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
     return hash ^ (hash >>> 13);
   }
 
   /** The position in `#slots` of this key, or of the free slot for it. */
-  #slotOf(bytes: Uint8Array, start: number, end: number, hash: number): number {
+  #slotOf(words: DataView, start: number, end: number, hash: number): number {
     const slots = this.#slots;
     const mask = slots.length - 2;
     for (let slot = hash & mask; ; slot = (slot + 2) & mask) {
       const id = slots[slot + 1] ?? 0;
-      if (id === 0 || (slots[slot] === hash && this.#isKeyOf(id, bytes, start, end))) return slot;
+      if (id === 0 || (slots[slot] === hash && this.#isKeyOf(id, words, start, end))) return slot;
     }
   }
 
-  #isKeyOf(id: number, bytes: Uint8Array, start: number, end: number): boolean {
-    const chunk = this.#chunks[this.#place(id, Place.CHUNK)] ?? NO_BYTES;
-    let at = this.#place(id, Place.START);
-    if (this.#place(id, Place.END) - at !== end - start) return false;
-    for (let i = start; i < end; i++) if (chunk[at++] !== bytes[i]) return false;
+  #isKeyOf(id: number, words: DataView, start: number, end: number): boolean {
+    const chunk = this.#chunks[this.#place(id, Place.CHUNK)] ?? NO_WORDS;
+    const shift = this.#place(id, Place.START) - start;
+    if (this.#place(id, Place.END) !== end + shift) return false;
+    let at = start;
+    for (; at + 4 <= end; at += 4) if (chunk.getInt32(at + shift, true) !== words.getInt32(at, true)) return false;
+    for (; at < end; at++) if (chunk.getUint8(at + shift) !== words.getUint8(at)) return false;
     return true;
   }
 
@@ -93,13 +118,12 @@ export class KeyIds {
   }
 
   #store(id: number, key: Uint8Array): void {
-    let chunk = this.#chunks.at(-1);
-    if (chunk === undefined || this.#usedBytes + key.length > chunk.length) {
-      chunk = new Uint8Array(Math.max(CHUNK_BYTES, key.length));
-      this.#chunks.push(chunk);
+    if (this.#chunks.length === 0 || this.#usedBytes + key.length > this.#lastChunk.length) {
+      this.#lastChunk = new Uint8Array(Math.max(CHUNK_BYTES, key.length));
+      this.#chunks.push(new DataView(this.#lastChunk.buffer));
       this.#usedBytes = 0;
     }
-    chunk.set(key, this.#usedBytes);
+    this.#lastChunk.set(key, this.#usedBytes);
     const at = id * Place.FIELDS;
     this.#places[at + Place.CHUNK] = this.#chunks.length - 1;
     this.#places[at + Place.START] = this.#usedBytes;

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeyIds } from '../../../src/rescue/key-ids.ts';
@@ -29,4 +30,26 @@ it('keeps ids and keys while it grows, also a key that is larger than a chunk', 
   for (const key of keys) ids.idOf(key);
   expect(ids.limit).toBe(keys.length + 1);
   expect(keys.filter((key, i) => ids.idOf(key) !== i + 1 || !key.equals(ids.keyOf(i + 1)))).toEqual([]);
+});
+
+it('finds a key at any offset of a buffer, also after the buffer has changed', () => {
+  const ids = new KeyIds();
+  const page = Buffer.alloc(64).subarray(3);
+  for (let length = 0; length < 12; length++) {
+    const key = Buffer.from('abcdefghijkl'.slice(0, length));
+    const id = ids.idOf(key);
+    for (let start = 0; start < 5; start++) {
+      page.fill(start).set(key, start);
+      expect(ids.idOf(page, start, start + length)).toBe(id);
+    }
+  }
+});
+
+it('tells keys with the same hash apart', () => {
+  // With 32 bits, about ten pairs of these keys have the same hash.
+  const count = 300_000;
+  const digestOf = (i: number) => createHash('md5').update(String(i)).digest();
+  const ids = new KeyIds();
+  for (let i = 0; i < count; i++) ids.idOf(digestOf(i));
+  expect(ids.limit).toBe(count + 1);
 });
