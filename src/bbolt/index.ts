@@ -7,6 +7,7 @@
  * blocking the event loop for long. This module does not lock files.
  */
 export { Bucket, type BucketHeader, decodeBucketHeader } from './bucket.ts';
+export { BulkPlan, BulkStream } from './bulk-stream.ts';
 export { BulkWriter, type BulkWriterOptions } from './bulk-writer.ts';
 export { type BucketVisitor, Checker } from './checker.ts';
 export type { Cursor } from './cursor.ts';

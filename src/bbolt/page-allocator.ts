@@ -1,6 +1,6 @@
 import { type File, writeFully } from '../base/index.ts';
 import type { FreePages } from './free-pages.ts';
-import { PageSink } from './page-sink.ts';
+import { type FillPages, PageSink } from './page-sink.ts';
 
 /**
  * Allocates free pages or, if there are none, new ones at the end of the file. Records the pages that an update frees,
@@ -17,7 +17,7 @@ export class PageAllocator extends PageSink {
     this.#free = free;
   }
 
-  override take(size: number, fill: (run: Buffer, id: number, overflow: number) => void): number {
+  override take(size: number, fill: FillPages): number {
     const pages = Math.ceil(size / this.pageSize);
     const id = this.#free?.take(pages);
     if (id === undefined) return super.take(size, fill);

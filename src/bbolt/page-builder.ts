@@ -44,17 +44,23 @@ export class PageBuilder {
 
   /** @param mark a leaf element's flags, or a branch element's child page */
   add(key: Uint8Array, value: Uint8Array, mark: number): void {
+    const at = this.addSizes(key.length, value.length, mark);
+    this.#data.set(key, at);
+    this.#data.set(value, at + key.length);
+  }
+
+  /** Adds an element with arbitrary content. Returns its offset in the buffer. */
+  addSizes(keySize: number, valueSize: number, mark: number): number {
     const start = this.#dataEnd(this.count);
-    const end = start + key.length + value.length;
+    const end = start + keySize + valueSize;
     if (this.#start + end > this.#data.length) this.#makeRoom(end);
-    this.#data.set(key, this.#start + start);
-    this.#data.set(value, this.#start + start + key.length);
-    const size = elementSize(key.length, value.length);
+    const size = elementSize(keySize, valueSize);
     if (this.#full === undefined && this.#rule.isFull(this.count, this.#size, size)) this.#full = this.count;
     this.#ends[this.#count] = end;
-    this.#keySizes[this.#count] = key.length;
+    this.#keySizes[this.#count] = keySize;
     this.#marks[this.#count++] = mark;
     this.#size += size;
+    return this.#start + start;
   }
 
   /**

@@ -4,8 +4,20 @@ const BUFFER_SIZE = 1024 * 1024;
 /** Enough for most transactions of a server, which writes several a second. */
 const FIRST_BUFFER_SIZE = 64 * 1024;
 
+/** Writes the content of consecutive pages into a zeroed buffer. */
+export type FillPages = (run: Buffer, id: number, overflow: number) => void;
+
+/** Where a builder puts its pages. */
+export interface NewPages {
+  readonly pageSize: number;
+  /** The id of the next new page: the high-water mark. */
+  readonly nextId: number;
+  /** Allocates consecutive pages for `size` bytes, and calls `fill` if it needs their content. Returns the first id. */
+  take(size: number, fill: FillPages): number;
+}
+
 /** Appends new pages to the end of a file. Buffers them and writes up to 1 MiB at a time. */
-export class PageSink {
+export class PageSink implements NewPages {
   readonly pageSize: number;
   readonly #file: File;
   #buffer: Buffer = Buffer.allocUnsafe(FIRST_BUFFER_SIZE);
@@ -23,13 +35,11 @@ export class PageSink {
     this.#position = firstId * pageSize;
   }
 
-  /** The id of the next new page: the high-water mark. */
   get nextId(): number {
     return this.#nextId;
   }
 
-  /** Allocates consecutive pages for `size` bytes and calls `fill` with a zeroed buffer. Returns the first id. */
-  take(size: number, fill: (run: Buffer, id: number, overflow: number) => void): number {
+  take(size: number, fill: FillPages): number {
     const pages = Math.ceil(size / this.pageSize);
     const length = pages * this.pageSize;
     if (this.#used + length > this.#buffer.length) {

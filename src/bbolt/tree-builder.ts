@@ -4,21 +4,21 @@ import { bucketValue, INLINE_SHARE } from './bucket-value.ts';
 import { BUCKET_ELEMENT_FLAG } from './format.ts';
 import { LastKey } from './last-key.ts';
 import { PageBuilder } from './page-builder.ts';
-import type { PageSink } from './page-sink.ts';
+import type { NewPages } from './page-sink.ts';
 import type { SplitRule } from './split.ts';
 
 const NO_VALUE = new Uint8Array(0);
 
 /** Builds the tree of one bucket from elements in ascending order. Writes each page as soon as it is full. */
 export class TreeBuilder {
-  readonly #sink: PageSink;
+  readonly #sink: NewPages;
   readonly #rule: SplitRule;
   /** The current page of each level, starting with the leaves. */
   readonly #levels: PageBuilder[];
   #hasBuckets = false;
   readonly #lastKey = new LastKey();
 
-  constructor(sink: PageSink, rule: SplitRule) {
+  constructor(sink: NewPages, rule: SplitRule) {
     this.#sink = sink;
     this.#rule = rule;
     this.#levels = [new PageBuilder(true, rule)];
@@ -30,6 +30,12 @@ export class TreeBuilder {
     this.#lastKey.set(key);
     if (flags === BUCKET_ELEMENT_FLAG) this.#hasBuckets = true;
     this.#addAt(0, key, value, flags);
+  }
+
+  /** Adds a leaf element without content, for a tree whose pages are only counted. */
+  addSizes(keySize: number, valueSize: number): void {
+    this.#level(0).addSizes(keySize, valueSize, 0);
+    this.#flushFull(0);
   }
 
   /** Writes the remaining pages. Returns the root page. */
@@ -54,8 +60,12 @@ export class TreeBuilder {
   }
 
   #addAt(level: number, key: Uint8Array, value: Uint8Array, mark: number): void {
+    this.#level(level).add(key, value, mark);
+    this.#flushFull(level);
+  }
+
+  #flushFull(level: number): void {
     const builder = this.#level(level);
-    builder.add(key, value, mark);
     for (let count = builder.fullPage; count !== undefined; count = builder.fullPage) this.#flush(level, count);
   }
 

@@ -1,5 +1,5 @@
 import { type BucketHeader, bytesOf, decodeBucketHeader } from './bucket.ts';
-import { checkSizes } from './bulk-writer.ts';
+import { checkSizes } from './bulk-builder.ts';
 import { BboltError } from './errors.ts';
 import { BUCKET_ELEMENT_FLAG } from './format.ts';
 import type { PageAllocator } from './page-allocator.ts';

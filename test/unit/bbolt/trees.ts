@@ -29,7 +29,7 @@ export function fileWith(tree: Tree, options?: BulkWriterOptions): MemoryFiles {
   return files;
 }
 
-function writeTree(writer: BulkWriter, tree: Tree): void {
+export function writeTree(writer: Pick<BulkWriter, 'put' | 'beginBucket' | 'endBucket'>, tree: Tree): void {
   for (const [key, value] of sortedEntries(tree)) {
     if (typeof value === 'string') {
       writer.put(key, Buffer.from(value, 'hex'));
