@@ -21,6 +21,11 @@ export interface File {
   /** Writes at `position`. Returns the number of bytes written, which may be fewer than given. */
   writeAt(bytes: Uint8Array, position: number): number;
   writeAtAsync(bytes: Uint8Array, position: number): Promise<number>;
+  /**
+   * A hint for a large file that is not read again: `writeAtAsync` may bypass the page cache. The data is still only
+   * durable after a sync.
+   */
+  bypassCache?(): void;
   /** Shortens the file, or extends it with zeros. */
   truncate(size: number): void;
   /** Makes content and metadata durable. */

@@ -19,6 +19,7 @@ export { crc32c, crc32cRange } from './crc32c.ts';
 export { Crc32cStream } from './crc32c-stream.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
+export { BackgroundWriter } from './background-writer.ts';
 export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 export {

@@ -47,6 +47,8 @@ function attempt<T>(operation: string, path: string, run: () => T): T {
 class NodeFile implements File {
   readonly path: string;
   readonly #fd: number;
+  /** The same file with O_DIRECT. */
+  #directFd: number | undefined;
 
   constructor(path: string, fd: number) {
     this.path = path;
@@ -70,7 +72,23 @@ class NodeFile implements File {
   }
 
   writeAtAsync(bytes: Uint8Array, position: number): Promise<number> {
-    return this.#async('write', (done) => fs.write(this.#fd, bytes, 0, bytes.length, position, done));
+    const write = (fd: number): Promise<number> =>
+      this.#async('write', (done) => fs.write(fd, bytes, 0, bytes.length, position, done));
+    if (this.#directFd === undefined) return write(this.#fd);
+    return write(this.#directFd).catch((error: unknown) => {
+      // O_DIRECT needs aligned memory, positions and lengths. Bun aligns large buffers; Node does not.
+      if (error instanceof FileError && error.code === 'EINVAL') return write(this.#fd);
+      throw error;
+    });
+  }
+
+  bypassCache(): void {
+    if (process.platform !== 'linux') return;
+    try {
+      this.#directFd ??= fs.openSync(`/proc/self/fd/${this.#fd}`, fs.constants.O_WRONLY | fs.constants.O_DIRECT);
+    } catch {
+      // Some file systems do not support it, and /proc may be missing.
+    }
   }
 
   truncate(size: number): void {
@@ -90,7 +108,9 @@ class NodeFile implements File {
   }
 
   close(): void {
-    attempt('close', this.path, () => fs.closeSync(this.#fd));
+    for (const fd of [this.#directFd, this.#fd]) {
+      if (fd !== undefined) attempt('close', this.path, () => fs.closeSync(fd));
+    }
   }
 
   #async<T>(operation: string, start: (done: (error: Error | null, result: T) => void) => void): Promise<T> {

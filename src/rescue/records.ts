@@ -113,6 +113,16 @@ export class Records {
     return key;
   }
 
+  /** The length of `revisionKey`. */
+  revisionKeySize(row: Row): number {
+    return (this.is(row, Flag.TOMBSTONE) ? this.#tombstoneKey : this.#revisionKey).length;
+  }
+
+  /** The length of `bytes`. */
+  size(row: Row): number {
+    return this.#chunk(row).getUint32(at(row, Field.LENGTH));
+  }
+
   /** The encoded record, valid until the next read. */
   bytes(row: Row): Buffer {
     const chunk = this.#chunk(row);

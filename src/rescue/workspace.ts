@@ -57,9 +57,14 @@ export class Workspace {
   }
 
   run<Result>(steps: Steps<Result>): Promise<Result> {
+    return runSteps(steps, { signal: this.#dependencies.signal, onTurn: () => this.report() });
+  }
+
+  /** Reports the progress. `run` does that by itself. @throws the signal's reason */
+  report(): void {
     const { signal, onProgress } = this.#dependencies;
-    const onTurn = (): void => onProgress?.(this.#progress.phase, this.#progress.done, this.#progress.total);
-    return runSteps(steps, { signal, onTurn });
+    onProgress?.(this.#progress.phase, this.#progress.done, this.#progress.total);
+    signal?.throwIfAborted();
   }
 
   onClose(cleanup: () => void): void {

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
-import { discardTree, EarlySync, type File, type FileSystem, readFully, writeFully } from '../../base/index.ts';
-import { BulkWriter, PageSource } from '../../bbolt/index.ts';
+import { BackgroundWriter, discardTree, type File, type FileSystem, writeFully } from '../../base/index.ts';
+import { BulkPlan, BulkStream, PageSource } from '../../bbolt/index.ts';
 import { OperationError } from '../../operations/index.ts';
 import { BUCKETS } from '../../schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
@@ -66,49 +66,63 @@ export async function writeSnapshot(
   history: readonly Row[],
 ): Promise<void> {
   const file = createTemporary(work, output);
-  const sync = new EarlySync(file);
+  // In a virtual machine, filling the page cache can take longer than the disk. It would also displace the source.
+  file.bypassCache?.();
+  const stream = new BulkStream(await work.run(planDatabase(work, buckets, history)));
+  const writer = new BackgroundWriter(file);
+  const hash = createHash('sha256');
+  let size = 0;
   try {
-    await work.run(writeDatabase(work, new BulkWriter(file), sync, buckets, history));
+    for (const chunk of chunksOf(work, stream, buckets, history)) {
+      await writer.write(chunk, size);
+      hash.update(chunk);
+      size += chunk.length;
+      work.report();
+    }
+    await writer.write(hash.digest(), size);
   } finally {
-    await sync.settle();
+    await writer.settle();
   }
-  await work.run(appendDigest(work, file));
   file.fsync();
   refuseExisting(work.files, output);
   work.files.rename(file.path, output);
   work.files.syncDirectory(dirname(output));
 }
 
-function* writeDatabase(
+/** Returns the meta pages. */
+function* planDatabase(work: Workspace, buckets: Buckets, history: readonly Row[]): Steps<Uint8Array> {
+  const { records } = work;
+  const plan = new BulkPlan();
+  work.begin('counting pages', history.length);
+  for (const name of BUCKETS) {
+    plan.beginBucket(name);
+    for (const [key, value] of buckets.records(name)) plan.put(key, value);
+    for (const row of name === 'key' ? history : []) {
+      plan.putSizes(records.revisionKeySize(row), records.size(row));
+      if (work.step()) yield;
+    }
+    plan.endBucket();
+  }
+  return plan.finish();
+}
+
+function* chunksOf(
   work: Workspace,
-  writer: BulkWriter,
-  sync: EarlySync,
+  stream: BulkStream,
   buckets: Buckets,
   history: readonly Row[],
-): Steps {
+): Generator<Uint8Array> {
   const { records } = work;
   work.begin('writing records', history.length);
   for (const name of BUCKETS) {
-    writer.beginBucket(name);
-    for (const [key, value] of buckets.records(name)) writer.put(key, value);
+    stream.beginBucket(name);
+    for (const [key, value] of buckets.records(name)) stream.put(key, value);
     for (const row of name === 'key' ? history : []) {
-      writer.put(records.revisionKey(row), records.bytes(row));
-      if (work.step()) yield sync.grown(writer.size);
+      stream.put(records.revisionKey(row), records.bytes(row));
+      work.step();
+      for (let chunk = stream.nextChunk(); chunk; chunk = stream.nextChunk()) yield chunk;
     }
-    writer.endBucket();
+    stream.endBucket();
   }
-  writer.finish();
-}
-
-function* appendDigest(work: Workspace, file: File): Steps {
-  const size = file.size();
-  const hash = createHash('sha256');
-  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-  work.begin('computing the digest', size / CHUNK_BYTES);
-  for (let position = 0; position < size; position += CHUNK_BYTES) {
-    hash.update(chunk.subarray(0, readFully(file, chunk, position)));
-    work.step();
-    yield;
-  }
-  writeFully(file, hash.digest(), size);
+  yield* stream.finish();
 }

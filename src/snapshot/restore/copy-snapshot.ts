@@ -1,11 +1,10 @@
 import {
-  EarlySync,
+  BackgroundWriter,
   equalBytes,
   type File,
   FileError,
   type FileSystem,
   readFullyAsync,
-  writeFullyAsync,
 } from '../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
@@ -66,11 +65,11 @@ async function copyChunks(
   { onProgress, signal, ...options }: CopyOptions,
 ): Promise<Uint8Array> {
   const digest = new TrailingDigest();
-  const writer = new Writer(target);
+  const writer = new BackgroundWriter(target);
   try {
     for await (const chunk of chunks) {
       signal?.throwIfAborted();
-      await writer.write(chunk);
+      await writer.write(chunk, digest.size);
       digest.update(chunk);
       onProgress?.({ doneBytes: digest.size, totalBytes });
     }
@@ -106,40 +105,11 @@ async function* readChunks(file: File): AsyncGenerator<Uint8Array> {
       const chunk = await next;
       if (chunk.length === 0) return;
       next = chunk.length < CHUNK_BYTES ? Promise.resolve(chunk.subarray(0, 0)) : read(position);
+      next.catch(() => undefined); // reported when the chunk is requested
       yield chunk;
     }
   } finally {
     // Wait for the pending read, so that the file is not closed during it.
     await next.catch(() => undefined);
-  }
-}
-
-/** Appends to a file in the background, one write at a time, and starts flushes early. */
-class Writer {
-  readonly #file: File;
-  readonly #sync: EarlySync;
-  #position = 0;
-  #writing: Promise<void> | undefined;
-
-  constructor(file: File) {
-    this.#file = file;
-    this.#sync = new EarlySync(file);
-  }
-
-  /** Waits for the previous write and starts the next one. The chunk must not change until that has finished. */
-  async write(chunk: Uint8Array): Promise<void> {
-    await this.#writing;
-    this.#sync.grown(this.#position);
-    this.#writing = writeFullyAsync(this.#file, chunk, this.#position);
-    this.#writing.catch(() => undefined); // reported to the next caller that awaits it
-    this.#position += chunk.length;
-  }
-
-  async settle(): Promise<void> {
-    try {
-      await this.#writing;
-    } finally {
-      await this.#sync.settle();
-    }
   }
 }

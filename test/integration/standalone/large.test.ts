@@ -31,6 +31,8 @@ describeEtcd('large answers in the standalone file, from etcd', (release) => {
     });
 
     const value = (index: number): Buffer => Buffer.alloc(VALUE_BYTES, `${index} value `);
+    const allValues = (): Buffer =>
+      Buffer.concat(Array.from({ length: VALUES }, (_, index) => [value(index), Buffer.from('\n')]).flat());
 
     const etcdctl = (words: readonly string[], text?: Buffer): ReturnType<typeof run> => {
       const pki = cluster.credentials?.directory ?? '';
@@ -52,9 +54,8 @@ describeEtcd('large answers in the standalone file, from etcd', (release) => {
 
     it('prints a range of 24 MB, byte for byte', async () => {
       const { exitCode, stdout } = await etcdctl(['get', '--prefix', 'big/', '--print-value-only']);
-      const wanted = Array.from({ length: VALUES }, (_, index) => [value(index), Buffer.from('\n')]).flat();
       expect(exitCode).toBe(0);
-      expect(digest(stdout)).toBe(digest(Buffer.concat(wanted)));
+      expect(digest(stdout)).toBe(digest(allValues()));
     });
 
     it('saves a snapshot that etcdutl, of the same file, finds sound', async () => {
@@ -63,6 +64,23 @@ describeEtcd('large answers in the standalone file, from etcd', (release) => {
       expect((await stat(join(directory, 'db'))).size).toBeGreaterThan(VALUES * VALUE_BYTES);
       const checked = await run({ argv: [builtFile('etcdutl'), 'snapshot', 'verify', 'db'], env: {}, cwd: directory });
       expect(checked.stdout.toString()).toMatch(/^sound: /);
+    });
+
+    // Only Bun aligns its buffers as direct writes need it.
+    it('salvages a snapshot into one that Go restores, and that has the same values', async () => {
+      await etcdctl(['snapshot', 'save', 'source']);
+      const inDirectory = (...argv: [string, ...string[]]) => run({ argv, env: {}, cwd: directory });
+      expect((await inDirectory(builtFile('etcdutl'), 'salvage', 'source', '--output=salvaged')).exitCode).toBe(0);
+      const restored = await inDirectory(
+        release.etcdutl ?? release.etcdctl,
+        'snapshot',
+        'restore',
+        'salvaged',
+        '--data-dir=restored',
+      );
+      expect(restored.exitCode, restored.stderr.toString()).toBe(0);
+      const { stdout } = await etcdctl(['snapshot', 'get', 'salvaged', '--prefix', 'big/', '--print-value-only']);
+      expect(digest(stdout)).toBe(digest(allValues()));
     });
 
     it('streams a snapshot to stdout as it is', async () => {

@@ -22,6 +22,8 @@ import {
   writeFullyAsync,
 } from '../../../src/base/index.ts';
 
+declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } };
+
 let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'files-'));
@@ -92,6 +94,46 @@ describe('a file', () => {
     expect(await file.readAtAsync(into, 5)).toBe(0);
     file.close();
     await expect(file.readAtAsync(into, 0)).rejects.toThrow(`read ${join(dir, 'f')}: bad file descriptor`);
+  });
+
+  it('that bypasses the cache takes aligned and unaligned writes, and leaves no descriptor open', async () => {
+    const open = vi.spyOn(fs, 'openSync');
+    const file = nodeFiles.open(join(dir, 'f'), 'create');
+    file.bypassCache?.();
+    const descriptors = open.mock.results.filter(({ type }) => type === 'return').map(({ value }) => value);
+    open.mockRestore();
+    // Unlike a Buffer, this memory is aligned to a page.
+    const aligned = new Uint8Array(new WebAssembly.Memory({ initial: 1 }).buffer).fill(7);
+    await writeFullyAsync(file, aligned, 0);
+    await writeFullyAsync(file, bytes('end'), aligned.length);
+    file.close();
+    expect(readFileSync(join(dir, 'f')).equals(Buffer.concat([aligned, bytes('end')]))).toBe(true);
+    for (const fd of descriptors) expect(() => fs.fstatSync(fd)).toThrow('EBADF');
+  });
+
+  it('that cannot bypass the cache is written through it', async () => {
+    const file = nodeFiles.open(join(dir, 'f'), 'create');
+    const open = vi.spyOn(fs, 'openSync').mockImplementation(() => {
+      throw Object.assign(new Error('invalid argument'), { code: 'EINVAL', errno: -22 });
+    });
+    file.bypassCache?.();
+    open.mockRestore();
+    await writeFullyAsync(file, bytes('hello'), 0);
+    file.close();
+    expect(readFileSync(join(dir, 'f'), 'utf8')).toBe('hello');
+  });
+
+  it('that bypasses the cache does not hide an error of the disk', async () => {
+    const file = nodeFiles.open(join(dir, 'f'), 'create');
+    file.bypassCache?.();
+    const error = Object.assign(new Error('i/o error'), { code: 'EIO', errno: -5 });
+    const write = vi.spyOn(fs, 'write').mockImplementationOnce((...args: unknown[]) => {
+      const done = args.at(-1);
+      if (typeof done === 'function') done(error);
+    });
+    await expect(file.writeAtAsync(bytes('hello'), 0)).rejects.toMatchObject({ code: 'EIO' });
+    write.mockRestore();
+    file.close();
   });
 
   it.each([

@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../src/base/index.ts';
+import { salvage } from '../../../src/rescue/index.ts';
 import { Input } from '../../../src/rescue/input.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
-import { corrupt, DB, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 
 const abc = (): Log => new Log().add(put('a'), put('b'), put('c')).commit();
 const output = (files: MemoryFiles): string => Buffer.from(files.bytes('/out.db')).toString('latin1');
@@ -38,6 +40,47 @@ describe('the output of salvage', () => {
     const files = abc().files();
     files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
     await expect(run(files)).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect(files.list('/')).toEqual(['data']);
+  });
+});
+
+describe('an output of several chunks', () => {
+  const large = new Log()
+    .add(...Array.from({ length: 100 }, (_, i) => put(`k${i}`, String(i).repeat(100_000))))
+    .commit();
+
+  it('has the digest of its bytes, and can be read again', async () => {
+    const files = large.files();
+    await run(files);
+    const bytes = Buffer.from(files.crash().bytes('/out.db'));
+    expect(bytes.subarray(-32)).toEqual(createHash('sha256').update(bytes.subarray(0, -32)).digest());
+    expect(await run(files, { source: '/out.db', output: '/again.db' })).toMatchObject({ verdict: 'exact', keys: 100 });
+    expect(bytes.equals(files.bytes('/again.db'))).toBe(true);
+  });
+
+  it.each(['write', 'sync'])('is removed if any %s of it fails', async (failing) => {
+    const files = large.files();
+    await run(files);
+    const part = files.calls.findLast((call) => call.startsWith('rename '))!.split(' ')[1];
+    const calls = files.calls.flatMap((call, i) => (call === `${failing} ${part}` ? [i] : []));
+    expect(calls.length).toBeGreaterThan(1);
+    for (const failingCall of calls) {
+      const faulty = large.files();
+      faulty.fault = (_, __, call) => (call === failingCall ? 'EIO' : undefined);
+      await expect(run(faulty)).rejects.toMatchObject({ operation: failing, code: 'EIO' });
+      expect(faulty.list('/')).toEqual(['data']);
+    }
+  });
+
+  it('reports progress, and is removed when the signal aborts', async () => {
+    const files = large.files();
+    const controller = new AbortController();
+    const onProgress = (phase: string, done: number, total: number): void => {
+      if (phase === 'writing records' && done > 0 && done < total) controller.abort(new Error('interrupted'));
+    };
+    const dependencies = { ...dependenciesOf(files), signal: controller.signal, onProgress };
+    const salvaging = salvage(dependencies, { source: '/data', output: '/out.db', lockTimeoutMs: 0 });
+    await expect(salvaging).rejects.toThrow('interrupted');
     expect(files.list('/')).toEqual(['data']);
   });
 });
