@@ -42,7 +42,7 @@ const GRACE_MS = 1000;
  * @throws OperationError `mixed-clusters` if it is not clear which cluster the endpoints mean
  */
 export async function pickCurrentMember(access: ClusterAccess, options: SourceOptions = {}): Promise<SourceMember> {
-  const results = await probeAll(access, access.endpoints, options);
+  const results = await probeConfigured(access, options);
   const answers = results.filter(isProbe);
   const probes = ofOneCluster(answers);
   const [newest] = probes.toSorted(byRevision);
@@ -52,13 +52,15 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
     .map(({ endpoint }) => `${endpoint} belongs to another cluster and is not used`);
   let current = probes.filter(isCurrent);
   if (current.length === 0 && options.discover !== false) current = await discoverCurrent(access, newest, options);
-  const highest = await highestRevision(access, current, probes, options);
+  const highest = await highestRevision(access, current, probes, options, warnings);
   const complete = await firstComplete(access, current, highest, options, warnings);
   const picked = complete ?? newest;
   if (!probes.includes(picked) && !probes.some(isCurrent))
     warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
   const { endpoint, header, status, doubt } = picked;
   if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
+  else if (access.endpoints.length > 1 && answers.length === 1 && answers.includes(picked))
+    warnings.push(`only ${endpoint} answered: its data was not compared with another member's`);
   // The alarm does not always name the member whose data is wrong.
   if (corruptIds(status).length > 0)
     warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
@@ -73,6 +75,21 @@ const revisionOf = ({ header }: Probe): bigint => header?.revision ?? 0n;
 const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;
 const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) - revisionOf(a));
 const leads = ({ status, header }: Probe): number => Number(status?.leader === header?.member_id);
+
+/**
+ * If only one endpoint answers and it is current, a quorum is up. The others may then just have missed their deadline,
+ * as on an overloaded host, so they get a second attempt.
+ */
+async function probeConfigured(
+  access: ClusterAccess,
+  options: SourceOptions,
+): Promise<(Probe | ClientError | undefined)[]> {
+  const results = await probeAll(access, access.endpoints, options);
+  const answers = results.filter(isProbe);
+  if (answers.length !== 1 || !answers.every(isCurrent)) return results;
+  const failed = access.endpoints.filter((_, at) => results[at] instanceof ClientError);
+  return [...answers, ...(await probeAll(access, failed, options))];
+}
 
 /** An endpoint that is down does not delay the others. Its result is then undefined. */
 async function probeAll(
@@ -123,14 +140,15 @@ async function discoverCurrent(access: ClusterAccess, known: Probe, options: Sou
 }
 
 /**
- * The revision that a complete member must have. A slow member counts too, if it follows a leader. One that stays
- * without a leader may be left from before a restore.
+ * The revision that a complete member must have. A slow member counts too, if it follows a leader. One that is seen to
+ * stay without a leader may be left from before a restore.
  */
 async function highestRevision(
   access: ClusterAccess,
   current: readonly Probe[],
   probes: readonly Probe[],
   options: SourceOptions,
+  warnings: string[],
 ): Promise<bigint> {
   const [highest] = current.toSorted(byRevision).map(revisionOf);
   if (highest === undefined) return 0n;
@@ -140,7 +158,10 @@ async function highestRevision(
   for (const probe of ahead) {
     // An election may have ended since the first answer.
     const latest = probe.status?.leader === 0n ? await probeEndpoint(access, probe.endpoint, options) : probe;
-    if (isProbe(latest) && (isCurrent(latest) || latest.status?.leader !== 0n)) return revisionOf(probe);
+    if (!isProbe(latest) || isCurrent(latest) || latest.status?.leader !== 0n) return revisionOf(probe);
+    warnings.push(
+      `${probe.endpoint} is at revision ${revisionOf(probe)}, after ${highest}, but has no leader and is not used`,
+    );
   }
   return highest;
 }

@@ -88,6 +88,26 @@ describe('pickCurrentMember', () => {
     ]);
   });
 
+  it('asks again if only one member met the deadline', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'busy' }).set({ state: 'up', revision: 7n }, 3);
+    setTimeout(() => cluster.set({ state: 'up' }), 7900);
+    expect(await pick(cluster.with({ endpoints: ['c1', 'c2', 'c3'] }))).toEqual([
+      'c2 current at 50 after 8000 ms',
+      'the data of the members differ: c3 is at revision 7, not 50, and is not used',
+    ]);
+  });
+
+  it.each([
+    [['c1', 'c2', 'c3'], 10_000],
+    [['c1', 'c3'], 1000],
+  ])('warns if only one of %j answers', async (endpoints, ms) => {
+    const cluster = new SimulatedCluster().with({ endpoints }).set({ state: 'busy' }, 1, 2);
+    expect(await pick(cluster)).toEqual([
+      `c3 current at 50 after ${ms} ms`,
+      "only c3 answered: its data was not compared with another member's",
+    ]);
+  });
+
   it('finds a current member that is not configured', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }, 1).set({ clusterId: 8n }, 2);
     expect(await pick(cluster)).toEqual(['c3 current at 50 after 2000 ms', 'c1 is not used: it has no leader']);
@@ -118,9 +138,19 @@ describe('pickCurrentMember', () => {
     expect((await pick(cluster))[0]).toMatch(/^c1 stale at 50/);
   });
 
-  it('does not compare with a member that stays without a leader', async () => {
+  it('compares with a member that had no leader, and then did not answer', async () => {
+    const cluster = new SimulatedCluster()
+      .set({ state: 'cut off', before: { status: inTurn(0, timeout()) } }, 1)
+      .set({ revision: 7n }, 2, 3);
+    expect((await pick(cluster))[0]).toMatch(/^c1 stale at 50/);
+  });
+
+  it('only names a member that is ahead and stays without a leader', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off', revision: 99n }, 1);
-    expect((await pick(cluster))[0]).toMatch(/^c[23] current at 50/);
+    expect((await pick(cluster)).slice(0, 2)).toEqual([
+      expect.stringMatching(/^c[23] current at 50/),
+      'c1 is at revision 99, after 50, but has no leader and is not used',
+    ]);
   });
 
   it('does not compare with a member that is named as corrupt', async () => {
