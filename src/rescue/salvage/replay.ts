@@ -1,4 +1,4 @@
-import { encodeUint64 } from '../../base/index.ts';
+import { encodeUint64, maxInt64 } from '../../base/index.ts';
 import { OfflineMember } from '../../member/offline.ts';
 import { META } from '../../schema/index.ts';
 import { etcdErrors } from '../../wire/etcd-error.ts';
@@ -62,7 +62,7 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
   let { index } = start;
   let term = buckets.number('meta', META.term);
   let entries = 0;
-  let forcedFrom: bigint | undefined;
+  let forced: { readonly message: string; readonly revision: bigint; readonly rows: number } | undefined;
   work.begin('replaying the log', Number(last - first));
   for (const entry of log.entries(first, last)) {
     if (work.step()) yield;
@@ -75,7 +75,12 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
     const isCommitted =
       entry.index <= job.commit || state.store.revision < job.appliedRevision || isOnlyVoter(member, log);
     if (!isCommitted && !options.allEntries) break;
-    if (entry.index !== index + 1n || (!isCommitted && changesData(entry))) forcedFrom ??= entry.index;
+    const isAfterGap = entry.index !== index + 1n;
+    if (!forced && (isAfterGap || (!isCommitted && changesData(entry)))) {
+      const reason = isAfterGap ? 'follow a gap' : 'may not be committed';
+      const message = `the entries from ${entry.index} on ${reason}: their revisions and effects may be wrong`;
+      forced = { message, revision: state.store.revision, rows: store.history.length };
+    }
     if (entry.kind === 'unknown')
       doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
     store.takeValues(entry);
@@ -86,9 +91,10 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
   }
   buckets.put('meta', META.consistentIndex, encodeUint64(max(index, bucketsIndex)));
   if (term > 0n) buckets.put('meta', META.term, encodeUint64(term));
-  if (forcedFrom !== undefined) {
-    const message = `the entries from ${forcedFrom} on follow a gap or may not be committed: their revisions and effects may be wrong`;
-    doubts.push({ kind: 'entries', message });
+  if (forced) {
+    const keys = work.records.latest(store.history.slice(forced.rows)).map((row) => work.records.key(row));
+    const revisions = [{ from: forced.revision + 1n, to: maxInt64 }];
+    doubts.push({ kind: 'entries', message: forced.message, revisions, keys });
   }
   doubts.push(
     ...doubtAbout(

@@ -124,7 +124,13 @@ describe('the entries that salvage applies', () => {
     expect(await run(log.files())).toMatchObject({ keys: 0, members: 3, doubts: [{ keys: [Buffer.from('a')] }] });
     for (const allEntries of [false, true])
       expect((await run(log.files(), { allEntries })).warnings.join()).not.toContain('authentication');
-    expect(await run(log.files(), { allEntries: true })).toMatchObject({ verdict: 'doubtful', keys: 1 });
+    expect(await run(log.files(), { allEntries: true })).toMatchObject({
+      verdict: 'doubtful',
+      keys: 1,
+      doubts: [
+        { message: expect.stringContaining('not be committed'), revisions: [{ from: 2n }], keys: [Buffer.from('a')] },
+      ],
+    });
   });
 
   it.each([false, true])('exclude those that a later leader replaced (replacement lost: %s)', async (isLost) => {
@@ -144,6 +150,9 @@ describe('the entries that salvage applies', () => {
     expect(await run(files, { output: '/all.db', allEntries: true })).toMatchObject({
       verdict: 'doubtful',
       keys: 2,
+      doubts: [
+        { message: expect.stringContaining('follow a gap'), revisions: [{ from: 3n }], keys: [Buffer.from('c')] },
+      ],
       warnings: [expect.stringContaining('authentication is OFF')],
     });
   });
