@@ -86,11 +86,13 @@ describeEtcd('three members', (release) => {
 
   it('need not all answer: one that is paused costs little time', async () => {
     const three = await cluster({ release, members: 3 });
-    three.members[1]!.pause();
-    const client = await clientOf([three.endpoints[1]!, three.endpoints[0]!]);
-    // If it was the leader, another one is elected first.
+    // A follower is paused, because a put that is forwarded to a paused leader is lost.
+    const { header, leader } = await (await clientOf([three.endpoints[1]!])).maintenance.status(soon(10_000));
+    const paused = header?.member_id === leader ? 2 : 1;
+    three.members[paused]!.pause();
+    const client = await clientOf([three.endpoints[paused]!, three.endpoints[0]!]);
     await client.kv.put({ key, value: bytes('1') }, soon(10_000));
-    three.members[1]!.resume();
+    three.members[paused]!.resume();
   });
 
   it('without a quorum are said to have no leader, and a watch outlasts that', async () => {
