@@ -42,7 +42,15 @@ export { fileError, nodeFiles, unsyncedFiles } from './node-files.ts';
 export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { decodeSavedText } from './saved-text.ts';
-export { shellQuote } from './shell-quote.ts';
+export {
+  etcdctl,
+  etcdctlAt,
+  etcdutl,
+  type PrintedConnection,
+  type PrintedFlags,
+  setPrintedConnection,
+} from './printed-command.ts';
+export { shellQuote, shellWord } from './shell-quote.ts';
 export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './si-size.ts';
 export { readBytes, readText, replacePrivateText, writePrivateText } from './text-files.ts';

@@ -50,6 +50,15 @@ export function readEnvironment(
       try {
         const value = spec.parse(text);
         if (!given.has(name)) values.set(name, value);
+        // A printed command names the user, and leaves the password in the variable.
+        else if (
+          name === 'user' &&
+          !given.has('password') &&
+          !env['ETCDCTL_PASSWORD'] &&
+          !given.has('context') &&
+          text.split(':')[0] === given.get(name)
+        )
+          values.set(name, value);
         else if (String(value) !== String(given.get(name)))
           warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {

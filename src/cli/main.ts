@@ -1,3 +1,4 @@
+import { setPrintedConnection } from '../base/index.ts';
 import type { AnyCommand, Invocation } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import { bypassedContext } from './contexts/choose.ts';
@@ -74,6 +75,8 @@ export async function main(
     const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, io.env));
     if (showUsage) io.stderr.write((await import('./help.ts')).usageText(path, await path.at(-1)?.load?.()));
     return exitCode;
+  } finally {
+    setPrintedConnection();
   }
 }
 

@@ -1,4 +1,4 @@
-import { formatMs } from '../base/index.ts';
+import { formatMs, setPrintedConnection } from '../base/index.ts';
 import type { ClientConfig, TlsFiles } from '../client/index.ts';
 import { chooseContext } from './contexts/choose.ts';
 import { kubeFlags } from './contexts/connection.ts';
@@ -8,6 +8,7 @@ import { badArgs } from './errors.ts';
 import { globalFlags, type GlobalValues } from './globals.ts';
 import type { Io } from './io.ts';
 import type { Notices } from './notices.ts';
+import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
 
 /**
@@ -26,13 +27,23 @@ export async function resolveSettings(
   if (name !== '') {
     const { applyContext } = await import('./contexts/apply.ts');
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
+    setPrintedConnection(printedConnection(io, { flags: applied.flags, set: new Set(typed.keys()) }, name));
     return { ...(await settingsOf(io, notices, applied)), context };
   }
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable says how to connect');
   }
   const searches = isPlugin && !source.set.has('kubePod');
-  return settingsOf(io, notices, searches ? { ...source, flags: { ...source.flags, kubePod: 'auto' } } : source);
+  const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
+  setPrintedConnection(printedConnection(io, { flags, set: source.set }, ''));
+  const settings = await settingsOf(io, notices, { flags, set: source.set });
+  if (settings.route !== undefined) {
+    // `auto` would also find a pod after kubectl's current context has changed to another cluster.
+    const { namespace, pod } = settings.route.target;
+    const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
+    setPrintedConnection(printedConnection(io, found, ''));
+  }
+  return settings;
 }
 
 /**

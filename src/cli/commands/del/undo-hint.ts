@@ -1,7 +1,6 @@
+import { etcdctl } from '../../../base/index.ts';
 import type { Invocation } from '../../command.ts';
-import { connectionArguments } from '../../connection-arguments.ts';
 import type { Context } from '../../context.ts';
-import { shellWord } from '../../shell-word.ts';
 
 /**
  * Shows the command that reverts a deletion. `ssh -t` and `kubectl exec -it` merge stderr into the output that a script
@@ -10,12 +9,10 @@ import { shellWord } from '../../shell-word.ts';
 export function showUndoHint(
   context: Context,
   flags: { readonly prefix: boolean; readonly fromKey: boolean },
-  { args, given }: Invocation,
+  { args }: Invocation,
   revision: bigint,
 ): void {
   if (context.settings.context === undefined && context.io.isShellJob?.() !== true) return;
-  const scope = flags.prefix ? ['--prefix'] : flags.fromKey ? ['--from-key'] : [];
-  const dash = args.some((arg) => arg.startsWith('-')) ? ['--'] : [];
-  const words = [...connectionArguments(flags, given), '--undo-rev', String(revision), ...scope, ...dash, ...args];
-  context.note(`to undo: etcdctl rollback ${words.map(shellWord).join(' ')}`);
+  const { prefix, fromKey } = flags;
+  context.note(`to undo: ${etcdctl`rollback --undo-rev ${revision} ${{ prefix, fromKey }} ${args}`}`);
 }

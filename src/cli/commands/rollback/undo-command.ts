@@ -1,20 +1,16 @@
-import { rawText } from '../../../base/index.ts';
+import { etcdctl, rawText } from '../../../base/index.ts';
 import type { RollbackPlan, RollbackResult } from '../../../operations/rollback/index.ts';
-import { connectionArguments } from '../../connection-arguments.ts';
-import { shellWord } from '../../shell-word.ts';
 import type { Options } from './options.ts';
 
 /** Returns the command line that reverts a rollback on the same cluster. Without `result`, it reverts any part of it. */
 export function undoCommand(options: Options, plan: RollbackPlan, result?: RollbackResult): string {
-  const connection = connectionArguments(options, options.given);
-  const target = result?.transactions === 1 ? ['--undo-rev', result.revision] : ['--to-rev', plan.store.revision];
   // --to-rev on all keys would also revert the unrelated writes of other clients.
   const args = options.args.length > 0 ? options.args : [commonPrefix(plan)];
-  const scope = options.args.length === 0 || options.prefix ? ['--prefix'] : options.fromKey ? ['--from-key'] : [];
-  const dash = args.some((arg) => arg.startsWith('-')) ? ['--'] : [];
-  return ['etcdctl', 'rollback', ...connection, ...target.map(String), ...scope, ...dash, ...args]
-    .map(shellWord)
-    .join(' ');
+  const prefix = options.args.length === 0 || options.prefix;
+  const fromKey = !prefix && options.fromKey;
+  return result?.transactions === 1
+    ? etcdctl`rollback --undo-rev ${result.revision} ${{ prefix, fromKey }} ${args}`
+    : etcdctl`rollback --to-rev ${plan.store.revision} ${{ prefix, fromKey }} ${args}`;
 }
 
 function commonPrefix({ changes }: RollbackPlan): string {

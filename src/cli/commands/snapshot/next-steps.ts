@@ -1,6 +1,5 @@
-import { printable } from '../../../base/index.ts';
+import { printable, shellWord } from '../../../base/index.ts';
 import { REVISION_STEP, type RestoredMember } from '../../../snapshot/index.ts';
-import { shellWord } from '../../shell-word.ts';
 
 /** The arguments that have to be the same on every host. */
 export interface Repeated {

@@ -27,6 +27,6 @@ it('prints an undo command for the same cluster and only the affected prefix, wi
     ['rollback', '--undo-rev=3', '--yes', '--endpoints=127.0.0.1:1', '--user=u:secret'],
     () => client,
   );
-  const undo = ': etcdctl rollback --endpoints=127.0.0.1:1 --user=u --to-rev 3 --prefix /x/\n';
+  const undo = ': etcdctl rollback --to-rev 3 --prefix /x/ --endpoints=127.0.0.1:1 --user=u\n';
   expect([out, err]).toEqual([expect.stringContaining(undo), expect.stringContaining(undo)]);
 });

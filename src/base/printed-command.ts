@@ -1,0 +1,114 @@
+/**
+ * Builds every etcdctl and etcdutl command that a message suggests:
+ *
+ *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
+ *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
+ *
+ * Values are quoted for the shell. test/unit/cli/printed-commands.test.ts checks the rest against the command tree.
+ */
+import { rawText } from './raw-text.ts';
+import { shellWord } from './shell-quote.ts';
+
+type Word = string | Uint8Array | number | bigint;
+
+/** Flags by camel-case name. `true` gives `--name`; `false` and undefined give nothing. */
+export type PrintedFlags = { readonly [name: string]: Word | boolean | undefined };
+
+/** A word or a part of one, several operands, or optional flags. */
+type Value = Word | readonly Word[] | PrintedFlags;
+
+type CommandTag = (literals: TemplateStringsArray, ...values: readonly Value[]) => string;
+
+/** How a printed command reaches a cluster. It has no secrets. */
+export interface PrintedConnection {
+  /** The words that start etcdctl, if not just its name. */
+  readonly program?: readonly string[];
+  readonly flags: PrintedFlags;
+}
+
+interface Token {
+  text: string;
+  /** The word begins with a value, so it is never a flag. */
+  readonly isOperand: boolean;
+}
+
+/** The commands of etcdctl that contact no cluster. */
+const OFFLINE = /^(completion|context|help|options|sandbox|version|snapshot (?!save))/;
+
+// A process runs one command line. The client and the operations write hints too, and know nothing of its flags.
+let inEffect: PrintedConnection = { flags: {} };
+
+/** Sets the connection that `etcdctl` adds. Only the command line calls this: the library's hints have none. */
+export function setPrintedConnection(connection: PrintedConnection = { flags: {} }): void {
+  inEffect = connection;
+}
+
+/** An etcdctl command with the connection in effect. Call it when the message is made, not when a module is loaded. */
+export const etcdctl: CommandTag = (literals, ...values) => etcdctlAt(inEffect.flags)(literals, ...values);
+
+/** Like `etcdctl`, for another cluster than the one in effect. */
+export const etcdctlAt =
+  (connection: PrintedFlags): CommandTag =>
+  (literals, ...values) => {
+    const own = tokensOf(literals, values);
+    const added = OFFLINE.test(literals[0] ?? '') ? [] : flagTokens(connection);
+    return format(inEffect.program ?? ['etcdctl'], [...own, ...added.filter((flag) => !isReplaced(flag, own))]);
+  };
+
+export const etcdutl: CommandTag = (literals, ...values) => format(['etcdutl'], tokensOf(literals, values));
+
+const isFlag = ({ text, isOperand }: Token): boolean => !isOperand && text.startsWith('-');
+const nameOf = ({ text }: Token): string => text.replace(/=.*/s, '').replace(/^--discovery-srv.*/, '--endpoints');
+
+/** A command for one member names its endpoint, and keeps the rest of the connection. */
+const isReplaced = (flag: Token, own: readonly Token[]): boolean =>
+  own.some((token) => isFlag(token) && nameOf(token) === nameOf(flag));
+
+const isWord = (value: Value): value is Word => typeof value !== 'object' || value instanceof Uint8Array;
+const isList = (value: Value): value is readonly Word[] => Array.isArray(value);
+const textOf = (word: Word): string => (word instanceof Uint8Array ? rawText(word) : String(word));
+const operand = (word: Word): Token => ({
+  text: textOf(word),
+  isOperand: typeof word === 'string' || typeof word === 'object',
+});
+
+function flagTokens(flags: PrintedFlags): Token[] {
+  return Object.entries(flags).flatMap(([key, value]) => {
+    if (value === undefined || value === false) return [];
+    const name = `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    return { text: value === true ? name : `${name}=${textOf(value)}`, isOperand: false };
+  });
+}
+
+function tokensOf(literals: readonly string[], values: readonly Value[]): Token[] {
+  const tokens: Token[] = [];
+  let open: Token | undefined;
+  const append = (token: Token): void => {
+    if (open !== undefined) open.text += token.text;
+    else tokens.push((open = token));
+  };
+  for (const [index, literal] of literals.entries()) {
+    for (const part of literal.match(/\s+|\S+/g) ?? []) {
+      if (part.trim() === '') open = undefined;
+      else append({ text: part, isOperand: false });
+    }
+    const value = values[index];
+    if (value === undefined) continue;
+    if (isWord(value)) append(operand(value));
+    else tokens.push(...(isList(value) ? value.map(operand) : flagTokens(value)));
+  }
+  return tokens;
+}
+
+/** An operand that looks like a flag goes behind `--`, and the flags that follow it go before. */
+function format(program: readonly string[], tokens: readonly Token[]): string {
+  const at = tokens.findIndex(({ text, isOperand }) => isOperand && /^-./s.test(text));
+  const rest = at < 0 ? [] : tokens.slice(at);
+  const flags = rest.filter((token, index) => isFlag(token) || isFlagValue(token, rest[index - 1]));
+  const operands = rest.filter((token) => !flags.includes(token));
+  const ordered = at < 0 ? tokens : [...tokens.slice(0, at), ...flags, { text: '--' }, ...operands];
+  return [...program, ...ordered.map(({ text }) => text)].map(shellWord).join(' ');
+}
+
+const isFlagValue = (token: Token, previous: Token | undefined): boolean =>
+  !token.isOperand && previous !== undefined && isFlag(previous) && !previous.text.includes('=');

@@ -1,0 +1,85 @@
+/** Checks the commands that messages suggest, as they stand in the source, against the command tree. */
+import { readdirSync, readFileSync } from 'node:fs';
+import ts from 'typescript';
+import { describe, expect, it } from 'vitest';
+import { etcdctlAt } from '../../../src/base/index.ts';
+import { etcdutlTree } from '../../../src/cli/commands/etcdutl-tree.ts';
+import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { flagName, scanFlags, splitCommand } from '../../../src/cli/flags/index.ts';
+import { helpFlag, inheritedFlags } from '../../../src/cli/program.ts';
+import { allCommands } from '../../support/command-tree.ts';
+
+function* nodesOf(node: ts.Node): Generator<ts.Node> {
+  yield node;
+  const children: ts.Node[] = [];
+  node.forEachChild((child) => void children.push(child));
+  for (const child of children) yield* nodesOf(child);
+}
+
+const parse = (path: string, text: string): ts.Node[] => [
+  ...nodesOf(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)),
+];
+
+const nodes = readdirSync('src', { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.ts'))
+  .map((path) => [`src/${path}`, readFileSync(`src/${path}`, 'utf8')] as const)
+  .filter(([, text]) => /etcd[cu]tl/.test(text))
+  .flatMap(([path, text]) => parse(path, text));
+
+const placeOf = (node: ts.Node): string => `${node.getSourceFile().fileName}: ${node.getText().slice(0, 120)}`;
+
+const isBuilt = (node: ts.Node): node is ts.TaggedTemplateExpression =>
+  ts.isTaggedTemplateExpression(node) && /^etcd[cu]tl/.test(node.tag.getText());
+
+/** The words of a template. A value stands as 1, and an object as its flags. */
+function wordsOf({ template }: ts.TaggedTemplateExpression): string[] {
+  const valueText = (value: ts.Expression): string =>
+    ts.isObjectLiteralExpression(value)
+      ? value.properties.map(({ name }) => (name ? `--${flagName(name.getText())}=1` : '')).join(' ')
+      : '1';
+  const text = ts.isTemplateExpression(template)
+    ? template.head.text + template.templateSpans.map((span) => valueText(span.expression) + span.literal.text).join('')
+    : template.text;
+  return text.trim().split(/\s+/);
+}
+
+async function problemOf(node: ts.TaggedTemplateExpression): Promise<string | undefined> {
+  const tool = node.tag.getText() === 'etcdutl' ? etcdutlTree : etcdctlTree;
+  const found = splitCommand(tool, wordsOf(node), (each) => ({ ...tool.persistentFlags, ...each.persistentFlags }));
+  const command = await found.command.load?.();
+  if (command === undefined) return 'no such command';
+  const { stop } = scanFlags({ ...inheritedFlags(found.path), ...command.flags, ...helpFlag('') }, found.args);
+  if (stop instanceof Error) return stop.message;
+  const isAtLoad = ts.findAncestor(node, ts.isFunctionLike) === undefined;
+  return isAtLoad && !command.offline ? 'built when the module is loaded, before the connection is known' : undefined;
+}
+
+async function problems(among: readonly ts.Node[]): Promise<string[]> {
+  const built = among.filter(isBuilt);
+  const found = await Promise.all(built.map((node) => problemOf(node).catch(String)));
+  return built.flatMap((node, at) => (found[at] === undefined ? [] : `${placeOf(node)}: ${found[at]}`));
+}
+
+describe('printed commands', () => {
+  it('name commands and flags that exist', async () => {
+    expect(nodes.filter(isBuilt).length).toBeGreaterThan(0);
+    expect(await problems(nodes)).toEqual([]);
+  });
+
+  it.each([
+    '() => etcdctl`member evict ${id}`',
+    '() => etcdctl`salvage ${path}`',
+    '() => etcdctl`defrag --all`',
+    '() => etcdutl`salvage ${path} ${{ walFolder }}`',
+    'etcdctl`alarm list`',
+  ])('the check rejects %s', async (source) => {
+    expect(await problems(parse('x.ts', source))).toHaveLength(1);
+  });
+
+  it('carry the connection exactly if the command contacts a cluster', async () => {
+    for (const [name, { offline }] of await allCommands(etcdctlTree)) {
+      const printed = etcdctlAt({ context: 'prod' })(Object.assign([name], { raw: [name] }));
+      expect(printed).toBe(`etcdctl ${name}${offline ? '' : ' --context=prod'}`);
+    }
+  });
+});
