@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { etcdctl, etcdctlAt, etcdutl, rawTextBytes } from '../../../src/base/index.ts';
 import { printedArguments } from '../../support/printed-commands.ts';
