@@ -6,14 +6,15 @@ import { execFileSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-export const SERIES = ['3.4', '3.5', '3.6', '3.7'] as const;
+export const SERIES = ['3.3', '3.4', '3.5', '3.6', '3.7'] as const;
 export type Series = (typeof SERIES)[number];
 
-/** Those that most suites compare with: 3.6 writes what 3.7 does. */
+/** Those that most suites compare with: 3.6 writes what 3.7 does, and 3.3 has tests of its own. */
 const COMPARED: readonly Series[] = ['3.4', '3.5', '3.7'];
 
 /** Directories come from these variables: ETCD_BIN_35=/path/to/dir. */
 export const DIRECTORY_VARIABLES: Readonly<Record<Series, string>> = {
+  '3.3': 'ETCD_BIN_33',
   '3.4': 'ETCD_BIN_34',
   '3.5': 'ETCD_BIN_35',
   '3.6': 'ETCD_BIN_36',
@@ -42,6 +43,14 @@ export function findReleases(env: Environment = process.env, wanted: readonly Se
     if (named) return [named];
     return onPath?.series === series ? [onPath] : [];
   });
+}
+
+/** One release, for the tests that need it. Prints why they are skipped if it is missing. */
+export function findRelease(series: Series, env: Environment = process.env): EtcdRelease | undefined {
+  const [release] = findReleases(env, [series]);
+  if (release === undefined)
+    console.log(`*** SKIPPED: no etcd ${series} (${DIRECTORY_VARIABLES[series]}=<directory>) ***`);
+  return release;
 }
 
 /** What a long suite runs on: the last of the servers alone, or each with `ETCD_EACH=1`. */

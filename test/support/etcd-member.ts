@@ -46,12 +46,14 @@ export class EtcdMember {
   start(): void {
     const { binary, directory, flags, name } = this.#spec;
     const log = openSync(this.logPath, 'a', 0o600);
-    const argv = ['--name', name, '--data-dir', this.dataDirectory, '--log-level', 'warn', ...flags];
+    const argv = ['--name', name, '--data-dir', this.dataDirectory, ...flags];
+    // 3.3 lacks --log-level, and ignores the variable.
+    const level = flags.some((flag) => flag.startsWith('--log-level')) ? {} : { ETCD_LOG_LEVEL: 'warn' };
     // setpriv makes the kernel kill the member when the test process dies by a
     // signal that it cannot handle.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', binary, ...argv], {
       cwd: directory,
-      env: { PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch === 'arm64' ? 'arm64' : '' },
+      env: { ...level, PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch === 'arm64' ? 'arm64' : '' },
       stdio: ['ignore', log, log],
     });
     closeSync(log);

@@ -23,6 +23,8 @@ export type Transport = 'plain' | 'tls' | 'mtls';
 
 export interface ClusterOptions {
   readonly release: EtcdRelease;
+  /** For a mixed cluster: the releases of the members, in their order. The others have `release`. */
+  readonly releases?: readonly EtcdRelease[];
   readonly members?: 1 | 3;
   readonly transport?: Transport;
   /** Authentication is on, with the users of etcd-auth.ts. */
@@ -67,7 +69,7 @@ export class EtcdCluster {
     await Promise.all(this.members.map((_, index) => this.waitHealthy(index)));
     try {
       if (this.members.length > 1) await settleLeader(this.gateways);
-      await Promise.all(this.gateways.map((gateway) => this.#storageReady(gateway)));
+      if (!this.options.releases) await Promise.all(this.gateways.map((gateway) => this.#storageReady(gateway)));
     } catch (error) {
       throw new Error(`etcd did not settle\n${this.logTails()}`, { cause: error });
     }
@@ -117,7 +119,8 @@ export class EtcdCluster {
   }
 
   #member(index: number): EtcdMember {
-    const { release, flags = [], quotaBytes, transport = 'plain', jwt = false } = this.options;
+    const release = this.options.releases?.[index] ?? this.options.release;
+    const { flags = [], quotaBytes, transport = 'plain', jwt = false } = this.options;
     const name = `m${index + 1}`;
     const clientUrl = `${this.#encrypted ? 'https' : 'http'}://${this.endpoints[index]}`;
     const cluster = this.endpoints.map((_, other) => `m${other + 1}=${peerUrl(other)}`).join(',');
@@ -131,7 +134,7 @@ export class EtcdCluster {
         `--initial-cluster=${cluster}`,
         `--listen-client-urls=${clientUrl}`,
         `--advertise-client-urls=${clientUrl}`,
-        '--bcrypt-cost=4',
+        ...(release.series === '3.3' ? [] : ['--bcrypt-cost=4']),
         ...(quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`]),
         ...(this.credentials ? serverTlsFlags(this.credentials, transport, jwt) : []),
         ...flags,

@@ -29,6 +29,7 @@ export interface Header {
 export class Gateway {
   readonly #url: string;
   readonly #agent: HttpAgent | HttpsAgent;
+  #api = 'v3';
   #token: string | undefined;
 
   /** `endpoint` is host:port. */
@@ -43,7 +44,13 @@ export class Gateway {
 
   /** Posts to /v3/<path> and returns the answer; throws with the server's message on failure. */
   async call<Answer extends object = object>(path: string, body: object = {}): Promise<Answer> {
-    const { status, text } = await this.#send('POST', `/v3/${path}`, JSON.stringify(body));
+    const api = this.#api;
+    const { status, text } = await this.#send('POST', `/${api}/${path}`, JSON.stringify(body));
+    // etcd 3.3 has the gateway at /v3beta only.
+    if (api === 'v3' && text.startsWith('404 page not found')) {
+      this.#api = 'v3beta';
+      return this.call(path, body);
+    }
     if (status !== 200) throw new Error(`${path}: HTTP ${status}: ${text.trim()}`);
     const answer: Answer = JSON.parse(text);
     return answer;

@@ -1,12 +1,13 @@
 import { childController } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
-import type { ResponseHeader, StatusResponse } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../errors.ts';
 import { requestFailure } from './failures.ts';
 import { type Probe, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
+import type { MemberStatus } from './status.ts';
 import { corruptIds, hasOwnCorruptAlarm } from './status-alarms.ts';
 
 /** The member to read a backup or an export from. */
@@ -19,7 +20,7 @@ interface SourceMember {
   /** Cluster ID, member ID, term and revision. Undefined if the user may read neither the status nor `key`. */
   readonly header: ResponseHeader | undefined;
   /** Undefined if the user may not read it. */
-  readonly status: StatusResponse | undefined;
+  readonly status: MemberStatus | undefined;
   /** What the user has to be told. Never empty if `isCurrent` is false. */
   readonly warnings: readonly string[];
 }

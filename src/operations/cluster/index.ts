@@ -11,9 +11,10 @@ export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
 export { listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
-export { quotaOf } from './quota.ts';
+export { connectedPeers, provesQuorum } from './quorum.ts';
 export { sleep } from './sleep.ts';
-export { alarmsIn, corruptIds, FORMER_MEMBER_FIX } from './status-alarms.ts';
+export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
+export { corruptIds, FORMER_MEMBER_FIX } from './status-alarms.ts';
 export {
   type AnsweringMember,
   type ClusterView,

@@ -1,12 +1,13 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { type Client, ClientError } from '../../client/index.ts';
-import type { Member, StatusResponse } from '../../wire/index.ts';
+import type { Member } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { hasNoLeader, isDenied, requestFailure } from './failures.ts';
 import { listMembers, type MemberDirectory, memberName } from './members.ts';
 import { sleep } from './sleep.ts';
+import { type MemberStatus, readStatus } from './status.ts';
 
 /** How long only the advertised URLs of a member are tried. */
 const HEAD_START_MS = 500;
@@ -18,7 +19,7 @@ export interface AnsweringMember {
   /** Connected to `endpoint` only. */
   readonly client: Client;
   /** Has the member's leader, term and revision. */
-  readonly status: StatusResponse;
+  readonly status: MemberStatus;
   readonly problem?: undefined;
   readonly error?: undefined;
 }
@@ -88,10 +89,7 @@ export async function askMember(
   const ask = async (endpoint: string): Promise<MemberState> => {
     try {
       const client = await connectTo(access, endpoint);
-      const status = await client.maintenance.status({
-        deadline: Deadline.after(timeoutMs),
-        ...(signal && { signal }),
-      });
+      const status = await readStatus(client, { deadline: Deadline.after(timeoutMs), ...(signal && { signal }) });
       return identify({ member, endpoint, client, status }, directory);
     } catch (failure) {
       const error = requestFailure(failure);

@@ -7,6 +7,7 @@ import {
   isDenied,
   type MemberDirectory,
   memberName,
+  readStatus,
   requestFailure,
   surveyMembers,
   votersOf,
@@ -52,7 +53,9 @@ export function clusterQueue(deps: DefragDependencies, directory: MemberDirector
       const [first] = voters
         .filter(({ member }) => waiting.includes(member))
         .toSorted(
-          (a, b) => Number(isLeader(a)) - Number(isLeader(b)) || Number(freeBytes(b.status) - freeBytes(a.status)),
+          (a, b) =>
+            Number(isLeader(a)) - Number(isLeader(b)) ||
+            Number((freeBytes(b.status) ?? 0n) - (freeBytes(a.status) ?? 0n)),
         );
       assert(first !== undefined, 'a member is waiting');
       waiting = waiting.filter((member) => member !== first.member);
@@ -72,7 +75,7 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
     const startMs = performance.now();
     try {
       const client = await connectTo(deps.access, endpoint);
-      const status = await client.maintenance.status(requestBounds(deps));
+      const status = await readStatus(client, requestBounds(deps));
       return { endpoint, client, status, directory: await knownMembers(deps, client) };
     } catch (failure) {
       const error = requestFailure(failure);

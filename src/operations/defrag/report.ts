@@ -1,5 +1,5 @@
 import { formatSize, printable } from '../../base/index.ts';
-import type { StatusResponse } from '../../wire/index.ts';
+import type { MemberStatus } from '../cluster/index.ts';
 
 /**
  * What became of one member. `busy`: the client stopped waiting, but the member goes on. `planned`: what `--dry-run`
@@ -17,8 +17,8 @@ export interface DefragMember {
   readonly tookMs?: number;
   readonly sizeBefore?: bigint;
   readonly sizeAfter?: bigint;
-  /** What a defragmentation would give back. */
-  readonly free?: bigint;
+  /** What a defragmentation would give back; absent if it is unknown. */
+  readonly free?: bigint | undefined;
   /** Why the member was left out or failed. */
   readonly reason?: string;
 }
@@ -35,12 +35,15 @@ export interface DefragReport {
 export const memberLabel = ({ name, endpoint }: Pick<DefragMember, 'name' | 'endpoint'>): string =>
   printable(name || endpoint);
 
-/** The bytes that a defragmentation gives back. */
-export const freeBytes = ({ dbSize, dbSizeInUse }: Pick<StatusResponse, 'dbSize' | 'dbSizeInUse'>): bigint =>
-  dbSize > dbSizeInUse ? dbSize - dbSizeInUse : 0n;
+/** The bytes that a defragmentation gives back; undefined if the member does not tell. */
+export function freeBytes({ dbSize, dbSizeInUse }: Pick<MemberStatus, 'dbSize' | 'dbSizeInUse'>): bigint | undefined {
+  if (dbSizeInUse === undefined) return undefined;
+  return dbSize > dbSizeInUse ? dbSize - dbSizeInUse : 0n;
+}
 
 /** `306 MB (59%) to give back`. */
-export function freeText({ sizeBefore = 0n, free = 0n }: Pick<DefragMember, 'sizeBefore' | 'free'>): string {
+export function freeText({ sizeBefore = 0n, free }: Pick<DefragMember, 'sizeBefore' | 'free'>): string {
+  if (free === undefined) return `an unknown part of ${formatSize(sizeBefore)} to give back`;
   const percent = sizeBefore === 0n ? 0 : Math.round((100 * Number(free)) / Number(sizeBefore));
   return `${formatSize(free)} (${percent}%) to give back`;
 }

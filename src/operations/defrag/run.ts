@@ -1,4 +1,4 @@
-import { quotaOf, sleep } from '../cluster/index.ts';
+import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { refusal } from './gate.ts';
 import { isLeader, type LeaderMove, moveLeadership } from './leader.ts';
@@ -36,7 +36,8 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
     if (!isDryRun)
       deps.onProgress({ kind, text: `Skipped etcd member[${member.endpoint || 'not started'}]: ${reason}` });
   };
-  const take = async (target: Target, lock: DefragLock | undefined): Promise<void> => {
+  const take = async (next: Target, lock: DefragLock | undefined): Promise<void> => {
+    const target = next.status.dbSizeInUse === undefined ? { ...next, status: await withSizes(deps, next) } : next;
     const member = describeTarget(target);
     const quota = thresholds.maxUsage === undefined ? undefined : await quotaOf(deps, target);
     if (isSkipped(target.status, quota, thresholds)) return skip(member, freeText(member), 'notice');

@@ -1,4 +1,4 @@
-import type { StatusResponse } from '../../wire/index.ts';
+import type { MemberStatus } from '../cluster/index.ts';
 import { freeBytes } from './report.ts';
 
 /** `--min-free`: the least that a member has to give back. Both have to be reached. */
@@ -18,17 +18,14 @@ export interface Thresholds {
 export const noThresholds: Thresholds = { minFree: { bytes: 0n, percent: 0 }, maxUsage: undefined };
 
 /**
- * Whether a member has too little to give back.
+ * Whether a member is known to have too little to give back.
  * @param quota of the database in bytes; zero or less if there is none. If it is unknown, the member may be full.
  */
-export function isSkipped(
-  status: StatusResponse,
-  quota: bigint | undefined,
-  { minFree, maxUsage }: Thresholds,
-): boolean {
+export function isSkipped(status: MemberStatus, quota: bigint | undefined, { minFree, maxUsage }: Thresholds): boolean {
   const size = Number(status.dbSize);
   if (maxUsage !== undefined && (quota === undefined || (quota > 0n && size * 100 >= Number(quota) * maxUsage)))
     return false;
   const free = freeBytes(status);
+  if (free === undefined) return false;
   return free < minFree.bytes || Number(free) * 100 < size * minFree.percent;
 }

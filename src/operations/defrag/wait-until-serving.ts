@@ -1,6 +1,5 @@
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import type { StatusResponse } from '../../wire/index.ts';
-import { requestFailure, sleep } from '../cluster/index.ts';
+import { type MemberStatus, readStatus, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds, waitDeadline } from './dependencies.ts';
 import type { Target } from './target.ts';
 
@@ -13,14 +12,14 @@ const FEW_ENTRIES = 100n;
  * of a member while it defragments.
  * @throws ClientError after 15 minutes, or after the timeout if one was given
  */
-export async function waitUntilServing(deps: DefragDependencies, target: Target): Promise<StatusResponse> {
+export async function waitUntilServing(deps: DefragDependencies, target: Target): Promise<MemberStatus> {
   const { signal } = deps;
   const deadline = waitDeadline(deps);
   for (;;) {
     let failure = new ClientError('rpc', 'the member has not caught up with the leader');
     try {
       const bounds = { deadline: deadline.min(requestBounds(deps).deadline), signal };
-      const status = await target.client.maintenance.status(bounds);
+      const status = await readStatus(target.client, bounds);
       const committed = await committedIndex(target, status, bounds);
       // A cluster that has lost its quorum has no leader to follow.
       const isLed = status.leader !== 0n || target.status.leader === 0n;
@@ -35,7 +34,7 @@ export async function waitUntilServing(deps: DefragDependencies, target: Target)
 }
 
 /** The leader knows best what is committed. A member that was away does not know yet what it missed. */
-async function committedIndex({ others }: Target, status: StatusResponse, bounds: CallBounds): Promise<bigint> {
+async function committedIndex({ others }: Target, status: MemberStatus, bounds: CallBounds): Promise<bigint> {
   const leader = others.find(({ member }) => member.ID === status.leader);
   return leader === undefined ? status.raftIndex : (await leader.client.maintenance.status(bounds)).raftIndex;
 }

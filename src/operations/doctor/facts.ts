@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Sample, ServedCertificate } from '../../client/inspect/index.ts';
-import type { HashKVResponse, Member, StatusResponse } from '../../wire/index.ts';
+import type { HashKVResponse, Member } from '../../wire/index.ts';
 import {
   type AnsweringMember,
   connectTo,
@@ -12,7 +12,9 @@ import {
   isDenied,
   type MemberDirectory,
   type MemberState,
+  type MemberStatus,
   readLinearizable,
+  readStatus,
   requestFailure,
   surveyMembers,
   unlistedEndpoints,
@@ -51,7 +53,7 @@ export interface Facts {
   certificates(): Promise<readonly Answer<MemberCertificate>[]>;
   files(): Promise<readonly FileCertificate[]>;
   /** The status of one member, asked for again. */
-  statusOf(state: AnsweringMember): Promise<StatusResponse>;
+  statusOf(state: AnsweringMember): Promise<MemberStatus>;
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
 }
 
@@ -97,7 +99,7 @@ export function collectFacts({ access, inspector }: DoctorDependencies, director
         ]),
       ),
     files: () => inspector.certificateFiles(),
-    statusOf: ({ client }) => client.maintenance.status(access.freshBounds()),
+    statusOf: ({ client }) => readStatus(client, access.freshBounds()),
     hashes: (revision) => askEach(({ client }) => client.maintenance.hashKV({ revision }, access.freshBounds())),
   };
 }

@@ -1,13 +1,12 @@
 import { Deadline } from '../../base/index.ts';
-import type { StatusResponse } from '../../wire/index.ts';
-import { type AnsweringMember, isAnswering, sleep } from '../cluster/index.ts';
+import { type AnsweringMember, isAnswering, type MemberStatus, sleep } from '../cluster/index.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, memberName } from './finding.ts';
 
 const CATCH_UP_MS = 3000;
 const POLL_MS = 100;
 
-export const revisionOf = ({ header }: StatusResponse): bigint => header?.revision ?? 0n;
+export const revisionOf = ({ header }: MemberStatus): bigint => header?.revision ?? 0n;
 
 /**
  * Finds the members that do not reach the highest revision. One that has applied the log up to there and still has a

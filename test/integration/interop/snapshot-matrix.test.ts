@@ -18,8 +18,9 @@ import { saveSnapshot, tool } from './source-cluster.ts';
 
 const TIMEOUT_MS = 180_000;
 const OURS = serverSubject();
-const releases = findReleases(process.env, SERIES);
-for (const series of SERIES) {
+const TRIED = SERIES.filter((series) => series !== '3.3');
+const releases = findReleases(process.env, TRIED);
+for (const series of TRIED) {
   if (releases.some((release) => release.series === series)) continue;
   console.log(`*** SKIPPED: no etcd ${series} (${DIRECTORY_VARIABLES[series]}=<directory>) to try snapshots with ***`);
 }

@@ -52,7 +52,7 @@ export function compareExpected(expected: Expected, ours: View): Mismatch[] {
   return mismatches(view, { ...ours, messages: withoutExplanations(ours.messages, lines) });
 }
 
-export function olderThan(series: Since, since: Since): boolean {
+export function olderThan(series: Series, since: Since): boolean {
   return Number(series.slice(2)) < Number(since.slice(2));
 }
 

@@ -1,12 +1,5 @@
 import { formatId } from '../../../base/member-ids.ts';
-import {
-  alarmsIn,
-  followsLeader,
-  FORMER_MEMBER_FIX,
-  isAnswering,
-  isLockAlarm,
-  LOCK_ALARM_NAME,
-} from '../../cluster/index.ts';
+import { followsLeader, FORMER_MEMBER_FIX, isAnswering, isLockAlarm, LOCK_ALARM_NAME } from '../../cluster/index.ts';
 import { type Finding, memberName, notChecked } from '../finding.ts';
 import type { Check } from './check.ts';
 
@@ -25,7 +18,7 @@ export const checkAlarms: Check = async (facts) => {
   const alarms = new Map<string, Finding>();
   const states = await facts.states();
   for (const { status } of states.filter(isAnswering)) {
-    for (const { id, alarm } of alarmsIn(status)) {
+    for (const { id, alarm } of status.alarms ?? []) {
       const member = facts.members.find(({ ID }) => ID === id);
       const other = isLockAlarm(id) ? LOCK_ALARM_NAME : formatId(id);
       const isLeftOver = alarm === 'CORRUPT' && id !== 0n && member === undefined;

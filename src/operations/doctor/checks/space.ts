@@ -1,6 +1,5 @@
 import { formatSize } from '../../../base/index.ts';
-import type { StatusResponse } from '../../../wire/index.ts';
-import { isAnswering, metricValue } from '../../cluster/index.ts';
+import { isAnswering, type MemberStatus, metricValue } from '../../cluster/index.ts';
 import { type Finding, levelOf, memberName } from '../finding.ts';
 import type { Check } from './check.ts';
 
@@ -15,7 +14,7 @@ const worthwhile = { percent: 45, bytes: 100 * 1024 * 1024 };
 export const checkQuota: Check = async (facts) => {
   const states = (await facts.states()).filter(isAnswering);
   // Before 3.6, the quota is only among the metrics.
-  const metrics = states.some(({ status }) => status.dbSizeQuota === 0n) ? await facts.metrics() : [];
+  const metrics = states.some(({ status }) => status.dbSizeQuota === undefined) ? await facts.metrics() : [];
   return states.flatMap(({ member, status }): Finding[] => {
     const samples = metrics.find((answer) => answer.member.ID === member.ID)?.value ?? [];
     const quota = Number(status.dbSizeQuota) || (metricValue(samples, 'etcd_server_quota_backend_bytes') ?? 0);
@@ -41,8 +40,8 @@ export const checkQuota: Check = async (facts) => {
   });
 };
 
-const voterFix = ({ errors }: StatusResponse): string =>
-  errors.some((error) => error.includes('NOSPACE')) ? 'etcdctl alarm resolve' : quotaFix;
+const voterFix = ({ alarms }: MemberStatus): string =>
+  alarms?.some(({ alarm }) => alarm === 'NOSPACE') ? 'etcdctl alarm resolve' : quotaFix;
 
 export const checkSpace: Check = async (facts) =>
   (await facts.states()).filter(isAnswering).flatMap(({ member, status }): Finding[] => {
@@ -59,7 +58,10 @@ export const checkSpace: Check = async (facts) =>
     ];
   });
 
-function freeSpace({ dbSize, dbSizeInUse }: StatusResponse): { readonly free: number; readonly percent: number } {
+function freeSpace({ dbSize, dbSizeInUse = dbSize }: MemberStatus): {
+  readonly free: number;
+  readonly percent: number;
+} {
   const free = Number(dbSize - dbSizeInUse);
   return { free, percent: dbSize === 0n ? 0 : (free / Number(dbSize)) * 100 };
 }

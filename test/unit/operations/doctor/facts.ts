@@ -1,9 +1,9 @@
 /** What the checks of `doctor` are made of, as a test says. Without changes it is a healthy cluster of three. */
 import type { Sample } from '../../../../src/client/inspect/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
-import type { MemberState } from '../../../../src/operations/cluster/index.ts';
+import { type MemberState, type MemberStatus, memberStatus } from '../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
-import type { Member, StatusResponse } from '../../../../src/wire/index.ts';
+import type { Member } from '../../../../src/wire/index.ts';
 import { StatusResponse as StatusCodec } from '../../../../src/wire/gen/rpc/maintenance.ts';
 
 export const now = new Date('2026-12-01T00:00:00Z');
@@ -19,19 +19,21 @@ export const memberOf = (id: number, changes: Partial<Member> = {}): Member => (
 
 type StatusChanges = Parameters<typeof StatusCodec.fromPartial>[0];
 
-export const statusOf = (id: number, changes: StatusChanges = {}): StatusResponse =>
-  StatusCodec.fromPartial({
-    header: { member_id: BigInt(id), revision: 500n },
-    version: '3.7.1',
-    leader: 1n,
-    raftTerm: 2n,
-    raftIndex: 10_000n,
-    raftAppliedIndex: 10_000n,
-    dbSize: 1_000_000n,
-    dbSizeInUse: 900_000n,
-    dbSizeQuota: 2_000_000_000n,
-    ...changes,
-  });
+export const statusOf = (id: number, changes: StatusChanges = {}): MemberStatus =>
+  memberStatus(
+    StatusCodec.fromPartial({
+      header: { member_id: BigInt(id), revision: 500n },
+      version: '3.7.1',
+      leader: 1n,
+      raftTerm: 2n,
+      raftIndex: 10_000n,
+      raftAppliedIndex: 10_000n,
+      dbSize: 1_000_000n,
+      dbSizeInUse: 900_000n,
+      dbSizeQuota: 2_000_000_000n,
+      ...changes,
+    }),
+  );
 
 /** A member that answers. */
 export const up = (id: number, status: StatusChanges = {}, member: Partial<Member> = {}): MemberState =>

@@ -1,0 +1,92 @@
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import type { Sample } from '../../client/inspect/index.ts';
+import { AlarmType, type StatusResponse } from '../../wire/index.ts';
+import { supports } from '../../wire/releases.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { requestFailure } from './failures.ts';
+import { type Inspector, metricValue } from './inspector.ts';
+
+/** An alarm of the cluster. The periodic check of etcd 3.5 names no member: ID 0. */
+export interface Alarm {
+  readonly id: bigint;
+  /** `NOSPACE` or `CORRUPT`. */
+  readonly alarm: string;
+}
+
+/** The status of a member of any release. What its release does not send is undefined. */
+export interface MemberStatus
+  extends Readonly<Omit<StatusResponse, 'errors' | 'dbSizeInUse' | 'dbSizeQuota' | 'storageVersion'>> {
+  /** `withMetrics` adds it for 3.3. */
+  readonly dbSizeInUse: bigint | undefined;
+  /** Zero or less: there is no limit. `withMetrics` adds it before 3.6. */
+  readonly dbSizeQuota: bigint | undefined;
+  /** Those of the whole cluster. `withAlarms` adds them for 3.3. */
+  readonly alarms: readonly Alarm[] | undefined;
+}
+
+export function memberStatus({ errors, ...status }: StatusResponse): MemberStatus {
+  const { version, raftIndex, raftAppliedIndex, dbSizeInUse, dbSizeQuota } = status;
+  return {
+    ...status,
+    raftAppliedIndex: supports(version, 'statusAppliedIndex') ? raftAppliedIndex : raftAppliedIndex || raftIndex,
+    // A database always has pages in use, and a quota of 0 stands for the default. So a zero is never a measurement.
+    dbSizeInUse: dbSizeInUse || undefined,
+    dbSizeQuota: dbSizeQuota || undefined,
+    alarms: supports(version, 'statusErrors') ? errors.flatMap(parseAlarm) : undefined,
+  };
+}
+
+export const readStatus = async ({ maintenance }: Client, bounds: CallBounds): Promise<MemberStatus> =>
+  memberStatus(await maintenance.status(bounds));
+
+const alarmName = (type: AlarmType): string =>
+  Object.entries(AlarmType).find(([, each]) => each === type)?.[0] ?? String(type);
+
+function parseAlarm(error: string): Alarm[] {
+  const [, id = '0', alarm] = /(?:memberID:(\d+)\s+)?alarm:(\w+)/.exec(error) ?? [];
+  return alarm === undefined ? [] : [{ id: BigInt(id), alarm }];
+}
+
+/**
+ * Adds the alarms if the status lacks them. The Alarm RPC is an entry in the log, so they stay unknown without a quorum.
+ */
+export async function withAlarms(
+  { client, status }: { readonly client: Client; readonly status: MemberStatus },
+  bounds: CallBounds,
+): Promise<MemberStatus> {
+  if (status.alarms !== undefined || status.leader === 0n) return status;
+  const response = await client.maintenance.alarm({}, bounds).catch(requestFailure);
+  if (response instanceof ClientError) return status;
+  return {
+    ...status,
+    alarms: response.alarms.map(({ memberID, alarm }) => ({ id: memberID, alarm: alarmName(alarm) })),
+  };
+}
+
+/** Adds the sizes that the status lacks from the metrics, unless these are another member's, as behind a balancer. */
+export function withMetrics(status: MemberStatus, samples: readonly Sample[]): MemberStatus {
+  const id = samples.find(({ name }) => name === 'etcd_server_id')?.labels.get('server_id');
+  if (id !== undefined && id !== status.header?.member_id.toString(16)) return status;
+  const bytes = (name: string): bigint | undefined => {
+    const value = metricValue(samples, name);
+    return value === undefined || !Number.isFinite(value) ? undefined : BigInt(Math.round(value));
+  };
+  return {
+    ...status,
+    dbSizeInUse: status.dbSizeInUse ?? (bytes('etcd_mvcc_db_total_size_in_use_in_bytes') || undefined),
+    dbSizeQuota: status.dbSizeQuota ?? bytes('etcd_server_quota_backend_bytes'),
+  };
+}
+
+/** `withMetrics` with the metrics at the member's endpoint. They may be served elsewhere, or to other certificates. */
+export async function withSizes(
+  { access, inspector }: { readonly access: ClusterAccess; readonly inspector: Inspector },
+  { endpoint, status }: { readonly endpoint: string; readonly status: MemberStatus },
+): Promise<MemberStatus> {
+  if (status.dbSizeInUse !== undefined && status.dbSizeQuota !== undefined) return status;
+  return withMetrics(status, await inspector.metrics(endpoint, access.requestTimeoutMs).catch(() => []));
+}
+
+/** The quota of a member's database in bytes, or undefined if it does not tell it. Zero or less: there is no limit. */
+export const quotaOf = async (...[deps, member]: Parameters<typeof withSizes>): Promise<bigint | undefined> =>
+  member.status.dbSizeQuota ?? (await withSizes(deps, member)).dbSizeQuota;

@@ -1,0 +1,59 @@
+/**
+ * What each release of etcd sends and can do. Protobuf hides the difference: a field that a server lacks reads as zero,
+ * and a request field that it does not know is ignored without an error.
+ */
+
+/** The first release with each feature. Several: it was also added to the older series. */
+const SINCE = {
+  /** Older servers do not answer a progress request of a watch. */
+  progressRequest: ['3.3.14'],
+  /** Older servers can answer a progress request before they have sent all events. */
+  orderedProgress: ['3.4.31', '3.5.13'],
+  /** Older servers add a voting member when they are asked for a learner, and lack MemberPromote. */
+  learners: ['3.4.0'],
+  /** Older servers ignore the option, and add a user whose password is empty. */
+  usersWithoutPassword: ['3.4.0'],
+  /** Status has `raftAppliedIndex`. Before, `raftIndex` is the applied index, not the committed one. */
+  statusAppliedIndex: ['3.4.0'],
+  /** Status has `dbSizeInUse`. */
+  statusSizeInUse: ['3.4.0'],
+  /** Status has `errors`, which lists the alarms. */
+  statusErrors: ['3.4.0'],
+  /** Older servers ignore `linearizable`, and return their own list of members even without a quorum. */
+  linearizableMemberList: ['3.5.0'],
+  authStatus: ['3.5.0'],
+  downgrade: ['3.5.0'],
+  /** Status has `dbSizeQuota`, `storageVersion` and `downgradeInfo`. Before 3.6.6, the default quota is sent as 0. */
+  statusStorage: ['3.6.0'],
+  /** HashKV has `hash_revision`. */
+  hashRevision: ['3.6.0'],
+  /** Snapshot has `version`. */
+  snapshotVersion: ['3.6.0'],
+  rangeStream: ['3.7.0'],
+  /** Older servers add no member, not even a learner, while a voting member is down. */
+  addWhileDegraded: ['3.7.0'],
+} as const satisfies Record<string, readonly [string, ...string[]]>;
+
+export type Feature = keyof typeof SINCE;
+
+/**
+ * Whether a server has a feature. Every old release tells its version, so one that cannot be read counts as new.
+ * @param version as in its status: `3.5.30`, `3.6.0-rc.1`
+ */
+export function supports(version: string, feature: Feature): boolean {
+  const server = parseVersion(version);
+  if (server === undefined) return true;
+  const releases = SINCE[feature].flatMap((each) => parseVersion(each) ?? []);
+  const own = releases.find(({ series }) => series === server.series);
+  return own === undefined ? releases.every(({ series }) => server.series > series) : server.patch >= own.patch;
+}
+
+/** The first release with a feature, for a message: `3.4`, `3.3.14`. */
+export const firstRelease = (feature: Feature): string => SINCE[feature][0].replace(/\.0$/, '');
+
+/** `series` orders major and minor versions. */
+function parseVersion(version: string): { readonly series: number; readonly patch: number } | undefined {
+  const match = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(version);
+  if (match === null) return undefined;
+  return { series: Number(match[1]) * 1000 + Number(match[2]), patch: Number(match[3] ?? 0) };
+}
