@@ -17,6 +17,7 @@ export const connectionSpecs = {
   kubePod: string('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it'),
   kubeContext: string('', "kubectl's context for --kube-pod"),
   kubeconfig: string('', "kubectl's configuration file for --kube-pod"),
+  metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs'),
 } as const;
 
 /** The flags that every command accepts. Only `etcdctl options` lists them; the help of other commands does not. */

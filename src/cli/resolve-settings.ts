@@ -62,6 +62,7 @@ export async function settingsOf(
   const found = await endpoints(notices, flags);
   const tls = tlsFiles(flags, set);
   const user = flags.authJwtToken === '' ? await readCredentials(io, flags, 'Password: ') : undefined;
+  const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
     endpoints: found,
     dialTimeoutMs: flags.dialTimeout,
@@ -70,6 +71,7 @@ export async function settingsOf(
     maxRequestBytes: flags.maxRequestBytes,
     maxReceiveBytes: flags.maxRecvBytes,
     ...networkVariables(io),
+    ...(metricsUrls.length > 0 && { metricsUrls }),
     ...(tls && { tls }),
     ...(user && { user }),
     ...(flags.authJwtToken !== '' && { jwt: flags.authJwtToken }),
@@ -135,13 +137,13 @@ async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Pr
 }
 
 /** Flags that Go's etcdctl lacks. --debug shows them only if they are set. */
-const ownFlags: readonly string[] = [...kubeFlags, 'context', 'yes'];
+const ownFlags: readonly string[] = [...kubeFlags, 'metricsUrls', 'context', 'yes'];
 
 /** Prints the settings that --debug shows first: one line per variable name, with secrets masked. */
 function printEffective(io: Io, flags: GlobalValues): void {
   const settings: Readonly<Record<string, unknown>> = flags;
   for (const [name, { typeName }] of Object.entries(globalFlags).sort(([a], [b]) => (a < b ? -1 : 1))) {
-    if (ownFlags.includes(name) && !settings[name]) continue;
+    if (ownFlags.includes(name) && ['', 'false'].includes(String(settings[name]))) continue;
     const shown = isSecret(name) && settings[name] !== '' ? '***' : valueText(settings[name], typeName);
     io.stderr.write(`${variableName(name)}=${shown}\n`);
   }

@@ -19,6 +19,8 @@ export interface ClientConfig {
   readonly jwt?: string;
   /** The environment variables HTTPS_PROXY and NO_PROXY (or in lower case), SSL_CERT_FILE and SSL_CERT_DIR, if set. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** Where members serve their metrics, if not at their client URLs. */
+  readonly metricsUrls?: readonly string[];
   /** Carries all connections, instead of the network and any proxy. */
   readonly tunnel?: ClientTunnel | undefined;
 }
@@ -28,6 +30,8 @@ export interface ClientTunnel extends Tunnel {
   prepare(addresses: readonly Address[]): Promise<number>;
   /** Says why a connection was not opened, or was closed. */
   explain(address: Address): Explanation;
+  /** Where the member at an address serves its metrics according to its flags, as URLs for this tunnel. */
+  metricsUrls?(address: Address): readonly string[];
 }
 
 /** The settings that every connection to a member needs, whatever its protocol. */

@@ -1,7 +1,8 @@
 import type { Clock, FileSystem, LogSink } from '../base/index.ts';
+import { formatId } from '../base/member-ids.ts';
 import { Channel } from '../grpc/index.ts';
 import { Member } from '../member/index.ts';
-import { type Listener, serveMember, type Served, type ServerTls } from '../server/index.ts';
+import { type Listener, serveMember, type Served, type ServeOptions, type ServerTls } from '../server/index.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { methodsAfter, SERIES } from './emulation.ts';
 import { MemberGate } from './gate.ts';
@@ -58,8 +59,10 @@ export class MemberProcess {
     const clock = new MemberClock(setup.clock);
     const listeners: Listener[] = listen ? [listenerOf(listen, tls !== undefined)] : [];
     const { maxRequestBytes } = settings.limits;
+    let process: MemberProcess | undefined;
     const served = await serveMember(gate, {
       listeners,
+      metrics: () => (process === undefined ? [] : process.#peerMetrics()),
       clock,
       logger: setup.log,
       electionTimeoutMs: settings.electionTimeoutMs,
@@ -67,7 +70,17 @@ export class MemberProcess {
       ...(tls && { tls, commonNames: false }),
       ...(maxRequestBytes !== undefined && { maxRequestBytes }),
     });
-    return new MemberProcess(setup, gate, clock, served);
+    return (process = new MemberProcess(setup, gate, clock, served));
+  }
+
+  /** The network between processes counts this itself. `doctor` learns from it about members that it cannot reach. */
+  #peerMetrics(): ReturnType<NonNullable<ServeOptions['metrics']>> {
+    const id = this.#member?.id ?? 0n;
+    const samples = [...(this.#setup.network.at(id)?.peerStates() ?? [])].map(([peer, isActive]) => ({
+      labels: { Local: formatId(id), Remote: formatId(peer) },
+      value: Number(isActive),
+    }));
+    return [{ name: 'etcd_network_active_peers', type: 'gauge', help: '1 if the peer is reachable.', samples }];
   }
 
   get clientUrl(): string | undefined {

@@ -20,7 +20,8 @@ export function applyContext(
 ): SettingsSource & { readonly context: StoredContext } {
   const { context, warnings } = new ContextStore(io).read(name);
   for (const warning of warnings) notices.add(`Warning: ${warning}`);
-  const open = connectionFlags.filter((flag) => !typed.has(flag));
+  // The variable for metrics rules out no context, so it is used beside one.
+  const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const unused = open.map(variableName).filter((variable) => io.env[variable]);
   if (unused.length > 0) notices.add(`Warning: --context was given, which leaves out ${unused.join(', ')}`);
   const connection = besideFlags(context.connection, (flag) => typed.has(flag));

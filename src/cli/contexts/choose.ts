@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { decodeSavedText, fileError } from '../../base/index.ts';
 import { variableName } from '../environment.ts';
 import type { Io } from '../io.ts';
-import { connectionFlags, targetFlags } from './connection.ts';
+import { accessFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -14,7 +14,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
  */
 export function chooseContext(env: Environment, typed: ReadonlyMap<string, unknown>): string {
   if (typed.has('context')) return String(typed.get('context'));
-  if (connectionFlags.some((flag) => typed.has(flag) || env[variableName(flag)])) return '';
+  if (accessFlags.some((flag) => typed.has(flag) || env[variableName(flag)])) return '';
   return env['ETCDCTL_CONTEXT'] ?? currentContext(env);
 }
 

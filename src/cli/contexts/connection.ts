@@ -29,8 +29,11 @@ export const secretFlags = ['user', 'password', 'authJwtToken'] as const;
 
 export const switchFlags = ['insecureTransport', 'insecureDiscovery', 'insecureSkipTlsVerify'] as const;
 
+/** The flags that say which cluster is meant and who asks. Without `--context`, each of them rules out a context. */
+export const accessFlags = ['endpoints', ...textFlags, ...switchFlags] as const;
+
 /** The keys of `connectionSpecs`, in the order in which a context is written and shown. */
-export const connectionFlags = ['endpoints', ...textFlags, ...switchFlags] as const;
+export const connectionFlags = [...accessFlags, 'metricsUrls'] as const;
 
 export type ConnectionFlag = (typeof connectionFlags)[number];
 

@@ -49,7 +49,9 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   }
   const draft: Draft = {};
   const endpoints = fields['endpoints'];
-  if (endpoints !== undefined) draft.endpoints = endpointList(path, endpoints);
+  if (endpoints !== undefined) draft.endpoints = addressList(path, 'endpoints', endpoints);
+  const metricsUrls = fields['metrics-urls'];
+  if (metricsUrls !== undefined) draft.metricsUrls = addressList(path, 'metrics-urls', metricsUrls);
   for (const flag of textFlags) {
     const value = fields[flagName(flag)];
     if (typeof value === 'string') draft[flag] = value;
@@ -119,11 +121,16 @@ function objectIn(path: string, bytes: Buffer): JsonObject {
   return Object.fromEntries(Object.entries(value).filter(([, field]) => field !== null));
 }
 
-function endpointList(path: string, value: JsonValue): readonly string[] {
+const listExamples = {
+  endpoints: '["10.0.0.1:2379", "10.0.0.2:2379"]',
+  'metrics-urls': '["http://10.0.0.1:2381"]',
+};
+
+function addressList(path: string, key: keyof typeof listExamples, value: JsonValue): readonly string[] {
   const list = typeof value === 'string' ? parseCsvLine(value) : value;
   const texts = Array.isArray(list) ? list.filter((item) => typeof item === 'string') : [];
   if (!Array.isArray(list) || texts.length !== list.length || texts.length === 0) {
-    throw unusable(path, '"endpoints" is no list such as ["10.0.0.1:2379", "10.0.0.2:2379"]');
+    throw unusable(path, `"${key}" is no list such as ${listExamples[key]}`);
   }
   return texts;
 }

@@ -8,7 +8,7 @@ import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { flagName } from '../flags/index.ts';
 import { type BypassedContext, configFolder } from './choose.ts';
-import { connectionFlags, type StoredContext, targetFlags } from './connection.ts';
+import { accessFlags, type StoredContext, targetFlags } from './connection.ts';
 import { readAnyEntry } from './entry.ts';
 import { hostsOf, includesEndpoint } from './hosts.ts';
 import { ContextStore } from './store.ts';
@@ -59,7 +59,7 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
     connection: {},
     isProtected: false,
   };
-  const causes = connectionFlags
+  const causes = accessFlags
     .filter((flag) => given.has(flag) || io.env[variableName(flag)])
     .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
   warnOfRedirect(

@@ -5,7 +5,7 @@ import { type ClientTunnel, type Explanation, within } from '../../client/index.
 import type { Address } from '../../grpc/index.ts';
 import { routeError } from './errors.ts';
 import type { Forwards } from './forwards.ts';
-import { podOfHost, type Pods } from './pod.ts';
+import { metricsUrlsOf, podOfHost, type Pods } from './pod.ts';
 
 /** Reaches each member through a forward to its pod. It never connects directly. */
 export class PodTunnel implements ClientTunnel {
@@ -49,6 +49,15 @@ export class PodTunnel implements ClientTunnel {
       };
     } catch (error) {
       return { cause: messageOf(error), hint: 'check --endpoints and --kube-pod' };
+    }
+  }
+
+  metricsUrls(address: Address): readonly string[] {
+    if (address.kind === 'unix') return [];
+    try {
+      return [...new Set(metricsUrlsOf(podOfHost(this.#pods, address.host), address.host))];
+    } catch {
+      return [];
     }
   }
 

@@ -87,6 +87,12 @@ const urlsOf = (pod: Pod, flag: string): string[] =>
 
 const hostOf = (url: string): string => new URL(url).hostname.replaceAll(/[[\]]/g, '');
 
+/** Where the member of a pod serves /metrics according to its flags, with `host` for the address that it listens on. */
+export const metricsUrlsOf = (pod: Pod, host: string): string[] =>
+  [...urlsOf(pod, 'listen-metrics-urls'), ...urlsOf(pod, 'listen-client-http-urls')]
+    .map((url) => new URL(url))
+    .map(({ protocol, port }) => `${protocol}//${host.includes(':') ? `[${host}]` : host}:${port}`);
+
 function candidates({ named, all }: Pods, host: string): readonly Pod[] {
   if (['localhost', '127.0.0.1', '::1'].includes(host)) return [named];
   const rules: readonly ((pod: Pod) => boolean)[] = [

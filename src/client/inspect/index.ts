@@ -4,4 +4,5 @@
  */
 export { readCertificateFile, readServedCertificate, type ServedCertificate } from './certificates.ts';
 export { fetchMetrics, parseMetrics, readMetrics, type Sample } from './metrics.ts';
+export { likelyMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
 export { acceptsConnections } from './socket.ts';

@@ -105,6 +105,11 @@ export class InProcessLink implements PeerLink {
     return this.#activeSinceMs.get(id);
   }
 
+  /** Whether each peer responds. A paused one does not, although its connection stays open. */
+  peerStates(): ReadonlyMap<bigint, boolean> {
+    return new Map([...this.#peers].map((id) => [id, this.#activeSinceMs.has(id) && !this.#network.at(id)?.isHeld]));
+  }
+
   updateConnections(): void {
     const { clock } = this.#network;
     const { id } = this.self;

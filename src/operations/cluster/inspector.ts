@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { ClientConfig } from '../../client/index.ts';
-import type { Sample, ServedCertificate } from '../../client/inspect/index.ts';
+import type { MetricsUrls, Sample, ServedCertificate } from '../../client/inspect/index.ts';
 
 /** A certificate in a file of this client. */
 export interface FileCertificate {
@@ -11,6 +11,9 @@ export interface FileCertificate {
 
 /** Reads what is not available over gRPC. */
 export interface Inspector {
+  /** Those that the user has given. */
+  readonly metricsUrls: readonly string[];
+  likelyMetricsUrls(clientUrl: string): Promise<MetricsUrls>;
   metrics(url: string, timeoutMs: number): Promise<readonly Sample[]>;
   /** Returns undefined for a URL without TLS. */
   certificate(url: string, use: 'client' | 'peer', timeoutMs: number): Promise<ServedCertificate | undefined>;
@@ -20,6 +23,8 @@ export interface Inspector {
 const load = () => import('../../client/inspect/index.ts');
 
 export const createInspector = (config: ClientConfig): Inspector => ({
+  metricsUrls: config.metricsUrls ?? [],
+  likelyMetricsUrls: async (clientUrl) => (await load()).likelyMetricsUrls(clientUrl, config),
   metrics: async (url, timeoutMs) => (await load()).readMetrics(url, config, timeoutMs),
   // Peers show their certificate to clients without one. Ours is not meant for them.
   certificate: async (url, use, timeoutMs) =>

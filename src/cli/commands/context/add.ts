@@ -53,6 +53,8 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   const empty = textFlags.find((flag) => given.has(flag) && values[flag] === '');
   if (empty !== undefined) throw badArgs(`empty string is passed to --${flagName(empty)} option`);
   if (values.endpoints.length === 0) throw badArgs('empty string is passed to --endpoints option');
+  if (given.has('metricsUrls') && values.metricsUrls.length === 0)
+    throw badArgs('empty string is passed to --metrics-urls option');
   if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
   if (given.has('context')) throw badArgs('context add takes the name as an argument, not --context');
   return {
@@ -95,8 +97,9 @@ async function connectionFrom(
 ): Promise<Connection> {
   if (from === 'alias') return connectionOfText(context, text, typed, isDirect);
   const variables = connectionOfVariables(context.io);
-  const isGiven = Object.keys({ ...variables, ...typed }).length > 0;
-  if (from === '' && !isGiven && protect !== undefined && store.has(name)) return store.read(name).context.connection;
+  const isGiven = Object.keys({ ...variables, ...typed }).some((flag) => flag !== 'metricsUrls');
+  const isAmendment = protect !== undefined || typed.metricsUrls !== undefined;
+  if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
   return from === 'flags' || (from === '' && isGiven) ? variables : connectionOfNode(from, root);
 }
 

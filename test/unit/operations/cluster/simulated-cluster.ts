@@ -121,6 +121,8 @@ export class SimulatedCluster {
         freshBounds: () => ({ deadline: Deadline.after(5000) }),
       },
       inspector: {
+        metricsUrls: [],
+        likelyMetricsUrls: async () => ({ declared: [], usual: [] }),
         metrics: async (url) => {
           const { metrics } = this.#at(url);
           if (metrics === undefined) throw new Error('status 404');

@@ -1,0 +1,103 @@
+/** Finds the metrics of a member. A URL may lead to another server, so they count only with the member's ID. */
+import { messageOf } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import type { Sample } from '../../client/inspect/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import type { Inspector } from './inspector.ts';
+
+export interface MetricsDependencies {
+  readonly access: ClusterAccess;
+  readonly inspector: Inspector;
+}
+
+export interface FoundMetrics {
+  readonly url: string;
+  readonly samples: readonly Sample[];
+  readonly error?: undefined;
+}
+
+export interface MissingMetrics {
+  readonly samples?: undefined;
+  readonly error: string;
+  /** They are not served within reach. False if a URL that should have them failed or timed out. */
+  readonly isRuledOut: boolean;
+}
+
+/** A member, and the endpoint at which it has answered. */
+interface Source {
+  readonly endpoint: string;
+  readonly status: { readonly header?: { readonly member_id: bigint } | undefined };
+}
+
+/** Behind a balancer, each connection may lead to another member. */
+const MAX_ATTEMPTS = 12;
+/** A firewall may drop connections to a port that is only guessed. */
+const GUESS_TIMEOUT_MS = 1000;
+
+class ForeignMetricsError extends Error {}
+
+/** Tries `--metrics-urls`, the URLs in the member's flags, its endpoint, and then the usual ports. */
+export async function findMetrics(
+  { access, inspector }: MetricsDependencies,
+  { endpoint, status }: Source,
+  timeoutMs: number = access.requestTimeoutMs,
+): Promise<FoundMetrics | MissingMetrics> {
+  const id = status.header?.member_id ?? 0n;
+  const failures = new Map<string, unknown>();
+  const first = (urls: readonly string[], limitMs: number, attempts: number): Promise<FoundMetrics | undefined> =>
+    Promise.any(
+      urls
+        .filter((url) => !failures.has(url))
+        .map(async (url) => {
+          try {
+            return { url, samples: await readMetricsOf(inspector, id, url, limitMs, attempts, url === endpoint) };
+          } catch (error) {
+            failures.set(url, error);
+            throw error;
+          }
+        }),
+    ).catch(() => undefined);
+  const given = inspector.metricsUrls.filter((url) => url !== endpoint);
+  const { declared, usual } = await inspector.likelyMetricsUrls(endpoint);
+  let found =
+    (await first(given, timeoutMs, 1)) ??
+    (await first(declared, timeoutMs, 1)) ??
+    (await first([endpoint], timeoutMs, MAX_ATTEMPTS));
+  for (const urls of usual) found ??= await first(urls, Math.min(timeoutMs, GUESS_TIMEOUT_MS), 1);
+  if (found !== undefined) return found;
+  const broken = given.find((url) => !(failures.get(url) instanceof ForeignMetricsError));
+  if (broken !== undefined)
+    return {
+      error: `${broken.replace(/\/\/[^/]*@/, '//***@')}: ${messageOf(failures.get(broken))}`,
+      isRuledOut: false,
+    };
+  const error = messageOf(failures.get(endpoint));
+  return { error, isRuledOut: !error.includes('no answer in time') };
+}
+
+/**
+ * Reads the metrics of one member at a URL.
+ * @param acceptsNoId etcd has the metric with its ID since 3.3.10
+ * @throws Error if they cannot be read, or are those of another server in each attempt
+ */
+export async function readMetricsOf(
+  inspector: Inspector,
+  id: bigint,
+  url: string,
+  timeoutMs: number,
+  attempts: number = MAX_ATTEMPTS,
+  acceptsNoId: boolean = true,
+): Promise<readonly Sample[]> {
+  for (let attempt = 1; ; attempt++) {
+    const samples = await inspector.metrics(url, timeoutMs);
+    const served = samples.find(({ name }) => name === 'etcd_server_id')?.labels.get('server_id');
+    if (served === formatId(id)) return samples;
+    if (served === undefined) {
+      // The gRPC proxy of 3.3 serves all metrics of a member for its own process, with the value 0.
+      const isProxy = samples.some(({ name, value }) => name === 'etcd_server_quota_backend_bytes' && value === 0);
+      if (acceptsNoId && !isProxy) return samples;
+      throw new Error('the metrics there are not those of a member');
+    }
+    if (attempt >= attempts) throw new ForeignMetricsError('the metrics there are those of another member');
+  }
+}
