@@ -3,11 +3,14 @@ import ts from 'typescript';
 const IMPORTS = `import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";`;
 const EMPTY_ARRAY = 'new Uint8Array(0)';
+const DEPTH_CHECK = 'previousRecursionDepth >= 100';
+/** A nested transaction takes two levels, and etcd accepts 128 of them by default. */
+const MAX_DEPTH = 1000;
 
 /**
- * Makes two changes to ts-proto's output for which it has no option. The codecs use our reader and writer of the wire
+ * Makes three changes to ts-proto's output for which it has no option. The codecs use our reader and writer of the wire
  * format. And messages share one empty byte array: creating two for each key of a large range takes as long as the rest
- * of the decoding.
+ * of the decoding. And messages may be nested more deeply.
  */
 export function adaptCodec(source: string): string {
   const file = ts.createSourceFile('codec.ts', source, ts.ScriptTarget.ES2023, true);
@@ -16,6 +19,7 @@ export function adaptCodec(source: string): string {
     void edits.push({ start: node.getStart(), end: node.end, text });
   const visit = (node: ts.Node): void => {
     if (ts.isNewExpression(node) && node.getText() === EMPTY_ARRAY) replace(node, 'NO_BYTES');
+    else if (ts.isBinaryExpression(node) && node.getText() === DEPTH_CHECK) replace(node.right, String(MAX_DEPTH));
     else node.forEachChild(visit);
   };
   visit(file);

@@ -8,6 +8,8 @@
 import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 
+const NO_BYTES = new Uint8Array(0);
+
 export const protobufPackage = "leasepb";
 
 export const protobufFileName = "disk/lease.proto";
@@ -51,7 +53,7 @@ export const Lease: MessageFns<Lease> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Lease {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;

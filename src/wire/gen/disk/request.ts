@@ -8,6 +8,8 @@
 import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 
+const NO_BYTES = new Uint8Array(0);
+
 export const protobufPackage = "etcdserverpb";
 
 export const protobufFileName = "disk/request.proto";
@@ -53,7 +55,7 @@ export const DowngradeVersionTestRequest: MessageFns<DowngradeVersionTestRequest
   decode(input: BinaryReader | Uint8Array, length?: number): DowngradeVersionTestRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -108,7 +110,7 @@ export const RequestVersion: MessageFns<RequestVersion> = {
   decode(input: BinaryReader | Uint8Array, length?: number): RequestVersion {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -178,7 +180,7 @@ export const StoreRequest: MessageFns<StoreRequest> = {
   decode(input: BinaryReader | Uint8Array, length?: number): StoreRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
