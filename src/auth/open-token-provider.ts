@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { type Clock, messageOf, parseDuration } from '../base/index.ts';
+import { type Clock, inputLimits, messageOf, parseDuration, readLimitedFile } from '../base/index.ts';
 import { etcdErrors } from '../wire/etcd-error.ts';
 import { readJwtKeys } from './jwt-keys.ts';
 import { JwtTokens } from './jwt-tokens.ts';
@@ -60,7 +59,7 @@ function readPairs(pairs: readonly string[]): ReadonlyMap<string, string> {
 function readKeyFile(
   option: 'pub-key' | 'priv-key',
   settings: ReadonlyMap<string, string>,
-  { readFile = readFileSync }: TokenProviderOptions,
+  { readFile = (file) => readLimitedFile(file, inputLimits.tlsFile) }: TokenProviderOptions,
 ): Uint8Array | undefined {
   const path = settings.get(option) ?? '';
   if (path === '') return undefined;

@@ -37,6 +37,18 @@ export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
 export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go-number.ts';
 export { quote, quoteRune } from './go-quote.ts';
 export { scanQuoted, type ScannedQuote, unquote } from './go-unquote.ts';
+export {
+  atLeast,
+  checkLimit,
+  type InputLimit,
+  InputLimitError,
+  inputLimits,
+  limited,
+  LineSplitter,
+  peek,
+  readLimited,
+  readLimitedFile,
+} from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { fileError, nodeFiles, unsyncedFiles } from './node-files.ts';
 export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';

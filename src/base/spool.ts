@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { type File, FileError, type FileSystem, readFully, writeFully } from './files.ts';
+import { checkLimit } from './limited-input.ts';
 
 export interface SpoolOptions {
   readonly files: FileSystem;
@@ -8,6 +9,8 @@ export interface SpoolOptions {
   readonly directory: string;
   /** How much is held in memory before the file is used. */
   readonly memoryBytes: number;
+  /** How much may be held in memory if the file cannot be written. Default: no limit. */
+  readonly maxMemoryBytes?: number;
 }
 
 interface Extent {
@@ -32,11 +35,13 @@ export class Spool implements Iterable<Uint8Array> {
     this.#options = options;
   }
 
-  /** The caller must not modify the chunk afterwards. */
+  /** The caller must not modify the chunk afterwards. @throws InputLimitError */
   push(chunk: Uint8Array): void {
     const isFull = this.#heldBytes + chunk.length > this.#options.memoryBytes;
     const extent = isFull && this.#canSpill ? this.#spill(chunk) : undefined;
     if (extent === undefined) this.#heldBytes += chunk.length;
+    const { maxMemoryBytes: maxBytes = Infinity, directory } = this.#options;
+    checkLimit(this.#heldBytes, { name: `the input that cannot be written to ${directory} (TMPDIR)`, maxBytes });
     this.#chunks.push(extent ?? chunk);
   }
 

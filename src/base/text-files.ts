@@ -1,17 +1,20 @@
+import { checkLimit, inputLimits } from './limited-input.ts';
 import { builtins } from './builtins.ts';
 import { type FileSystem, readFully, writeFully } from './files.ts';
 import { utf8Decode, utf8Encode } from './utf8.ts';
 
-/** Reads a whole small file. @throws FileError */
+/** Reads a whole small file. @throws FileError, InputLimitError */
 export function readText(files: FileSystem, path: string): string {
   return utf8Decode(readBytes(files, path));
 }
 
-/** Reads a whole small file. @throws FileError */
+/** Reads a whole small file. @throws FileError, InputLimitError */
 export function readBytes(files: FileSystem, path: string): Uint8Array {
   const file = files.open(path, 'read');
   try {
-    const bytes = new Uint8Array(file.size());
+    const size = file.size();
+    checkLimit(size, inputLimits.configFile, path);
+    const bytes = new Uint8Array(size);
     return bytes.subarray(0, readFully(file, bytes, 0));
   } finally {
     file.close();

@@ -15,7 +15,7 @@ export { DamagedFile, isPageHeader, type TreePart } from './damaged-file.ts';
 export { Database, openDatabase } from './database.ts';
 export { copyCompacted, defragmentFile, type Defragmented } from './defragment.ts';
 export { BboltError, type BboltFault } from './errors.ts';
-export type { Meta } from './meta.ts';
+export { decodeMeta, type Meta } from './meta.ts';
 export type { Page } from './page.ts';
 export { PageSet } from './page-set.ts';
 export { PageSource } from './page-source.ts';

@@ -1,4 +1,4 @@
-import { escapeControls } from '../base/index.ts';
+import { escapeControls, inputLimits } from '../base/index.ts';
 import { CliError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
 import { LineReader } from './input.ts';
@@ -28,7 +28,7 @@ export async function confirm(
 ): Promise<void> {
   if (yes || !canAsk(io)) return;
   io.stderr.write(escapeControls(expected === undefined ? `${text} [y/N] ` : `${text}\nType ${expected} to go on: `));
-  const line = await new LineReader(io.stdin).next();
+  const line = await new LineReader(io.stdin, inputLimits.answer).next();
   if (line === undefined) io.stderr.write('\n');
   const answer = line?.trim() ?? '';
   const isYes = expected === undefined ? /^y(es)?$/i.test(answer) : answer === expected;

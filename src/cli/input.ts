@@ -1,11 +1,5 @@
-import { concatBytes, rawText } from '../base/index.ts';
-
-/** Reads an input to its end. */
-export async function readAll(input: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of input) chunks.push(chunk);
-  return concatBytes(chunks);
-}
+import { type InputLimit, InputLimitError, LineSplitter, rawText } from '../base/index.ts';
+import { invalidInput } from './errors.ts';
 
 /**
  * Passes on an input that people write, as it arrives. UTF-16 with its mark, which PowerShell writes, becomes UTF-8;
@@ -24,27 +18,39 @@ export async function* textOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<
 /** Reads an input line by line. */
 export class LineReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
-  #pending: Buffer = Buffer.alloc(0);
+  readonly #splitter: LineSplitter;
+  readonly #maxLines: number;
+  #lines: Iterator<Buffer, undefined> | undefined;
+  #count = 0;
 
-  constructor(input: AsyncIterable<Uint8Array>) {
+  /** @param limit of one line */
+  constructor(input: AsyncIterable<Uint8Array>, limit: InputLimit, maxLines = Infinity) {
     this.#chunks = input[Symbol.asyncIterator]();
+    this.#splitter = new LineSplitter(limit);
+    this.#maxLines = maxLines;
   }
 
   /**
    * Returns the next line without its line feed, or undefined at the end of the input. Like
    * etcdctl, it ignores a last line without a line feed.
+   * @throws {CliError} exit code 3 if the input exceeds a limit
    */
   async next(): Promise<string | undefined> {
-    for (;;) {
-      const end = this.#pending.indexOf('\n');
-      if (end >= 0) {
-        const line = this.#pending.subarray(0, end);
-        this.#pending = this.#pending.subarray(end + 1);
-        return rawText(line);
+    try {
+      for (;;) {
+        const line = this.#lines?.next().value;
+        if (line !== undefined) return this.#counted(line);
+        const { value, done } = await this.#chunks.next();
+        if (done === true) return undefined;
+        this.#lines = this.#splitter.push(value);
       }
-      const { value, done } = await this.#chunks.next();
-      if (done === true) return undefined;
-      this.#pending = Buffer.concat([this.#pending, value]);
+    } catch (error) {
+      throw error instanceof InputLimitError ? invalidInput(error.message) : error;
     }
+  }
+
+  #counted(line: Buffer): string {
+    if (++this.#count > this.#maxLines) throw invalidInput(`the input has more than ${this.#maxLines} lines`);
+    return rawText(line);
   }
 }

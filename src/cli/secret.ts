@@ -1,7 +1,7 @@
 import process from 'node:process';
 import type { Readable } from 'node:stream';
 import { ReadStream } from 'node:tty';
-import { rawText, rawTextBytes } from '../base/index.ts';
+import { checkLimit, inputLimits, rawText, rawTextBytes } from '../base/index.ts';
 
 /**
  * Prompts on stdout and reads one line from stdin without echo, like etcdctl's password prompts. On
@@ -40,6 +40,7 @@ async function readLine(input: Readable, isRaw: boolean): Promise<string> {
       else if (byte === key.killLine) typed = [];
       else if (byte === key.backspace || byte === key.del) typed = withoutLastCharacter(typed);
       else typed.push(byte);
+      checkLimit(typed.length, inputLimits.password);
     }
   }
 }

@@ -1,3 +1,4 @@
+import { InputLimitError } from '../base/index.ts';
 import { ClientError, type Explanation } from './errors.ts';
 import { type ForeignFormat, readForeignPem } from './foreign-pem.ts';
 import { readTlsFile } from './tls-file.ts';
@@ -36,7 +37,7 @@ function read(file: string, flag: string): Buffer {
     const verb = code === 'EISDIR' ? 'read' : 'open';
     const words = systemWords[code] ?? String(error);
     throw unusable(
-      `${verb} ${file}: ${words}`,
+      error instanceof InputLimitError ? error.message : `${verb} ${file}: ${words}`,
       { cause: `the file of ${flag} cannot be read`, hint: `check ${flag}` },
       error,
     );

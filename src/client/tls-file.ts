@@ -1,4 +1,5 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { inputLimits, readLimitedFile } from '../base/index.ts';
 
 /** The contents of the pipes that have been read, by path. */
 const pipes = new Map<string, Buffer>();
@@ -17,8 +18,8 @@ export function provideTlsFile(name: string, content: Buffer): void {
 export function readTlsFile(path: string): Buffer {
   const known = provided.get(path);
   if (known !== undefined) return known;
-  if (statSync(path).isFile()) return readFileSync(path);
-  const content = pipes.get(path) ?? readFileSync(path);
+  if (statSync(path).isFile()) return readLimitedFile(path, inputLimits.tlsFile);
+  const content = pipes.get(path) ?? readLimitedFile(path, inputLimits.tlsFile);
   pipes.set(path, content);
   return content;
 }

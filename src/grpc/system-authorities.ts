@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
+import { inputLimits, readLimitedFile } from '../base/index.ts';
 import type { AuthorityPaths } from './types.ts';
 
 /** Default locations of CA bundles, in the order in which Go searches them. Only the first one that exists is used. */
@@ -25,7 +26,7 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}): Buffer | [] | undefined {
   const certificates = new Set<string>();
   const add = (path: string): boolean => {
-    const text = attempt(() => readFileSync(path, 'latin1'));
+    const text = attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1'));
     for (const certificate of text?.match(CERTIFICATE) ?? []) certificates.add(certificate);
     return text !== undefined;
   };

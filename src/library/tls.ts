@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { messageOf } from '../base/index.ts';
+import { inputLimits, messageOf, readLimitedFile } from '../base/index.ts';
 import { readForeignPem } from '../client/foreign-pem.ts';
 import type { TlsFiles } from '../client/index.ts';
 import { materialOf, renewalOf } from '../client/tls.ts';
@@ -62,7 +61,7 @@ function read(name: string, pem: Pem | undefined, kind: 'authorities' | 'certifi
 
 function readFile(name: string, path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readLimitedFile(path, inputLimits.tlsFile);
   } catch (error) {
     throw unusable(`${name} is neither PEM nor a file that can be read: ${messageOf(error)}`, error);
   }

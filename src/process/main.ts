@@ -1,6 +1,14 @@
-import { readFileSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import process from 'node:process';
-import { type FileSystem, type LogEvent, type LogSink, messageOf, systemClock } from '../base/index.ts';
+import {
+  type FileSystem,
+  inputLimits,
+  type LogEvent,
+  type LogSink,
+  messageOf,
+  readLimitedFile,
+  systemClock,
+} from '../base/index.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
@@ -99,7 +107,7 @@ function settle(args: readonly string[]): Settled | undefined {
   }
 }
 
-const readFile = (path: string): string => configText(readFileSync(path));
+const readFile = (path: string): string => configText(readLimitedFile(path, inputLimits.configFile));
 
 function print(text: string): undefined {
   writeSync(1, text);

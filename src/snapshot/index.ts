@@ -27,3 +27,4 @@ export { hasValidDigest, type Verification, verifySnapshot } from './verify/veri
 export { parseTargetVersion, type Version } from './version.ts';
 export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
 export { refusePackedFile } from './source/packed.ts';
+export { checkedSnapshotStream } from './source/stream.ts';

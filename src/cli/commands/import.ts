@@ -1,5 +1,5 @@
 import { Spool } from '../../base/spool.ts';
-import { applyImport, type ImportOptions, planImport } from '../../operations/transfer/index.ts';
+import { applyImport, checkedExport, type ImportOptions, planImport } from '../../operations/transfer/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';
@@ -9,6 +9,9 @@ import { progressBar } from '../progress.ts';
 import { spoolOptions } from '../spooled-output.ts';
 import { writingAccess } from './writing-access.ts';
 import { keyBytes } from './ranges.ts';
+
+/** How much of an export is held in memory if the temporary file cannot be written. */
+const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
 
 const policies = ['fail', 'skip', 'replace'] as const;
 
@@ -24,9 +27,10 @@ async function run(context: Context, options: Options): Promise<void> {
   if (path === '-' && io.stdin.isTty)
     throw badArgs('import reads a file, or an export from stdin, which is a terminal');
   // The input is read several times. A file is copied too, because it may change after it has been checked.
-  const input = new Spool(spoolOptions(io));
+  const input = new Spool({ ...spoolOptions(io), maxMemoryBytes: MAX_MEMORY_BYTES });
   try {
-    for await (const chunk of path === '-' ? io.stdin : chunksOf(path)) input.push(chunk);
+    const source = path === '-' ? io.stdin : chunksOf(path);
+    for await (const chunk of checkedExport(source, context.settings.client.maxRequestBytes)) input.push(chunk);
     await importFrom(context, input, options);
   } finally {
     input.close();

@@ -1,10 +1,9 @@
-import { messageOf, parseInt64 } from '../../base/index.ts';
+import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../base/index.ts';
 import type { Init, PutRequest } from '../../wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
-import { readAll } from '../input.ts';
 import { keyBytes } from './ranges.ts';
 
 export const putFlags = {
@@ -81,7 +80,8 @@ const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
 async function valueFromStdin(context: Context): Promise<Uint8Array> {
   if (context.io.stdin.isTty && context.io.stderr.isTty)
     context.note('reading the value from the terminal; end it with Ctrl-D');
-  const value = await readAll(context.io.stdin);
+  const limit = atLeast(inputLimits.value, context.settings.client.maxRequestBytes);
+  const value = await readLimited(context.io.stdin, limit);
   if (value.length === 0) throw badArgs(needsValue);
   return value;
 }

@@ -1,7 +1,8 @@
 import { messageOf, rawText, unquote } from '../../base/index.ts';
 import { invalidInput } from '../errors.ts';
 
-const word = /"(?<double>(?:[^"\\]|\\.)*)"|'(?<single>[^']*)'|(?<bare>[^'"\s]\S*)/gs;
+/** The group repeats for each escape, not for each character, because each repetition takes space on a stack. */
+const word = /"(?<double>[^"\\]*(?:\\.[^"\\]*)*)"|'(?<single>[^']*)'|(?<bare>[^'"\s]\S*)/gs;
 
 /**
  * Splits a line into words like a shell, for txn and interactive watch. Words can be double-quoted

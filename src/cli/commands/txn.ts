@@ -1,3 +1,4 @@
+import { atLeast, inputLimits, limited } from '../../base/index.ts';
 import type { Compare, Init, RequestOp, TxnRequest } from '../../wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -11,6 +12,11 @@ import { endOfInput, readRequests } from './txn/read-requests.ts';
 const flags = {
   interactive: bool(false, 'prompt for each part of the transaction', { short: 'i' }),
 } as const;
+
+/** The length of an escape such as `\xff`, which stands for one byte. */
+const ESCAPE_BYTES = 4;
+/** About as many operations as fit into a request of the default size. */
+const MAX_LINES = 250_000;
 
 /** Reads one part of the transaction up to an empty line, and calls `take` for each line. */
 async function readPart(lines: LineReader, take: (line: string) => void): Promise<void> {
@@ -39,7 +45,8 @@ async function run(context: Context, interactive: boolean): Promise<void> {
   const prompt = (text: string): void => {
     if (interactive) output.write(`${text}\n`);
   };
-  const lines = new LineReader(textOf(context.io.stdin));
+  const limit = atLeast(inputLimits.transaction, ESCAPE_BYTES * settings.client.maxRequestBytes);
+  const lines = new LineReader(limited(textOf(io.stdin), limit), limit, MAX_LINES);
   const compare: Init<Compare>[] = [];
   prompt('compares:');
   await readPart(lines, (line) => void compare.push(parseCompare(line)));

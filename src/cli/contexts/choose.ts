@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { decodeSavedText, fileError } from '../../base/index.ts';
+import { existsSync } from 'node:fs';
+import { decodeSavedText, fileError, inputLimits, readLimitedFile } from '../../base/index.ts';
 import { variableName } from '../environment.ts';
 import type { Io } from '../io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
@@ -54,7 +54,7 @@ export function currentContext(env: Environment): string {
   const path = `${folder}/context`;
   if (!existsSync(path)) return ''; // also without access to the folder
   try {
-    return decodeSavedText(readFileSync(path)).trim();
+    return decodeSavedText(readLimitedFile(path, inputLimits.configFile)).trim();
   } catch (error) {
     // Going on would send the command to the default endpoint.
     throw fileError('open', path, error);

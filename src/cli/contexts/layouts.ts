@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { fileError, messageOf, nodeFiles } from '../../base/index.ts';
+import { fileError, inputLimits, messageOf, nodeFiles, readLimitedFile } from '../../base/index.ts';
 import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import type { Connection } from './connection.ts';
@@ -86,7 +86,7 @@ function kubespray(root: string): Connection {
 
 function read(path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readLimitedFile(path, inputLimits.configFile);
   } catch (error) {
     throw fileError('open', path, error);
   }

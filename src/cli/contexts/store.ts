@@ -1,13 +1,15 @@
-import { closeSync, fstatSync, openSync, readFileSync, type Stats } from 'node:fs';
+import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import {
   decodeSavedText,
   FileError,
   fileError,
   type FileSystem,
-  readBytes,
+  inputLimits,
   makeDirectoriesDurably,
   nodeFiles,
+  readBytes,
+  readLimitedFile,
   replacePrivateText,
 } from '../../base/index.ts';
 import { badArgs, CliError } from '../errors.ts';
@@ -127,7 +129,7 @@ export class ContextStore {
     let descriptor: number | undefined;
     try {
       descriptor = openSync(path, 'r');
-      return { stats: fstatSync(descriptor), bytes: readFileSync(descriptor) };
+      return { stats: fstatSync(descriptor), bytes: readLimitedFile(path, inputLimits.configFile, descriptor) };
     } catch (cause) {
       const error = fileError('open', path, cause);
       throw error.code === 'ENOENT' ? this.#missing(name) : error;

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { delimiter } from 'node:path';
-import { printable, shellQuote } from '../../base/index.ts';
+import { InputLimitError, inputLimits, printable, shellQuote } from '../../base/index.ts';
 import type { Io } from '../io.ts';
 import { endWithProcess } from './children.ts';
 import { KubectlError, withoutLogLines } from './errors.ts';
@@ -54,7 +54,13 @@ export class Kubectl {
   /** Returns stdout. @throws {KubectlError} */
   async output(...args: readonly string[]): Promise<Buffer> {
     const chunks: Buffer[] = [];
-    const running = this.#start(args, (chunk) => chunks.push(chunk));
+    const limit = inputLimits.kubectlOutput;
+    let bytes = 0;
+    const running = this.#start(args, (chunk) => {
+      bytes += chunk.length;
+      if (bytes <= limit.maxBytes) chunks.push(chunk);
+      else running.stop(new InputLimitError(limit).message);
+    });
     const error = await this.#withTimeout(running, running.ended);
     if (error !== undefined) throw error;
     return Buffer.concat(chunks);
@@ -69,7 +75,7 @@ export class Kubectl {
     let head: string | undefined = '';
     const running = this.#start(['port-forward', '--address=127.0.0.1', `pod/${pod}`, `:${port}`], (chunk) => {
       if (head === undefined) return;
-      head += chunk.toString();
+      head = head.slice(-MAX_STDERR_LENGTH) + chunk.toString();
       const [, localPort] = /127\.0\.0\.1:(\d+) ->/.exec(head) ?? [];
       if (localPort === undefined) return;
       head = undefined;

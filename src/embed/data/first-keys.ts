@@ -1,5 +1,14 @@
-import { readFile } from 'node:fs/promises';
-import { decodeSavedText, messageOf, quote, utf8Encode, writeFully } from '../../base/index.ts';
+import { createReadStream } from 'node:fs';
+import {
+  decodeSavedText,
+  inputLimits,
+  messageOf,
+  peek,
+  quote,
+  readLimited,
+  utf8Encode,
+  writeFully,
+} from '../../base/index.ts';
 import { MemoryFiles } from '../files/memory-files.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
@@ -16,17 +25,28 @@ export async function firstKeys(data: NonNullable<ClusterOptions['data']>): Prom
   if (typeof data === 'object') return Object.entries(data).map(entryOf);
   let bytes: Uint8Array;
   try {
-    bytes = await readFile(data);
+    bytes = await readDataFile(data);
   } catch (cause) {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   }
   return read(bytes, quote(data));
 }
 
+const isDatabase = (bytes: Uint8Array): boolean =>
+  bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
+
+/** The first bytes decide which limit applies. */
+async function readDataFile(path: string): Promise<Uint8Array> {
+  const stream: AsyncIterable<Uint8Array> = createReadStream(path);
+  const { head, chunks } = await peek(stream, PAGE_NUMBER_BYTES);
+  if (!isDatabase(head)) return readLimited(chunks, inputLimits.testData);
+  const { checkedSnapshotStream } = await import('../../snapshot/index.ts');
+  return readLimited(checkedSnapshotStream(chunks), inputLimits.testSnapshot);
+}
+
 async function read(bytes: Uint8Array, name: string): Promise<readonly KeyAndValue[]> {
   try {
-    const isDatabase = bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
-    return await (isDatabase ? keysOfSnapshot(bytes) : keysOfText(decodeSavedText(bytes)));
+    return await (isDatabase(bytes) ? keysOfSnapshot(bytes) : keysOfText(decodeSavedText(bytes)));
   } catch (cause) {
     throw new StartError(`data: cannot read ${name}: ${messageOf(cause)}`, { cause });
   }

@@ -1,36 +1,75 @@
-import { messageOf } from '../../base/index.ts';
+import { atLeast, inputLimits, limited, messageOf } from '../../base/index.ts';
 import { OperationError } from '../errors.ts';
 import { checkHeader, type Entry, parseLine } from './format.ts';
-import { type Chunks, type SavedLine, savedLines } from './saved-lines.ts';
+import { type Chunks, type SavedLine, SavedLines } from './saved-lines.ts';
+
+/** The length of an escape such as `\u0001`, which stands for one byte. */
+const ESCAPE_BYTES = 6;
 
 /**
  * Yields the keys of an export. Reads to the end, so that whoever has read all of them knows that the file is whole.
+ * The caller has the export already, so the length of lines is not limited.
  * @throws OperationError `invalid-export` if the file is cut short, damaged, or of another tool
  */
 export function* readExport(chunks: Chunks): Generator<Entry, undefined> {
-  let isFirst = true;
-  let count = 0n;
-  let end: bigint | undefined;
-  for (const line of savedLines(chunks)) {
-    if (end !== undefined) throw fault(`line ${line.number} follows the end of the export`, oneByOne);
-    if (isFirst) {
-      isFirst = false;
-      checkFirst(line);
-      continue;
-    }
-    const entry = parsed(line);
-    if (typeof entry === 'bigint') {
-      end = entry;
-      continue;
-    }
-    count++;
-    yield entry;
+  const reader = new ExportReader(Infinity);
+  for (const chunk of chunks) yield* reader.push(chunk);
+  yield* reader.end();
+}
+
+/**
+ * Passes on an export as it arrives, and stops at the first line that is invalid or too long.
+ * @param maxRequestBytes raises the limit of a line, so that a value of this size fits
+ * @throws OperationError `invalid-export`, InputLimitError
+ */
+export async function* checkedExport(
+  input: AsyncIterable<Uint8Array>,
+  maxRequestBytes: number,
+): AsyncGenerator<Uint8Array, undefined> {
+  const reader = new ExportReader(maxRequestBytes);
+  for await (const chunk of limited(input, inputLimits.export)) {
+    Array.from(reader.push(chunk));
+    yield chunk;
   }
-  if (isFirst) throw fault('the export is empty', 'hint: did the command that wrote it fail?');
-  if (end === undefined) throw fault(`the export was cut short after ${count} keys`, again);
-  if (end !== count) {
-    const fix = `if lines were added or removed on purpose, the last line has to be {"end":${count}}`;
-    throw fault(`the export has ${count} keys, and its last line says ${end}`, `hint: ${fix}`);
+}
+
+class ExportReader {
+  readonly #lines: SavedLines;
+  #isFirst = true;
+  #count = 0n;
+  #end: bigint | undefined;
+
+  constructor(maxRequestBytes: number) {
+    this.#lines = new SavedLines(atLeast(inputLimits.exportLine, ESCAPE_BYTES * maxRequestBytes));
+  }
+
+  *push(chunk: Uint8Array, isLast = false): Generator<Entry, undefined> {
+    for (const line of this.#lines.push(chunk, isLast)) {
+      if (this.#end !== undefined) throw fault(`line ${line.number} follows the end of the export`, oneByOne);
+      if (this.#isFirst) {
+        this.#isFirst = false;
+        checkFirst(line);
+        continue;
+      }
+      const entry = parsed(line);
+      if (typeof entry === 'bigint') {
+        this.#end = entry;
+        continue;
+      }
+      this.#count++;
+      yield entry;
+    }
+  }
+
+  *end(): Generator<Entry, undefined> {
+    yield* this.push(new Uint8Array(), true);
+    const [count, end] = [this.#count, this.#end];
+    if (this.#isFirst) throw fault('the export is empty', 'hint: did the command that wrote it fail?');
+    if (end === undefined) throw fault(`the export was cut short after ${count} keys`, again);
+    if (end !== count) {
+      const fix = `if lines were added or removed on purpose, the last line has to be {"end":${count}}`;
+      throw fault(`the export has ${count} keys, and its last line says ${end}`, `hint: ${fix}`);
+    }
   }
 }
 

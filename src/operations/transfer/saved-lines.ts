@@ -1,4 +1,4 @@
-import { concatBytes, decodeSavedText, messageOf, utf8DecodeStrict } from '../../base/index.ts';
+import { type InputLimit, InputLimitError, inputLimits, LineSplitter, utf8DecodeStrict } from '../../base/index.ts';
 import { OperationError } from '../errors.ts';
 
 /** The bytes of an input. They can be iterated repeatedly, and are the same each time. */
@@ -11,56 +11,87 @@ export interface SavedLine {
   readonly text: string;
 }
 
-const NEWLINE = 0x0a;
+const MAX_EMPTY_LINES = 100_000;
 const MAGIC_BYTES = 4;
 const compressions = { gzip: '1f8b', zip: '504b0304', zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68' };
 
 /**
- * Yields the lines of a file that any editor may have saved: with a byte order mark, with CRLF, or in UTF-16. Skips
- * empty lines. A file in UTF-8 is never held as a whole.
- * @throws OperationError `invalid-export` if it is not text
+ * Reads the lines of a file that any editor may have saved: with a byte order mark, with CRLF, or in UTF-16. Skips
+ * empty lines. Its methods throw OperationError `invalid-export` if the input is not text or exceeds a limit.
  */
-export function* savedLines(chunks: Chunks): Generator<SavedLine, undefined> {
-  let number = 0;
-  for (const bytes of byteLines(asUtf8(chunks))) {
-    number++;
+export class SavedLines {
+  readonly #splitter = new LineSplitter(inputLimits.exportHeader);
+  readonly #lineLimit: InputLimit;
+  /** The first bytes, until there are enough to know the encoding. */
+  #start: Uint8Array = new Uint8Array();
+  #toUtf8: ToUtf8 | undefined;
+  #number = 0;
+  #emptyLines = 0;
+
+  /** @param lineLimit of the lines after the first */
+  constructor(lineLimit: InputLimit) {
+    this.#lineLimit = lineLimit;
+  }
+
+  /** Yields the lines that the chunk completes. */
+  *push(chunk: Uint8Array, isLast = false): Generator<SavedLine, undefined> {
+    const bytes = this.#toUtf8 === undefined ? (this.#start = Buffer.concat([this.#start, chunk])) : chunk;
+    if (this.#toUtf8 === undefined && bytes.length < MAGIC_BYTES && !isLast) return;
+    this.#toUtf8 ??= converterFor(bytes);
+    try {
+      for (const line of this.#splitter.push(this.#toUtf8(bytes, isLast))) {
+        const decoded = this.#decode(line);
+        if (decoded !== undefined) yield decoded;
+      }
+    } catch (error) {
+      if (!(error instanceof InputLimitError)) throw error;
+      if (this.#splitter.limit !== this.#lineLimit)
+        throw notText(`not a valid export file: ${error.message}`, 'etcdctl export writes one');
+      throw notText(`line ${this.#number + 1}: ${error.message}`, 'for values of this size, raise --max-request-bytes');
+    }
+    const last = isLast ? this.#decode(this.#splitter.takeRest()) : undefined;
+    if (last !== undefined) yield last;
+  }
+
+  #decode(bytes: Uint8Array): SavedLine | undefined {
+    const number = ++this.#number;
     // `trim` also removes a byte order mark.
     const text = utf8DecodeStrict(bytes)?.trim();
     if (text === undefined) throw notText(`line ${number} is not UTF-8`);
-    if (text !== '') yield { number, text };
+    if (text !== '') {
+      this.#emptyLines = 0;
+      this.#splitter.limit = this.#lineLimit;
+      return { number, text };
+    }
+    if (++this.#emptyLines > MAX_EMPTY_LINES)
+      throw notText(`line ${number}: more than ${MAX_EMPTY_LINES} empty lines in a row`, 'export again');
+    return undefined;
   }
 }
 
-/** Converts an input in UTF-16, which has a zero byte in its first character or a byte order mark. */
-function asUtf8(chunks: Chunks): Chunks {
-  let start = '';
-  for (const chunk of chunks) {
-    start += Buffer.from(chunk.subarray(0, MAGIC_BYTES)).toString('hex');
-    if (start.length >= 2 * MAGIC_BYTES) break;
-  }
+type ToUtf8 = (chunk: Uint8Array, isLast: boolean) => Uint8Array;
+
+/** An input in UTF-16 has a zero byte in its first character, or a byte order mark. */
+function converterFor(head: Uint8Array): ToUtf8 {
+  const start = Buffer.from(head.subarray(0, MAGIC_BYTES)).toString('hex');
   for (const [name, magic] of Object.entries(compressions)) {
     if (start.startsWith(magic)) throw notText(`the input is compressed with ${name}`, 'unpack it first');
   }
-  if (!/^(?:fffe|feff|00|..00)/.test(start)) return chunks;
-  try {
-    return [Buffer.from(decodeSavedText(concatBytes([...chunks])))];
-  } catch (error) {
-    throw notText(messageOf(error));
-  }
-}
-
-function* byteLines(chunks: Chunks): Generator<Uint8Array, undefined> {
-  let parts: Uint8Array[] = [];
-  for (const chunk of chunks) {
-    let from = 0;
-    for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, from)) {
-      yield Buffer.concat([...parts, chunk.subarray(from, end)]);
-      parts = [];
-      from = end + 1;
+  if (/^(?:0000|(?!fffe|feff|00|..00))/.test(start)) return (chunk) => chunk;
+  const isBigEndian = /^(?:feff|00)/.test(start);
+  // Some builds of Node cannot decode big-endian UTF-16.
+  const decoder = new TextDecoder('utf-16le', { fatal: true });
+  let odd = Buffer.alloc(0);
+  return (chunk, isLast) => {
+    const bytes = Buffer.concat([odd, chunk]);
+    const whole = bytes.subarray(0, isLast ? bytes.length : bytes.length - (bytes.length % 2));
+    odd = bytes.subarray(whole.length);
+    try {
+      return Buffer.from(decoder.decode(isBigEndian ? whole.swap16() : whole, { stream: !isLast }));
+    } catch {
+      throw notText(`the file is not UTF-16${isBigEndian ? 'BE' : 'LE'}`);
     }
-    parts.push(chunk.subarray(from));
-  }
-  yield Buffer.concat(parts);
+  };
 }
 
 const notText = (message: string, hint = 'save the file as UTF-8, or export again'): OperationError =>

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { resolveSrv } from 'node:dns/promises';
 import { connect } from 'node:tls';
-import { type LogSink, messageOf } from '../../base/index.ts';
+import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../base/index.ts';
 import { addressOf, type Endpoint } from './endpoints.ts';
 import type { GatewayFlags } from './flags.ts';
 
@@ -46,7 +45,7 @@ export async function discoverEndpoints(
   if (flags['insecure-discovery'] === 'true') return found;
   log({ level: 'info', message: 'validating discovered SRV endpoints', fields });
   const caFile = flags['trusted-ca-file'];
-  const ca = caFile === '' ? undefined : readFileSync(caFile);
+  const ca = caFile === '' ? undefined : readLimitedFile(caFile, inputLimits.tlsFile);
   const refusals = await Promise.all(found.map((endpoint) => refusalOf(endpoint, domain, ca)));
   const valid = found.filter((_, at) => refusals[at] === undefined);
   const error = refusals.filter((refusal) => refusal !== undefined).join(',');

@@ -1,5 +1,5 @@
 import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
-import { messageOf } from '../../base/index.ts';
+import { inputLimits, messageOf } from '../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { plainSerial, revokedSerials } from './revocation-list.ts';
 import { WatchedFile } from './watched-file.ts';
@@ -17,7 +17,7 @@ const allowAll: Verdict = () => undefined;
  */
 export function revocations(path: string): Verdict {
   if (path === '') return allowAll;
-  const file = new WatchedFile(path);
+  const file = new WatchedFile(path, inputLimits.revocationList);
   let content: Buffer | undefined;
   let revoked: ReadonlySet<string> = new Set();
   const refresh = (): void => {

@@ -1,3 +1,4 @@
+import { checkedSnapshotStream } from '../source/stream.ts';
 import {
   BackgroundWriter,
   equalBytes,
@@ -8,7 +9,7 @@ import {
 } from '../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
-import { refusePackedFile, refusePackedStream } from '../source/packed.ts';
+import { refusePackedFile } from '../source/packed.ts';
 import { untilAborted } from '../until-aborted.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -43,7 +44,7 @@ export async function copySnapshot(
   options: CopyOptions,
 ): Promise<Uint8Array> {
   if (typeof source !== 'string') {
-    return copyChunks(refusePackedStream(untilAborted(source, options.signal)), target, undefined, options);
+    return copyChunks(checkedSnapshotStream(untilAborted(source, options.signal)), target, undefined, options);
   }
   await refusePackedFile(files, source);
   const file = files.open(source, 'read');

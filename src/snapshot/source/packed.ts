@@ -47,8 +47,8 @@ async function beginningOfGzip(head: Buffer): Promise<Buffer> {
 }
 
 /** @throws SnapshotError `packed`, which says how to unpack the file */
-async function refusePacked(head: Buffer, path: string | undefined): Promise<void> {
-  const packing = await packingOf(head);
+export async function refusePacked(head: Buffer, path: string | undefined): Promise<void> {
+  const packing = await packingOf(head.subarray(0, HEAD_BYTES));
   if (packing === undefined) return;
   const hint =
     path === undefined
@@ -70,23 +70,4 @@ export async function refusePackedFile(files: FileSystem, path: string): Promise
   } finally {
     file.close();
   }
-}
-
-/** Passes a stream through after checking that its first bytes are not those of a packed file. */
-export async function* refusePackedStream(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let head: Buffer | undefined = Buffer.alloc(0);
-  for await (const chunk of chunks) {
-    if (head === undefined) {
-      yield chunk;
-      continue;
-    }
-    head = Buffer.concat([head, chunk]);
-    if (head.length < HEAD_BYTES) continue;
-    await refusePacked(head.subarray(0, HEAD_BYTES), undefined);
-    yield head;
-    head = undefined;
-  }
-  if (head === undefined || head.length === 0) return;
-  await refusePacked(head, undefined);
-  yield head;
 }

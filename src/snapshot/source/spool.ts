@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { checkedSnapshotStream } from './stream.ts';
 import { discardTree, type FileSystem, writeFullyAsync } from '../../base/index.ts';
-import { refusePackedStream } from './packed.ts';
 import { SPOOL_PREFIX } from './spool-prefix.ts';
 import { untilAborted } from '../until-aborted.ts';
 
@@ -31,7 +31,7 @@ export async function spool(
     const file = files.open(path, 'create');
     try {
       let position = 0;
-      for await (const chunk of refusePackedStream(untilAborted(chunks, signal))) {
+      for await (const chunk of checkedSnapshotStream(untilAborted(chunks, signal))) {
         await writeFullyAsync(file, chunk, position);
         position += chunk.length;
       }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inputLimits, limited, readLimited } from '../../../base/index.ts';
 import { type Connection, connectionFlags } from '../../contexts/connection.ts';
 import { isLayout, presentLayouts, layoutConnection } from '../../contexts/layouts.ts';
 import { readPastedText } from '../../contexts/pasted-text.ts';
@@ -7,7 +8,7 @@ import { readEnvironment, variableName } from '../../environment.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { globalFlags } from '../../globals.ts';
-import { LineReader, readAll } from '../../input.ts';
+import { LineReader } from '../../input.ts';
 
 /** The values of `--from`. */
 export const sources = ['alias', 'flags', 'k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
@@ -80,9 +81,9 @@ export async function connectionOfText(
 const PASTE_PAUSE_MS = 300;
 
 async function pasted({ stdin, stderr }: Context['io']): Promise<Buffer> {
-  if (!stdin.isTty) return Buffer.from(await readAll(stdin));
+  if (!stdin.isTty) return Buffer.from(await readLimited(stdin, inputLimits.pastedText));
   stderr.write('Paste the alias, or a command line with its flags. An empty line ends it.\n');
-  const lines = new LineReader(stdin);
+  const lines = new LineReader(limited(stdin, inputLimits.pastedText), inputLimits.pastedText);
   let text = '';
   for (let line = await lines.next(); line !== undefined; ) {
     text += `${line}\n`;

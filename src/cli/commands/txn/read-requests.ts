@@ -60,7 +60,7 @@ async function untilClosed(
   second: string,
   quote: string,
 ): Promise<string | undefined> {
-  const closing = quote === '"' ? /^(?:[^"\\]|\\.)*?"(?<rest>.*)$/ : /^[^']*'(?<rest>.*)$/;
+  const closing = quote === '"' ? /^[^"\\]*(?:\\.[^"\\]*)*"(?<rest>.*)$/ : /^[^']*'(?<rest>.*)$/;
   let text = first;
   for (let line: string | undefined = second; line !== undefined; line = await lines.next()) {
     text += `\n${line}`;

@@ -1,4 +1,4 @@
-import { messageOf, rawText } from '../../../base/index.ts';
+import { inputLimits, LineSplitter, messageOf, rawText } from '../../../base/index.ts';
 import { badArgs } from '../../errors.ts';
 import type { Io } from '../../io.ts';
 
@@ -28,12 +28,16 @@ async function ask(io: Io, prompt: string): Promise<string> {
  * may be empty by mistake.
  */
 export async function readPasswordWord(io: Io): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of io.stdin) {
-    chunks.push(chunk);
-    if (chunk.includes(0x0a)) break;
-  }
-  const word = /^[^\S\n]*(\S+)/.exec(rawText(Buffer.concat(chunks)))?.[1] ?? '';
+  const word = /^[^\S\n]*(\S+)/.exec(rawText(await firstLine(io.stdin)))?.[1] ?? '';
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
   return word;
+}
+
+async function firstLine(input: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  const splitter = new LineSplitter(inputLimits.password);
+  for await (const chunk of input) {
+    const [line] = splitter.push(chunk);
+    if (line !== undefined) return line;
+  }
+  return splitter.takeRest();
 }

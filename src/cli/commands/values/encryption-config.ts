@@ -1,8 +1,7 @@
-import { messageOf, nodeFiles, readBytes } from '../../../base/index.ts';
+import { inputLimits, messageOf, nodeFiles, readBytes, readLimited } from '../../../base/index.ts';
 import { type EncryptionConfig, parseEncryptionConfig } from '../../../kubernetes/index.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import { readAll } from '../../input.ts';
 import { pipeAt } from '../../pipes.ts';
 
 /** Reads the file that `--encryption-config` names; returns undefined for an empty path. */
@@ -10,7 +9,9 @@ export async function readEncryptionConfig(path: string): Promise<EncryptionConf
   if (path === '') return undefined;
   try {
     const pipe = pipeAt(path);
-    return await parseEncryptionConfig(pipe === undefined ? readBytes(nodeFiles, path) : await readAll(pipe));
+    return await parseEncryptionConfig(
+      pipe === undefined ? readBytes(nodeFiles, path) : await readLimited(pipe, inputLimits.configFile),
+    );
   } catch (error) {
     throw new CliError(ExitCode.Error, `--encryption-config=${path}: ${messageOf(error)}`);
   }

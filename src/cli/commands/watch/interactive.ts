@@ -1,3 +1,4 @@
+import { inputLimits } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, invalidInput } from '../../errors.ts';
@@ -8,26 +9,36 @@ import type { UpdatePrinter } from '../values/print.ts';
 import { follow } from './follow.ts';
 import { InvalidRange, watchFlags, type WatchOrder, watchOrder } from './request.ts';
 
+const MAX_WATCHES = 10_000;
+
 /**
  * Reads `watch …` and `progress` lines. Watches run in parallel while further lines are read. Like
  * etcdctl, it only ends with an error: exit code 3 at the end of input, 128 for an invalid line.
  */
-export async function watchInteractively(context: Context, watch: WatchApi, printer: UpdatePrinter): Promise<never> {
-  const lines = new LineReader(context.io.stdin);
-  const failures: Promise<never>[] = [];
-  for (;;) {
-    const line = await Promise.race([lines.next(), ...failures]);
-    if (line === undefined) throw invalidInput('error reading watch request line: EOF');
-    const order = readLine(context, watch, line);
-    if (order !== undefined) failures.push(failureOf(follow(context, watch, order, printer)));
-  }
+export function watchInteractively(context: Context, watch: WatchApi, printer: UpdatePrinter): Promise<never> {
+  const lines = new LineReader(context.io.stdin, inputLimits.watchLine);
+  let watches = 0;
+  let hasFailed = false;
+  return new Promise((_, reject) => {
+    const fail = (error: unknown): void => {
+      hasFailed = true;
+      reject(error);
+    };
+    const read = async (): Promise<void> => {
+      for (;;) {
+        const line = await lines.next();
+        if (hasFailed) return;
+        if (line === undefined) throw invalidInput('error reading watch request line: EOF');
+        const order = readLine(context, watch, line);
+        if (order === undefined) continue;
+        if (++watches > MAX_WATCHES) throw invalidInput(`the input has more than ${MAX_WATCHES} watch requests`);
+        // A watch that the server cancelled does not end the session.
+        follow(context, watch, order, printer).catch(fail);
+      }
+    };
+    read().catch(fail);
+  });
 }
-
-/**
- * Rejects if the watch fails, and otherwise never settles: a watch that the server cancelled does
- * not end the session.
- */
-const failureOf = (watching: Promise<void>): Promise<never> => watching.then(() => new Promise<never>(() => {}));
 
 function readLine(context: Context, watch: WatchApi, line: string): WatchOrder | undefined {
   const words = splitShellArgs(line);
