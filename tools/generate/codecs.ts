@@ -23,7 +23,7 @@ export function adaptCodec(source: string): string {
     else node.forEachChild(visit);
   };
   visit(file);
-  if (edits.length > 0) {
+  if (edits.some(({ text }) => text === 'NO_BYTES')) {
     const start = file.statements.find((statement) => !ts.isImportDeclaration(statement))!.getStart();
     edits.push({ start, end: start, text: `const NO_BYTES = ${EMPTY_ARRAY};\n\n` });
   }

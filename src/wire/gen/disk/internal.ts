@@ -30,8 +30,6 @@ import { LeaseCheckpointRequest, LeaseGrantRequest, LeaseRevokeRequest } from ".
 import { AlarmRequest } from "../rpc/maintenance.ts";
 import { DowngradeVersionTestRequest } from "./request.ts";
 
-const NO_BYTES = new Uint8Array(0);
-
 export const protobufPackage = "etcdserverpb";
 
 export const protobufFileName = "disk/internal.proto";

@@ -8,8 +8,6 @@
 import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 
-const NO_BYTES = new Uint8Array(0);
-
 export const protobufPackage = "snappb";
 
 export const protobufFileName = "disk/snap.proto";

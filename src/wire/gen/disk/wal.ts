@@ -9,8 +9,6 @@ import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 import { ConfState } from "./raft.ts";
 
-const NO_BYTES = new Uint8Array(0);
-
 export const protobufPackage = "walpb";
 
 export const protobufFileName = "disk/wal.proto";

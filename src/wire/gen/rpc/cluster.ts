@@ -9,8 +9,6 @@ import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 import { ResponseHeader } from "./header.ts";
 
-const NO_BYTES = new Uint8Array(0);
-
 export const protobufPackage = "etcdserverpb";
 
 export const protobufFileName = "rpc/cluster.proto";

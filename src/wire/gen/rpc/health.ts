@@ -8,8 +8,6 @@
 import { BinaryReader } from "../../binary-reader.ts";
 import { BinaryWriter } from "../../binary-writer.ts";
 
-const NO_BYTES = new Uint8Array(0);
-
 export const protobufPackage = "grpc.health.v1";
 
 export const protobufFileName = "rpc/health.proto";
