@@ -62,7 +62,7 @@ const otherEntries = [
   // The apply code without the rest of the server.
   '^src/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.
-  '^src/operations/errors\\.ts$',
+  '^src/operations/(errors|doctor/report)\\.ts$',
   '^src/base/log-event\\.ts$',
 ];
 

@@ -1,6 +1,6 @@
 import type { Context } from './context.ts';
 import type { FlagSpecs, FlagValues } from './flags/index.ts';
-import type { PrinterMethod } from './printers/printer.ts';
+import type { Printer, PrinterMethod } from './printers/printer.ts';
 import type { Settings } from './settings.ts';
 
 /** The parsed command line without flag values, as a command receives it. */
@@ -28,6 +28,11 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];
+  /**
+   * With `-w json` and `yaml`, prints a document if the connection cannot be set up, as when kubectl fails.
+   * @param startMs when the set-up began, by `performance.now`
+   */
+  readonly printsFailure?: (print: Printer, options: Options, error: unknown, startMs: number) => Promise<void>;
   /** The command has no deadline. It retries while the server is unreachable, and reports the reason on stderr. */
   readonly waits?: boolean | ((options: Options, settings: Settings) => boolean);
   /** `ETCDCTL_*` variables that the command itself reads. */

@@ -17,7 +17,7 @@ import type { GlobalValues } from './globals.ts';
 import type { Io } from './io.ts';
 import { LiveContext, type OpenClient, openRealClient } from './live-context.ts';
 import { Notices } from './notices.ts';
-import { defaultSettings, formatOf, type Settings } from './settings.ts';
+import { defaultSettings, formatOf, isDocument, type Settings } from './settings.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
 import { helpFlag, inheritedFlags, type Parsed, runProgram } from './program.ts';
 import { reportError } from './report.ts';
@@ -163,8 +163,20 @@ async function runOnline(
   const set = new Set([...invocation.given, ...reading.values.keys()]);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;
-  const settings = await resolveSettings(io, notices, { flags, set }, typed);
   const { createPrinter } = await import('./printers/index.ts');
+  const startMs = performance.now();
+  const settings = await resolveSettings(io, notices, { flags, set }, typed).catch(async (error: unknown) => {
+    if (command.printsFailure !== undefined && isDocument(flags.writeOut)) {
+      const own = { ...defaultSettings, format: formatOf(flags.writeOut) };
+      await command.printsFailure(
+        await createPrinter(io, own, command.prints?.(options) ?? []),
+        options,
+        error,
+        startMs,
+      );
+    }
+    throw error;
+  });
   const print = await createPrinter(io, settings, command.prints?.(options) ?? [], values['dryRun'] === true);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   const routed = await settings.route?.clientsFor(

@@ -55,3 +55,6 @@ export function formatOf(text: string): Format {
   if (format === undefined) throw badFeature('unsupported output format');
   return format;
 }
+
+/** Whether a format is one document for programs. */
+export const isDocument = (format: string): boolean => format === 'json' || format === 'yaml';

@@ -1,20 +1,35 @@
 import { printable } from '../../base/index.ts';
-import type { DoctorReport, Finding } from '../../operations/doctor/index.ts';
+import { type CheckResult, type DoctorReport, hasPassed, type Level } from '../../operations/doctor/report.ts';
 import type { Rows } from './rows.ts';
 
-/** Findings that differ only in the member. */
-export interface FindingGroup extends Omit<Finding, 'member' | 'values'> {
+/** Findings, or skips, that differ only in the member. */
+export interface FindingGroup {
   readonly check: string;
+  readonly level: Level | 'skipped';
   readonly members: readonly string[];
+  readonly text: string;
+  readonly fix?: string;
 }
 
-const order = ['fail', 'warn', 'unknown'] as const;
+/** The findings of a check, and then what it has skipped. */
+export const remarksOf = ({ findings, skipped }: CheckResult): readonly Remark[] => [
+  ...findings,
+  ...skipped.map((skip) => ({ ...skip, level: 'skipped' as const })),
+];
+
+type Remark = Omit<CheckResult['findings'][number], 'level' | 'code'> & {
+  readonly level: FindingGroup['level'];
+  readonly code: string;
+};
+
+const order = ['fail', 'warn', 'unknown', 'skipped'] as const;
 
 /** Joins the findings that several members have in common; the worst come first. */
 export function findingGroups({ results }: DoctorReport): FindingGroup[] {
   const groups = new Map<string, FindingGroup>();
-  for (const { check, findings } of results) {
-    for (const { member, level, text, fix } of findings) {
+  for (const result of results) {
+    const { check } = result;
+    for (const { member, level, text, fix } of remarksOf(result)) {
       const key = JSON.stringify([check, level, text, fix]);
       const members = [...(groups.get(key)?.members ?? []), ...(member === undefined ? [] : [printable(member)])];
       groups.set(key, {
@@ -39,6 +54,6 @@ export const doctorRows = (report: DoctorReport): Rows => ({
       text,
       fix,
     ]),
-    ...report.results.filter(({ findings }) => findings.length === 0).map(({ check }) => [check, 'ok', '', '', '']),
+    ...report.results.filter(hasPassed).map(({ check }) => [check, 'ok', '', '', '']),
   ],
 });

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
 import type { Reach } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
 import { readForeignPem } from '../foreign-pem.ts';
@@ -12,8 +13,8 @@ export interface ServedCertificate {
 }
 
 /**
- * Reads the certificate that a server presents, whether it is valid or not. Over TLS 1.3 a server shows it also to
- * clients that it then refuses.
+ * Reads the certificate that a server presents, whether it is valid or not. A server shows it also to clients that
+ * it then refuses.
  * @param reach its client certificate, if any, is presented to servers that ask for one
  * @returns undefined if the URL is one without TLS
  * @throws Error if the handshake fails or takes longer than `timeoutMs`
@@ -23,14 +24,21 @@ export async function readServedCertificate(
   reach: Reach,
   timeoutMs: number,
 ): Promise<ServedCertificate | undefined> {
-  const [endpoint] = readEndpoints([url], false);
+  const [endpoint] = readEndpoints([url], reach.tls !== undefined);
   if (endpoint === undefined || 'problem' in endpoint || !endpoint.secure) return undefined;
   const { serverName } = endpoint;
   // The certificate is only read, and nothing is sent, so it need not be trusted.
   const options = { ...(await tlsOptionsOf(endpoint, reach)), serverName, ca: '', skipVerify: true };
   return withSocket(endpoint, reach, timeoutMs, async (socket) => {
-    const secure = await handshake(socket, endpoint, options, ['h2', 'http/1.1']);
-    return { host: serverName, certificate: new X509Certificate(secure.getPeerCertificate().raw) };
+    // In TLS 1.2, a refusal ends the handshake, and the certificate is then gone. It is there when the keys are made.
+    let early: Buffer | undefined;
+    const keep = (secure: TLSSocket): void =>
+      void secure.on('keylog', () => (early ??= secure.getPeerCertificate()?.raw));
+    const raw = await handshake(socket, endpoint, options, ['h2', 'http/1.1'], keep).then(
+      (secure) => secure.getPeerCertificate().raw,
+      (error: unknown) => early ?? Promise.reject(error),
+    );
+    return { host: serverName, certificate: new X509Certificate(raw) };
   });
 }
 

@@ -48,9 +48,11 @@ export const handshake = (
   { address }: Endpoint,
   options: TlsOptions,
   ALPNProtocols: string[],
+  onStart?: (secure: TLSSocket) => void,
 ): Promise<TLSSocket> =>
   new Promise((resolve, reject) => {
     const secure = connectTls({ socket, ALPNProtocols }, address, options);
+    onStart?.(secure);
     const closed = Object.assign(new Error('closed during the TLS handshake'), { code: OwnFailureCode.Closed });
     secure.on('error', reject).on('close', () => reject(closed));
     secure.on('secureConnect', () => {

@@ -1,54 +1,36 @@
 import { X509Certificate } from 'node:crypto';
 import { type ClientConfig, within } from '../../client/index.ts';
 import { createInspector, type FileCertificate } from '../../operations/cluster/index.ts';
-import { checkNames, runDoctor } from '../../operations/doctor/index.ts';
+import { checkNames, optionalChecks, runDoctor } from '../../operations/doctor/index.ts';
+import type { CheckName, DoctorReport, OptionalCheckName } from '../../operations/doctor/report.ts';
 import { BOOLEAN, CALL, checkFields, type Rule } from '../check.ts';
 import type { CallOptions, ConnectOptions } from '../options.ts';
 import { withCluster } from './access.ts';
-
-type CheckName =
-  | 'members'
-  | 'leader'
-  | 'certificates'
-  | 'alarms'
-  | 'quota'
-  | 'space'
-  | 'versions'
-  | 'learners'
-  | 'lag'
-  | 'disk'
-  | 'network'
-  | 'files'
-  | 'transport'
-  | 'hash';
 
 export interface DoctorOptions extends CallOptions {
   /** Default: all but `hash`. */
   readonly checks?: readonly CheckName[];
   /** Adds the check `hash`, for which each member reads its whole database. */
   readonly hash?: boolean;
-  /** Whether warnings count as failures. */
+  /** Checks to leave out. They are reported as skipped. */
+  readonly skip?: readonly OptionalCheckName[];
+  /** Whether warnings, and checks that the layout of the cluster rules out, count as failures. */
   readonly strict?: boolean;
+  /** Where the members serve `/metrics`, if not at their client URLs. */
+  readonly metricsUrls?: readonly string[];
   /** Limits the whole operation. Default: none. */
   readonly timeoutMs?: number;
 }
 
-export interface Finding {
-  /** `unknown`: the check could not be done. */
-  readonly level: 'fail' | 'warn' | 'unknown';
-  readonly member?: string;
-  readonly text: string;
-  readonly fix?: string;
-  /** Sizes in bytes, durations in milliseconds, IDs in hexadecimal. */
-  readonly values?: Readonly<Record<string, string | number>>;
-}
+const SKIP: Rule = [
+  `an array with any of ${optionalChecks.join(', ')}`,
+  (value) => Array.isArray(value) && value.every((name) => optionalChecks.includes(name)),
+];
 
-export interface DoctorReport {
-  /** Everything was checked, and nothing failed. */
-  readonly isOk: boolean;
-  readonly results: readonly { readonly check: CheckName; readonly findings: readonly Finding[] }[];
-  readonly tookMs: number;
-}
+const URLS: Rule = [
+  'an array of URLs',
+  (value) => Array.isArray(value) && value.every((url) => typeof url === 'string'),
+];
 
 const CHECKS: Rule = [
   `an array with at least one of ${checkNames.join(', ')}`,
@@ -61,11 +43,21 @@ const CHECKS: Rule = [
  * @throws EtcdError if no endpoint responds
  */
 export async function doctor(cluster: ConnectOptions<unknown>, options: DoctorOptions = {}): Promise<DoctorReport> {
-  checkFields('options', options, { ...CALL, checks: CHECKS, hash: BOOLEAN, strict: BOOLEAN });
-  const { checks, hash, strict: isStrict } = options;
+  checkFields('options', options, {
+    ...CALL,
+    checks: CHECKS,
+    hash: BOOLEAN,
+    skip: SKIP,
+    strict: BOOLEAN,
+    metricsUrls: URLS,
+  });
+  const { checks, hash, skip, strict: isStrict, metricsUrls = [] } = options;
   return withCluster(cluster, options, (access, signal, config) => {
-    const inspector = { ...createInspector(config), certificateFiles: async () => ownCertificates(config) };
-    return within(runDoctor({ access, inspector }, { checks, hash, isStrict }), { signal });
+    const inspector = {
+      ...createInspector({ ...config, metricsUrls }),
+      certificateFiles: async () => ownCertificates(config),
+    };
+    return within(runDoctor({ access, inspector }, { checks, hash, skip, isStrict }), { signal });
   });
 }
 

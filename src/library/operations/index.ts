@@ -2,4 +2,5 @@
 export { EtcdError } from '../errors.ts';
 export { OperationError } from '../../operations/errors.ts';
 export { type BackupOptions, saveBackup, type SavedBackup } from './backup.ts';
-export { doctor, type DoctorOptions, type DoctorReport, type Finding } from './doctor.ts';
+export { doctor, type DoctorOptions } from './doctor.ts';
+export type { DoctorReport, Finding } from '../../operations/doctor/report.ts';

@@ -1,11 +1,12 @@
-import { messageOf } from '../../base/index.ts';
+import { Deadline, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import type { Sample, ServedCertificate } from '../../client/inspect/index.ts';
-import type { HashKVResponse, Member } from '../../wire/index.ts';
+import type { ServedCertificate } from '../../client/inspect/index.ts';
+import type { HashKVResponse, Member, ResponseHeader } from '../../wire/index.ts';
 import {
   type AnsweringMember,
   connectTo,
   type FileCertificate,
+  findMetrics,
   followsLeader,
   type Inspector,
   isAnswering,
@@ -13,13 +14,17 @@ import {
   type MemberDirectory,
   type MemberState,
   type MemberStatus,
+  PEER_TIMEOUT_MS,
   readLinearizable,
   readStatus,
   requestFailure,
   surveyMembers,
   unlistedEndpoints,
+  withAlarms,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { type KnownMember, type MemberMetrics, withConnections } from './reach.ts';
+import type { Finding } from './report.ts';
 
 export interface DoctorDependencies {
   readonly access: ClusterAccess;
@@ -32,75 +37,93 @@ export type Answer<Value> = { readonly member: Member } & (
   | { readonly value?: undefined; readonly error: string }
 );
 
-/** The certificate behind one URL of a member; undefined if the URL is one without TLS. */
-export interface MemberCertificate {
-  readonly use: 'client' | 'peer';
-  readonly url: string;
-  readonly served: ServedCertificate | undefined;
-}
-
 /** What the checks are made of. Each fact is asked for once, when the first check needs it. */
 export interface Facts {
   readonly now: Date;
   readonly members: readonly Member[];
-  states(): Promise<readonly MemberState[]>;
-  /** A linearizable read at each voter that has a leader. */
+  states(): Promise<readonly KnownMember[]>;
+  /** A linearizable read at each voter that has a leader. One that succeeds proves the quorum. */
   reads(): Promise<readonly Answer<unknown>[]>;
   /** What is wrong with the configured endpoints that no member advertises. */
-  endpointProblems(): Promise<readonly string[]>;
+  endpointProblems(): Promise<readonly Finding[]>;
   /** The metrics of the members that answer. */
-  metrics(): Promise<readonly Answer<readonly Sample[]>[]>;
-  certificates(): Promise<readonly Answer<MemberCertificate>[]>;
+  metrics(): Promise<readonly MemberMetrics[]>;
+  /** The statuses of the members that answer, with the alarms that 3.3 does not list there. */
+  statusesWithAlarms(): Promise<readonly MemberStatus[]>;
+  /** Returns undefined for a URL without TLS. */
+  certificate(url: string, use: 'client' | 'peer'): Promise<ServedCertificate | undefined>;
   files(): Promise<readonly FileCertificate[]>;
   /** The status of one member, asked for again. */
   statusOf(state: AnsweringMember): Promise<MemberStatus>;
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
 }
 
-export function collectFacts({ access, inspector }: DoctorDependencies, directory: MemberDirectory): Facts {
-  const { members } = directory;
-  const timeoutMs = access.requestTimeoutMs;
-  const states = once(() => surveyMembers(access, directory));
-  const askEach = async <Value>(
-    ask: (state: AnsweringMember) => Promise<Value>,
-    isWanted: (state: AnsweringMember) => boolean = () => true,
-  ): Promise<Answer<Value>[]> =>
-    Promise.all(
-      (await states())
-        .filter(isAnswering)
-        .filter(isWanted)
-        .map((state) => answerOf(state.member, ask(state))),
-    );
-  const certificate = (member: Member, use: 'client' | 'peer', url: string): Promise<Answer<MemberCertificate>> =>
-    answerOf(
-      member,
-      inspector.certificate(url, use, timeoutMs).then((served) => ({ use, url, served })),
-    );
+export function collectFacts(deps: DoctorDependencies, directory: MemberDirectory): Facts {
+  const { access, inspector } = deps;
+  const noticedBy = Deadline.after(PEER_TIMEOUT_MS);
+  const survey = once(() => surveyMembers(access, directory));
+  const answering = async (): Promise<AnsweringMember[]> => (await survey()).filter(isAnswering);
+  const metrics = once(async () => metricsOfEach(deps, await answering()));
+  const fromMember = memberAsker();
   return {
     now: new Date(),
-    members,
-    states,
-    reads: once(() =>
-      askEach(
-        ({ client }) => readLinearizable(client, access.freshBounds()),
-        (state) => followsLeader(state) && !state.member.isLearner,
+    members: directory.members,
+    states: once(async () => withConnections(deps, await survey(), metrics, noticedBy)),
+    reads: once(async () =>
+      askEach(answeringVoters(await survey()).filter(followsLeader), ({ client }) =>
+        readLinearizable(client, access.freshBounds()),
       ),
     ),
     endpointProblems: async () => {
       const asked = unlistedEndpoints(access, directory).map((each) => endpointProblem(access, directory, each));
       return (await Promise.all(asked)).flat();
     },
-    metrics: once(() => askEach(({ endpoint }) => inspector.metrics(endpoint, timeoutMs))),
-    certificates: () =>
-      Promise.all(
-        members.flatMap((member) => [
-          ...member.clientURLs.map((url) => certificate(member, 'client', url)),
-          ...member.peerURLs.map((url) => certificate(member, 'peer', url)),
-        ]),
-      ),
+    metrics,
+    statusesWithAlarms: once(async () =>
+      Promise.all((await answering()).map((state) => withAlarms(state, access.freshBounds()))),
+    ),
+    certificate: (url, use) => inspector.certificate(url, use, access.requestTimeoutMs),
     files: () => inspector.certificateFiles(),
-    statusOf: ({ client }) => readStatus(client, access.freshBounds()),
-    hashes: (revision) => askEach(({ client }) => client.maintenance.hashKV({ revision }, access.freshBounds())),
+    statusOf: ({ member, client }) => fromMember(member, () => readStatus(client, access.freshBounds())),
+    hashes: async (revision) =>
+      askEach(await answering(), ({ member, client }) =>
+        fromMember(member, () => client.maintenance.hashKV({ revision }, access.freshBounds())),
+      ),
+  };
+}
+
+/** Members behind one balancer are read in turn: at the same time, round robin could miss each in every attempt. */
+function metricsOfEach(deps: DoctorDependencies, states: readonly AnsweringMember[]): Promise<MemberMetrics[]> {
+  const previous = new Map<string, Promise<unknown>>();
+  return Promise.all(
+    states.map(async (state) => {
+      const found = Promise.resolve(previous.get(state.endpoint)).then(() => findMetrics(deps, state));
+      previous.set(state.endpoint, found);
+      return { state, metrics: await found };
+    }),
+  );
+}
+
+const MAX_ATTEMPTS = 20;
+
+/** A proxy may send each request to another member. Returns a function that repeats it, in turn, until the right one answers. */
+function memberAsker() {
+  let queue: Promise<unknown> = Promise.resolve();
+  return async <Response extends { readonly header?: ResponseHeader | undefined }>(
+    { ID }: Member,
+    ask: () => Promise<Response>,
+  ): Promise<Response> => {
+    const first = await ask();
+    if (first.header?.member_id === ID) return first;
+    const repeated = queue.then(async () => {
+      for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
+        const response = await ask();
+        if (response.header?.member_id === ID) return response;
+      }
+      throw new Error('other members answer at its address');
+    });
+    queue = repeated.catch(() => undefined);
+    return repeated;
   };
 }
 
@@ -108,23 +131,32 @@ async function endpointProblem(
   access: ClusterAccess,
   { clusterId, members }: MemberDirectory,
   endpoint: string,
-): Promise<string[]> {
+): Promise<Finding[]> {
   const status = await connectTo(access, endpoint)
     .then(({ maintenance }) => maintenance.status(access.freshBounds()))
     .catch(requestFailure);
+  const common = { level: 'fail', fix: 'correct --endpoints' } as const;
   if (status instanceof ClientError) {
-    return isDenied(status) ? [] : [`the endpoint ${endpoint} does not answer: ${status.summary()}`];
+    const text = `the endpoint ${endpoint} does not answer: ${status.summary()}`;
+    return isDenied(status) ? [] : [{ ...common, code: 'endpoint-unreachable', text }];
   }
   const { cluster_id = 0n, member_id } = status.header ?? {};
-  const isMember = cluster_id === clusterId && members.some(({ ID }) => ID === member_id);
-  return isMember ? [] : [`the endpoint ${endpoint} is not a member of this cluster`];
+  if (cluster_id === clusterId && members.some(({ ID }) => ID === member_id)) return [];
+  return [
+    { ...common, code: 'endpoint-not-a-member', text: `the endpoint ${endpoint} is not a member of this cluster` },
+  ];
 }
 
 /** The voting members that answer. */
 export const answeringVoters = (states: readonly MemberState[]): AnsweringMember[] =>
   states.filter(isAnswering).filter(({ member }) => !member.isLearner);
 
-async function answerOf<Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> {
+const askEach = <Value>(
+  states: readonly AnsweringMember[],
+  ask: (state: AnsweringMember) => Promise<Value>,
+): Promise<Answer<Value>[]> => Promise.all(states.map((state) => answerOf(state.member, ask(state))));
+
+export async function answerOf<Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> {
   try {
     return { member, value: await asked };
   } catch (error) {

@@ -1,21 +1,21 @@
-import type { Member } from '../../wire/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { MemberState } from '../cluster/index.ts';
+import type { Member } from '../../wire/index.ts';
+import type { MissingMetrics } from '../cluster/index.ts';
+import { isOutOfReach, type KnownMember } from './reach.ts';
+import type { Finding, Measurement, Skip, Values } from './report.ts';
 
-/** `unknown`: the check could not be done. */
-export type Level = 'fail' | 'warn' | 'unknown';
+/** What a check returns. Of its measurements, that with the highest `load` is closest to its limit. */
+export type Observation =
+  | Finding
+  | (Skip & { readonly level: 'skipped' })
+  | (Measurement & { readonly level: 'ok'; readonly load: number });
 
-/** Something that needs attention, found by one check. */
-export interface Finding {
-  readonly level: Level;
-  /** The name of the member that it concerns; absent if it concerns the whole cluster or this client. */
-  readonly member?: string;
-  readonly text: string;
-  /** The command or the action that fixes it. */
-  readonly fix?: string;
-  /** Figures for programs: sizes in bytes, durations in milliseconds, IDs in hexadecimal. */
-  readonly values?: Readonly<Record<string, string | number>>;
-}
+export const measured = (values: Values, member?: Member, load: number = 0): Observation => ({
+  level: 'ok',
+  ...(member && { member: memberName(member) }),
+  values,
+  load,
+});
 
 /** Returns the level of a figure that is bad when it is high; undefined if it is good. */
 export function levelOf(
@@ -29,11 +29,43 @@ export function levelOf(
 /** A member without a name was never started. */
 export const memberName = ({ name, peerURLs, ID }: Member): string => name || peerURLs[0] || formatId(ID);
 
+export const REACH_FIX = 'run this on its host too, or add an address that leads to it to --endpoints';
+export const METRICS_FIX = "give --metrics-urls with the member's --listen-metrics-urls";
+
 /** Reports a member that could not be asked. One that was never started has nothing to check. */
-export function notChecked({ member, problem, error }: MemberState): Finding[] {
+export function notChecked(state: KnownMember): Observation[] {
+  const { problem, error, connection } = state;
   if (problem === undefined || problem === 'not-started') return [];
+  const member = memberName(state.member);
+  if (isOutOfReach(state)) {
+    const text = `cannot be reached from here, but is connected to ${connection?.witness}`;
+    return [{ level: 'skipped', code: 'out-of-reach', member, text, fix: REACH_FIX }];
+  }
+  if (problem === 'denied') {
+    const fix = 'run this as a user with the role root';
+    return [{ level: 'unknown', code: 'permission-denied', member, text: `not checked: ${error.message}`, fix }];
+  }
   const why = { unreachable: 'it does not answer', 'no-leader': 'a login needs a leader' };
   const text = `not checked: ${problem === 'unreachable' || problem === 'no-leader' ? why[problem] : error.message}`;
-  const fix = problem === 'denied' && { fix: 'run this as a user with the role root' };
-  return [{ level: 'unknown', member: memberName(member), text, ...fix }];
+  return [{ level: 'unknown', code: 'not-checked', member, text }];
 }
+
+/** Like `notChecked`, for a check that the answers of the other members complete. */
+export const notCheckedInReach = (state: KnownMember): Observation[] => (isOutOfReach(state) ? [] : notChecked(state));
+
+export function withoutMetrics(member: Member, { error, isRuledOut }: MissingMetrics): Observation {
+  const name = memberName(member);
+  if (!isRuledOut)
+    return { level: 'unknown', code: 'metrics-unreadable', member: name, text: `/metrics cannot be read: ${error}` };
+  const text = 'its metrics are not served at its client URL, and were not found elsewhere';
+  return { level: 'skipped', code: 'no-metrics', member: name, text, fix: METRICS_FIX };
+}
+
+/** @param what such as `its quota` */
+export const lacksMetric = (member: Member, what: string): Observation => ({
+  level: 'skipped',
+  code: 'no-metrics',
+  member: memberName(member),
+  text: `does not report ${what}`,
+  fix: 'check this on its host',
+});

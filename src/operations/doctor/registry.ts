@@ -11,7 +11,8 @@ import { checkQuota, checkSpace } from './checks/space.ts';
 import { checkTransport } from './checks/transport.ts';
 import { checkVersions } from './checks/versions.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, notChecked } from './finding.ts';
+import { notChecked, type Observation } from './finding.ts';
+import type { CheckName, CheckResult } from './report.ts';
 
 interface Entry {
   readonly run: Check;
@@ -19,8 +20,7 @@ interface Entry {
   readonly needsEveryMember?: true;
 }
 
-/** The checks, in the order in which they are reported. */
-const registry = {
+const registry: Readonly<Record<CheckName, Entry>> = {
   members: { run: checkMembers },
   leader: { run: checkLeader },
   certificates: { run: checkCertificates },
@@ -34,32 +34,30 @@ const registry = {
   network: { run: checkNetwork, needsEveryMember: true },
   files: { run: checkFiles, needsEveryMember: true },
   transport: { run: checkTransport },
-  hash: { run: checkHash, needsEveryMember: true },
-} as const satisfies Record<string, Entry>;
+  hash: { run: checkHash },
+};
 
-export type CheckName = keyof typeof registry;
-
-export const checkNames: readonly CheckName[] = Object.keys(registry).filter(
-  (name): name is CheckName => name in registry,
-);
-
-/** The result of one check. */
-export interface Examined {
-  readonly check: CheckName;
-  /** Empty if all is well. */
-  readonly findings: readonly Finding[];
+/** Runs a check. One that throws is unknown, and does not affect the others. */
+export async function examine(facts: Facts, check: CheckName): Promise<CheckResult> {
+  const all = await observe(facts, registry[check]).catch((error: unknown): Observation[] => [
+    { level: 'unknown', code: 'not-checked', text: messageOf(error) },
+  ]);
+  return {
+    check,
+    findings: all.filter((each) => each.level !== 'ok' && each.level !== 'skipped'),
+    skipped: all
+      .filter((each) => each.level === 'skipped')
+      .map((each) => {
+        const { level: _, ...skip } = each;
+        return skip;
+      }),
+    measured: all
+      .filter((each) => each.level === 'ok')
+      .toSorted((a, b) => b.load - a.load)
+      .map(({ member, values }) => ({ ...(member !== undefined && { member }), values })),
+  };
 }
 
-/** Runs the checks at the same time. One that throws is unknown, and does not affect the others. */
-export const examine = (facts: Facts, names: readonly CheckName[]): Promise<Examined[]> =>
-  Promise.all(
-    names.map(async (check) => {
-      const { run, needsEveryMember }: Entry = registry[check];
-      try {
-        const unchecked = needsEveryMember ? (await facts.states()).flatMap(notChecked) : [];
-        return { check, findings: [...(await run(facts)), ...unchecked] };
-      } catch (error) {
-        return { check, findings: [{ level: 'unknown', text: messageOf(error) }] };
-      }
-    }),
-  );
+async function observe(facts: Facts, { run, needsEveryMember }: Entry): Promise<Observation[]> {
+  return [...(await run(facts)), ...(needsEveryMember ? (await facts.states()).flatMap(notChecked) : [])];
+}

@@ -1,7 +1,8 @@
 import { Deadline } from '../../base/index.ts';
 import { type AnsweringMember, isAnswering, type MemberStatus, sleep } from '../cluster/index.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, memberName } from './finding.ts';
+import { memberName } from './finding.ts';
+import type { Finding } from './report.ts';
 
 const CATCH_UP_MS = 3000;
 const POLL_MS = 100;
@@ -29,13 +30,13 @@ async function compare(facts: Facts, state: AnsweringMember, newest: AnsweringMe
     const where = `is at revision ${revisionOf(status)}, ${memberName(newest.member)} at ${wanted}`;
     if (hasApplied) {
       const text = `${where}, although it has applied the same log: the data of the members differ`;
-      return [{ level: 'fail', member, text, fix: DIFFERENT_DATA_FIX }];
+      return [{ level: 'fail', code: 'data-differ', member, text, fix: DIFFERENT_DATA_FIX }];
     }
     // etcd reads the revision before the index, so only the next status is certain to include these entries.
     hasApplied = status.raftAppliedIndex >= newest.status.raftIndex;
     if (!hasApplied) {
       if (deadline.hasPassed || status.leader === 0n) {
-        return [{ level: 'unknown', member, text: `${where}, and has not caught up` }];
+        return [{ level: 'unknown', code: 'member-lagging', member, text: `${where}, and has not caught up` }];
       }
       await sleep(POLL_MS);
     }

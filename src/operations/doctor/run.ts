@@ -1,35 +1,81 @@
+import { etcdctl, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { connectToAny, hasNoLeader, type MemberDirectory, requestFailure } from '../cluster/index.ts';
+import { connectToAny, hasNoLeader, isDenied, type MemberDirectory, requestFailure } from '../cluster/index.ts';
 import { collectFacts, type DoctorDependencies } from './facts.ts';
-import { type CheckName, checkNames, type Examined, examine } from './registry.ts';
+import { examine } from './registry.ts';
+import {
+  type CheckName,
+  checkNames,
+  type CheckResult,
+  type DoctorReport,
+  type Finding,
+  type OptionalCheckName,
+  requiredChecks,
+} from './report.ts';
 
 export interface DoctorOptions {
   /** By default all but `hash`. */
   readonly checks?: readonly CheckName[] | undefined;
   /** Adds the check `hash`, for which each member reads its whole database. */
   readonly hash?: boolean | undefined;
-  /** Whether warnings count as failures. */
+  /** These are reported as skipped, and never count as failures. */
+  readonly skip?: readonly OptionalCheckName[] | undefined;
+  /** Whether warnings, and checks that the layout rules out, count as failures. */
   readonly isStrict?: boolean | undefined;
 }
 
-export interface DoctorReport {
-  /** Everything was checked, and nothing failed. */
-  readonly isOk: boolean;
-  readonly results: readonly Examined[];
-  readonly tookMs: number;
-}
+export const optionalChecks: readonly OptionalCheckName[] = checkNames.filter(
+  (name): name is OptionalCheckName => !requiredChecks.some((required) => required === name),
+);
 
 /** @throws ClientError if no endpoint returns the list of members */
 export async function runDoctor(deps: DoctorDependencies, options: DoctorOptions = {}): Promise<DoctorReport> {
   const startMs = performance.now();
-  const selected = new Set<CheckName>(options.checks ?? checkNames.filter((name) => name !== 'hash'));
-  if (options.hash) selected.add('hash');
   const directory = await knownMembers(deps).catch(requestFailure);
-  const results =
-    directory instanceof ClientError
-      ? withoutLogin(directory, [...selected])
-      : await examine(collectFacts(deps, directory), [...selected]);
-  const isOk = results.every(({ findings }) => findings.every(({ level }) => level === 'warn' && !options.isStrict));
+  if (directory instanceof ClientError) {
+    if (!hasNoLeader(directory)) throw directory;
+    return report(options, startMs, (check) => withoutLogin(directory, check));
+  }
+  const facts = collectFacts(deps, directory);
+  return report(options, startMs, (check) => examine(facts, check));
+}
+
+/**
+ * The report of a run that has asked no member, for programs that need a document in any case.
+ * @param startMs when the run began, by `performance.now`
+ */
+export function reportWithoutAnswer(error: unknown, options: DoctorOptions, startMs: number): Promise<DoctorReport> {
+  const isClientError = error instanceof ClientError;
+  const cause = isClientError ? error.summary() : messageOf(error);
+  const code = isClientError && isDenied(error) ? 'permission-denied' : 'no-answer';
+  const isDown = isClientError && error.obstacle !== undefined;
+  return report(options, startMs, (check) =>
+    resultOf(
+      check,
+      check === 'members' && isDown
+        ? { level: 'fail', code, text: `no endpoint answers: ${cause}` }
+        : { level: 'unknown', code, text: `not checked: ${cause}` },
+    ),
+  ).then((result) => ({ ...result, isOk: false }));
+}
+
+async function report(
+  { checks = checkNames.filter((name) => name !== 'hash'), hash, skip = [], isStrict }: DoctorOptions,
+  startMs: number,
+  run: (check: CheckName) => CheckResult | Promise<CheckResult>,
+): Promise<DoctorReport> {
+  const selected = new Set<CheckName>(hash ? [...checks, 'hash'] : checks);
+  const skipped = [{ code: 'skip-requested', text: 'left out on request' }] as const;
+  const results = await Promise.all(
+    [...selected].map(async (check) =>
+      skip.some((name) => name === check) ? { check, findings: [], skipped, measured: [] } : run(check),
+    ),
+  );
+  const isOk = results.every(
+    (result) =>
+      result.findings.every(({ level }) => level === 'warn' && !isStrict) &&
+      result.skipped.every(({ code }) => code === 'skip-requested' || !isStrict),
+  );
   return { isOk, results, tookMs: performance.now() - startMs };
 }
 
@@ -42,15 +88,20 @@ async function knownMembers({ access }: DoctorDependencies): Promise<MemberDirec
 }
 
 /** A login needs a leader. Its absence is a finding with a password, as it is without one. */
-function withoutLogin(error: ClientError, checks: readonly CheckName[]): Examined[] {
-  if (!hasNoLeader(error)) throw error;
-  const fix = 'start the other members, or name them in --endpoints; if their disks are gone: etcdctl help recovery';
-  return checks.map((check) => ({
-    check,
-    findings: [
-      check === 'leader'
-        ? { level: 'fail', text: `there is no leader: ${error.summary()}`, fix }
-        : { level: 'unknown', text: 'not checked: a login needs a leader' },
-    ],
-  }));
+function withoutLogin(error: ClientError, check: CheckName): CheckResult {
+  if (check !== 'leader')
+    return resultOf(check, { level: 'unknown', code: 'not-checked', text: 'not checked: a login needs a leader' });
+  return resultOf(check, {
+    level: 'fail',
+    code: 'no-leader',
+    text: `there is no leader at the endpoints: ${error.summary()}`,
+    fix: `start the other members, or name them in --endpoints; if their disks are gone: ${etcdctl`help recovery`}`,
+  });
 }
+
+const resultOf = (check: CheckName, finding: Finding): CheckResult => ({
+  check,
+  findings: [finding],
+  skipped: [],
+  measured: [],
+});

@@ -1,6 +1,7 @@
 import { formatSize, shellQuote } from '../../../base/index.ts';
 import { memberName, problemText } from '../../../operations/cluster/index.ts';
-import type { DoctorReport } from '../../../operations/doctor/index.ts';
+import { type DoctorReport, hasPassed } from '../../../operations/doctor/report.ts';
+import { remarksOf } from '../../printers/doctor-rows.ts';
 import { wrap } from '../../printers/table/wrap.ts';
 import { fit, type Line, type Span, span, type Style } from '../line.ts';
 import type { LiveSource, MemberWithQuota } from '../source.ts';
@@ -9,7 +10,12 @@ import { type Host, TextView } from '../view.ts';
 const WIDTHS = [22, 10, 8, 12, 22];
 const TEXT_WIDTH = 74;
 const INDENT = span('     ');
-const LEVELS = { fail: span('FAIL ', 'red'), warn: span('WARN ', 'yellow'), unknown: span('?    ', 'yellow') };
+const LEVELS = {
+  fail: span('FAIL ', 'red'),
+  warn: span('WARN ', 'yellow'),
+  unknown: span('?    ', 'yellow'),
+  skipped: span('skip ', 'dim'),
+};
 
 /** The members, and the findings of `doctor`. */
 export class MembersView extends TextView {
@@ -69,10 +75,10 @@ const labelled = (label: Span, text: string, style?: Style): Line[] =>
   wrap(text, TEXT_WIDTH).map((part, at) => [at === 0 ? label : INDENT, span(part, style)]);
 
 function findingLines({ results }: DoctorReport): Line[] {
-  const passed = results.filter(({ findings }) => findings.length === 0).map(({ check }) => check);
-  const lines = results.flatMap(({ check, findings }) =>
-    findings.flatMap(({ level, member, text, fix }) => [
-      ...labelled(LEVELS[level], `${check}: ${member === undefined ? '' : `${member}: `}${text}`),
+  const passed = results.filter(hasPassed).map(({ check }) => check);
+  const lines = results.flatMap((result) =>
+    remarksOf(result).flatMap(({ level, member, text, fix }) => [
+      ...labelled(LEVELS[level], `${result.check}: ${member === undefined ? '' : `${member}: `}${text}`),
       ...(fix === undefined ? [] : labelled(INDENT, fix, 'dim')),
     ]),
   );

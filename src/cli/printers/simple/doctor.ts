@@ -1,8 +1,10 @@
-import type { DoctorReport, Level } from '../../../operations/doctor/index.ts';
+import { type DoctorReport, hasPassed } from '../../../operations/doctor/report.ts';
 import { type FindingGroup, findingGroups } from '../doctor-rows.ts';
 import type { Paint, PrinterOptions } from '../printer.ts';
 
-const marks: Readonly<Record<Level, string>> = { fail: 'FAIL', warn: 'WARN', unknown: '?   ' };
+type Level = FindingGroup['level'];
+
+const marks: Readonly<Record<Level, string>> = { fail: 'FAIL', warn: 'WARN', unknown: '?   ', skipped: 'skip' };
 const plain: Paint = { good: (text) => text, doubtful: (text) => text, bad: (text) => text };
 
 /** Prints a line for each finding, one for its fix, and one for all that is well. */
@@ -12,11 +14,11 @@ export function sayDoctor(report: DoctorReport, { out, paint }: Pick<PrinterOpti
   const groups = joinUnknown(findingGroups(report));
   const width = Math.max(0, ...groups.map(({ check }) => (check.includes(',') ? 0 : check.length)));
   for (const { check, level, members, text, fix } of groups) {
-    const mark = level === 'fail' ? colours.bad(marks[level]) : colours.doubtful(marks[level]);
+    const mark = level === 'skipped' ? marks[level] : colours[level === 'fail' ? 'bad' : 'doubtful'](marks[level]);
     say(`${mark}  ${check.padEnd(width)}  ${members.length === 0 ? '' : `${members.join(', ')}: `}${text}`);
     if (fix !== undefined) say(`${' '.repeat(width + 8)}${fix}`);
   }
-  const good = report.results.filter(({ findings }) => findings.length === 0).map(({ check }) => check);
+  const good = report.results.filter(hasPassed).map(({ check }) => check);
   if (good.length > 0) say(`${colours.good('ok')}    ${good.join(', ')}`);
   if (groups.length > 0) say(`${summary(groups)} in ${(report.tookMs / 1000).toFixed(1)} s`);
 }
@@ -25,7 +27,8 @@ export function sayDoctor(report: DoctorReport, { out, paint }: Pick<PrinterOpti
 function joinUnknown(groups: readonly FindingGroup[]): FindingGroup[] {
   const joined = new Map<unknown, FindingGroup>();
   for (const group of groups) {
-    const key = group.level === 'unknown' ? JSON.stringify([group.members, group.text]) : group;
+    const { level, members, text } = group;
+    const key = level === 'unknown' || level === 'skipped' ? JSON.stringify([level, members, text]) : group;
     const earlier = joined.get(key);
     joined.set(key, earlier === undefined ? group : { ...earlier, check: `${earlier.check}, ${group.check}` });
   }
@@ -41,5 +44,6 @@ function summary(groups: readonly FindingGroup[]): string {
     ...count('fail', 'failure', 'failures'),
     ...count('warn', 'warning', 'warnings'),
     ...count('unknown', 'unknown', 'unknown'),
+    ...count('skipped', 'skipped', 'skipped'),
   ].join(', ');
 }

@@ -1,37 +1,47 @@
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { followsLeader, FORMER_MEMBER_FIX, isAnswering, isLockAlarm, LOCK_ALARM_NAME } from '../../cluster/index.ts';
-import { type Finding, memberName, notChecked } from '../finding.ts';
+import type { Member } from '../../../wire/index.ts';
+import { FORMER_MEMBER_FIX, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus } from '../../cluster/index.ts';
+import { measured, memberName, notCheckedInReach } from '../finding.ts';
+import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
 
-const fixes: Readonly<Record<string, string>> = {
-  NOSPACE: 'etcdctl alarm resolve',
-  CORRUPT: 'etcdctl endpoint hashkv --cluster tells which member differs; remove it, and add it again without data',
-};
+type Alarm = NonNullable<MemberStatus['alarms']>[number];
 
-const effects: Readonly<Record<string, string>> = {
-  NOSPACE: 'the database has reached its quota, and writes are refused',
-  CORRUPT: 'the data of the members differ',
-};
-
-/** Every member names all alarms in its status, also without a leader, when the list of alarms cannot be had. */
+/** From 3.4 on, every member names all alarms in its status, also without a leader. */
 export const checkAlarms: Check = async (facts) => {
-  const alarms = new Map<string, Finding>();
-  const states = await facts.states();
-  for (const { status } of states.filter(isAnswering)) {
-    for (const { id, alarm } of status.alarms ?? []) {
-      const member = facts.members.find(({ ID }) => ID === id);
-      const other = isLockAlarm(id) ? LOCK_ALARM_NAME : formatId(id);
-      const isLeftOver = alarm === 'CORRUPT' && id !== 0n && member === undefined;
-      alarms.set(`${id} ${alarm}`, {
-        level: 'fail',
-        ...(id !== 0n && { member: member === undefined ? other : memberName(member) }),
-        text: `alarm ${alarm}: ${effects[alarm] ?? 'writes may be refused'}`,
-        fix: fixes[alarm] ?? 'etcdctl alarm list',
-        ...(isLeftOver && { text: 'alarm CORRUPT of a former member: writes are refused', fix: FORMER_MEMBER_FIX }),
-        values: { alarm },
-      });
-    }
-  }
+  const statuses = await facts.statusesWithAlarms();
+  const alarms = new Map(
+    statuses.flatMap((status) => status.alarms ?? []).map((each) => [`${each.id} ${each.alarm}`, each]),
+  );
+  const findings = [...alarms.values()].map((alarm) => findingOf(alarm, facts.members));
+  const known = statuses.filter((status) => status.alarms !== undefined);
+  if (known.some(({ leader }) => leader !== 0n)) return findings.length > 0 ? findings : [measured({ alarms: 0 })];
   // A member without a leader may have missed an alarm that the others know.
-  return [...alarms.values(), ...(states.some(followsLeader) ? [] : states.flatMap(notChecked))];
+  const unasked = (await facts.states()).flatMap(notCheckedInReach);
+  const text = 'not checked: etcd 3.3 lists its alarms only with a quorum';
+  const unlisted: Finding[] = known.length < statuses.length ? [{ level: 'unknown', code: 'not-checked', text }] : [];
+  return [...findings, ...unlisted, ...unasked];
 };
+
+function findingOf({ id, alarm }: Alarm, members: readonly Member[]): Finding {
+  const member = members.find(({ ID }) => ID === id);
+  const other = isLockAlarm(id) ? LOCK_ALARM_NAME : formatId(id);
+  const common = {
+    level: 'fail',
+    ...(id !== 0n && { member: member === undefined ? other : memberName(member) }),
+    values: { alarm },
+  } as const;
+  if (alarm === 'NOSPACE') {
+    const text = 'alarm NOSPACE: the database has reached its quota, and writes are refused';
+    return { ...common, code: 'alarm-nospace', text, fix: etcdctl`alarm resolve` };
+  }
+  if (alarm !== 'CORRUPT')
+    return { ...common, code: 'alarm-other', text: `alarm ${alarm}: writes may be refused`, fix: etcdctl`alarm list` };
+  if (id !== 0n && member === undefined) {
+    const text = 'alarm CORRUPT of a former member: writes are refused';
+    return { ...common, code: 'alarm-corrupt', text, fix: FORMER_MEMBER_FIX };
+  }
+  const fix = `remove the member that differs, and add it again without data; to find it: ${etcdctl`endpoint hashkv --cluster`}`;
+  return { ...common, code: 'alarm-corrupt', text: 'alarm CORRUPT: the data of the members differ', fix };
+}

@@ -1,14 +1,16 @@
-import type { HashKVResponse } from '../../../wire/index.ts';
+import type { HashKVResponse, Member } from '../../../wire/index.ts';
 import { followsLeader, sleep } from '../../cluster/index.ts';
 import { type Answer, answeringVoters, type Facts } from '../facts.ts';
-import { type Finding, memberName } from '../finding.ts';
+import { measured, memberName, notChecked, type Observation } from '../finding.ts';
+import type { Finding } from '../report.ts';
 import { compareRevisions, DIFFERENT_DATA_FIX, revisionOf } from '../revisions.ts';
 import type { Check } from './check.ts';
 
-const MAX_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 4;
 const RETRY_MS = 200;
 
 interface Hash {
+  readonly member: Member;
   readonly name: string;
   readonly hash: number;
   readonly revision: bigint;
@@ -18,21 +20,29 @@ interface Hash {
 /** Compares the data of the members at the latest revision that all of them have. */
 export const checkHash: Check = async (facts) => {
   const behind = await compareRevisions(facts);
+  const unasked = (await facts.states()).flatMap(notChecked).map(notCompared);
   for (let attempt = 1; ; attempt++) {
-    const { hashes, missing } = await readHashes(facts);
+    // For the revision of its last compaction, a member answers from a cache with the older range, until it restarts.
+    const { hashes, missing } = await readHashes(facts, attempt % 2 === 0);
     // A hash covers the revisions since the last compaction, so etcd compares no others either.
     const ranges = groupBy(hashes, ({ compacted, revision }) => `${compacted} ${revision}`);
-    const findings = [...behind, ...missing, ...ranges.flatMap(differences)];
+    const findings = [...behind, ...missing, ...ranges.flatMap(differences), ...unasked];
     if (ranges.length < 2) return findings;
     if (attempt === MAX_ATTEMPTS) return [...findings, notComparable(hashes)];
     await sleep(RETRY_MS);
   }
 };
 
-async function readHashes(facts: Facts): Promise<{ hashes: Hash[]; missing: Finding[] }> {
+/** The user has asked for this comparison. It says nothing about a member that was left out, so that is no skip. */
+const notCompared = (each: Observation): Observation =>
+  each.level === 'skipped'
+    ? { ...each, level: 'unknown', code: 'hash-unavailable', text: `no hash: ${each.text}` }
+    : each;
+
+async function readHashes(facts: Facts, isLatest: boolean): Promise<{ hashes: Hash[]; missing: Finding[] }> {
   const voters = answeringVoters(await facts.states());
   // The old revision of a member that is cut off would hide later differences between the others.
-  const current = await Promise.all(voters.filter(followsLeader).map((state) => facts.statusOf(state)));
+  const current = isLatest ? [] : await Promise.all(voters.filter(followsLeader).map((state) => facts.statusOf(state)));
   let [revision = 0n] = current.map(revisionOf).toSorted((a, b) => Number(a - b));
   let answers = await facts.hashes(revision);
   // Older releases refuse the very revision of a compaction. Revision 0 means each member's latest.
@@ -43,7 +53,7 @@ async function readHashes(facts: Facts): Promise<{ hashes: Hash[]; missing: Find
   const hashes = answers.flatMap(({ member, value }): Hash[] => {
     if (value === undefined) return [];
     const { hash, header, compact_revision: compacted } = value;
-    return [{ name: memberName(member), hash, compacted, revision: revision || (header?.revision ?? 0n) }];
+    return [{ member, name: memberName(member), hash, compacted, revision: revision || (header?.revision ?? 0n) }];
   });
   return { hashes, missing: answers.flatMap(missingHash) };
 }
@@ -51,22 +61,28 @@ async function readHashes(facts: Facts): Promise<{ hashes: Hash[]; missing: Find
 function missingHash({ member, error }: Answer<HashKVResponse>): Finding[] {
   if (error === undefined) return [];
   const fix = error.includes('deadline exceeded') && { fix: 'give it more time with --command-timeout' };
-  return [{ level: 'unknown', member: memberName(member), text: `no hash: ${error}`, ...fix }];
+  return [
+    { level: 'unknown', code: 'hash-unavailable', member: memberName(member), text: `no hash: ${error}`, ...fix },
+  ];
 }
 
-function differences(comparable: Group<Hash>): Finding[] {
+function differences(comparable: Group<Hash>): Observation[] {
   const groups = groupBy(comparable, ({ hash }) => hash);
-  if (groups.length < 2) return [];
+  if (groups.length < 2)
+    return comparable.map(({ member, hash, revision }) => measured({ hash, revision: String(revision) }, member));
   const [{ revision }] = comparable;
   const list = groups.map((group) => `${group.map(({ name }) => name).join(', ')}: ${group[0].hash}`);
   const text = `the data of the members differ at revision ${revision} (${list.join('; ')})`;
-  return [{ level: 'fail', text, fix: DIFFERENT_DATA_FIX, values: { revision: String(revision) } }];
+  return [
+    { level: 'fail', code: 'data-differ', text, fix: DIFFERENT_DATA_FIX, values: { revision: String(revision) } },
+  ];
 }
 
 function notComparable(hashes: readonly Hash[]): Finding {
   const list = hashes.map(({ name, compacted, revision }) => `${name} ${compacted} to ${revision}`);
   return {
     level: 'unknown',
+    code: 'hashes-not-comparable',
     text: `the hashes cover different revisions: ${list.join(', ')}`,
     fix: 'run this again; if it stays so, a member has missed a compaction',
   };

@@ -1,66 +1,98 @@
-import { formatMs } from '../../../base/index.ts';
+import { etcdctl, formatMs } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
+import type { Member } from '../../../wire/index.ts';
 import { metricValue } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
-import { type Finding, levelOf, memberName } from '../finding.ts';
+import { lacksMetric, levelOf, measured, memberName, type Observation, withoutMetrics } from '../finding.ts';
 import { slowestOf } from '../metrics.ts';
+import type { FindingCode } from '../report.ts';
 import type { Check } from './check.ts';
 
-/** A latency in milliseconds that 99 % of the cases should stay under. */
-interface Limits {
+/** A histogram, and the latencies in milliseconds that 99 % of its cases should stay under. */
+interface Latency {
+  readonly metric: string;
+  readonly code: FindingCode;
   readonly warn: number;
   readonly fail: number;
 }
 
-const syncLimits: Limits = { warn: 10, fail: 100 };
-const commitLimits: Limits = { warn: 25, fail: 250 };
+const syncs: Latency = { metric: 'etcd_disk_wal_fsync_duration_seconds', code: 'slow-wal-fsync', warn: 10, fail: 100 };
+const commits: Latency = {
+  metric: 'etcd_disk_backend_commit_duration_seconds',
+  code: 'slow-backend-commit',
+  warn: 25,
+  fail: 250,
+};
 /** A leader sends a heartbeat every 100 ms, and an election starts after 1,000 ms without one. */
-const roundTripLimits: Limits = { warn: 50, fail: 500 };
+const roundTrips: Latency = {
+  metric: 'etcd_network_peer_round_trip_time_seconds',
+  code: 'slow-network',
+  warn: 50,
+  fail: 500,
+};
 const filesLimits = { warn: 80 };
 
-const diskFix = 'give etcd a disk (SSD) that it shares with nobody; etcdctl check perf measures the whole';
+/** With fewer cases, the slowest 1 % is one case. */
+const MIN_SAMPLES = 100;
 
 export const checkDisk: Check = (facts) =>
-  overMetrics(facts, (samples) => [
-    ...slow(samples, 'etcd_disk_wal_fsync_duration_seconds', syncLimits, "the log's syncs", diskFix),
-    ...slow(samples, 'etcd_disk_backend_commit_duration_seconds', commitLimits, "the database's commits", diskFix),
-  ]);
+  overMetrics(facts, (member, samples) => {
+    const fix = `give etcd a disk (SSD) of its own; to measure the cluster: ${etcdctl`check perf`}`;
+    return [
+      judge(member, samples, syncs, { what: "the log's syncs", fix }),
+      judge(member, samples, commits, { what: "the database's commits", fix }),
+    ];
+  });
 
 export const checkNetwork: Check = (facts) =>
-  overMetrics(facts, (samples) => {
-    const name = 'etcd_network_peer_round_trip_time_seconds';
-    const peers = new Set(samples.flatMap(({ labels }) => labels.get('To') ?? []));
-    return [...peers].flatMap((peer) => {
-      const to = samples.filter(({ labels }) => labels.get('To') === peer);
-      const member = facts.members.find(({ ID }) => ID.toString(16) === peer);
-      const what = `the round trips to ${member === undefined ? peer : memberName(member)}`;
-      return slow(to, name, roundTripLimits, what, 'look at the network between the two, and at --heartbeat-interval');
+  overMetrics(facts, (member, samples) => {
+    // The histograms of removed members stay until a restart.
+    const peers = facts.members.filter(({ ID }) => ID !== member.ID);
+    if (peers.length === 0) return [measured({ peers: 0 }, member)];
+    return peers.map((peer) => {
+      const to = samples.filter(({ labels }) => labels.get('To') === formatId(peer.ID));
+      const fix = 'look at the network between the two, and at --heartbeat-interval';
+      return judge(member, to, roundTrips, { what: `the round trips to ${memberName(peer)}`, fix, peer });
     });
   });
 
 export const checkFiles: Check = (facts) =>
-  overMetrics(facts, (samples) => {
-    const open = metricValue(samples, 'process_open_fds') ?? 0;
-    const most = metricValue(samples, 'process_max_fds') ?? Number.POSITIVE_INFINITY;
+  overMetrics(facts, (member, samples) => {
+    const open = metricValue(samples, 'process_open_fds');
+    const most = metricValue(samples, 'process_max_fds');
+    if (open === undefined || most === undefined) return [lacksMetric(member, 'its open files')];
+    const values = { open, ...(Number.isFinite(most) && { most }) };
     const level = levelOf((open / most) * 100, filesLimits);
-    if (level === undefined) return [];
+    if (level === undefined) return [measured(values, member, open / most)];
     const text = `${open} of ${most} files and connections open; then it accepts no more clients`;
-    return [{ level, text, fix: 'raise the limit (ulimit -n, LimitNOFILE)', values: { open, most } }];
+    const fix = 'raise the limit (ulimit -n, LimitNOFILE)';
+    return [{ level, code: 'many-open-files', member: memberName(member), text, fix, values }];
   });
 
-function slow(samples: readonly Sample[], name: string, limits: Limits, what: string, fix: string): Finding[] {
-  const slowest = slowestOf(samples, name);
-  const level = slowest && levelOf(slowest.aboveMs, limits);
-  if (slowest === undefined || level === undefined) return [];
-  const text = `more than 1% of ${what} take longer than ${formatMs(slowest.aboveMs)} (${limits.warn}ms is good)`;
-  return [{ level, text, fix, values: { p99_above_ms: slowest.aboveMs, count: slowest.count } }];
+function judge(
+  member: Member,
+  samples: readonly Sample[],
+  latency: Latency,
+  { what, fix, peer }: { readonly what: string; readonly fix: string; readonly peer?: Member },
+): Observation {
+  const { metric, code, warn } = latency;
+  const { aboveMs, belowMs, count } = slowestOf(samples, metric);
+  const level = count < MIN_SAMPLES ? undefined : levelOf(aboveMs, latency);
+  if (level === undefined) {
+    const percentile = count > 0 && { p99_above_ms: aboveMs, ...(belowMs !== undefined && { p99_below_ms: belowMs }) };
+    return measured({ metric, ...(peer && { peer: memberName(peer) }), ...percentile, count }, member, aboveMs / warn);
+  }
+  const text = `more than 1% of ${what} take longer than ${formatMs(aboveMs)} (${warn}ms is good)`;
+  return { level, code, member: memberName(member), text, fix, values: { p99_above_ms: aboveMs, count } };
 }
 
 /** Runs a check on the metrics of each member that answers. */
-async function overMetrics(facts: Facts, check: (samples: readonly Sample[]) => Finding[]): Promise<Finding[]> {
-  return (await facts.metrics()).flatMap(({ member, value, error }): Finding[] => {
-    const name = memberName(member);
-    if (value === undefined) return [{ level: 'unknown', member: name, text: `/metrics cannot be read: ${error}` }];
-    return check(value).map((finding) => ({ ...finding, member: name }));
-  });
+async function overMetrics(
+  facts: Facts,
+  check: (member: Member, samples: readonly Sample[]) => Observation[],
+): Promise<Observation[]> {
+  return (await facts.metrics()).flatMap(({ state: { member }, metrics }) =>
+    metrics.samples === undefined ? withoutMetrics(member, metrics) : check(member, metrics.samples),
+  );
 }

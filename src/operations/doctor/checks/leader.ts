@@ -1,31 +1,34 @@
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { type MemberState, metricValue } from '../../cluster/index.ts';
+import { type AnsweringMember, type MemberState, metricValue } from '../../cluster/index.ts';
 import { answeringVoters, type Answer, type Facts } from '../facts.ts';
-import { type Finding, memberName, notChecked } from '../finding.ts';
-import type { Sample } from '../../../client/inspect/index.ts';
+import { measured, memberName, notCheckedInReach, type Observation } from '../finding.ts';
+import { isRouteIndirect, type MemberMetrics } from '../reach.ts';
+import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
 
 /** The start of a cluster and every restart of a member take some. */
 const MAX_NORMAL_ELECTIONS = 10;
 
-/** Whether there is one leader, and whether it stays. */
+/** Whether there is a quorum and one leader, and whether it stays. */
 export const checkLeader: Check = async (facts) => {
   const states = await facts.states();
   const voters = answeringVoters(states);
   const leaders = new Set(voters.map(({ status }) => status.leader).filter((id) => id !== 0n));
   const voting = states.filter(({ member }) => !member.isLearner);
   const leaderless = voting.filter(({ status, problem }) => status?.leader === 0n || problem === 'no-leader');
-  const unchecked = voting.filter((state) => !leaderless.includes(state)).flatMap(notChecked);
+  const unchecked = voting.filter((state) => !leaderless.includes(state)).flatMap(notCheckedInReach);
   // Only a member's own answer shows that there is no leader.
   if (leaders.size === 0) return leaderless.length === 0 ? unchecked : [noLeader(voting)];
   const [reads, metrics] = await Promise.all([facts.reads(), facts.metrics()]);
-  const findings = [...leaderless.map(cutOff), ...reads.flatMap(failedRead), ...unchecked];
+  const findings: Observation[] = [...leaderless.map(cutOff), ...reads.flatMap(failedRead), ...unchecked];
   if (leaders.size > 1) {
     const named = voters
       .map(({ member, status }) => `${memberName(member)} names ${formatId(status.leader)}`)
       .join(', ');
     findings.push({
       level: 'fail',
+      code: 'leaders-differ',
       text: `the members name different leaders: ${named}`,
       fix: 'run this again; if it stays so, some members cannot reach the others',
     });
@@ -34,17 +37,28 @@ export const checkLeader: Check = async (facts) => {
   if (new Set(voters.map(({ status }) => status.raftTerm)).size > 1) {
     findings.push({
       level: 'warn',
+      code: 'terms-differ',
       text: `the members are in different terms, so an election is under way: ${terms.join(', ')}`,
       fix: 'run this again; if it stays so, look at the network between the members',
     });
   }
-  return [...findings, ...unsteady(facts, metrics)];
+  return [...findings, ...unsteady(facts, metrics), ...voters.slice(0, 1).map((state) => leaderOf(state, facts))];
 };
+
+function leaderOf({ status }: AnsweringMember, { members }: Facts): Observation {
+  const leader = members.find(({ ID }) => ID === status.leader);
+  return measured({
+    id: formatId(status.leader),
+    ...(leader && { leader: memberName(leader) }),
+    term: String(status.raftTerm),
+  });
+}
 
 const PEER_FIX = 'check the network, the peer URLs and the peer certificates between it and the others';
 
 const cutOff = ({ member }: MemberState): Finding => ({
   level: 'fail',
+  code: 'member-cut-off',
   member: memberName(member),
   text: 'has no leader, but others do: it is cut off from them',
   fix: PEER_FIX,
@@ -54,25 +68,41 @@ const cutOff = ({ member }: MemberState): Finding => ({
 function failedRead({ member, error }: Answer<unknown>): Finding[] {
   if (error === undefined) return [];
   const text = `names a leader, but cannot serve a linearizable read: ${error}`;
-  return [{ level: 'fail', member: memberName(member), text, fix: `see the checks lag and alarms; ${PEER_FIX}` }];
+  return [
+    {
+      level: 'fail',
+      code: 'read-failed',
+      member: memberName(member),
+      text,
+      fix: `see the checks lag and alarms; ${PEER_FIX}`,
+    },
+  ];
 }
 
 function noLeader(voters: readonly MemberState[]): Finding {
   const answering = voters.filter(({ problem }) => [undefined, 'no-leader', 'denied'].includes(problem)).length;
   const needed = Math.floor(voters.length / 2) + 1;
+  const common = { level: 'fail', code: 'no-leader', values: { answering, needed } } as const;
+  if (answering < needed && isRouteIndirect(voters)) {
+    const names = answeringVoters(voters).map(({ member }) => memberName(member));
+    return {
+      ...common,
+      text: `there is no leader at ${names.join(', ')}; the other members cannot be asked from here, and may have one`,
+      fix: 'run this on their hosts',
+    };
+  }
   return {
-    level: 'fail',
+    ...common,
     text: `there is no leader: ${answering} of ${voters.length} voting members answer, ${needed} are needed`,
     fix:
       answering < needed
-        ? 'start the others again; if their disks are gone: etcdctl help recovery'
+        ? `start the others again; if their disks are gone: ${etcdctl`help recovery`}`
         : 'look at the network between the members',
-    values: { answering, needed },
   };
 }
 
-function unsteady(facts: Facts, metrics: readonly Answer<readonly Sample[]>[]): Finding[] {
-  return metrics.flatMap(({ member, value: samples = [] }): Finding[] => {
+function unsteady(facts: Facts, metrics: readonly MemberMetrics[]): Finding[] {
+  return metrics.flatMap(({ state: { member }, metrics: { samples = [] } }): Finding[] => {
     const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
     const startedSeconds = metricValue(samples, 'process_start_time_seconds');
     if (startedSeconds === undefined || member.isLearner) return [];
@@ -81,6 +111,7 @@ function unsteady(facts: Facts, metrics: readonly Answer<readonly Sample[]>[]): 
     return [
       {
         level: 'warn',
+        code: 'frequent-elections',
         member: memberName(member),
         text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,
         fix: 'look at the checks disk and network: a slow leader causes elections',

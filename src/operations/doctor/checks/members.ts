@@ -1,56 +1,80 @@
-import { shellQuote } from '../../../base/index.ts';
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { followsLeader, type MemberState } from '../../cluster/index.ts';
-import { type Finding, memberName, notChecked } from '../finding.ts';
+import { followsLeader, isAnswering } from '../../cluster/index.ts';
+import { measured, memberName, METRICS_FIX, notChecked, type Observation, REACH_FIX } from '../finding.ts';
+import { isOutOfReach, isRouteIndirect, type KnownMember } from '../reach.ts';
+import type { Finding, FindingCode } from '../report.ts';
 import type { Check } from './check.ts';
 
-/** Whether all voting members answer. With an even number, one more may fail the quorum than with one member less. */
+/** Whether all voting members answer, or are connected to one that does. */
 export const checkMembers: Check = async (facts) => {
   const [states, problems] = await Promise.all([facts.states(), facts.endpointProblems()]);
   const voters = states.filter(({ member }) => !member.isLearner);
-  // Without a quorum the list of the members cannot be changed.
-  const hasQuorum = voters.filter(followsLeader).length > voters.length / 2;
+  const hasQuorum =
+    voters.filter(followsLeader).length > voters.length / 2 ||
+    (await facts.reads()).some(({ error }) => error === undefined);
+  const situation = { hasQuorum, isIndirect: isRouteIndirect(states) };
   return [
-    ...voters.flatMap((state) => voterFindings(state, hasQuorum)),
-    ...problems.map((text): Finding => ({ level: 'fail', text, fix: 'correct --endpoints' })),
+    ...voters.flatMap((state) => voterFindings(state, situation)),
+    ...problems,
     ...evenNumber(voters.length),
+    measured({
+      voting_members: voters.length,
+      answering: voters.filter(isAnswering).length,
+      out_of_reach: voters.filter(isOutOfReach).length,
+    }),
   ];
 };
 
-function voterFindings(state: MemberState, hasQuorum: boolean): Finding[] {
-  if (followsLeader(state)) return [];
-  const { member, endpoint, problem, error } = state;
-  const id = formatId(member.ID);
-  const fail = (text: string, fix: string): Finding[] => [
-    { level: 'fail', member: memberName(member), text, fix, values: { id } },
-  ];
-  if (problem === undefined || problem === 'no-leader')
-    return fail('is running, but has no leader', 'see the check leader');
-  if (problem === 'denied') return notChecked(state);
-  if (problem === 'not-started') {
-    return fail(
-      'was added, but never started, and counts for the quorum',
-      `start etcd there, or remove it: etcdctl member remove ${id}`,
-    );
-  }
-  const text = `does not answer at ${endpoint}: ${error.summary()}`;
-  if (error.obstacle === 'certificate') return fail(text, 'see the check certificates');
-  if (problem === 'other-member')
-    return fail(text, 'correct its --advertise-client-urls, or name each member in --endpoints');
-  const first =
-    problem === 'other-cluster' ? 'check its data directory and --advertise-client-urls' : 'start etcd there';
-  const replace = `etcdctl member replace ${id} --peer-urls=${shellQuote(member.peerURLs.join(','))}`;
-  return fail(text, hasQuorum ? `${first}; if its data is lost: ${replace}` : first);
+interface Situation {
+  /** Without a quorum the list of the members cannot be changed. */
+  readonly hasQuorum: boolean;
+  readonly isIndirect: boolean;
 }
 
+function voterFindings(state: KnownMember, { hasQuorum, isIndirect }: Situation): Observation[] {
+  if (followsLeader(state)) return [];
+  const { member, endpoint, problem, error, connection } = state;
+  const id = formatId(member.ID);
+  const fail = (code: FindingCode, text: string, fix: string): [Finding] => [
+    { level: 'fail', code, member: memberName(member), text, fix, values: { id } },
+  ];
+  if (problem === undefined || problem === 'no-leader')
+    return fail('member-without-leader', 'is running, but has no leader', 'see the check leader');
+  if (problem === 'denied' || isOutOfReach(state)) return notChecked(state);
+  if (problem === 'not-started') {
+    const fix = `start etcd there, or remove it: ${etcdctl`member remove ${id}`}`;
+    return fail('member-not-started', 'was added, but never started, and counts for the quorum', fix);
+  }
+  const text = `does not answer at ${endpoint}: ${error.summary()}`;
+  if (error.obstacle === 'certificate') return fail('certificate-refused', text, 'see the check certificates');
+  const replace = etcdctl`member replace ${id} --peer-urls=${member.peerURLs.join(',')}`;
+  const orReplace = (first: string): string => (hasQuorum ? `${first}; if its data is lost: ${replace}` : first);
+  if (problem === 'other-cluster' && !isIndirect)
+    return fail('wrong-cluster', text, orReplace('check its data directory and --advertise-client-urls'));
+  if (connection !== undefined) {
+    const down = `${text}; ${connection.witness} has no connection to it${isIndirect ? '' : ' either'}`;
+    return fail('member-down', down, orReplace('start etcd there'));
+  }
+  if (isIndirect) {
+    const fix = hasQuorum ? `${REACH_FIX}; or, to learn it from another member, ${METRICS_FIX}` : REACH_FIX;
+    const [finding] = fail('member-unreachable', `${text}; it is down, or cannot be reached from here`, fix);
+    return [{ ...finding, level: 'unknown' }];
+  }
+  if (problem === 'other-member')
+    return fail('wrong-member', text, 'correct its --advertise-client-urls, or name each member in --endpoints');
+  return fail('member-unreachable', text, orReplace('start etcd there'));
+}
+
+/** An even number tolerates no more failures than one member less. */
 function evenNumber(count: number): Finding[] {
   if (count % 2 === 1) return [];
-  const survivors = count / 2 - 1;
   return [
     {
       level: 'warn',
-      text: `${count} voting members survive the loss of ${survivors}, as ${count - 1} would`,
-      fix: 'etcdctl member add: an odd number makes the best of them',
+      code: 'even-voters',
+      text: `${count} voting members survive the loss of ${count / 2 - 1}, as ${count - 1} would`,
+      fix: 'use an odd number of voting members: add one, or remove one',
       values: { voting_members: count },
     },
   ];

@@ -1,6 +1,8 @@
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { answeringVoters, type Facts } from '../facts.ts';
-import { type Finding, levelOf, memberName, notChecked } from '../finding.ts';
+import { levelOf, measured, memberName, notChecked, type Observation } from '../finding.ts';
+import { isOutOfReach } from '../reach.ts';
 import { compareRevisions } from '../revisions.ts';
 import type { Check } from './check.ts';
 
@@ -14,21 +16,24 @@ export const checkLag: Check = async (facts) => {
   const voters = answeringVoters(await facts.states());
   const reached = await leaderApplied(facts);
   if (voters.length === 0) return [];
-  if (reached === undefined) return [{ level: 'unknown', text: 'not checked: no leader answers' }];
+  if (reached === undefined) return [{ level: 'unknown', code: 'not-checked', text: 'not checked: no leader answers' }];
   const findings = await Promise.all(
-    voters.map(async (state): Promise<Finding[]> => {
+    voters.map(async (state): Promise<Observation[]> => {
       const { member, status } = state;
       if (status.leader === 0n)
-        return [{ level: 'unknown', member: memberName(member), text: 'not checked: it has no leader' }];
-      if (levelOf(Number(reached - status.raftAppliedIndex), lagLimits) === undefined) return [];
+        return [
+          { level: 'unknown', code: 'not-checked', member: memberName(member), text: 'not checked: it has no leader' },
+        ];
+      const isClose = levelOf(Number(reached - status.raftAppliedIndex), lagLimits) === undefined;
       // Under load the leader may have answered later. A second answer, which is later than the leader's, is certain.
-      const again = await facts.statusOf(state);
-      const lag = Number(reached - again.raftAppliedIndex);
+      const { raftAppliedIndex } = isClose ? status : await facts.statusOf(state);
+      const lag = Math.max(0, Number(reached - raftAppliedIndex));
       const level = levelOf(lag, lagLimits);
-      if (level === undefined) return [];
+      if (level === undefined) return [measured({ lag }, member, lag)];
       return [
         {
           level,
+          code: 'member-lagging',
           member: memberName(member),
           text: `is ${lag} entries behind the leader; at ${lagLimits.fail} it refuses requests`,
           fix: 'its disk or processor is too slow, or it has just started: run this again in a minute',
@@ -37,10 +42,11 @@ export const checkLag: Check = async (facts) => {
       ];
     }),
   );
-  const lagging = findings.flat();
+  const all = findings.flat();
+  const lagging = all.filter(({ level }) => level !== 'ok');
   const behind = await compareRevisions(facts);
   return [
-    ...lagging,
+    ...all,
     ...behind.filter(({ member, level }) => level === 'fail' || !lagging.some((each) => each.member === member)),
   ];
 };
@@ -49,9 +55,10 @@ export const checkLag: Check = async (facts) => {
 export const checkLearners: Check = async (facts) => {
   const learners = (await facts.states()).filter(({ member }) => member.isLearner);
   const reached = await leaderApplied(facts);
-  return learners.flatMap((state): Finding[] => {
+  const observed = learners.flatMap((state): Observation[] => {
     const { member, endpoint, status, problem, error } = state;
-    if (problem === 'denied' || problem === 'other-member') return notChecked(state);
+    const isUnknown = problem === 'denied' || (problem === 'other-member' && state.connection === undefined);
+    if (isUnknown || isOutOfReach(state)) return notChecked(state);
     const id = formatId(member.ID);
     const common = { level: 'warn', member: memberName(member), values: { id } } as const;
     if (status?.leader === 0n || problem === 'no-leader') {
@@ -59,6 +66,7 @@ export const checkLearners: Check = async (facts) => {
         {
           ...common,
           level: 'fail',
+          code: 'learner-without-leader',
           text: 'learner that has no leader',
           fix: 'check its connection to the other members',
         },
@@ -66,15 +74,25 @@ export const checkLearners: Check = async (facts) => {
     }
     if (status === undefined) {
       const text = endpoint === undefined ? 'learner that was never started' : `learner: ${error.summary()}`;
-      return [{ ...common, text, fix: `start etcd there, or remove it: etcdctl member remove ${id}` }];
+      const code = endpoint === undefined ? 'learner-not-started' : 'learner-unreachable';
+      return [{ ...common, code, text, fix: `start etcd there, or remove it: ${etcdctl`member remove ${id}`}` }];
     }
     const isReady = reached !== undefined && Number(status.raftAppliedIndex) >= READY_SHARE * Number(reached);
     if (!isReady) return [];
-    return [{ ...common, text: 'learner that has caught up, but does not vote', fix: `etcdctl member promote ${id}` }];
+    const text = 'learner that has caught up, but does not vote';
+    return [{ ...common, code: 'learner-ready', text, fix: etcdctl`member promote ${id}` }];
   });
+  return [...observed, measured({ learners: learners.length })];
 };
 
 async function leaderApplied(facts: Facts): Promise<bigint | undefined> {
-  const voters = answeringVoters(await facts.states());
-  return voters.find(({ member, status }) => member.ID === status.leader)?.status.raftAppliedIndex;
+  const states = await facts.states();
+  const voters = answeringVoters(states);
+  const leader = voters.find(({ member, status }) => member.ID === status.leader);
+  if (leader !== undefined) return leader.status.raftAppliedIndex;
+  // A follower knows how far a leader that is out of reach has committed the log.
+  const followers = voters.filter(({ status }) =>
+    states.some((state) => state.member.ID === status.leader && isOutOfReach(state)),
+  );
+  return followers.map(({ status }) => status.raftIndex).toSorted((a, b) => Number(b - a))[0];
 }

@@ -6,9 +6,11 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 
 let isHanging = false;
+let isServed = true;
 /** Serves the metrics of all members: a slow disk. */
 const metrics = createServer((_, answer) => {
   if (isHanging) return;
+  answer.statusCode = isServed ? 200 : 404;
   answer.end(
     'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.064"} 900\netcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 1000\n',
   );
@@ -25,6 +27,7 @@ afterAll(() => {
 
 const refused = new ClientError('rpc', 'context deadline exceeded', {
   explanations: [{ cause: 'connection refused' }],
+  obstacle: 'connection',
 });
 const status = {
   header: { member_id: 1n },
@@ -90,9 +93,67 @@ describe('doctor', () => {
     expect(run).toMatchObject({ code: 2, out: '', err: 'Error: context deadline exceeded\n  connection refused\n' });
   });
 
+  it.each([
+    ['no endpoint answers', [], 2, { check: 'members', level: 'fail', code: 'no-answer' }],
+    [
+      'the connection cannot be set up',
+      ['--context=missing'],
+      1,
+      { check: 'members', level: 'unknown', code: 'no-answer' },
+    ],
+  ])('prints a JSON document if %s', async (_what, argv, code, first) => {
+    const run = await runCli(
+      ['doctor', '-w=json', '--only=members', ...argv],
+      fakeClient({ cluster: { memberList: refused } }),
+    );
+    expect(run).toMatchObject({ code, err: expect.stringMatching(/^Error: /) });
+    expect(JSON.parse(run.out)).toMatchObject({ ok: false, checks: [first] });
+  });
+
+  it('says why a check is skipped and how to enable it, and fails for that only with --strict', async () => {
+    isServed = false;
+    const [plain, strict] = [
+      await doctor({}, ['--only=disk,files,quota']),
+      await doctor({}, ['--only=disk', '--strict']),
+    ];
+    isServed = true;
+    expect([plain.code, strict.code]).toEqual([0, 1]);
+    expect(plain.out).toMatch(
+      /^skip {2}disk, files {2}m1, m2, m3: its metrics are not served .*\n +give --metrics-urls .*\nok {4}quota\n1 skipped in /,
+    );
+  });
+
+  it('leaves out the checks of --skip, also with --strict', async () => {
+    const { code, out } = await doctor({}, ['--only=disk', '--skip=disk', '--strict', '-w=json']);
+    expect([code, JSON.parse(out).checks]).toMatchObject([
+      0,
+      [{ check: 'disk', level: 'skipped', code: 'skip-requested' }],
+    ]);
+  });
+
+  it.each(['quorum', 'leader', 'alarms'])('refuses to skip %s', async (name) => {
+    expect(await doctor({}, [`--skip=disk,${name}`])).toMatchObject({
+      code: 4,
+      err: expect.stringContaining(`cannot skip ${name}`),
+    });
+  });
+
+  it('gives the figures of a check that passes', async () => {
+    const values = { size: 10, quota: 99 };
+    expect(JSON.parse((await doctor({}, ['--only=quota', '-w=json'])).out).checks).toEqual([
+      {
+        check: 'quota',
+        level: 'ok',
+        code: 'ok',
+        values,
+        measured: ['m1', 'm2', 'm3'].map((member) => ({ member, values })),
+      },
+    ]);
+  });
+
   it('prints one JSON document', async () => {
     const { out } = await doctor({ status: { ...status, dbSize: 99n } }, ['--only=quota,alarms', '-w', 'json']);
-    const quota = { check: 'quota', level: 'fail', values: { size: 99, quota: 99 } };
+    const quota = { check: 'quota', level: 'fail', code: 'quota-nearly-full', values: { size: 99, quota: 99 } };
     expect(JSON.parse(out)).toMatchObject({
       ok: false,
       checks: [
@@ -106,7 +167,7 @@ describe('doctor', () => {
 
   it('prints yaml and a table, and refuses other formats', async () => {
     expect((await doctor({}, ['--only=quota', '-w', 'yaml'])).out).toMatch(
-      /^ok: true\nchecks:\n- check: quota\n {2}level: ok\ntook_ms: \d+\n$/,
+      /^ok: true\nchecks:\n- check: quota\n {2}level: ok\n.*\ntook_ms: \d+\n$/s,
     );
     expect((await doctor({}, ['--only=quota', '-w', 'table'])).out).toContain('│ quota │    ok │');
     expect(await doctor({}, ['-w', 'fields'])).toMatchObject({ code: 4, out: '' });

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { checkCertificates } from '../../../../src/operations/doctor/checks/certificates.ts';
 import type { FileCertificate } from '../../../../src/operations/cluster/index.ts';
-import type { MemberCertificate } from '../../../../src/operations/doctor/facts.ts';
+import type { Facts } from '../../../../src/operations/doctor/facts.ts';
+import { examine } from '../../../../src/operations/doctor/registry.ts';
 import { type Authority, issueAuthority, type Validity } from '../../../../src/pki/index.ts';
-import { down, factsOf, memberOf, now, up } from './facts.ts';
+import { down, factsOf, now, up } from './facts.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 const days = (from: number, to: number): Validity => ({
@@ -22,22 +22,40 @@ const issue = async (validity: Validity, authority = kubeadm): Promise<X509Certi
   return new X509Certificate((await authority.issue(subject, validity)).cert);
 };
 
-async function servedFinding(
-  certificate: X509Certificate,
-  use: MemberCertificate['use'] = 'client',
-  host = '10.0.0.1',
-) {
-  const value = { use, url: `https://${host}:2379`, served: { host, certificate } };
-  return checkCertificates(factsOf([up(1)], { certificates: async () => [{ member: memberOf(1), value }] }));
+const checkCertificates = async (facts: Facts) => (await examine(facts, 'certificates')).findings;
+
+async function servedFinding(certificate: X509Certificate, use: 'client' | 'peer' = 'client', host = '10.0.0.1') {
+  const served: Facts['certificate'] = async (_, asked) => (asked === use ? { host, certificate } : undefined);
+  return checkCertificates(factsOf([up(1)], { certificate: served }));
 }
 
 describe('the certificate of a member', () => {
   it.each([
     [30.5, []],
-    [20.5, [{ level: 'warn', member: 'm1', text: 'its server certificate expires in 20 days' }]],
+    [
+      20.5,
+      [
+        {
+          level: 'warn',
+          code: 'certificate-expiring',
+          member: 'm1',
+          text: 'its server certificate expires in 20 days',
+        },
+      ],
+    ],
     [5.5, [{ level: 'fail', member: 'm1', text: 'its server certificate expires in 5 days' }]],
     [0.5, [{ level: 'fail', member: 'm1', text: 'its server certificate expires in less than a day' }]],
-    [-1.5, [{ level: 'fail', member: 'm1', text: 'its server certificate has expired 1 day ago' }]],
+    [
+      -1.5,
+      [
+        {
+          level: 'fail',
+          code: 'certificate-expired',
+          member: 'm1',
+          text: 'its server certificate has expired 1 day ago',
+        },
+      ],
+    ],
   ])('that is valid for %d more days', async (left, findings) => {
     expect(await servedFinding(await issue(days(-400, left)))).toMatchObject(findings);
   });
@@ -75,11 +93,33 @@ describe('the certificate of a member', () => {
     ]);
   });
 
+  it('is skipped at a peer URL that cannot be reached', async () => {
+    const served = { host: '10.0.0.1', certificate: await issue(days(-1, 300.5)) };
+    const certificate: Facts['certificate'] = async (_, use) =>
+      use === 'peer' ? Promise.reject(new Error('refused')) : served;
+    expect(await examine(factsOf([up(1)], { certificate }), 'certificates')).toMatchObject({
+      findings: [],
+      skipped: [
+        { code: 'out-of-reach', member: 'm1', text: 'the certificate at its peer URL cannot be read from here' },
+      ],
+      measured: [{ member: 'm1', values: { days_left: 300 } }],
+    });
+  });
+
+  it('is read through a tunnel, whose address it need not name', async () => {
+    const served = { host: 'localhost', certificate: await issue(days(-1, 2.5)) };
+    const certificate: Facts['certificate'] = async (url) =>
+      url === 'localhost:1' ? served : Promise.reject(new Error('refused'));
+    expect(await checkCertificates(factsOf([{ ...up(1), endpoint: 'localhost:1' }], { certificate }))).toMatchObject([
+      { level: 'fail', text: 'the certificate at localhost:1 expires in 2 days' },
+    ]);
+  });
+
   it('is unknown if it cannot be read', async () => {
     const states = [up(1), down(2, 'https://10.0.0.2:2379')];
     const error = 'closed during the TLS handshake';
-    const certificates = async () => states.map(({ member }) => ({ member, error }));
-    expect(await checkCertificates(factsOf(states, { certificates }))).toEqual([
+    const certificate = () => Promise.reject(new Error(error));
+    expect(await checkCertificates(factsOf(states, { certificate }))).toMatchObject([
       { level: 'unknown', member: 'm1', text: `a certificate cannot be read: ${error}` },
       { level: 'unknown', member: 'm2', text: 'not checked: it does not answer' },
     ]);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
-import type { Finding } from '../../../../src/operations/doctor/finding.ts';
-import { type CheckName, checkNames, examine } from '../../../../src/operations/doctor/registry.ts';
+import { examine } from '../../../../src/operations/doctor/registry.ts';
+import { type CheckName, checkNames } from '../../../../src/operations/doctor/report.ts';
 import { HashKVResponse } from '../../../../src/wire/gen/rpc/maintenance.ts';
 import { down, factsOf, memberOf, now, statusOf, up, withMetrics } from './facts.ts';
 
@@ -10,9 +10,8 @@ const at = (id: number): string => `https://10.0.0.${id}:2379`;
 
 /** `FAIL m2: text`, so that one line says what was found. */
 async function findingsOf(check: CheckName, facts: Facts): Promise<string[]> {
-  const [result] = await examine(facts, [check]);
-  return (result?.findings ?? []).map(
-    ({ level, member, text }: Finding) => `${level} ${member === undefined ? '' : `${member}: `}${text}`,
+  return (await examine(facts, check)).findings.map(
+    ({ level, member, text }) => `${level} ${member === undefined ? '' : `${member}: `}${text}`,
   );
 }
 
@@ -36,8 +35,8 @@ const hashes = (...list: readonly (readonly [hash: number, compacted: bigint])[]
       })),
   });
 
-it('finds nothing in a healthy cluster', async () => {
-  expect((await examine(factsOf(), checkNames)).flatMap(({ findings }) => findings)).toEqual([]);
+it.each(checkNames)('%s finds nothing in a healthy cluster', async (check) => {
+  expect(await findingsOf(check, factsOf())).toEqual([]);
 });
 
 describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found: readonly string[]])[]]>([
@@ -119,17 +118,20 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
         ),
         ['fail m1: 95 B of 100 B used (95%); at 100% writes are refused'],
       ],
-      [
-        'a quota that nothing tells',
-        factsOf([up(1, { dbSizeQuota: 0n })]),
-        ['unknown m1: tells its quota neither in its status nor in its metrics'],
-      ],
     ],
   ],
   [
     'space',
     [
       ['much, but a small share', factsOf([up(1, { dbSize: 1_000_000_000n, dbSizeInUse: 600_000_000n })]), []],
+      [
+        'a size in use that only the metrics of 3.3 tell',
+        factsOf(
+          [up(1, { version: '3.3.15', dbSize: 516_000_000n, dbSizeInUse: 0n })],
+          withMetrics(parseMetrics('etcd_mvcc_db_total_size_in_use_in_bytes 2.1e+08')),
+        ),
+        ['warn m1: 306 MB of 516 MB could be given back'],
+      ],
       ['a large share of little', factsOf([up(1, { dbSize: 100_000_000n, dbSizeInUse: 1n })]), []],
       [
         'much and a large share',
@@ -212,9 +214,11 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
       ['slow once in a thousand', metrics(histogram(fsync, 1, 1)), []],
       ['too few cases to tell', metrics(`${fsync}_bucket{le="1"} 0\n${fsync}_bucket{le="+Inf"} 99`), []],
       [
-        'no metrics',
-        factsOf(undefined, { metrics: async () => [{ member: memberOf(2), error: 'the answer has status 404' }] }),
-        ['unknown m2: /metrics cannot be read: the answer has status 404'],
+        'metrics that time out',
+        factsOf(undefined, {
+          metrics: async () => [{ state: up(2), metrics: { error: 'no answer in time', isRuledOut: false } }],
+        }),
+        ['unknown m2: /metrics cannot be read: no answer in time'],
       ],
     ],
   ],
@@ -226,6 +230,7 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
         metrics(`${histogram(roundTrip, 20, 0.128, 'To="2",')}\n${histogram(roundTrip, 0, 1, 'To="3",')}`),
         ['warn m1: more than 1% of the round trips to m2 take longer than 64ms (50ms is good)'],
       ],
+      ['a slow way to a former member', metrics(histogram(roundTrip, 20, 1, 'To="f",')), []],
     ],
   ],
   [
@@ -254,6 +259,7 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
         ]),
         [],
       ],
+      ['the peer URLs of a sandbox', factsOf([up(1, {}, { peerURLs: ['http://m1.invalid:2380'] })]), []],
       [
         'a host that begins like loopback',
         factsOf([up(1, {}, { clientURLs: ['http://localhost.example:1'] })]),
@@ -285,15 +291,13 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
 
 it('goes on when a check fails', async () => {
   const facts = factsOf(undefined, { metrics: () => Promise.reject(new Error('broken')) });
-  expect(await examine(facts, ['disk', 'members'])).toEqual([
-    { check: 'disk', findings: [{ level: 'unknown', text: 'broken' }] },
-    { check: 'members', findings: [] },
-  ]);
+  expect(await findingsOf('disk', facts)).toEqual(['unknown broken']);
+  expect(await findingsOf('members', facts)).toEqual([]);
 });
 
 it('names the command that brings back a member whose data is lost, while there is a quorum', async () => {
   const fixOf = async (...states: Parameters<typeof factsOf>[0] & object): Promise<string | undefined> =>
-    (await examine(factsOf(states), ['members']))[0]?.findings[0]?.fix;
+    (await examine(factsOf(states), 'members')).findings[0]?.fix;
   expect(await fixOf(up(1), down(12, at(12)), up(3))).toBe(
     'start etcd there; if its data is lost: etcdctl member replace c --peer-urls=https://10.0.0.12:2380',
   );

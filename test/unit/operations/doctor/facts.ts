@@ -1,7 +1,13 @@
 /** What the checks of `doctor` are made of, as a test says. Without changes it is a healthy cluster of three. */
 import type { Sample } from '../../../../src/client/inspect/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
-import { type MemberState, type MemberStatus, memberStatus } from '../../../../src/operations/cluster/index.ts';
+import {
+  type AnsweringMember,
+  isAnswering,
+  type MemberState,
+  type MemberStatus,
+  memberStatus,
+} from '../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
 import type { Member } from '../../../../src/wire/index.ts';
 import { StatusResponse as StatusCodec } from '../../../../src/wire/gen/rpc/maintenance.ts';
@@ -36,12 +42,12 @@ export const statusOf = (id: number, changes: StatusChanges = {}): MemberStatus 
   );
 
 /** A member that answers. */
-export const up = (id: number, status: StatusChanges = {}, member: Partial<Member> = {}): MemberState =>
+export const up = (id: number, status: StatusChanges = {}, member: Partial<Member> = {}): AnsweringMember =>
   ({
     member: memberOf(id, member),
     endpoint: `https://10.0.0.${id}:2379`,
     status: statusOf(id, status),
-  }) as MemberState;
+  }) as AnsweringMember;
 
 /** A member that does not answer; without an endpoint it was never started. */
 export const down = (id: number, endpoint: string | undefined, member: Partial<Member> = {}): MemberState => ({
@@ -57,10 +63,11 @@ export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], 
     now,
     members,
     states: async () => states,
-    metrics: async () => members.map((member) => ({ member, value: [] })),
+    metrics: async () => states.filter(isAnswering).map((state) => ({ state, metrics: { url: '', samples: [] } })),
+    statusesWithAlarms: async () => states.filter(isAnswering).map(({ status }) => status),
     reads: async () => [],
     endpointProblems: async () => [],
-    certificates: async () => [],
+    certificate: async () => undefined,
     files: async () => [],
     statusOf: async ({ status }) => status,
     hashes: async () => [],
@@ -70,5 +77,5 @@ export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], 
 
 /** The metrics of the first member; the others have none. */
 export const withMetrics = (samples: readonly Sample[]): Partial<Facts> => ({
-  metrics: async () => [{ member: memberOf(1), value: samples }],
+  metrics: async () => [{ state: up(1), metrics: { url: '', samples } }],
 });

@@ -16,19 +16,19 @@ describe('the fix and the figures', () => {
       },
     });
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: members leader certificates space versions learners lag disk network files transport',
-      'fail defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
+      'not ok',
+      'fail alarm-nospace defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
       'etcdctl alarm resolve',
       'alarm NOSPACE',
-      'fail 1a: alarm CORRUPT of a former member: writes are refused',
+      'fail alarm-corrupt 1a: alarm CORRUPT of a former member: writes are refused',
       'if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm',
       'alarm CORRUPT',
-      'fail m1: alarm CORRUPT: the data of the members differ',
-      'etcdctl endpoint hashkv --cluster tells which member differs; remove it, and add it again without data',
-      'fail cluster: alarm NEW: writes may be refused',
+      'fail alarm-corrupt m1: alarm CORRUPT: the data of the members differ',
+      'remove the member that differs, and add it again without data; to find it: etcdctl endpoint hashkv --cluster',
+      'fail alarm-other cluster: alarm NEW: writes may be refused',
       'etcdctl alarm list',
       'alarm NEW',
-      'fail m1: 950 B of 1.0 kB used (95%); at 100% writes are refused',
+      'fail quota-nearly-full m1: 950 B of 1.0 kB used (95%); at 100% writes are refused',
       'size 950 quota 1000',
     ]);
   });
@@ -38,11 +38,11 @@ describe('the fix and the figures', () => {
       status: { dbSize: 204_857_600n, dbSizeInUse: 100_000_000n, dbSizeQuota: 250_000_000n },
     });
     expect(await doctor(cluster)).toEqual([
-      'ok, passed: members leader certificates alarms versions learners lag disk network files transport',
-      'warn m1: 205 MB of 250 MB used (81%); at 100% writes are refused',
-      'etcdctl compaction --latest, then etcdctl defrag --cluster; --quota-backend-bytes on the servers raises it',
+      'ok',
+      'warn quota-nearly-full m1: 205 MB of 250 MB used (81%); at 100% writes are refused',
+      'raise --quota-backend-bytes on the servers, or run `etcdctl compaction --latest` and then `etcdctl defrag --cluster`',
       'size 204857600 quota 250000000',
-      'warn m1: 105 MB of 205 MB could be given back',
+      'warn space-reclaimable m1: 105 MB of 205 MB could be given back',
       'etcdctl defrag --cluster',
       'size 204857600 free 104857600',
     ]);
@@ -54,14 +54,14 @@ describe('the fix and the figures', () => {
       2,
     );
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: members certificates alarms quota space learners disk network files transport',
-      'fail cluster: the members name different leaders: m1 names 1, m2 names 2, m3 names 1',
+      'not ok',
+      'fail leaders-differ cluster: the members name different leaders: m1 names 1, m2 names 2, m3 names 1',
       'run this again; if it stays so, some members cannot reach the others',
-      'warn cluster: the members are in different terms, so an election is under way: m1 2, m2 3, m3 2',
+      'warn terms-differ cluster: the members are in different terms, so an election is under way: m1 2, m2 3, m3 2',
       'run this again; if it stays so, look at the network between the members',
-      'warn cluster: the members have different versions: m1 3.5.30, m2 3.6.0, m3 3.5.30',
+      'warn versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.6.0, m3 3.5.30',
       'finish the upgrade',
-      'warn m2: is 1000 entries behind the leader; at 5000 it refuses requests',
+      'warn member-lagging m2: is 1000 entries behind the leader; at 5000 it refuses requests',
       'its disk or processor is too slow, or it has just started: run this again in a minute',
       'lag 1000',
     ]);
@@ -70,8 +70,8 @@ describe('the fix and the figures', () => {
   it('for versions far apart', async () => {
     const cluster = new SimulatedCluster().set({ status: { version: '3.10.0' } }, 2);
     expect(await doctor(cluster, { checks: ['versions'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: the members have different versions: m1 3.5.30, m2 3.10.0, m3 3.5.30',
+      'not ok',
+      'fail versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.10.0, m3 3.5.30',
       'etcd supports one minor version at a time',
     ]);
   });
@@ -81,9 +81,9 @@ describe('the fix and the figures', () => {
       status: { downgradeInfo: { enabled: true, targetVersion: '3.4.0' } },
     });
     expect(await doctor(cluster, { checks: ['versions'] })).toEqual([
-      'ok, passed: ',
-      'warn cluster: a downgrade to 3.4.0 is under way: m1 3.5.30',
-      'start all members with 3.4.0, or etcdctl downgrade cancel',
+      'ok',
+      'warn downgrade-in-progress cluster: a downgrade to 3.4.0 is under way: m1 3.5.30',
+      'start all members with 3.4.0, or run: etcdctl downgrade cancel',
       'target_version 3.4.0',
     ]);
   });
@@ -93,36 +93,36 @@ describe('the fix and the figures', () => {
       peerURLs: ['http://a:1', 'http://b:1', 'http://localhost', 'http://127.0.0.1/'],
     });
     expect(await doctor(cluster, { checks: ['transport'] })).toEqual([
-      'ok, passed: ',
-      'warn m1: is reached in plaintext: http://a:1, http://b:1',
+      'ok',
+      'warn plaintext m1: is reached in plaintext: http://a:1, http://b:1',
       'start it with --cert-file, --key-file, --peer-cert-file, --peer-key-file and https:// URLs',
     ]);
   });
 
   it('for the metrics', async () => {
-    const cluster = new SimulatedCluster(1);
+    const cluster = new SimulatedCluster();
     cluster.m(1).metrics = [
       'process_open_fds 9',
       'process_max_fds 10',
       'etcd_server_leader_changes_seen_total 12',
       `process_start_time_seconds ${Date.now() / 1000 - 36_000}`,
       ...['disk_wal_fsync_duration', 'network_peer_round_trip_time'].flatMap((name) => [
-        `etcd_${name}_seconds_bucket{To="f",le="+Inf"} 100`,
-        `etcd_${name}_seconds_bucket{To="f",le="2"} 99`,
-        `etcd_${name}_seconds_bucket{To="f",le="1"} 98`,
+        `etcd_${name}_seconds_bucket{To="2",le="+Inf"} 100`,
+        `etcd_${name}_seconds_bucket{To="2",le="2"} 99`,
+        `etcd_${name}_seconds_bucket{To="2",le="1"} 98`,
       ]),
     ].join('\n');
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: members certificates alarms quota space versions learners lag transport',
-      'warn m1: saw 12 elections in the 10 hours since it started',
+      'not ok',
+      'warn frequent-elections m1: saw 12 elections in the 10 hours since it started',
       'look at the checks disk and network: a slow leader causes elections',
       'leader_changes 12',
-      "fail m1: more than 1% of the log's syncs take longer than 1s (10ms is good)",
-      'give etcd a disk (SSD) that it shares with nobody; etcdctl check perf measures the whole',
+      "fail slow-wal-fsync m1: more than 1% of the log's syncs take longer than 1s (10ms is good)",
+      'give etcd a disk (SSD) of its own; to measure the cluster: etcdctl check perf',
       'p99_above_ms 1000 count 100',
-      'fail m1: more than 1% of the round trips to f take longer than 1s (50ms is good)',
+      'fail slow-network m1: more than 1% of the round trips to m2 take longer than 1s (50ms is good)',
       'look at the network between the two, and at --heartbeat-interval',
-      'warn m1: 9 of 10 files and connections open; then it accepts no more clients',
+      'warn many-open-files m1: 9 of 10 files and connections open; then it accepts no more clients',
       'raise the limit (ulimit -n, LimitNOFILE)',
       'open 9 most 10',
     ]);

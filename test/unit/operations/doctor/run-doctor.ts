@@ -1,19 +1,16 @@
 import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
 import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
-/** Returns the verdict with the checks that passed, then each distinct finding with its fix and its values. */
+/** Returns the verdict, then each distinct finding with its fix and its values. */
 export const doctor = (cluster: SimulatedCluster, options?: DoctorOptions) =>
   finish(runDoctor(cluster.dependencies(), options)).then(
     ({ isOk, results }) => [
-      `${isOk ? 'ok' : 'not ok'}, passed: ${results
-        .filter(({ findings }) => findings.length === 0)
-        .map(({ check }) => check)
-        .join(' ')}`,
+      isOk ? 'ok' : 'not ok',
       ...new Set(
         results
           .flatMap(({ findings }) => findings)
-          .flatMap(({ level, member = 'cluster', text, fix, values }) => [
-            `${level} ${member}: ${text}`,
+          .flatMap(({ level, code, member = 'cluster', text, fix, values }) => [
+            `${level} ${code} ${member}: ${text}`,
             ...(fix === undefined ? [] : [fix]),
             ...(values ? [Object.entries(values).flat().join(' ')] : []),
           ]),

@@ -6,26 +6,24 @@ import { doctor } from './run-doctor.ts';
 describe('runDoctor', () => {
   it('passes a healthy cluster', async () => {
     const cluster = new SimulatedCluster().with({ endpoints: ['alias1', ''] }).set({ status: { dbSizeQuota: -1n } }, 2);
-    expect(await doctor(cluster, { isStrict: true })).toEqual([
-      'ok, passed: members leader certificates alarms quota space versions learners lag disk network files transport',
-    ]);
+    expect(await doctor(cluster)).toEqual(['ok']);
   });
 
   it('passes with a warning, and adds the hash to the selected checks', async () => {
     const cluster = new SimulatedCluster(4);
     expect(await doctor(cluster, { checks: ['members'], hash: true })).toEqual([
-      'ok, passed: hash',
-      'warn cluster: 4 voting members survive the loss of 1, as 3 would',
-      'etcdctl member add: an odd number makes the best of them',
+      'ok',
+      'warn even-voters cluster: 4 voting members survive the loss of 1, as 3 would',
+      'use an odd number of voting members: add one, or remove one',
       'voting_members 4',
     ]);
   });
 
   it('fails for a warning if it is strict', async () => {
     const cluster = new SimulatedCluster(4).set({ isLearner: true }, 4).with({ hasPassword: true });
-    expect(await doctor(cluster, { isStrict: true })).toEqual([
-      'not ok, passed: members leader certificates alarms quota space versions lag disk network files transport',
-      'warn m4: learner that has caught up, but does not vote',
+    expect(await doctor(cluster, { checks: ['learners'], isStrict: true })).toEqual([
+      'not ok',
+      'warn learner-ready m4: learner that has caught up, but does not vote',
       'etcdctl member promote 4',
       'id 4',
     ]);
@@ -34,11 +32,11 @@ describe('runDoctor', () => {
   it('does not pass what it could not check at a member that is down', async () => {
     const cluster = new SimulatedCluster().set({ state: 'down' }, 3).with({ endpoints: ['c1', 'http://c3'] });
     expect(await doctor(cluster, { hash: true })).toEqual([
-      'not ok, passed: certificates alarms learners transport',
-      'fail m3: does not answer at c3: context deadline exceeded: connection refused',
+      'not ok',
+      'fail member-unreachable m3: does not answer at c3: context deadline exceeded: connection refused',
       'start etcd there; if its data is lost: etcdctl member replace 3 --peer-urls=p3',
       'id 3',
-      'unknown m3: not checked: it does not answer',
+      'unknown not-checked m3: not checked: it does not answer',
     ]);
   });
 
@@ -48,28 +46,28 @@ describe('runDoctor', () => {
       .set({ revision: 40n }, 3)
       .set({ status: { raftAppliedIndex: 8990n } }, 3);
     expect(await doctor(cluster, { hash: true })).toEqual([
-      'not ok, passed: certificates alarms quota space versions learners disk network files transport',
-      'fail m3: is running, but has no leader',
+      'not ok',
+      'fail member-without-leader m3: is running, but has no leader',
       'see the check leader',
       'id 3',
-      'fail m3: has no leader, but others do: it is cut off from them',
+      'fail member-cut-off m3: has no leader, but others do: it is cut off from them',
       'check the network, the peer URLs and the peer certificates between it and the others',
-      'unknown m3: not checked: it has no leader',
-      'unknown m3: is at revision 40, m1 at 50, and has not caught up',
-      'unknown m3: no hash: future revision',
+      'unknown not-checked m3: not checked: it has no leader',
+      'unknown member-lagging m3: is at revision 40, m1 at 50, and has not caught up',
+      'unknown hash-unavailable m3: no hash: future revision',
     ]);
   });
 
   it('fails for it with a password too', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }, 3).with({ hasPassword: true });
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: certificates alarms learners transport',
-      'fail m3: is running, but has no leader',
+      'not ok',
+      'fail member-without-leader m3: is running, but has no leader',
       'see the check leader',
       'id 3',
-      'fail m3: has no leader, but others do: it is cut off from them',
+      'fail member-cut-off m3: has no leader, but others do: it is cut off from them',
       'check the network, the peer URLs and the peer certificates between it and the others',
-      'unknown m3: not checked: a login needs a leader',
+      'unknown not-checked m3: not checked: a login needs a leader',
     ]);
   });
 
@@ -79,18 +77,18 @@ describe('runDoctor', () => {
       .set({ revision: 49n }, 3)
       .set({ status: { raftAppliedIndex: 8999n } }, 3);
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: members certificates alarms quota space versions learners disk network files transport',
-      'fail m3: names a leader, but cannot serve a linearizable read: context deadline exceeded',
+      'not ok',
+      'fail read-failed m3: names a leader, but cannot serve a linearizable read: context deadline exceeded',
       'see the checks lag and alarms; check the network, the peer URLs and the peer certificates between it and the others',
-      'unknown m3: is at revision 49, m1 at 50, and has not caught up',
+      'unknown member-lagging m3: is at revision 49, m1 at 50, and has not caught up',
     ]);
   });
 
   it('fails for a voter that never started', async () => {
     const cluster = new SimulatedCluster().set({ name: '', clientURLs: [] }, 3);
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: leader certificates alarms quota space versions learners lag disk network files transport',
-      'fail p3: was added, but never started, and counts for the quorum',
+      'not ok',
+      'fail member-not-started p3: was added, but never started, and counts for the quorum',
       'start etcd there, or remove it: etcdctl member remove 3',
       'id 3',
     ]);
@@ -99,11 +97,11 @@ describe('runDoctor', () => {
   it('fails for URLs at which another server answers', async () => {
     const cluster = new SimulatedCluster(5).set({ clientURLs: ['c1'] }, 3).set({ clusterId: 8n }, 2);
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
-      'not ok, passed: ',
-      'fail m2: does not answer at c2: a member of another cluster (8) answers there',
+      'not ok',
+      'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
       'check its data directory and --advertise-client-urls; if its data is lost: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
-      'fail m3: does not answer at c1: another member (m1) answers there',
+      'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
       'correct its --advertise-client-urls, or name each member in --endpoints',
       'id 3',
     ]);
@@ -116,10 +114,10 @@ describe('runDoctor', () => {
       .set({ before: { status: denied } }, 4);
     cluster.members.length = 1;
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: the endpoint c2 is not a member of this cluster',
+      'not ok',
+      'fail endpoint-not-a-member cluster: the endpoint c2 is not a member of this cluster',
       'correct --endpoints',
-      'fail cluster: the endpoint c3 does not answer: context deadline exceeded: connection refused',
+      'fail endpoint-unreachable cluster: the endpoint c3 does not answer: context deadline exceeded: connection refused',
     ]);
   });
 
@@ -129,8 +127,8 @@ describe('runDoctor', () => {
       3,
     );
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
-      'not ok, passed: ',
-      'fail m3: does not answer at c3: expired',
+      'not ok',
+      'fail certificate-refused m3: does not answer at c3: expired',
       'see the check certificates',
       'id 3',
     ]);
@@ -139,31 +137,31 @@ describe('runDoctor', () => {
   it('does not take a missing permission for a lost quorum', async () => {
     const cluster = new SimulatedCluster(2).set({ isLearner: true }, 2).set({ before: { status: denied } });
     expect(await doctor(cluster)).toEqual([
-      'not ok, passed: certificates transport',
-      'unknown m1: not checked: etcdserver: permission denied',
+      'not ok',
+      'unknown permission-denied m1: not checked: etcdserver: permission denied',
       'run this as a user with the role root',
-      'unknown m2: not checked: etcdserver: permission denied',
+      'unknown permission-denied m2: not checked: etcdserver: permission denied',
     ]);
   });
 
   it('finds a lost quorum', async () => {
     const cluster = new SimulatedCluster().set({ state: 'down' }).set({ state: 'cut off' }, 1);
     expect(await doctor(cluster, { checks: ['leader', 'lag', 'alarms'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: there is no leader: 1 of 3 voting members answer, 2 are needed',
+      'not ok',
+      'fail no-leader cluster: there is no leader: 1 of 3 voting members answer, 2 are needed',
       'start the others again; if their disks are gone: etcdctl help recovery',
       'answering 1 needed 2',
-      'unknown cluster: not checked: no leader answers',
-      'unknown m2: not checked: it does not answer',
-      'unknown m3: not checked: it does not answer',
+      'unknown not-checked cluster: not checked: no leader answers',
+      'unknown not-checked m2: not checked: it does not answer',
+      'unknown not-checked m3: not checked: it does not answer',
     ]);
   });
 
   it('finds members that do not reach each other', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }).set({ state: 'down' }, 3);
     expect(await doctor(cluster, { checks: ['leader'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: there is no leader: 2 of 3 voting members answer, 2 are needed',
+      'not ok',
+      'fail no-leader cluster: there is no leader: 2 of 3 voting members answer, 2 are needed',
       'look at the network between the members',
       'answering 2 needed 2',
     ]);
@@ -172,10 +170,10 @@ describe('runDoctor', () => {
   it('finds a lost quorum without a login', async () => {
     const cluster = new SimulatedCluster().set({ state: 'cut off' }).with({ hasPassword: true });
     expect(await doctor(cluster, { checks: ['leader', 'quota'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: there is no leader: context deadline exceeded: it sees no leader',
+      'not ok',
+      'fail no-leader cluster: there is no leader at the endpoints: context deadline exceeded: it sees no leader',
       'start the other members, or name them in --endpoints; if their disks are gone: etcdctl help recovery',
-      'unknown cluster: not checked: a login needs a leader',
+      'unknown not-checked cluster: not checked: a login needs a leader',
     ]);
   });
 
@@ -190,21 +188,13 @@ describe('runDoctor', () => {
       .set({ state: 'cut off' }, 2)
       .set({ state: 'down' }, 3);
     expect(await doctor(cluster, { checks: ['learners', 'leader'] })).toEqual([
-      'not ok, passed: leader',
-      'fail m2: learner that has no leader',
+      'not ok',
+      'fail learner-without-leader m2: learner that has no leader',
       'check its connection to the other members',
       'id 2',
-      'warn m3: learner: context deadline exceeded: connection refused',
+      'warn learner-unreachable m3: learner: context deadline exceeded: connection refused',
       'start etcd there, or remove it: etcdctl member remove 3',
       'id 3',
-    ]);
-  });
-
-  it('does not pass without metrics', async () => {
-    const cluster = new SimulatedCluster().set({ metrics: undefined }, 2);
-    expect(await doctor(cluster)).toEqual([
-      'not ok, passed: members leader certificates alarms quota space versions learners lag transport',
-      'unknown m2: /metrics cannot be read: status 404',
     ]);
   });
 });
@@ -213,8 +203,8 @@ describe('the comparison of the data', () => {
   it('finds a member that lacks revisions, also without hashes', async () => {
     const cluster = new SimulatedCluster().set({ revision: 40n }, 1);
     expect(await doctor(cluster, { checks: ['lag', 'hash'] })).toEqual([
-      'not ok, passed: ',
-      'fail m1: is at revision 40, m2 at 50, although it has applied the same log: the data of the members differ',
+      'not ok',
+      'fail data-differ m1: is at revision 40, m2 at 50, although it has applied the same log: the data of the members differ',
       'save a snapshot of each; then remove the member that differs from the majority, and add it again without data',
     ]);
   });
@@ -222,14 +212,14 @@ describe('the comparison of the data', () => {
   it('accepts a member that catches up', async () => {
     const cluster = new SimulatedCluster().set({ revision: 49n }, 3).set({ status: { raftAppliedIndex: 8999n } }, 3);
     setTimeout(() => cluster.set({ revision: 50n }), 250);
-    expect(await doctor(cluster, { checks: ['hash'] })).toEqual(['ok, passed: hash']);
+    expect(await doctor(cluster, { checks: ['hash'] })).toEqual(['ok']);
   });
 
   it('works at the revision of a compaction', async () => {
     const cluster = new SimulatedCluster().set({ compacted: 50n }).set({ hash: 2 }, 3);
     expect(await doctor(cluster, { checks: ['hash'] })).toEqual([
-      'not ok, passed: ',
-      'fail cluster: the data of the members differ at revision 50 (m1, m2: 1; m3: 2)',
+      'not ok',
+      'fail data-differ cluster: the data of the members differ at revision 50 (m1, m2: 1; m3: 2)',
       'save a snapshot of each; then remove the member that differs from the majority, and add it again without data',
       'revision 50',
     ]);
@@ -238,8 +228,8 @@ describe('the comparison of the data', () => {
   it('does not pass hashes of different ranges', async () => {
     const cluster = new SimulatedCluster().set({ compacted: 9n, hash: 2 }, 3);
     expect(await doctor(cluster, { checks: ['hash'] })).toEqual([
-      'not ok, passed: ',
-      'unknown cluster: the hashes cover different revisions: m1 0 to 50, m2 0 to 50, m3 9 to 50',
+      'not ok',
+      'unknown hashes-not-comparable cluster: the hashes cover different revisions: m1 0 to 50, m2 0 to 50, m3 9 to 50',
       'run this again; if it stays so, a member has missed a compaction',
     ]);
   });
@@ -247,16 +237,16 @@ describe('the comparison of the data', () => {
   it('waits for a compaction to reach all members', async () => {
     const cluster = new SimulatedCluster().set({ compacted: 9n }, 3);
     setTimeout(() => cluster.set({ compacted: 9n }), 300);
-    expect(await doctor(cluster, { checks: ['hash'] })).toEqual(['ok, passed: hash']);
+    expect(await doctor(cluster, { checks: ['hash'] })).toEqual(['ok']);
   });
 
   it('does not pass members without a hash', async () => {
     const cluster = new SimulatedCluster(4).set({ isLearner: true }, 4).set({ before: { hashKV: () => timeout() } }, 2);
     expect(await doctor(cluster, { checks: ['hash'] })).toEqual([
-      'not ok, passed: ',
-      'unknown m2: no hash: context deadline exceeded',
+      'not ok',
+      'unknown hash-unavailable m2: no hash: context deadline exceeded',
       'give it more time with --command-timeout',
-      'unknown m4: no hash: etcdserver: rpc not supported for learner',
+      'unknown hash-unavailable m4: no hash: etcdserver: rpc not supported for learner',
     ]);
   });
 });

@@ -1,0 +1,66 @@
+/** Tells a member that is down from one that only cannot be reached from here, as through one tunnel or on k0s. */
+import type { Deadline } from '../../base/index.ts';
+import {
+  type AnsweringMember,
+  type FoundMetrics,
+  followsLeader,
+  isAnswering,
+  memberName,
+  type MemberState,
+  type MissingMetrics,
+  observePeers,
+} from '../cluster/index.ts';
+import type { DoctorDependencies } from './facts.ts';
+
+/** The state of a member. For one that could not be asked, it has what the metrics of another say, if they do. */
+export type KnownMember = MemberState & {
+  readonly connection?: { readonly witness: string; readonly isUp: boolean };
+};
+
+export interface MemberMetrics {
+  readonly state: AnsweringMember;
+  readonly metrics: FoundMetrics | MissingMetrics;
+}
+
+/** The member takes part in the cluster, and only the route from here does not lead to it. */
+export const isOutOfReach = ({ connection }: KnownMember): boolean => connection?.isUp === true;
+
+/** Whether members answer, but none at an address of its own. The silence of the others then proves nothing. */
+export function isRouteIndirect(states: readonly MemberState[]): boolean {
+  const answering = states.filter(isAnswering);
+  const isDirect = ({ member, endpoint }: AnsweringMember): boolean =>
+    states.every((other) => other.member.clientURLs.includes(endpoint) === (other.member === member));
+  return answering.length > 0 && !answering.some(isDirect);
+}
+
+/** @param noticedBy see `observePeers` */
+export async function withConnections(
+  deps: DoctorDependencies,
+  states: readonly MemberState[],
+  metrics: () => Promise<readonly MemberMetrics[]>,
+  noticedBy: Deadline,
+): Promise<readonly KnownMember[]> {
+  const missing = states.filter((state) => mayBeOutOfReach(state, deps.access.endpoints));
+  if (missing.length === 0) return states;
+  const witnesses = (await metrics()).flatMap((each) =>
+    followsLeader(each.state) && each.metrics.error === undefined ? { ...each.state, metrics: each.metrics } : [],
+  );
+  const best = witnesses.find(({ member, status }) => member.ID === status.leader) ?? witnesses[0];
+  if (best === undefined) return states;
+  const witness = { id: best.member.ID, leader: best.status.leader, metrics: best.metrics };
+  const ids = missing.map(({ member }) => member.ID);
+  const verdicts = await observePeers(deps, witness, ids, noticedBy);
+  return states.map((state) => {
+    const isUp = verdicts.get(state.member.ID);
+    return isUp === undefined ? state : { ...state, connection: { witness: memberName(best.member), isUp } };
+  });
+}
+
+const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');
+
+/** A member is at fault if it was reached and did not serve, or if the user has named it as an endpoint. */
+function mayBeOutOfReach({ member, problem, error }: MemberState, endpoints: readonly string[]): boolean {
+  if (problem === 'other-member' || problem === 'other-cluster') return true;
+  if (problem !== 'unreachable' || error.obstacle !== 'connection') return false;
+  return !member.clientURLs.some((url) => endpoints.map(addressOf).includes(addressOf(url)));
+}

@@ -1,0 +1,130 @@
+/** What `doctor` returns. The library publishes these types and the printers load this file, so it imports nothing. */
+
+/** The checks, in the order in which they are reported. */
+export const checkNames = [
+  'members',
+  'leader',
+  'certificates',
+  'alarms',
+  'quota',
+  'space',
+  'versions',
+  'learners',
+  'lag',
+  'disk',
+  'network',
+  'files',
+  'transport',
+  'hash',
+] as const;
+
+export type CheckName = (typeof checkNames)[number];
+
+/** `leader` includes the quorum. Without these two, a cluster that refuses all writes could pass. */
+export const requiredChecks = ['leader', 'alarms'] as const;
+
+export type OptionalCheckName = Exclude<CheckName, (typeof requiredChecks)[number]>;
+
+/** `unknown`: the check could not be done. */
+export type Level = 'fail' | 'warn' | 'unknown';
+
+/** The kind of a finding, for programs. Texts may change; codes do not, but more may be added. */
+export type FindingCode =
+  | 'no-answer'
+  | 'not-checked'
+  | 'permission-denied'
+  | 'member-down'
+  | 'member-unreachable'
+  | 'member-not-started'
+  | 'member-without-leader'
+  | 'wrong-member'
+  | 'wrong-cluster'
+  | 'endpoint-unreachable'
+  | 'endpoint-not-a-member'
+  | 'even-voters'
+  | 'no-leader'
+  | 'member-cut-off'
+  | 'read-failed'
+  | 'leaders-differ'
+  | 'terms-differ'
+  | 'frequent-elections'
+  | 'certificate-expiring'
+  | 'certificate-expired'
+  | 'certificate-not-yet-valid'
+  | 'certificate-wrong-host'
+  | 'certificate-refused'
+  | 'certificate-unreadable'
+  | 'alarm-nospace'
+  | 'alarm-corrupt'
+  | 'alarm-other'
+  | 'quota-nearly-full'
+  | 'space-reclaimable'
+  | 'versions-differ'
+  | 'downgrade-in-progress'
+  | 'learner-ready'
+  | 'learner-unreachable'
+  | 'learner-not-started'
+  | 'learner-without-leader'
+  | 'member-lagging'
+  | 'slow-wal-fsync'
+  | 'slow-backend-commit'
+  | 'slow-network'
+  | 'many-open-files'
+  | 'metrics-unreadable'
+  | 'plaintext'
+  | 'data-differ'
+  | 'hash-unavailable'
+  | 'hashes-not-comparable';
+
+export type SkipCode = 'skip-requested' | 'out-of-reach' | 'no-metrics' | 'no-member-list';
+
+/** Figures for programs: sizes in bytes, durations in milliseconds, IDs in hexadecimal. */
+export type Values = Readonly<Record<string, string | number>>;
+
+/** Something that needs attention, found by one check. */
+export interface Finding {
+  readonly level: Level;
+  readonly code: FindingCode;
+  /** The name of the member that it concerns; absent if it concerns the whole cluster or this client. */
+  readonly member?: string;
+  readonly text: string;
+  /** The command or the action that fixes it. */
+  readonly fix?: string;
+  readonly values?: Values;
+}
+
+/** A check, or a part of one, that the layout of the cluster rules out or that the user left out. */
+export interface Skip {
+  readonly code: SkipCode;
+  readonly member?: string;
+  /** The reason. */
+  readonly text: string;
+  /** How to enable it. */
+  readonly fix?: string;
+}
+
+/** Figures that are within their limits. */
+export interface Measurement {
+  readonly member?: string;
+  readonly values: Values;
+}
+
+export interface CheckResult {
+  readonly check: CheckName;
+  /** Empty if nothing needs attention. */
+  readonly findings: readonly Finding[];
+  readonly skipped: readonly Skip[];
+  /** The one that is closest to its limit comes first. */
+  readonly measured: readonly Measurement[];
+}
+
+export interface DoctorReport {
+  /** Nothing failed, and nothing is unknown. */
+  readonly isOk: boolean;
+  readonly results: readonly CheckResult[];
+  readonly tookMs: number;
+}
+
+/** Whether a check has found nothing, and was not skipped as a whole. */
+export const hasPassed = ({ findings, skipped, measured }: CheckResult): boolean =>
+  findings.length === 0 && (skipped.length === 0 || measured.length > 0);
