@@ -2,7 +2,7 @@
 try {
   module.exports = require('../dist/library/index.cjs');
 } catch (error) {
-  if (error.code !== 'MODULE_NOT_FOUND') throw error;
   const script = require('node:path').join(__dirname, '..', 'dist', 'library', 'index.cjs');
+  if (error.code !== 'MODULE_NOT_FOUND' || require('node:fs').existsSync(script)) throw error;
   throw new Error(`etcdctl: ${require('./not-built.js')(script)}`, { cause: error });
 }

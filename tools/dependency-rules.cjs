@@ -66,7 +66,7 @@ const otherEntries = [
   '^src/base/log-event\\.ts$',
 ];
 
-/** The packages that the source may use, and where. The build puts them all into its bundles. */
+/** The packages that the source may use, and where. They are the `dependencies` of package.json. */
 const packagesOf = {
   commander: ['cli'],
   chalk: ['cli'],

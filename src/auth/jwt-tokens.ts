@@ -1,4 +1,3 @@
-import { jwtVerify, SignJWT } from 'jose';
 import type { Clock } from '../base/index.ts';
 import { etcdErrors } from '../wire/etcd-error.ts';
 import type { Identity } from './identity.ts';
@@ -40,6 +39,7 @@ export class JwtTokens implements TokenProvider {
     const { method, sign } = this.#keys;
     return async () => {
       if (sign === undefined) throw etcdErrors.verifyOnlyKey();
+      const { SignJWT } = await import('jose');
       return await new SignJWT({ username, revision: Number(revision), exp: Math.floor(expiresAtMs / 1000) })
         .setProtectedHeader({ alg: method, typ: 'JWT' })
         .sign(sign);
@@ -71,6 +71,7 @@ export class JwtTokens implements TokenProvider {
 
   async #verify(token: string): Promise<Verified | undefined> {
     const { method, verify } = this.#keys;
+    const { jwtVerify } = await import('jose');
     try {
       const { payload } = await jwtVerify(token, verify, {
         algorithms: [method],

@@ -1,4 +1,5 @@
 import type { Cluster } from './api.ts';
+import { loadEtcd3 } from './client/load-etcd3.ts';
 import { launch } from './launch.ts';
 import type { ClusterOptions } from './options.ts';
 
@@ -8,6 +9,6 @@ import type { ClusterOptions } from './options.ts';
  * @throws StartError with the reason; all resources are released then
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const { openEtcd3 } = await import('./client/open-etcd3.ts');
+  const openEtcd3 = await loadEtcd3();
   return launch(options, { openEtcd3 });
 }

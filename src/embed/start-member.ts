@@ -1,6 +1,7 @@
 import type { LogEvent } from '../base/log-event.ts';
 import type { ClientOptions, Cluster, ClusterMember, EmbeddedMember } from './api.ts';
 import type { MemberOptions } from './options.ts';
+import { loadEtcd3 } from './client/load-etcd3.ts';
 import { launch } from './launch.ts';
 import { StartError } from './options.ts';
 
@@ -10,7 +11,7 @@ import { StartError } from './options.ts';
  * @throws StartError with the reason; all resources are released then
  */
 export async function startMember({ name = 'default', ...options }: MemberOptions = {}): Promise<EmbeddedMember> {
-  const { openEtcd3 } = await import('./client/open-etcd3.ts');
+  const openEtcd3 = await loadEtcd3();
   const cluster = await launch({ ...options, size: 1, names: [name] }, { openEtcd3, isSingleMember: true });
   const [member] = cluster.members;
   if (member === undefined) throw new StartError('the cluster has no member');

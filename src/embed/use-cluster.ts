@@ -1,5 +1,6 @@
 import type { Cluster } from './api.ts';
 import type { EmbeddedCluster } from './cluster.ts';
+import { loadEtcd3 } from './client/load-etcd3.ts';
 import { launch } from './launch.ts';
 import { type ClusterOptions, StartError } from './options.ts';
 
@@ -31,7 +32,7 @@ const HOOK_TIMEOUT_MS = 60_000;
 export function useCluster(options: ClusterOptions = {}, hooks: TestHooks = globalHooks()): () => Cluster {
   let cluster: EmbeddedCluster | undefined;
   hooks.beforeAll(async () => {
-    const { openEtcd3 } = await import('./client/open-etcd3.ts');
+    const openEtcd3 = await loadEtcd3();
     cluster = await launch(options, { openEtcd3 });
   }, HOOK_TIMEOUT_MS);
   // With a default value the function has no parameters for jest, which would otherwise wait for a callback.

@@ -1,6 +1,6 @@
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../support/one-key-server.ts';
 import { run } from '../support/run.ts';
@@ -13,9 +13,10 @@ describe('at start', () => {
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'start-'));
     for (const name of ['bin', 'dist']) {
-      const filter = (path: string): boolean => !path.endsWith('standalone'); // as large as all else, many times over
+      const filter = (path: string): boolean => !/(standalone|cache)$/.test(path);
       await cp(name, join(directory, name), { recursive: true, filter });
     }
+    await symlink(resolve('node_modules'), join(directory, 'node_modules'));
     for (const tool of ['etcdctl', 'etcdutl']) await rm(join(directory, 'dist', `${tool}-more.cjs`));
     server = await startOneKeyServer();
   });
@@ -39,24 +40,6 @@ describe('at start', () => {
 
   it('version needs no more either', async () => {
     expect(await start('etcdutl.js', 'version')).toMatchObject({ exitCode: 0, err: '' });
-  });
-
-  it('V8 takes the code cache of the server', async () => {
-    const hook = join(directory, 'hook.cjs');
-    await writeFile(
-      hook,
-      `const vm = require('node:vm');
-      vm.Script = class extends vm.Script {
-        constructor(...options) {
-          super(...options);
-          process.stderr.write(\`rejected: \${this.cachedDataRejected}\`);
-        }
-      };`,
-    );
-    const { exitCode, stderr } = await run({
-      argv: [process.execPath, '--require', hook, join(directory, 'bin', 'etcd.js'), '--version'],
-    });
-    expect({ exitCode, err: stderr.toString() }).toEqual({ exitCode: 0, err: 'rejected: false' });
   });
 
   it('anything else is loaded from the other script', async () => {

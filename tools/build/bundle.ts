@@ -1,21 +1,34 @@
-import { build, type BuildOptions, type OutputFile, type Plugin } from 'esbuild';
-import { root, version } from '../project.ts';
-
-/** The inputs of all bundles so far, relative to the repository. */
-export const bundledFiles = new Set<string>();
+import { join } from 'node:path';
+import { build, type BuildOptions, type Metafile, type OutputFile, type Plugin } from 'esbuild';
+import { dependencies, root, version } from '../project.ts';
 
 export const FOR_NODE = { platform: 'node', target: 'node20', minify: true } as const;
 
 /** Our launchers and Jest run modules as scripts, in which `require` works and `import()` does not. */
 export const AS_SCRIPT = { format: 'cjs', supported: { 'dynamic-import': false } } as const;
 
-export const COMMON_JS = { ...AS_SCRIPT, outExtension: { '.js': '.cjs' } } as const;
+export const COMMON_JS = { format: 'cjs', outExtension: { '.js': '.cjs' } } as const;
 
-/**
- * Runs esbuild with the options that all bundles share.
- * @returns the output if `write` is false
- */
-export async function bundle(options: BuildOptions): Promise<OutputFile[]> {
+export interface Bundle {
+  readonly metafile: Metafile;
+  /** Empty unless `write` is false. */
+  readonly outputFiles: readonly OutputFile[];
+}
+
+/** Unlike esbuild's `packages: 'external'`, this drops the import of a package that only unused code needs. */
+const installedPackages: Plugin = {
+  name: 'installed-packages',
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /^[\w@][^:]*$/ }, ({ path, kind }) => {
+      if (kind === 'entry-point') return undefined;
+      const isListed = Object.keys(dependencies).some((name) => `${path}/`.startsWith(`${name}/`));
+      if (!isListed) return { errors: [{ text: `${path} is not in the dependencies of package.json` }] };
+      return { path, external: true, sideEffects: path === 'reflect-metadata' };
+    }),
+};
+
+/** Bundles our own source with esbuild. Packages are loaded from node_modules when the bundle runs. */
+export async function bundle({ plugins = [], ...options }: BuildOptions): Promise<Bundle> {
   const { metafile, outputFiles = [] } = await build({
     ...FOR_NODE,
     absWorkingDir: root,
@@ -23,14 +36,23 @@ export async function bundle(options: BuildOptions): Promise<OutputFile[]> {
     legalComments: 'none',
     define: { __VERSION__: JSON.stringify(version), 'import.meta.filename': '__filename' },
     ...options,
+    plugins: [...plugins, installedPackages],
     metafile: true,
   });
-  for (const input of Object.keys(metafile.inputs)) bundledFiles.add(input);
-  return outputFiles;
+  return { metafile, outputFiles };
 }
 
 /** Loads the imports that match `filter` from `path` at run time, instead of bundling them. */
 export const external = (filter: RegExp, path: string): Plugin => ({
   name: `external ${path}`,
   setup: (bundler) => bundler.onResolve({ filter }, () => ({ path, external: true })),
+});
+
+/** Bundles a file of this directory in place of the imports that match `filter`, other than its own. */
+export const replace = (filter: RegExp, name: string): Plugin => ({
+  name: `replace by ${name}`,
+  setup(bundler) {
+    const path = join(root, 'tools', 'build', name);
+    bundler.onResolve({ filter }, ({ importer }) => (importer === path ? undefined : { path }));
+  },
 });

@@ -2,11 +2,9 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import process from 'node:process';
 import { root } from '../project.ts';
-import { bundle, bundledFiles, COMMON_JS } from './bundle.ts';
-import { buildCommandLines, cacheLongCommands } from './command-lines.ts';
+import { bundle, COMMON_JS } from './bundle.ts';
+import { buildCommandLines } from './command-lines.ts';
 import { buildLibrary } from './library.ts';
-import { packagesOf, writeLicenses } from './licenses.ts';
-import { cacheServer } from './server-cache.ts';
 
 // The files in dist/ may be running, so the directory is replaced only when the new one is complete.
 const dist = `${root}dist`;
@@ -28,8 +26,6 @@ await bundle({
   },
 });
 await buildCommandLines(partial);
-await cacheServer(partial, (endpoint, folder) => cacheLongCommands(partial, endpoint, folder));
-writeLicenses(packagesOf(bundledFiles), `${partial}/LICENSES.txt`);
 
 if (existsSync(dist)) renameSync(dist, previous);
 renameSync(partial, dist);

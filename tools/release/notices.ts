@@ -1,10 +1,10 @@
 // The licenses and the software bill of materials of one standalone executable.
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { bundle, bundledFiles } from '../build/bundle.ts';
-import { type BundledPackage, packagesOf, writeLicenses } from '../build/licenses.ts';
+import { build } from 'esbuild';
 import { installPrograms } from '../install-programs.ts';
 import { root, version } from '../project.ts';
 import { bunVersion } from '../standalone/targets.ts';
+import { type BundledPackage, packagesOf, writeLicenses } from './licenses.ts';
 import { type RuntimePart, runtimeParts } from './runtime-parts.ts';
 
 /** On Debian and Ubuntu: the notices of the glibc that the build has copied. */
@@ -32,8 +32,17 @@ const ACKNOWLEDGMENTS: Readonly<Record<string, readonly string[]>> = {
 
 /** @returns the names of what it wrote to `directory` */
 export async function writeNotices(directory: string, glibcVersion: string | undefined): Promise<string[]> {
-  await bundle({ entryPoints: ['src/standalone/main.ts'], format: 'esm', external: ['bun', 'bun:*'], write: false });
-  const packages = packagesOf(bundledFiles);
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: ['src/standalone/main.ts'],
+    platform: 'node',
+    format: 'esm',
+    bundle: true,
+    external: ['bun', 'bun:*'],
+    write: false,
+    metafile: true,
+  });
+  const packages = packagesOf(Object.keys(metafile.inputs));
   const parts = runtimeParts(glibcVersion);
   const licenses = `${directory}/licenses`;
   mkdirSync(licenses, { recursive: true });

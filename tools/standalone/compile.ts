@@ -5,7 +5,6 @@ import { dirname, resolve } from 'node:path';
 import process from 'node:process';
 import { build, type BunPlugin } from 'bun';
 import { foldModule } from '../../src/base/crc32c-kernel.ts';
-import { resolveChildProcess } from '../build/aliases.ts';
 import { root, version } from '../project.ts';
 
 const [outfile = '', target = '', executablePath = '', form] = process.argv.slice(2);
@@ -29,13 +28,17 @@ const aliases: BunPlugin = {
 };
 
 /**
- * Gives commander the same lazy node:child_process as the build for Node.js. Bun only lets plugins resolve built-in
- * modules when the target is Node.js, so the package is bundled separately.
+ * commander needs node:child_process only for subcommands that are separate programs, so it gets a lazy one. Bun only
+ * lets plugins resolve built-in modules when the target is Node.js, so the package is bundled separately.
  */
 async function bundleCommander(): Promise<BunPlugin> {
+  const lazyModule = resolve(root, 'tools/standalone/lazy-child-process.cts');
   const lazy: BunPlugin = {
     name: 'lazy-child-process',
-    setup: (bundler) => bundler.onResolve({ filter: /^node:child_process$/ }, resolveChildProcess),
+    setup: (bundler) =>
+      bundler.onResolve({ filter: /^node:child_process$/ }, ({ importer }) =>
+        importer === lazyModule ? undefined : { path: lazyModule },
+      ),
   };
   const entrypoints = [`${root}node_modules/commander/index.js`];
   const { outputs } = await build({ root, entrypoints, target: 'node', format: 'cjs', plugins: [lazy] });

@@ -1,6 +1,8 @@
 /** The package beside test runners and releases of Node. Installs them all, so it runs only with INSTALL_MATRIX. */
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
 
 const wanted = process.env.INSTALL_MATRIX;
@@ -8,7 +10,10 @@ if (wanted === undefined)
   console.log('SKIPPED: the package beside test runners; INSTALL_MATRIX=own runs it on this Node, =1 on every release');
 
 const OWN = `${process.version}, which is here`;
-const RELEASES = wanted === '1' ? ['20', '22', '24', 'latest'] : [OWN];
+const RELEASES = wanted === '1' ? ['20.19', '20', '22', '24', 'latest'] : [OWN];
+
+const nodeOf = (release: string): string =>
+  release === OWN ? process.execPath : `node_modules/node-${release}/bin/node`;
 
 const requires = "const { startCluster } = require('etcdctl');\nconst { connect } = require('etcdctl/client');";
 const imports = "import { startCluster } from 'etcdctl';\nimport { connect } from 'etcdctl/client';";
@@ -59,6 +64,13 @@ const files = {
   'failing.cjs': `const { after, afterEach, before, test } = require('node:test');
     const { useCluster } = require('etcdctl');
     ${fails('{ beforeAll: before, afterEach, afterAll: after }')}`,
+  'program.mjs': BUNDLED_PROGRAM,
+  'jwt.test.cjs': `${requires}
+    test('a token', async () => {
+      const cluster = await startCluster({ auth: true, authToken: 'jwt,priv-key=package.json,sign-method=HS256' });
+      await cluster.client().put('key').value('value');
+      await cluster.stop();
+    });`,
   'tsconfig.json': '{"compilerOptions": {"module": "commonjs", "esModuleInterop": true, "strict": true}}',
 };
 
@@ -84,7 +96,17 @@ describe.runIf(wanted)('the package', () => {
   beforeAll(() => {
     project = new Project(files);
     const source = process.env.INSTALL_FROM ?? pack(project.directory);
-    const packages = ['jest', 'ts-jest', 'typescript@5', '@types/jest', '@types/node', 'vitest', 'mocha', 'sinon'];
+    const packages = [
+      'jest',
+      'ts-jest',
+      'typescript@5',
+      '@types/jest',
+      '@types/node',
+      'vitest',
+      'mocha',
+      'sinon',
+      'webpack',
+    ];
     const binaries = `npm:node-${process.platform}-${process.arch}`;
     const nodes = RELEASES.filter((release) => release !== OWN).map(
       (release) => `node-${release}@${binaries}@${release}`,
@@ -110,12 +132,72 @@ describe.runIf(wanted)('the package', () => {
     300_000,
   );
 
-  for (const release of RELEASES) {
+  it.each([
+    ['commonjs2', 'app.cjs'],
+    ['module', 'app.mjs'],
+  ])(
+    'works when webpack bundles it as %s',
+    (type, filename) => {
+      using alone = new Project();
+      const isModule = type === 'module';
+      const config = {
+        mode: 'production',
+        target: 'node',
+        entry: './program.mjs',
+        optimization: { minimize: false },
+        experiments: { outputModule: isModule },
+        output: { path: alone.directory, filename, library: { type }, ...(isModule && { chunkFormat: 'module' }) },
+      };
+      const code = `require('webpack')(${JSON.stringify(config)}, (error, stats) => console.log(error ?? stats.toString('errors-warnings')))`;
+      expect(project.run(process.execPath, ['--eval', code])).toEqual({ status: 0, output: '\n' });
+      expect(runBundled(project, join(alone.directory, filename))).toEqual({ status: 0, output: 'true 1 true\n' });
+    },
+    300_000,
+  );
+
+  it('signs JWT under Jest, which cannot load ES modules', () => {
+    const { status, output } = project.run(process.execPath, [
+      'node_modules/jest/bin/jest.js',
+      '--testTimeout=60000',
+      'jwt.test.cjs',
+    ]);
+    expect(status, output).toBe(0);
+  }, 300_000);
+
+  /** Each release follows another, whose code cache it must not read. */
+  it.for(['writable', 'read-only'])(
+    'runs the tour and the server on each release in turn, in a %s folder',
+    { timeout: 600_000 },
+    (folder, { skip }) => {
+      const installed = join(project.directory, 'node_modules/etcdctl');
+      // Permissions do not stop root.
+      const mount = [
+        'unshare',
+        '--map-root-user',
+        '--mount',
+        'sh',
+        '-c',
+        'mount --bind -o ro "$0" "$0" && exec "$@"',
+        installed,
+      ];
+      const [command = '', ...prefix] = folder === 'writable' ? ['env'] : mount;
+      skip(project.run(command, [...prefix, 'true']).status !== 0, 'no mount namespace can be made here');
+      for (const release of RELEASES) {
+        for (const args of [['dist/tour.js'], ['bin/etcd.js', '--version']]) {
+          const words = [...prefix, nodeOf(release), join(installed, args[0]!), ...args.slice(1)];
+          const { status, output } = project.run(command, words, { XDG_CACHE_HOME: project.directory });
+          expect(status, `Node ${release}: ${output}`).toBe(0);
+        }
+      }
+    },
+  );
+
+  // The runners are the same on all releases of Node 20.
+  for (const release of RELEASES.filter((other) => other !== '20.19')) {
     it.each(Object.entries(runners))(
       `works on Node ${release} with %s`,
       (_, args) => {
-        const node = release === OWN ? process.execPath : `node_modules/node-${release}/bin/node`;
-        const { status, output } = project.run(node, args);
+        const { status, output } = project.run(nodeOf(release), args);
         expect(status, output).toBe(0);
       },
       300_000,
@@ -135,7 +217,6 @@ it.runIf(wanted)(
     using project = new Project({ 'main.cjs': script });
     const { status, output } = project.install(`git+file://${fileURLToPath(new URL('../../..', import.meta.url))}`);
     expect(status, output).toBe(0);
-    expect(output, 'npm has nothing to warn of').not.toContain('warn');
     expect(project.run(process.execPath, ['main.cjs'])).toEqual({ status: 0, output: "{ key: 'value' }\n" });
   },
   900_000,

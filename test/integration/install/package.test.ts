@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -11,10 +12,13 @@ const project = new Project();
 const tsc = join(root, 'node_modules/typescript/bin/tsc');
 const installed = join(project.directory, 'node_modules/etcdctl');
 
+let packed: string[];
+
 beforeAll(() => {
-  const { status, output } = project.install(pack(project.directory));
+  const archive = pack(project.directory);
+  packed = project.run('tar', ['-tzf', archive]).output.split('\n');
+  const { status, output } = project.install(archive);
   expect(status, output).toBe(0);
-  expect(output, 'npm has nothing to warn of').toMatch(/^\s*added 1 package in \S+\s*$/);
 }, 300_000);
 
 afterAll(() => project[Symbol.dispose]());
@@ -44,24 +48,34 @@ it.each([
   ['esm', 'mjs'],
   ['cjs', 'cjs'],
 ] as const)('works when esbuild bundles it as %s', (format, extension) => {
-  const contents = `
-    import { connect, EtcdError } from 'etcdctl/client';
-    import { doctor, saveBackup } from 'etcdctl/operations';
-    export async function main({ endpoints, tls }) {
-      await (await connect({ endpoints, tls })).put('key', 'value');
-      const { isOk } = await doctor({ endpoints, tls }, { checks: ['leader'] });
-      const { keys } = await saveBackup({ endpoints, tls }, { directory: 'bundled' });
-      console.log([isOk, keys, (await doctor({ hosts: [], endpoints }).catch((error) => error)) instanceof EtcdError].join(' '));
-    }`;
-  const outfile = join(project.directory, `bundled/app.${extension}`);
-  buildSync({ stdin: { contents, resolveDir: project.directory }, bundle: true, platform: 'node', format, outfile });
-  project.write({
-    'run-bundle.mjs': `
-      import { startCluster } from 'etcdctl';
-      import { main } from './bundled/app.${extension}';
-      await main(await startCluster({ tls: true }));`,
+  using alone = new Project();
+  const outfile = join(alone.directory, `app.${extension}`);
+  const stdin = { contents: BUNDLED_PROGRAM, resolveDir: project.directory };
+  buildSync({ stdin, bundle: true, platform: 'node', format, outfile });
+  expect(runBundled(project, outfile)).toEqual({ status: 0, output: 'true 1 true\n' });
+});
+
+it('starts a bundled test cluster, whose client() names what to leave external', () => {
+  using alone = new Project();
+  const contents = `require('etcdctl').startCluster({ data: { key: 'value' } }).then(async (cluster) => {
+    console.log(await cluster.dump());
+    try { cluster.client(); } catch (error) { console.log(error.message); }
+    await cluster.stop();
+  });`;
+  const outfile = join(alone.directory, 'app.cjs');
+  buildSync({
+    stdin: { contents, resolveDir: project.directory },
+    bundle: true,
+    platform: 'node',
+    outfile,
+    logLevel: 'error',
   });
-  expect(project.run(process.execPath, ['run-bundle.mjs'])).toEqual({ status: 0, output: 'true 1 true\n' });
+  expect(alone.run(process.execPath, [outfile])).toEqual({
+    status: 0,
+    output: expect.stringMatching(
+      /^{ key: 'value' }\ncannot load the package etcd3, which a bundler must leave external/,
+    ),
+  });
 });
 
 it.each([`require('etcdctl').startCluster({ size: 0 })`, `require('etcdctl/client').connect({ endpoints: [] })`])(
@@ -79,11 +93,31 @@ it.each(['etcdctl', 'etcdutl'])('brings the command %s', (tool) => {
   });
 });
 
-it('has all its files, and the licenses of the packages in them', () => {
-  const licenses = readFileSync(join(installed, 'dist/LICENSES.txt'), 'utf8');
-  for (const name of ['commander', 'etcd3', '@grpc/grpc-js'])
-    expect(licenses).toMatch(new RegExp(`^${name} [\\d.]+: \\S+$`, 'm'));
+it.each(['etcd3', 'commander', 'chalk', 'cli-table3', 'js-yaml'])('depends on %s', (name) => {
+  const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  expect(dependencies).toHaveProperty([name]);
+  const scripts = ['etcdctl.cjs', 'etcdctl-more.cjs'].map((file) =>
+    readFileSync(join(installed, 'dist', file), 'utf8'),
+  );
+  expect(scripts.some((script) => script.includes(`require("${name}`))).toBe(true);
+});
+
+it('loads all its packages where Node.js cannot require an ES module', () => {
+  const script = readFileSync(join(installed, 'dist/etcdctl-more.cjs'), 'utf8');
+  const names = [...new Set(script.match(/(?<=require\(")[^.][^":]*(?="\))/g))];
+  const code = `for (const name of ${JSON.stringify(names)}) try { require(name); } catch { console.log(name); }`;
+  const failing = project.run(process.execPath, ['--no-experimental-require-module', '--eval', code]).output.trim();
+  const launcher = readFileSync(join(installed, 'bin/etcdctl.js'), 'utf8');
+  for (const name of failing.split('\n')) expect(launcher).toContain(`'${name}'`);
+  const args = ['--no-experimental-require-module', join(installed, 'bin/etcdctl.js'), 'context', 'add', 'a'];
+  expect(
+    project.run(process.execPath, [...args, 'etcdctl --endpoints=127.0.0.1:1'], { XDG_CONFIG_HOME: project.directory }),
+  ).toMatchObject({ status: 0 });
+});
+
+it('has all its files, and no compiled code', () => {
   expect(readdirSync(installed)).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'README.md', 'bin', 'dist']));
+  expect(packed.filter((path) => /cache|node_modules/.test(path))).toEqual(['package/bin/code-cache.js']);
 });
 
 it('has examples that run as they are', () => {
@@ -141,7 +175,7 @@ it.each([
   300_000,
 );
 
-it("uses the program's own etcd3, if it has one", () => {
+it('shares etcd3 with the program', () => {
   expect(project.install('etcd3@1.1.2')).toMatchObject({ status: 0 });
   project.write({
     'own.mjs': `

@@ -1,4 +1,4 @@
-// Collects the licenses of the packages that a build puts into its bundles, which go with every copy of them.
+// Collects the licenses of the packages in the standalone executable, which go with every copy of it.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../project.ts';

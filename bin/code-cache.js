@@ -1,0 +1,98 @@
+// Keeps compiled code between runs. Node.js has a compile cache from 22.8 on; for older releases this file has its own.
+// V8 crashes on the cache of another build of the same V8 version, so no cache is shipped, and each one names the
+// executable that wrote it.
+const fs = require('node:fs');
+const path = require('node:path');
+
+// `node:module` gives the same function, but takes milliseconds to load.
+const { enableCompileCache } = module.constructor;
+
+/**
+ * Returns dist/cache, or the user's cache directory if the package is read-only or belongs to another user. A cache is
+ * code that runs, so no directory of another user is used, as the home directory can be under sudo.
+ */
+function cacheDirectory() {
+  const { NODE_DISABLE_COMPILE_CACHE, XDG_CACHE_HOME, LOCALAPPDATA, HOME } = process.env;
+  if (NODE_DISABLE_COMPILE_CACHE) return undefined;
+  const dist = path.join(__dirname, '..', 'dist');
+  // Windows does not tell whether a directory is writable.
+  if (process.platform === 'win32') return LOCALAPPDATA ? path.join(LOCALAPPDATA, 'etcdctl', 'cache') : undefined;
+  if (isOwn(dist)) return path.join(dist, 'cache');
+  const caches = XDG_CACHE_HOME || path.join(HOME ?? '', '.cache');
+  const isUsable = path.isAbsolute(caches) && isOwn(fs.existsSync(caches) ? caches : path.dirname(caches));
+  return isUsable ? path.join(caches, 'etcdctl') : undefined;
+}
+
+function isOwn(directory) {
+  try {
+    fs.accessSync(directory, fs.constants.W_OK);
+    const { uid, mode } = fs.statSync(directory);
+    return uid === process.geteuid() && (mode & fs.constants.S_IWOTH) === 0;
+  } catch {
+    return false;
+  }
+}
+
+/** Turns on the compile cache of Node.js, if this release has one. */
+function enableNodeCache() {
+  const directory = enableCompileCache && cacheDirectory();
+  if (directory) enableCompileCache(directory);
+}
+
+/**
+ * Loads a script that exports a table of module functions, with a cache.
+ * @param used the names of the modules that this run has loaded, at its end. V8 compiles a function at its first call,
+ * so the cache is written again after a run that has loaded a module for the first time.
+ */
+function requireTable(filename, used) {
+  enableNodeCache();
+  const directory = enableCompileCache ? undefined : cacheDirectory();
+  if (directory === undefined) return require(filename);
+  const file = path.join(directory, `${path.basename(filename)}-${process.version}`);
+  const writer = [process.versions.v8, identify(process.execPath), identify(filename)].join();
+  const cache = readCache(file, writer);
+  const source = `(function(module){${fs.readFileSync(filename, 'utf8')}\n})`;
+  const script = new (require('node:vm').Script)(source, { filename, cachedData: cache?.code });
+  const loaded = {};
+  script.runInThisContext()(loaded);
+  process.on('exit', () => {
+    const known = script.cachedDataRejected === false ? cache.modules : [];
+    const added = [...used()].filter((name) => name in loaded.exports && !known.includes(name));
+    if (added.length > 0) writeCache(file, { writer, modules: [...known, ...added] }, script.createCachedData());
+  });
+  return loaded.exports;
+}
+
+function identify(file) {
+  const { size, mtimeMs, ctimeMs } = fs.statSync(file, { throwIfNoEntry: false }) ?? {};
+  return [file, size, mtimeMs, ctimeMs].join();
+}
+
+/** The file has one line of JSON, and then V8's data. */
+function readCache(file, writer) {
+  try {
+    const bytes = fs.readFileSync(file);
+    const end = bytes.indexOf('\n');
+    const header = JSON.parse(bytes.toString('utf8', 0, end));
+    const code = bytes.subarray(end + 1);
+    return header.writer === writer && header.length === code.length ? { modules: header.modules, code } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function writeCache(file, header, code) {
+  const partial = `${file}.${process.pid}`;
+  const line = Buffer.from(`${JSON.stringify({ ...header, length: code.length })}\n`);
+  try {
+    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    // V8 has no checksum, so the data must be on disk before it gets its name.
+    fs.writeFileSync(partial, Buffer.concat([line, code]), { mode: 0o600, flush: true });
+    fs.renameSync(partial, file);
+  } catch {
+    // The tools work without a cache, as on a full disk.
+    if (fs.existsSync(partial)) fs.unlinkSync(partial);
+  }
+}
+
+module.exports = { enableNodeCache, requireTable };
