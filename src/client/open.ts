@@ -51,6 +51,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const situation = new DiagnosticContext(config, endpoints, {
     nodes,
     health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config),
+    metrics: async (endpoint) => (await import('./explain/index.ts')).fetchPeerMetrics(endpoint, config),
     metadata: () => caller.metadata(),
     reach: async (clientUrls) => makeNodes(readEndpoints(clientUrls, config.tls !== undefined)),
   });

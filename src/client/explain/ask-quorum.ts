@@ -3,6 +3,7 @@ import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../gr
 import type { Member } from '../../wire/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
+import type { Sample } from '../inspect/index.ts';
 import type { Node } from '../node.ts';
 import { lacksAgreement } from '../retry.ts';
 import type { Quorum, Voter } from './situation.ts';
@@ -18,6 +19,8 @@ export interface MemberAccess {
   metadata(): Metadata;
   /** Returns the answer of `/health` at an endpoint. */
   health(endpoint: Endpoint): Promise<string>;
+  /** Returns the metrics at an endpoint. */
+  metrics(endpoint: Endpoint): Promise<readonly Sample[]>;
   /** Returns a new node for each client URL of a member. Whoever calls this drops them. */
   reach(clientUrls: readonly string[]): Promise<readonly Node[]>;
 }
@@ -34,15 +37,13 @@ export async function askQuorum(access: MemberAccess): Promise<Quorum | undefine
   const connected = access.nodes.filter(({ isConnected }) => isConnected);
   if (connected.length === 0) return undefined;
   const deadline = Deadline.after(PATIENCE_MS);
+  const witnesses = connected.map((node) => askWitness(node, access, deadline));
   try {
-    const witness = await Promise.any(connected.map((node) => askWitness(node, access, deadline)));
+    const witness = await Promise.any(witnesses);
     if (witness.leader !== 0n) return undefined;
-    const ask = async (member: Member): Promise<Voter> =>
-      member.ID === witness.id ? { name: nameOf(member), leader: 0n } : askVoter(member, access, deadline);
-    const voters = witness.members
-      .filter(({ isLearner }) => !isLearner)
-      .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
-    return { witness: witness.endpoint, voters: await Promise.all(voters.map(ask)) };
+    // A gRPC proxy lists itself, without an ID, in place of the members.
+    if (witness.members.every(({ ID }) => ID === 0n)) return { witness: witness.endpoint.text, isIndirect: true };
+    return await askVoters(witness, witnesses, access, deadline);
   } catch (error) {
     // The original error is reported. Where authentication is on, only /health tells of a missing leader.
     const isRefused = error instanceof AggregateError && error.errors.some(isRefusal);
@@ -50,12 +51,56 @@ export async function askQuorum(access: MemberAccess): Promise<Quorum | undefine
   }
 }
 
+/** @param witnesses the answers at all endpoints, which may lead to members whose own URLs do not */
+async function askVoters(
+  witness: Witness,
+  witnesses: readonly Promise<Witness>[],
+  access: MemberAccess,
+  deadline: Deadline,
+): Promise<Quorum> {
+  const members = witness.members
+    .filter(({ isLearner }) => !isLearner)
+    .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
+  const ownUrls = (member: Member): string[] =>
+    member.clientURLs.filter((url) => !members.some((other) => other !== member && other.clientURLs.includes(url)));
+  const isKnown = (member: Member): boolean =>
+    member.ID === witness.id && ownUrls(member).some((url) => addressOf(url) === addressOf(witness.endpoint.text));
+  const [direct, others, samples] = await Promise.all([
+    Promise.all(
+      members.map(async (member) =>
+        isKnown(member) ? { name: nameOf(member), leader: 0n } : askVoter(member, access, deadline),
+      ),
+    ),
+    Promise.all(witnesses.map((each) => each.catch(() => undefined))),
+    members.some(isKnown) ? [] : access.metrics(witness.endpoint).catch(() => []),
+  ]);
+  const voters = members.map((member, at): Voter => {
+    const name = nameOf(member);
+    const other = others.find((each) => each?.id === member.ID);
+    if (other !== undefined) return { name, leader: other.leader };
+    return { name, ...direct[at], isConnected: connectionTo(member.ID, witness.id, samples) };
+  });
+  const isIndirect = !members.some((member, at) => direct[at]?.leader !== undefined && ownUrls(member).length > 0);
+  return { witness: witness.endpoint.text, voters, isIndirect };
+}
+
+const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');
+
+/** Undefined if the metrics are another member's, or those of 3.3, which do not tell. */
+function connectionTo(peer: bigint, local: bigint, samples: readonly Sample[]): boolean | undefined {
+  const peers = samples.filter(
+    ({ name, labels }) => name === 'etcd_network_active_peers' && labels.get('Local') === local.toString(16),
+  );
+  if (peers.length === 0) return undefined;
+  return peers.some(({ labels, value }) => labels.get('Remote') === peer.toString(16) && value === 1);
+}
+
 async function askHealth(nodes: readonly Node[], access: MemberAccess): Promise<Quorum | undefined> {
-  const ask = async ({ endpoint }: Node): Promise<Quorum> => {
-    if ((await access.health(endpoint)).includes('NO LEADER')) return { witness: endpoint.text };
-    throw new Error('there is a leader, or the release does not tell');
-  };
-  return Promise.any(nodes.map(ask)).catch(() => undefined);
+  const answers = await Promise.all(nodes.map(({ endpoint }) => access.health(endpoint).catch(() => '')));
+  // A healthy member has served a linearizable read, so there is a quorum.
+  if (answers.some((answer) => answer.includes('"health":"true"'))) return undefined;
+  const witness = nodes.find((_, at) => answers[at]?.includes('NO LEADER'));
+  return witness && { witness: witness.endpoint.text };
 }
 
 /** Returns the answer of `/health`, which a member gives over HTTP without authentication. */
@@ -64,8 +109,13 @@ export async function fetchHealth(endpoint: Endpoint, reach: Reach): Promise<str
   return (await httpGet(endpoint, reach, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 })).text;
 }
 
+export async function fetchPeerMetrics(endpoint: Endpoint, reach: Reach): Promise<readonly Sample[]> {
+  const { readMetrics } = await import('../inspect/metrics.ts');
+  return readMetrics(endpoint.text, reach, PATIENCE_MS / 2);
+}
+
 interface Witness {
-  readonly endpoint: string;
+  readonly endpoint: Endpoint;
   readonly id: bigint;
   readonly leader: bigint;
   readonly members: readonly Member[];
@@ -81,7 +131,7 @@ async function askWitness(node: Node, access: MemberAccess, deadline: Deadline):
     node.link.unary(maintenance.status, {}, options),
     node.link.unary(cluster.memberList, { linearizable: false }, options),
   ]);
-  return { endpoint: node.endpoint.text, id: header?.member_id ?? 0n, leader, members };
+  return { endpoint: node.endpoint, id: header?.member_id ?? 0n, leader, members };
 }
 
 const nameOf = ({ ID: id, name }: Member): string => (name === '' ? id.toString(16) : name);

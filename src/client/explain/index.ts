@@ -2,6 +2,7 @@
  * explain/: converts the error of a failed call to a ClientError, with the message of Go's etcdctl, the causes and the
  * fixes. Loaded only after a failure.
  */
+import { etcdctl } from '../../base/index.ts';
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
@@ -13,7 +14,7 @@ import { explainQuorum } from './quorum.ts';
 import type { EndpointState, Situation } from './situation.ts';
 import { explainTransport } from './transport.ts';
 
-export { askQuorum, fetchHealth, type MemberAccess, mayLackQuorum } from './ask-quorum.ts';
+export { askQuorum, fetchHealth, fetchPeerMetrics, type MemberAccess, mayLackQuorum } from './ask-quorum.ts';
 export { goMessage } from './message.ts';
 export { withPeerPorts } from './peer-port.ts';
 export { askRevisions } from './revisions.ts';
@@ -79,6 +80,6 @@ function explainEndpoint(state: EndpointState, situation: Situation): Explanatio
   return {
     endpoint: endpoint.text,
     cause: 'connected, but the request was not answered in time',
-    hint: '--command-timeout (ETCDCTL_COMMAND_TIMEOUT) gives it more; etcdctl endpoint status --cluster -w table shows whether there is a leader',
+    hint: `--command-timeout (ETCDCTL_COMMAND_TIMEOUT) gives it more; to see whether there is a leader: ${etcdctl`endpoint status --cluster -w table`}`,
   };
 }

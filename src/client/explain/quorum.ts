@@ -1,36 +1,52 @@
+import { etcdctl } from '../../base/index.ts';
 import { GrpcError, TransportFailure } from '../../grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';
 import { explainTransport } from './transport.ts';
 
 /** Explains why the cluster has no leader: too few voting members answer, or they do not reach each other. */
-export function explainQuorum({ witness, voters }: Quorum, situation: Situation): Explanation[] {
-  if (voters === undefined) return [{ endpoint: witness, ...noLeader }];
-  const down = voters.filter(({ leader }) => leader === undefined);
-  return [summaryOf(voters, witness), ...down.map((voter) => explainVoter(voter, situation))];
+export function explainQuorum({ witness, voters, isIndirect }: Quorum, situation: Situation): Explanation[] {
+  if (voters === undefined) return [{ endpoint: witness, ...noLeader(isIndirect) }];
+  const silent = voters.filter(({ leader }) => leader === undefined);
+  const led = voters.filter(({ leader }) => leader !== undefined && leader !== 0n);
+  const missing = Math.floor(voters.length / 2) + 1 - (voters.length - silent.length);
+  if (led.length === 0 && missing > 0 && isIndirect) return [outOfReach(witness, silent)];
+  const summary = led.length > 0 ? cutOff(witness, led) : summaryOf(voters, missing);
+  return [summary, ...silent.map((voter) => explainVoter(voter, situation))];
 }
 
-const noLeader: Explanation = {
+const noLeader = (isProxy = false): Explanation => ({
   cause: 'this member sees no leader: half of the voting members or more are down, or it is cut off from them',
-  hint: 'start them again; if their disks are gone: etcdctl help recovery',
-};
+  hint: isProxy
+    ? 'name the members themselves in --endpoints (ETCDCTL_ENDPOINTS)'
+    : `try the other members, or start them again; if their disks are gone: ${etcdctl`help recovery`}`,
+});
 
-function summaryOf(voters: readonly Voter[], witness: string): Explanation {
+/** The others may well have a quorum, so this neither denies it nor suggests a recovery. */
+function outOfReach(witness: string, silent: readonly Voter[]): Explanation {
+  const lost = silent.filter(({ isConnected }) => isConnected === false);
+  const connected = silent.filter(({ isConnected }) => isConnected === true);
+  const parts = [
+    `${witness} sees no leader, and ${namesOf(silent)} cannot be asked from here`,
+    ...(connected.length > 0 ? [`it is connected to ${namesOf(connected)}`] : []),
+    ...(lost.length > 0 ? [`it has no connection to ${namesOf(lost)}: they are down, or it is cut off from them`] : []),
+  ];
+  return { cause: parts.join('; '), hint: 'run this on their hosts, to see whether they have a leader' };
+}
+
+const cutOff = (witness: string, led: readonly Voter[]): Explanation => ({
+  cause: `${witness} sees no leader, but others do (${namesOf(led)}): it is cut off from them`,
+  hint: 'name those in --endpoints (ETCDCTL_ENDPOINTS), and check the peer URLs and peer certificates of this one',
+});
+
+/** @param missing how many more members a quorum needs */
+function summaryOf(voters: readonly Voter[], missing: number): Explanation {
   const up = voters.filter(({ leader }) => leader !== undefined);
-  const needed = Math.floor(voters.length / 2) + 1;
-  const missing = needed - up.length;
   const answer = `${up.length} of ${voters.length} voting members ${up.length === 1 ? 'answers' : 'answer'} (${namesOf(up)})`;
   if (missing > 0) {
     return {
-      cause: `quorum is lost: ${answer}, ${needed} are needed`,
-      hint: `start ${missing === 1 ? 'one' : missing} of them again; if their disks are gone: etcdctl help recovery`,
-    };
-  }
-  const led = up.filter(({ leader }) => leader !== 0n);
-  if (led.length > 0) {
-    return {
-      cause: `${witness} sees no leader, but others do (${namesOf(led)}): it is cut off from them`,
-      hint: 'name those in --endpoints (ETCDCTL_ENDPOINTS), and check the peer URLs and peer certificates of this one',
+      cause: `quorum is lost: ${answer}, ${up.length + missing} are needed`,
+      hint: `start ${missing === 1 ? 'one' : missing} of them again; if their disks are gone: ${etcdctl`help recovery`}`,
     };
   }
   return {

@@ -1,3 +1,4 @@
+import { etcdctl } from '../../base/index.ts';
 import { type GrpcError, StatusCode } from '../../grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
@@ -7,7 +8,8 @@ export function explainServer(error: GrpcError, situation: Situation): Explanati
   // Before 3.6, the Maintenance service returned errors with the prefix `auth: `.
   const said = error.details.replace(/^(etcdserver|auth): /, '');
   return (
-    fixedCauses[said] ??
+    clusterCauses()[said] ??
+    requestCauses()[said] ??
     explainRevision(said, situation) ??
     explainAccess(said, situation) ??
     explainSize(error) ??
@@ -15,39 +17,40 @@ export function explainServer(error: GrpcError, situation: Situation): Explanati
   );
 }
 
-const MEMBER_STATUS = 'etcdctl endpoint status --cluster -w table shows the members';
+const memberStatus = (): string => `to see the members: ${etcdctl`endpoint status --cluster -w table`}`;
+const showVersion = (): string => `to see the version: ${etcdctl`endpoint status`}`;
 
-const fixedCauses: Readonly<Record<string, Explanation>> = {
+const clusterCauses = (): Readonly<Record<string, Explanation>> => ({
   'no leader': {
     cause: 'this member sees no leader: too few members are up, or it is cut off from them',
-    hint: MEMBER_STATUS,
+    hint: memberStatus(),
   },
-  'not leader': { cause: 'this member is not the leader, and only the leader can do this', hint: MEMBER_STATUS },
+  'not leader': { cause: 'this member is not the leader, and only the leader can do this', hint: memberStatus() },
   'leader changed': { cause: 'the leader changed while the request was under way', hint: 'try again' },
   'request timed out': {
     cause: 'the cluster did not agree in time: it is overloaded, or has lost its quorum',
-    hint: MEMBER_STATUS,
+    hint: memberStatus(),
   },
   'request timed out, possibly due to previous leader failure': {
     cause: 'the leader failed while the request was under way',
-    hint: `try again; ${MEMBER_STATUS}`,
+    hint: `try again; ${memberStatus()}`,
   },
   'request timed out, possibly due to connection lost': {
     cause: 'this member lost the connection to the others',
-    hint: MEMBER_STATUS,
+    hint: memberStatus(),
   },
   'request timed out, waiting for the applied index took too long': {
     cause: 'this member lags behind in applying what the cluster agreed on: its disk or processor is too slow',
-    hint: MEMBER_STATUS,
+    hint: memberStatus(),
   },
   'server stopped': { cause: 'this member is shutting down', hint: 'try again, or another endpoint' },
   'unhealthy cluster': {
     cause: 'not all members have been connected long enough for a change of members',
-    hint: MEMBER_STATUS,
+    hint: memberStatus(),
   },
   're-configuration failed due to not enough started members': {
     cause: 'the change would leave too few started members for a quorum',
-    hint: 'start the members that etcdctl member list shows as unstarted first',
+    hint: `first start the members that are listed as unstarted: ${etcdctl`member list`}`,
   },
   'rpc not supported for learner': {
     cause: 'this endpoint is a learner, which serves few requests',
@@ -59,36 +62,39 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
   },
   'member not found': {
     cause: 'the cluster has no member with this ID',
-    hint: 'etcdctl member list shows the IDs (hex)',
+    hint: `to see the IDs (hex): ${etcdctl`member list`}`,
   },
   'bad leader transferee': {
     cause: 'leadership can only go to a voting member that is up',
-    hint: 'etcdctl member list shows the members',
+    hint: `to see the members: ${etcdctl`member list`}`,
   },
+});
+
+const requestCauses = (): Readonly<Record<string, Explanation>> => ({
   'mvcc: database space exceeded': {
     cause: 'the database has reached its quota, and a NOSPACE alarm stops all writes',
-    hint: 'etcdctl alarm resolve',
+    hint: etcdctl`alarm resolve`,
   },
   'too many requests': { cause: 'the server has too many requests waiting', hint: 'try again with fewer at a time' },
   'corrupt cluster': {
     cause: 'a CORRUPT alarm is on: the data of the members differ',
-    hint: 'etcdctl alarm list and etcdctl endpoint hashkv --cluster show which member; etcdctl member replace replaces it',
+    hint: `replace the member that differs; to find it: ${etcdctl`doctor --hash`}`,
   },
   'requested lease not found': {
     cause: 'the lease has expired or been revoked, or never was',
-    hint: 'etcdctl lease list shows the leases (hex)',
+    hint: `to see the leases (hex): ${etcdctl`lease list`}`,
   },
   'too large lease TTL': { cause: 'a lease lasts 9000000000 seconds at most' },
-  'root user does not exist': { cause: 'authentication needs a user root first', hint: 'etcdctl user add root' },
+  'root user does not exist': { cause: 'authentication needs a user root first', hint: etcdctl`user add root` },
   'authentication is not enabled': {
     cause: 'the server does not ask who you are',
-    hint: 'drop --user, or etcdctl auth enable',
+    hint: `drop --user, or turn it on: ${etcdctl`auth enable`}`,
   },
   'invalid downgrade target version': {
     cause: 'a cluster goes down by one minor version at a time',
-    hint: 'etcdctl endpoint status shows the version',
+    hint: showVersion(),
   },
-};
+});
 
 const COMPACT_RPC = '/etcdserverpb.KV/Compact';
 
@@ -151,12 +157,12 @@ function explainAccess(
       if (rpc !== undefined && !asksForKeys(rpc)) {
         return {
           cause: `${who} may not do this: it takes the role root`,
-          hint: 'root can grant it: etcdctl user grant-role USER root',
+          hint: `root can grant it: ${etcdctl`user grant-role ${userName ?? 'USER'} root --user=root`}`,
         };
       }
       return {
         cause: `${who} may not do this`,
-        hint: 'root can grant it: etcdctl user get USER --detail, etcdctl role grant-permission',
+        hint: `root can grant it with role grant-permission; to see the user's roles: ${etcdctl`user get ${userName ?? 'USER'} --detail --user=root`}`,
       };
     }
     case 'authentication failed, invalid user ID or password':
@@ -209,7 +215,7 @@ function explainCode({ code, details }: GrpcError): Explanation | undefined {
   if (code === StatusCode.Unimplemented && !details.includes('HTTP')) {
     return {
       cause: 'the server does not know this call: its etcd is too old for it, or it is not etcd',
-      hint: 'etcdctl endpoint status shows the version',
+      hint: showVersion(),
     };
   }
   return /HTTP|content-type/.test(details) ? notEtcd : undefined;

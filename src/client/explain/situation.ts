@@ -21,6 +21,8 @@ export interface Voter {
   /** The client URL that was tried, and why there was no answer. */
   readonly endpoint?: Endpoint | undefined;
   readonly failure?: unknown;
+  /** Whether the witness has a connection to it, if its metrics tell. */
+  readonly isConnected?: boolean | undefined;
 }
 
 /** The voting members of a cluster of which one endpoint, the witness, sees no leader. */
@@ -28,6 +30,8 @@ export interface Quorum {
   readonly witness: string;
   /** Undefined if authentication is on: only who has logged in before may ask for them. */
   readonly voters?: readonly Voter[];
+  /** No member answers at an address of its own, as through a tunnel. The silence of the others then proves nothing. */
+  readonly isIndirect?: boolean;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explanationLines } from '../../../../src/client/errors.ts';
 import { askQuorum, explainCall, type MemberAccess } from '../../../../src/client/explain/index.ts';
+import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { Deadline } from '../../../../src/base/index.ts';
 import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
 import { FakeServer, type Reach, type Serve } from '../support/links.ts';
@@ -13,18 +14,22 @@ interface Told {
   readonly isUnstarted?: boolean;
   /** The id of the member that answers, if another one does. */
   readonly id?: bigint;
+  /** What it advertises, if not the address at which it answers. */
+  readonly url?: string;
+  readonly isEndpoint?: boolean;
 }
 
 /** A cluster of members m1, m2, …, of which the first is a configured endpoint. */
 async function explained(
   members: readonly Told[],
   health = '',
+  metrics = '',
 ): Promise<{ lines: string[]; servers: readonly FakeServer[] }> {
-  const list = members.map(({ isLearner = false, isUnstarted = false }, i) => ({
+  const list = members.map(({ isLearner = false, isUnstarted = false, url }, i) => ({
     ID: BigInt(i + 1),
     name: isUnstarted ? '' : `m${i + 1}`,
     peerURLs: [],
-    clientURLs: isUnstarted ? [] : [`m${i + 1}:1`],
+    clientURLs: isUnstarted ? [] : [url ?? `m${i + 1}:1`],
     isLearner,
   }));
   const servers = members.map(({ leader = 0n, reach = 'up', id }, i) => {
@@ -35,11 +40,12 @@ async function explained(
     };
     return new FakeServer(`m${i + 1}`, reach, serve);
   });
-  const nodes = servers.slice(0, 1).map(({ node }) => node);
-  if (members[0]?.reach !== 'refused') await nodes[0]!.link.connect();
+  const nodes = servers.filter((_, i) => i === 0 || members[i]?.isEndpoint).map(({ node }) => node);
+  if (members[0]?.reach !== 'refused') await Promise.all(nodes.map(({ link }) => link.connect()));
   const access: MemberAccess = {
     nodes,
     health: async () => health,
+    metrics: async () => parseMetrics(metrics),
     metadata: () => ({ token: 'secret' }),
     reach: async (urls) => servers.filter(({ node }) => urls.includes(node.endpoint.text)).map(({ node }) => node),
   };
@@ -85,6 +91,28 @@ describe('a call that timed out without a leader', () => {
     expect((await explained([{}, { leader: 2n }, { leader: 2n }])).lines[0]).toBe(
       'm1:1 sees no leader, but others do (m2, m3): it is cut off from them',
     );
+  });
+
+  it.each([
+    ['through one tunnel', [{ url: 'far1:1' }, { url: 'far2:1' }, { url: 'far3:1' }]],
+    ['if all members advertise one URL', [{}, { url: 'm1:1' }, { url: 'm1:1' }]],
+  ])('does not deny the quorum %s, and says what the member knows of its peers', async (_route, members) => {
+    const peers =
+      'etcd_network_active_peers{Local="1",Remote="2"} 1\netcd_network_active_peers{Local="1",Remote="3"} 0';
+    const start = 'm1:1 sees no leader, and m2, m3 cannot be asked from here';
+    const hint = 'hint: run this on their hosts, to see whether they have a leader';
+    expect((await explained(members)).lines).toEqual([start, hint]);
+    expect((await explained(members, '', peers.replaceAll('"1"', '"4"'))).lines).toEqual([start, hint]);
+    expect((await explained(members, '', peers)).lines).toEqual([
+      `${start}; it is connected to m2; it has no connection to m3: they are down, or it is cut off from them`,
+      hint,
+    ]);
+  });
+
+  it('does not deny the quorum if another endpoint has a leader, however few members answer', async () => {
+    const { lines } = await explained([{}, { url: 'far:1', leader: 2n, isEndpoint: true }, down, down, down]);
+    expect(lines[0]).toBe('m1:1 sees no leader, but others do (m2): it is cut off from them');
+    expect(lines.join()).not.toContain('recovery');
   });
 
   it('sends the token only to endpoints that the user named; a refusal is an answer', async () => {
