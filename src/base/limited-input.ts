@@ -20,7 +20,7 @@ export const inputLimits = {
   answer: { name: 'the answer', maxBytes: 64 * KIB },
   pastedText: { name: 'the text', maxBytes: 64 * KIB },
   tlsFile: { name: 'the file', maxBytes: 4 * MIB },
-  revocationList: { name: 'the file', maxBytes: 64 * MIB },
+  revocationList: { name: 'the file', maxBytes: 16 * MIB },
   configFile: { name: 'the file', maxBytes: MIB },
   kubectlOutput: { name: 'the output', maxBytes: 64 * MIB },
   exportHeader: { name: 'the first line', maxBytes: MIB },

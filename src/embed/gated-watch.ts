@@ -60,6 +60,10 @@ export class GatedWatch implements WatchSession {
     if (!this.#isPaused) this.#session?.drained();
   }
 
+  heldBytes(): number {
+    return this.#session?.heldBytes?.() ?? 0;
+  }
+
   close(): void {
     this.#isOver = true;
     this.#closed();

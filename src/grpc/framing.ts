@@ -66,6 +66,11 @@ export class Deframer {
     this.#inflate = inflate;
   }
 
+  /** The memory allocated for the message that is partially received. */
+  get heldBytes(): number {
+    return this.#message.byteLength;
+  }
+
   /** True if no message is partially received. */
   get isBetweenMessages(): boolean {
     return this.#headerBytes === 0;

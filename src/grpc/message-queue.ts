@@ -33,6 +33,10 @@ export class MessageQueue {
     this.#flow = flow;
   }
 
+  get heldBytes(): number {
+    return this.#bytes;
+  }
+
   push(message: Uint8Array): void {
     const waiter = this.#waiters.shift();
     if (waiter !== undefined) return waiter.resolve(message);

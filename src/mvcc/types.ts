@@ -59,6 +59,8 @@ export interface WatchSession {
   request(request: WatchRequest): void;
   /** Must be called when the sink is ready again. */
   drained(): void;
+  /** An estimate of the memory of the watchers and of the responses that wait for the sink. */
+  heldBytes?(): number;
   close(): void;
 }
 

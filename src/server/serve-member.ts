@@ -77,6 +77,8 @@ export async function serveMember(member: MemberApi, options: ServeOptions & Ear
     outcomeOf: outcomeOf(logger),
     fallback: (request) => answerPlain(site, request),
     observer: calls,
+    onStreamsReset: (streams) =>
+      logger({ level: 'warn', message: 'reset streams of clients that hold too much memory', fields: { streams } }),
   });
   const leaderLoss = new LeaderLoss(member, clock, options.electionTimeoutMs ?? DEFAULT_ELECTION_TIMEOUT_MS);
   const stats = new RequestStats({ clock, log: logger, slowMs: options.slowRequestMs ?? DEFAULT_SLOW_REQUEST_MS });

@@ -1,4 +1,5 @@
 import { CORE_SCHEMA, FAILSAFE_SCHEMA, load, Type } from 'js-yaml';
+import { checkLimit, inputLimits } from '../../base/index.ts';
 
 /** A number with the digits that the file has. A JavaScript number would round a 64-bit ID. */
 class ExactNumber {
@@ -46,10 +47,29 @@ export function yamlValues(text: string): (readonly [key: string, value: string]
     throw new Error(text.trim() === '' ? 'it is empty' : 'it is no snapshot, and no mapping of keys to values');
   }
   const typed = load(text, { schema: CORE_SCHEMA.extend({ implicit: [merge, integer, float] }) });
+  checkExpansion(written);
   return Object.entries(written).map(([key, value]) => [
     key,
     typeof value === 'string' || value === null ? (value ?? '') : jsonOf(value, memberOf(typed, key), []),
   ]);
+}
+
+/** Aliases let a small file stand for a document of any size. Each value is measured once. */
+function checkExpansion(root: object): void {
+  const sizes = new Map<object, number>();
+  const sizeOf = (value: unknown): number => {
+    if (typeof value !== 'object' || value === null) return String(value).length + 1;
+    if (!sizes.has(value)) {
+      sizes.set(value, 0); // `jsonOf` reports a value that contains itself
+      const keys = Array.isArray(value) ? '' : Object.keys(value).join('');
+      sizes.set(
+        value,
+        Object.values(value).reduce((sum: number, item) => sum + sizeOf(item), keys.length + 1),
+      );
+    }
+    return sizes.get(value) ?? 0;
+  };
+  checkLimit(sizeOf(root), { ...inputLimits.testData, name: 'the document with its aliases expanded' });
 }
 
 /** A key such as 007 or True is spelled differently once types are resolved. */

@@ -28,6 +28,8 @@ export interface ConnectionHandler extends OutboxHooks, Admission {
   /** The peer's first SETTINGS have arrived. */
   settled(): void;
   pinged(): void;
+  /** A stream has been given data to send. */
+  grow?(bytes: number): void;
   /** Whether the ACK of this PING may wait for other frames. */
   mayPostponeAck?(payload: Uint8Array): boolean;
   /** The last open stream has been closed. */
@@ -123,6 +125,10 @@ export class Http2Connection implements StreamHost {
 
   wake(stream: Stream): void {
     this.outbox.wake(stream);
+  }
+
+  grow(bytes: number): void {
+    this.#side.grow?.(bytes);
   }
 
   grant(stream: Stream, bytes: number): void {

@@ -4,6 +4,11 @@ import { SendWindow } from './windows.ts';
 /** If at least this much data is waiting, writers are asked to wait. */
 const HIGH_WATER_BYTES = 64 * 1024;
 
+/** The memory of a chunk in addition to its bytes. */
+export const CHUNK_OVERHEAD_BYTES = 128;
+/** Parts that are not made yet hold only references to stored data. */
+const PARTS_SHARE = 1 / 16;
+
 /**
  * The unsent data of a stream, sent in this order: headers, data as far as the flow-control window allows, trailers.
  */
@@ -15,6 +20,8 @@ export class Outgoing {
   #hasSentEnd = false;
   #chunks: Uint8Array[] = [];
   #bytes = 0;
+  /** Of the chunks since the queue was empty. A chunk stays in memory until its last byte is sent. */
+  #largestBytes = 0;
   /** Data that is made when it can be sent, after `#chunks`. */
   #parts: Iterator<Uint8Array, undefined> | undefined;
   #partBytes = 0;
@@ -40,12 +47,19 @@ export class Outgoing {
     return this.#chunks.length > 0 || this.#partBytes > 0;
   }
 
+  /** An estimate of the memory that the unsent data holds. */
+  get heldBytes(): number {
+    if (!this.hasData) return 0;
+    return Math.max(this.#bytes, this.#largestBytes) + this.#chunks.length * CHUNK_OVERHEAD_BYTES;
+  }
+
   get hasMore(): boolean {
     if (this.head !== undefined || this.#chunks.length > 0 || this.#partBytes > 0) return true;
     return this.#isHalfClosed && !this.#hasSentEnd;
   }
 
   add(bytes: Uint8Array): void {
+    this.#largestBytes = Math.max(this.#chunks.length === 0 ? 0 : this.#largestBytes, bytes.byteLength);
     this.#chunks.push(bytes);
     this.#bytes += bytes.byteLength;
     this.#mustDrain = this.#bytes >= HIGH_WATER_BYTES;
@@ -55,6 +69,7 @@ export class Outgoing {
   addParts(parts: Iterator<Uint8Array, undefined>, bytes: number): void {
     this.#parts = parts;
     this.#partBytes = bytes;
+    this.#largestBytes = Math.max(this.#largestBytes, bytes * PARTS_SHARE);
   }
 
   end(trailers: SentHeaders | undefined): void {

@@ -4,6 +4,7 @@ import { http2Error, Http2ErrorCode } from './errors.ts';
 import { FrameType, goAwayFrame, numbersFrame, PREFACE, Setting } from './frames.ts';
 import type { ReceivedHeaders } from './hpack-decoder.ts';
 import { Http2Connection, type ConnectionHandler } from './connection.ts';
+import type { MemoryBudget } from './memory-budget.ts';
 import { areTrailers, isRequest } from './request-check.ts';
 import { Stream } from './stream.ts';
 
@@ -22,7 +23,12 @@ export interface ServerSessionOptions {
   readonly maxConcurrentStreams?: number | undefined;
   /** Flow-control window of a stream: how much unread data of a request is buffered. */
   readonly streamWindowBytes: number;
+  readonly budget?: MemoryBudget;
 }
+
+/** The memory of a stream with its call and handler, rounded up. */
+const STREAM_BYTES = 8 * 1024;
+const HEADER_OVERHEAD_BYTES = 32;
 
 /** The highest possible stream id. */
 const LAST_STREAM_ID = 2 ** 31 - 1;
@@ -45,6 +51,7 @@ export class ServerSession {
   #lastId = 0;
   /** The headers of the last valid request. */
   #checked: ReceivedHeaders | undefined;
+  #checkedBytes = 0;
   /** The first GOAWAY has been sent. The client may still open streams until it receives it. */
   #isWarned = false;
   /** The second GOAWAY, with the last stream id, has been sent. Later streams are ignored. */
@@ -56,6 +63,7 @@ export class ServerSession {
     this.#options = options;
     this.#listener = listener;
     this.#link = new Http2Connection(transport, this.#side());
+    options.budget?.add(this.#link.streams);
     const { maxConcurrentStreams: limit, streamWindowBytes } = options;
     this.#link.sendInitialSettings([
       [Setting.InitialWindowSize, streamWindowBytes],
@@ -112,6 +120,7 @@ export class ServerSession {
   }
 
   #receive(chunk: Buffer): void {
+    this.#options.budget?.grow(chunk.length);
     if (this.#prefaceBytes === PREFACE.length) return this.#link.receive(chunk);
     const wanted = PREFACE.subarray(this.#prefaceBytes, this.#prefaceBytes + chunk.length);
     if (!chunk.subarray(0, wanted.length).equals(wanted)) {
@@ -135,6 +144,8 @@ export class ServerSession {
       return;
     }
     const stream = new Stream(this.#link, this.#options.streamWindowBytes);
+    stream.baseBytes = STREAM_BYTES + this.#checkedBytes;
+    this.#options.budget?.grow(stream.baseBytes);
     this.#link.enter(streamId, stream);
     this.#listener.request(stream, headers);
     if (isEnd) stream.takeEnd();
@@ -143,8 +154,12 @@ export class ServerSession {
   #refusalOf(headers: ReceivedHeaders): number | undefined {
     const { maxConcurrentStreams = Number.POSITIVE_INFINITY } = this.#options;
     if (this.#link.streams.size >= maxConcurrentStreams) return Http2ErrorCode.RefusedStream;
-    if (headers !== this.#checked && !isRequest(headers)) return Http2ErrorCode.ProtocolError;
+    if (headers === this.#checked) return undefined;
+    if (!isRequest(headers)) return Http2ErrorCode.ProtocolError;
     this.#checked = headers;
+    this.#checkedBytes = 0;
+    for (const name in headers)
+      this.#checkedBytes += name.length + String(headers[name]).length + HEADER_OVERHEAD_BYTES;
     return undefined;
   }
 
@@ -182,7 +197,11 @@ export class ServerSession {
         if (this.#isRetiring && !this.isDestroyed) this.#leave();
       },
       lastPeerStreamId: () => this.#lastId,
-      closed: () => this.#listener.closed(),
+      grow: (bytes) => this.#options.budget?.grow(bytes),
+      closed: () => {
+        this.#options.budget?.delete(this.#link.streams);
+        this.#listener.closed();
+      },
       beforeFlush: () => {},
       sentEnd: (stream) => this.#endStream(stream),
     };

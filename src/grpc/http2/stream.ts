@@ -1,7 +1,7 @@
 import { Http2ErrorCode } from './errors.ts';
 import type { ReceivedHeaders } from './hpack-decoder.ts';
 import type { SentHeaders } from './hpack-encoder.ts';
-import { Outgoing } from './outgoing.ts';
+import { CHUNK_OVERHEAD_BYTES, Outgoing } from './outgoing.ts';
 import { ReceiveWindow } from './windows.ts';
 
 /** Callbacks for the events of a stream; `close` is the last. */
@@ -15,6 +15,8 @@ export interface StreamListener {
   /** All written data has been passed to the connection, after `write` returned false. */
   drain(): void;
   close(): void;
+  /** An estimate of the memory that the listener holds for this stream. */
+  heldBytes?(): number;
 }
 
 /** The operations of a connection that its streams use. */
@@ -25,6 +27,8 @@ export interface StreamHost {
   grant(stream: Stream, bytes: number): void;
   reset(stream: Stream, code: number): void;
   forget(stream: Stream): void;
+  /** The stream has been given data to send. */
+  grow(bytes: number): void;
 }
 
 const noListener: StreamListener = { headers() {}, data() {}, end() {}, drain() {}, close() {} };
@@ -39,10 +43,13 @@ export class Stream {
   isReset = false;
   /** Must be set before the first event can arrive. */
   listener: StreamListener = noListener;
+  /** The memory of the stream itself and of its headers. */
+  baseBytes = 0;
   readonly outgoing: Outgoing = new Outgoing();
   readonly #host: StreamHost;
   readonly #window: ReceiveWindow;
   #incoming: Buffer[] = [];
+  #incomingBytes = 0;
   #isPaused = false;
   #hasReceivedEnd = false;
   #hasEnded = false;
@@ -73,6 +80,12 @@ export class Stream {
     return this.#hasEnded && this.outgoing.hasSentEnd;
   }
 
+  /** An estimate of the memory that the stream holds, without `outgoing`. */
+  get heldBytes(): number {
+    const incoming = this.#incomingBytes + this.#incoming.length * CHUNK_OVERHEAD_BYTES;
+    return this.baseBytes + incoming + (this.listener.heldBytes?.() ?? 0);
+  }
+
   /** Sends the initial headers. */
   sendHeaders(headers: SentHeaders): void {
     if (this.#isClosed) return;
@@ -84,6 +97,7 @@ export class Stream {
   write(bytes: Uint8Array): boolean {
     if (this.#isClosed || this.outgoing.isHalfClosed) return true;
     this.outgoing.add(bytes);
+    this.#host.grow(bytes.byteLength + CHUNK_OVERHEAD_BYTES);
     this.#host.wake(this);
     return !this.outgoing.mustDrain;
   }
@@ -95,6 +109,7 @@ export class Stream {
   writeParts(parts: Iterator<Uint8Array, undefined>, bytes: number): void {
     if (this.#isClosed || this.outgoing.isHalfClosed) return;
     this.outgoing.addParts(parts, bytes);
+    this.#host.grow(this.outgoing.heldBytes);
     this.#host.wake(this);
   }
 
@@ -150,6 +165,7 @@ export class Stream {
     if (bytes.length === 0) return;
     if (this.#isPaused || this.#incoming.length > 0) {
       this.#incoming.push(Buffer.from(bytes));
+      this.#incomingBytes += bytes.length;
     } else {
       this.#grantRead(bytes.length);
       this.listener.data(bytes);
@@ -187,6 +203,7 @@ export class Stream {
     while (!this.#isPaused && !this.#isClosed) {
       const chunk = this.#incoming.shift();
       if (chunk === undefined) break;
+      this.#incomingBytes -= chunk.length;
       this.#grantRead(chunk.length);
       this.listener.data(chunk);
     }

@@ -37,16 +37,20 @@ function boundCall(call: ServerCall, timeout: string): boolean {
 function readMessages(call: ServerCall, deframer: Deframer, intake: Intake): CallInput {
   const deliver = (bytes: Uint8Array): void => {
     call.noteReceived(bytes);
+    call.noteAllocated(bytes.byteLength);
     intake.message(bytes);
   };
   return {
     data: (chunk) => {
       try {
+        const before = deframer.heldBytes;
         deframer.push(chunk, deliver);
+        if (deframer.heldBytes > before) call.noteAllocated(deframer.heldBytes - before);
       } catch (error) {
         call.refuse(error);
       }
     },
+    heldBytes: () => deframer.heldBytes + intake.heldBytes(),
     end: () => {
       if (deframer.isBetweenMessages) intake.end();
       else call.refuseWith(unknown('unexpected EOF'));

@@ -1,6 +1,6 @@
 import type { CancelSignal } from '../../base/index.ts';
 import { encodeFrame } from '../framing.ts';
-import type { ReceivedHeaders, Stream, StreamListener } from '../http2/server.ts';
+import type { MemoryBudget, ReceivedHeaders, Stream, StreamListener } from '../http2/server.ts';
 import { readMetadata } from '../metadata.ts';
 import type { Metadata } from '../types.ts';
 import type { CallDeadlines, Due } from './call-deadlines.ts';
@@ -15,6 +15,8 @@ export interface CallInput {
   data(chunk: Uint8Array): void;
   /** The client half-closed the stream. */
   end(): void;
+  /** The memory of requests that are incomplete, unread or being handled. */
+  heldBytes(): number;
 }
 
 /** The operations of a connection that its calls use. */
@@ -22,6 +24,7 @@ export interface CallHost {
   readonly peer: Peer;
   readonly options: GrpcServerOptions;
   readonly deadlines: CallDeadlines;
+  readonly budget: MemoryBudget;
   /** The call's stream is closed, and no response data is left to send. */
   forget(call: ServerCall): void;
   /** Called when the call sends data to the client. */
@@ -37,6 +40,8 @@ export class ServerCall implements CallContext {
   /** Set by `endWhenQuiet`: the error with which the call ends once its requests have responses. */
   #shutdown: { readonly error: unknown } | undefined;
   input: CallInput | undefined;
+  /** The memory that the handler holds. */
+  handlerBytes: (() => number) | undefined;
   readonly #stream: Stream;
   readonly #host: CallHost;
   readonly #headers: ReceivedHeaders;
@@ -132,6 +137,11 @@ export class ServerCall implements CallContext {
     this.#endIfQuiet();
   }
 
+  /** Tells the server's memory budget of an allocation that is larger than the received bytes. */
+  noteAllocated(bytes: number): void {
+    this.#host.budget.grow(bytes);
+  }
+
   noteReceived(bytes: Uint8Array): void {
     this.#received += 1;
     this.#host.options.observer?.received?.(this.path, bytes.byteLength);
@@ -153,6 +163,8 @@ export class ServerCall implements CallContext {
     this.#count(message);
     this.#reply.answer(message);
     this.#leave(OK);
+    // Many answers can be made before the budget's own check runs.
+    this.#host.budget.enforce();
   }
 
   end(error?: unknown): void {
@@ -196,6 +208,7 @@ export class ServerCall implements CallContext {
       end: () => {
         if (!this.#isOver) this.input?.end();
       },
+      heldBytes: () => (this.input?.heldBytes() ?? 0) + (this.handlerBytes?.() ?? 0),
       drain: () => {
         for (const listener of this.#whenDrained) listener();
       },

@@ -1,4 +1,10 @@
-import { Http2ErrorCode, type ReceivedHeaders, ServerSession, type Stream } from '../http2/server.ts';
+import {
+  Http2ErrorCode,
+  type MemoryBudget,
+  type ReceivedHeaders,
+  ServerSession,
+  type Stream,
+} from '../http2/server.ts';
 import type { Transport } from '../transport.ts';
 import { CallDeadlines } from './call-deadlines.ts';
 import { type CallHost, ServerCall } from './call.ts';
@@ -27,6 +33,7 @@ export class ServerConnection implements CallHost {
   readonly peer: Peer;
   readonly options: GrpcServerOptions;
   readonly deadlines: CallDeadlines;
+  readonly budget: MemoryBudget;
   /** Resolves when the connection is closed. */
   readonly closed: Promise<void>;
   readonly #session: ServerSession;
@@ -46,6 +53,7 @@ export class ServerConnection implements CallHost {
       readonly peer: Peer;
       readonly options: GrpcServerOptions;
       readonly routes: Routes;
+      readonly budget: MemoryBudget;
       readonly callEnded: () => void;
     },
   ) {
@@ -53,12 +61,13 @@ export class ServerConnection implements CallHost {
     this.peer = context.peer;
     this.options = context.options;
     this.deadlines = new CallDeadlines(context.options.clock);
+    this.budget = context.budget;
     this.#routes = context.routes;
     this.#callEnded = context.callEnded;
     const { clock, maxConcurrentStreams, minPingIntervalMs = 0, keepAlive } = context.options;
     const areCounted = minPingIntervalMs > 0 && context.peer.mayPing !== true;
     this.#pingStrikes = areCounted ? new PingStrikes(clock, minPingIntervalMs) : undefined;
-    const limits = { maxConcurrentStreams, streamWindowBytes: STREAM_WINDOW_BYTES };
+    const limits = { maxConcurrentStreams, streamWindowBytes: STREAM_WINDOW_BYTES, budget: this.budget };
     this.closed = new Promise((resolve) => {
       this.#close = resolve;
     });

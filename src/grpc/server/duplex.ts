@@ -23,7 +23,7 @@ export function duplexRoute<Req, Res>(method: ServedMethod<Req, Res>, handle: Du
       queue.end(canceledError);
     });
     void run(call, queue);
-    return { message: (bytes) => queue.push(bytes), end: () => queue.end(undefined) };
+    return { message: (bytes) => queue.push(bytes), end: () => queue.end(undefined), heldBytes: () => queue.heldBytes };
   };
   return { path: method.path, span: 'conversation', begin };
 }

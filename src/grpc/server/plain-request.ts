@@ -2,6 +2,9 @@ import type { ReceivedHeaders, Stream } from '../http2/server.ts';
 import { MessageQueue } from '../message-queue.ts';
 import type { Peer, PlainRequest } from './types.ts';
 
+/** A handler may hold the body until it is complete, but not more than this of a body that is a stream. */
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
+
 /** Wraps a stream as a plain HTTP request. */
 export function plainRequest(stream: Stream, headers: ReceivedHeaders, peer: Peer): PlainRequest {
   const gone = new AbortController();
@@ -11,9 +14,14 @@ export function plainRequest(stream: Stream, headers: ReceivedHeaders, peer: Pee
     for (const resolve of waiting) resolve();
     waiting = [];
   };
+  let receivedBytes = 0;
   stream.listener = {
     headers: () => {},
-    data: (chunk) => body.push(Buffer.from(chunk)),
+    data: (chunk) => {
+      receivedBytes += chunk.length;
+      body.push(Buffer.from(chunk));
+    },
+    heldBytes: () => Math.min(receivedBytes, MAX_HELD_BYTES) + body.heldBytes,
     end: () => body.end(undefined),
     drain: release,
     close: () => {

@@ -39,6 +39,10 @@ export class ResponseStream<Res> implements Responses<Res> {
     this.#listener = listener;
   }
 
+  reportMemory(heldBytes: () => number): void {
+    this.#call.handlerBytes = heldBytes;
+  }
+
   #release(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
     if (!this.isOver) this.#listener?.();

@@ -7,6 +7,8 @@ export interface Intake {
   message(bytes: Uint8Array): void;
   /** The client half-closed the stream. */
   end(): void;
+  /** The memory of requests that are unread or being handled. */
+  heldBytes(): number;
 }
 
 /** A method with its handler. It hides the types of the messages. */

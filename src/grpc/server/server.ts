@@ -1,4 +1,5 @@
 import { GrpcError } from '../errors.ts';
+import { MemoryBudget } from '../http2/server.ts';
 import { StatusCode } from '../status.ts';
 import type { Transport } from '../transport.ts';
 import { ServerConnection } from './connection.ts';
@@ -14,11 +15,15 @@ import type {
   UnaryHandler,
 } from './types.ts';
 
+const DEFAULT_STREAM_MEMORY_BYTES = 512 * 1024 * 1024;
+const MIN_LARGEST_REQUESTS = 32;
+
 /** A gRPC server for connections that its owner accepts. */
 export class GrpcServer {
   readonly #options: GrpcServerOptions;
   readonly #routes = new Routes();
   readonly #connections = new Set<ServerConnection>();
+  readonly #budget: MemoryBudget;
   #isStopped = false;
   /** Set while draining: the error with which the server ends streams. */
   #shutdown: { readonly error: unknown } | undefined;
@@ -26,6 +31,8 @@ export class GrpcServer {
 
   constructor(options: GrpcServerOptions) {
     this.#options = options;
+    const defaultBytes = Math.max(DEFAULT_STREAM_MEMORY_BYTES, MIN_LARGEST_REQUESTS * (options.maxReceiveBytes ?? 0));
+    this.#budget = new MemoryBudget(options.maxStreamMemoryBytes ?? defaultBytes, options.onStreamsReset);
   }
 
   unary<Req, Res>(method: ServedMethod<Req, Res>, handle: UnaryHandler<Req, Res>): this {
@@ -61,7 +68,13 @@ export class GrpcServer {
       transport.destroy();
       return;
     }
-    const context = { peer, options: this.#options, routes: this.#routes, callEnded: () => this.#look() };
+    const context = {
+      peer,
+      options: this.#options,
+      routes: this.#routes,
+      budget: this.#budget,
+      callEnded: () => this.#look(),
+    };
     const connection = new ServerConnection(transport, context);
     this.#connections.add(connection);
     void connection.closed.then(() => {

@@ -41,10 +41,13 @@ export function streamRoute<Req, Res>(
 /** Runs the handler on the first message, without waiting for the half-close. Further messages are ignored. */
 function takeOne(call: ServerCall, run: (call: ServerCall, bytes: Uint8Array) => Promise<void>): Intake {
   let isTaken = false;
+  let requestBytes = 0;
   return {
+    heldBytes: () => (call.isOver ? 0 : requestBytes),
     message: (bytes) => {
       if (isTaken) return;
       isTaken = true;
+      requestBytes = bytes.byteLength;
       void run(call, bytes);
     },
     end: () => {

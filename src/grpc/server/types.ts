@@ -69,6 +69,8 @@ export interface Responses<Res> {
   ready(): Promise<void>;
   /** Calls the listener whenever `isReady` becomes true again. There can be only one listener. */
   onReady(listener: () => void): void;
+  /** Makes memory that the handler holds for this call count towards `maxStreamMemoryBytes`. */
+  reportMemory(heldBytes: () => number): void;
   readonly isOver: boolean;
 }
 
@@ -138,6 +140,10 @@ export interface GrpcServerOptions {
   readonly maxReceiveBytes?: number;
   /** Maximum number of concurrent calls on one connection. Default: no limit. */
   readonly maxConcurrentStreams?: number;
+  /** Maximum memory that the streams of all connections hold. Default: 512 MiB, or 32 requests of the largest size. */
+  readonly maxStreamMemoryBytes?: number;
+  /** Called after streams were reset because of `maxStreamMemoryBytes`. */
+  readonly onStreamsReset?: (streams: number) => void;
   /**
    * The connection of a client that sends PINGs more often than this is closed, by the same rules as in grpc-go. 0 or
    * absent: never.

@@ -73,6 +73,7 @@ function identifiedFirst(session: WatchSession, identify: () => Promise<void> | 
       return undefined;
     },
     drained: () => session.drained(),
+    heldBytes: () => session.heldBytes?.() ?? 0,
     close: () => session.close(),
   };
 }

@@ -19,6 +19,10 @@ const ANY_ID = 0n;
  */
 const MOST_ANSWERS_WAITING = 10_000;
 
+/** Estimates of memory, without keys. Events refer to stored keys and values. */
+const WATCHER_BYTES = 512;
+const WAITING_BYTES = 128;
+
 const PLAIN = { created: false, canceled: false, compact_revision: 0n, cancel_reason: '', fragment: false, events: [] };
 
 /** The store that has opened the session. */
@@ -60,6 +64,12 @@ export class Session implements WatchSession, Receiver {
 
   get maxResponseBytes(): number {
     return this.#options.maxResponseBytes;
+  }
+
+  heldBytes(): number {
+    let bytes = (this.#outbox.length + this.waitingEvents) * WAITING_BYTES;
+    for (const { key, end = '' } of this.#watchers.values()) bytes += WATCHER_BYTES + key.length + end.length;
+    return bytes;
   }
 
   request(request: WatchRequest): void {

@@ -123,7 +123,8 @@ function asTyped(flag: Flag, field: string, value: unknown): string {
       if (typeof value === 'number' && Number.isSafeInteger(value)) return `${value}ns`;
       throw mismatch(field, value, 'whole nanoseconds, such as 600000000000 for 10m');
     case 'list':
-      if (Array.isArray(value)) return value.map(String).join(',');
+      // Nested lists could be expanded without bound through YAML aliases.
+      if (Array.isArray(value) && !value.some(Array.isArray)) return value.map(String).join(',');
       if (typeof value === 'string') return value;
       break;
     case 'text':

@@ -1,7 +1,7 @@
 import type { MemberApi } from '../../member/index.ts';
 import { maintenance } from '../../wire/services/maintenance.ts';
 import type { Registrar } from '../registrar.ts';
-import { sendSnapshot } from './snapshot.ts';
+import { sendSnapshot, SnapshotSlots } from './snapshot.ts';
 
 export function serveMaintenance(routes: Registrar, { maintenance: api }: MemberApi): void {
   routes.unary(maintenance.alarm, (request, caller) => api.alarm(request, caller));
@@ -11,7 +11,8 @@ export function serveMaintenance(routes: Registrar, { maintenance: api }: Member
   routes.unary(maintenance.hashKV, (request, caller) => api.hashKv(request, caller));
   routes.unary(maintenance.moveLeader, (request, caller) => api.moveLeader(request, caller));
   routes.unary(maintenance.downgrade, (request, caller) => api.downgrade(request, caller));
-  routes.serverStream(maintenance.snapshot, async (_request, responses, caller) => {
-    await sendSnapshot(await api.snapshot(caller), responses);
-  });
+  const slots = new SnapshotSlots();
+  routes.serverStream(maintenance.snapshot, (_request, responses, caller) =>
+    slots.run(caller.signal, async () => sendSnapshot(await api.snapshot(caller), responses)),
+  );
 }

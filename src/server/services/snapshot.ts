@@ -1,11 +1,45 @@
 import { createHash } from 'node:crypto';
-import { concatBytes } from '../../base/index.ts';
+import { type CancelSignal, concatBytes } from '../../base/index.ts';
 import type { Responses } from '../../grpc/server/index.ts';
 import type { SnapshotImage } from '../../member/index.ts';
 import type { SnapshotResponse } from '../../wire/index.ts';
 
 /** The chunk size of etcd's servers. */
 const BLOB_BYTES = 32 * 1024;
+
+/** Each snapshot that is being sent holds a copy of the database. */
+const MAX_CONCURRENT_SNAPSHOTS = 16;
+
+/** Makes further snapshots wait, in the order of their requests. */
+export class SnapshotSlots {
+  readonly #waiting = new Set<() => void>();
+  #running = 0;
+
+  /** Does not call `send` if the signal is aborted while it waits. */
+  async run(signal: CancelSignal, send: () => Promise<void>): Promise<void> {
+    if (this.#running < MAX_CONCURRENT_SNAPSHOTS) this.#running++;
+    else if (!(await this.#wait(signal))) return;
+    try {
+      await send();
+    } finally {
+      const [next] = this.#waiting;
+      if (next === undefined) this.#running--;
+      else next();
+    }
+  }
+
+  #wait(signal: CancelSignal): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasSlot: boolean): void => {
+        this.#waiting.delete(start);
+        resolve(hasSlot);
+      };
+      const start = (): void => end(true);
+      this.#waiting.add(start);
+      signal.addEventListener('abort', () => end(false), { once: true });
+    });
+  }
+}
 
 /** Sends a snapshot in blobs as fast as the client reads, followed by its SHA-256 digest. */
 export async function sendSnapshot(image: SnapshotImage, responses: Responses<SnapshotResponse>): Promise<void> {

@@ -21,7 +21,7 @@ export function serveWatch(routes: Registrar, member: MemberApi, meters: Meters)
 function runWatch(
   member: MemberApi,
   requests: Requests<WatchRequest>,
-  responses: Pick<Responses<WatchResponse>, 'isReady' | 'send' | 'onReady'>,
+  responses: Pick<Responses<WatchResponse>, 'isReady' | 'send' | 'onReady' | 'reportMemory'>,
   caller: StreamCaller,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -37,6 +37,7 @@ function runWatch(
     if (caller.signal.aborted) return close();
     caller.signal.addEventListener('abort', close, { once: true });
     responses.onReady(() => session.drained());
+    responses.reportMemory(() => session.heldBytes?.() ?? 0);
     const read = async (): Promise<void> => {
       for await (const request of requests) session.request(request);
     };
@@ -48,12 +49,13 @@ function runWatch(
 function measured(
   responses: Responses<WatchResponse>,
   { clock, metrics }: Meters,
-): Pick<Responses<WatchResponse>, 'isReady' | 'send' | 'onReady'> {
+): Pick<Responses<WatchResponse>, 'isReady' | 'send' | 'onReady' | 'reportMemory'> {
   return {
     get isReady() {
       return responses.isReady;
     },
     onReady: (listener) => responses.onReady(listener),
+    reportMemory: (heldBytes) => responses.reportMemory(heldBytes),
     send(response) {
       const sinceMs = clock.nowMs();
       responses.send(response);

@@ -30,6 +30,26 @@ describe('a snapshot', () => {
     return { image, ...(await drain(collect(channel(), maintenance.snapshot, {}))) };
   }
 
+  it('waits while 16 others are being sent, and starts when one of them ends', async () => {
+    const ends: Array<() => void> = [];
+    const snapshot = async () => {
+      await new Promise<void>((resolve) => ends.push(resolve));
+      return { sizeBytes: 0n, version: '3.7.0', chunks: (async function* () {})() };
+    };
+    const { channel } = await serving(
+      fakeMember({ maintenance: { snapshot, status: async () => ({}) as never } }).member,
+    );
+    const client = channel();
+    const all = Array.from({ length: 17 }, () => drain(collect(client, maintenance.snapshot, {})));
+    await until(() => ends.length >= 16);
+    await client.unary(maintenance.status, {}).catch(() => {}); // all requests before it have arrived
+    expect(ends).toHaveLength(16);
+    for (const end of ends.splice(0)) end();
+    await until(() => ends.length === 1);
+    ends[0]?.();
+    expect((await Promise.all(all)).filter(({ error }) => error !== undefined)).toEqual([]);
+  });
+
   const KIB = 1024;
   it.each([
     ['nothing', [], 0],

@@ -1,0 +1,80 @@
+import { Http2ErrorCode } from './errors.ts';
+import type { Stream } from './stream.ts';
+
+/** The streams are measured whenever this share of the maximum has been added. */
+const CHECK_SHARE = 1 / 64;
+/** One response counts as at most this share of the maximum, so that a response of any size can be sent. */
+const RESPONSE_SHARE = 1 / 8;
+
+/** The open streams of one connection. */
+type Streams = ReadonlyMap<number, Stream>;
+
+/**
+ * Limits the memory that the streams of all connections of a server hold together. Above the maximum it resets streams
+ * of the connection that holds most, the largest first, so that other clients are not affected. It measures the streams
+ * instead of counting what they release, which a missed release would falsify for good.
+ */
+export class MemoryBudget {
+  readonly #maxBytes: number;
+  readonly #onReset: (streams: number) => void;
+  readonly #connections = new Set<Streams>();
+  #addedBytes = 0;
+  #isScheduled = false;
+
+  constructor(maxBytes: number, onReset: (streams: number) => void = () => {}) {
+    this.#maxBytes = maxBytes;
+    this.#onReset = onReset;
+  }
+
+  add(streams: Streams): void {
+    this.#connections.add(streams);
+  }
+
+  delete(streams: Streams): void {
+    this.#connections.delete(streams);
+  }
+
+  /** Records that streams may hold more memory. Resets none before it returns. */
+  grow(bytes: number): void {
+    this.#addedBytes += bytes;
+    if (this.#isScheduled || !this.#isDue) return;
+    this.#isScheduled = true;
+    queueMicrotask(() => {
+      this.#isScheduled = false;
+      this.enforce();
+    });
+  }
+
+  /** Resets streams if a check is due and they hold too much. */
+  enforce(): void {
+    if (!this.#isDue) return;
+    this.#addedBytes = 0;
+    const connections = [...this.#connections].map((streams) => this.#measure(streams));
+    let excess = connections.reduce((sum, { bytes }) => sum + bytes, -this.#maxBytes);
+    if (excess <= 0) return;
+    for (const { streams } of connections) streams.sort((a, b) => a.bytes - b.bytes);
+    let count = 0;
+    while (excess > 0) {
+      const largest = connections.reduce((a, b) => (b.bytes > a.bytes ? b : a));
+      const victim = largest.streams.pop();
+      if (victim === undefined) break;
+      largest.bytes -= victim.bytes;
+      excess -= victim.bytes;
+      victim.stream.close(Http2ErrorCode.EnhanceYourCalm);
+      count++;
+    }
+    this.#onReset(count);
+  }
+
+  get #isDue(): boolean {
+    return this.#addedBytes >= this.#maxBytes * CHECK_SHARE;
+  }
+
+  #measure(open: Streams): { bytes: number; streams: { stream: Stream; bytes: number }[] } {
+    const streams = Array.from(open.values(), (stream) => ({
+      stream,
+      bytes: stream.heldBytes + Math.min(stream.outgoing.heldBytes, this.#maxBytes * RESPONSE_SHARE),
+    }));
+    return { bytes: streams.reduce((sum, { bytes }) => sum + bytes, 0), streams };
+  }
+}

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { firstKeys } from '../../../src/embed/data/first-keys.ts';
+import { startCluster } from '../../../src/embed/index.ts';
+import { Channel } from '../../../src/grpc/index.ts';
+import type { Init, TxnRequest } from '../../../src/wire/index.ts';
+import { kv } from '../../../src/wire/services/kv.ts';
+
+describe('the file of the option data', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'limits-'));
+  const path = join(directory, 'data');
+  afterAll(() => rmSync(directory, { recursive: true }));
+
+  it('is read up to 64 MiB of text', async () => {
+    // Not UTF-8, so that it is refused right after it has been read.
+    writeFileSync(path, Buffer.of(0x61, 0xff));
+    truncateSync(path, 64 * 1024 * 1024);
+    await expect(firstKeys(path)).rejects.toThrow('the file is not UTF-8');
+    truncateSync(path, 64 * 1024 * 1024 + 1);
+    await expect(firstKeys(path)).rejects.toThrow('the file is larger than 64 MiB');
+  });
+
+  it('is refused by its first bytes if it is endless', async () => {
+    await expect(firstKeys('/dev/zero')).rejects.toThrow('does not start with a valid meta page');
+  });
+
+  it('is refused if its aliases expand beyond the limit', async () => {
+    const levels = Array.from({ length: 40 }, (_, at) => `k${at + 1}: &a${at + 1} [*a${at}, *a${at}]`);
+    writeFileSync(path, ['k0: &a0 [x]', ...levels].join('\n'));
+    await expect(firstKeys(path)).rejects.toThrow('with its aliases expanded is larger than 64 MiB');
+  });
+});
+
+it('transactions may be nested as deeply as --max-txn-ops allows', async () => {
+  const cluster = await startCluster();
+  const { hostname: host, port } = new URL(cluster.endpoints[0]!);
+  const channel = new Channel({ kind: 'tcp', host, port: Number(port) }, {});
+  onTestFinished(async () => {
+    channel.close();
+    await cluster.stop();
+  });
+  const nested = (depth: number): Init<TxnRequest> => ({
+    success: [depth === 1 ? { request_put: { key: Buffer.from('deep') } } : { request_txn: nested(depth - 1) }],
+  });
+  expect(await channel.unary(kv.txn, nested(128))).toMatchObject({ succeeded: true });
+  expect(await channel.unary(kv.range, { key: Buffer.from('deep') })).toMatchObject({ count: 1n });
+  await expect(channel.unary(kv.txn, nested(129))).rejects.toThrow('too many operations');
+  await expect(channel.unary(kv.txn, nested(600))).rejects.toThrow('recursion limit');
+});
