@@ -1,12 +1,14 @@
 import { once } from 'node:events';
 import { printable } from '../../base/index.ts';
-import { ClientError } from '../../client/index.ts';
+import { createInspector } from '../../operations/cluster/index.ts';
 import {
   applyRollback,
+  checkRollback,
+  checkSpace,
+  type Past,
   planRollback,
   type RollbackPlan,
   type RollbackResult,
-  type RollbackTarget,
 } from '../../operations/rollback/index.ts';
 import { clusterAccess } from '../cluster-access.ts';
 import { defineCommand } from '../command.ts';
@@ -14,28 +16,37 @@ import { canAsk, confirm } from '../confirm.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { planLines, rollbackReport } from '../printers/rollback.ts';
+import { exceptionLines, planLines, rollbackReport } from '../printers/rollback.ts';
 import { progressBar } from '../progress.ts';
+import { checkPrefix, explainRefusal, requireComplete, stopError } from './rollback/advice.ts';
+import { undoCommand } from './rollback/commands.ts';
 import { flags, type Options, options } from './rollback/options.ts';
-import { undoCommand } from './rollback/undo-command.ts';
+import { withSnapshotPast } from './rollback/snapshot-past.ts';
 import { orInterrupted } from './snapshot/source.ts';
-import { storedRange, withKeys } from './snapshot/key-space.ts';
 import { readEncryptionConfig } from './values/encryption-config.ts';
 
 const MAX_LISTED_CHANGES = 50;
 
-async function rollBack(context: Context, options: Options, signal: AbortSignal): Promise<void> {
+/** Plans, checks and asks. Returns undefined if there is nothing to write. */
+async function prepare(
+  context: Context,
+  options: Options,
+  signal: AbortSignal,
+): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
   const { io, print, settings } = context;
+  const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
   const plan = await makePlan(context, options, signal);
-  for (const warning of plan.warnings) context.note(`Warning: ${warning}`);
-  const planned = rollbackReport(plan);
-  const lines = planLines(planned, settings.hex, options.dryRun ? Number.POSITIVE_INFINITY : MAX_LISTED_CHANGES).join(
-    '\n',
-  );
+  warn(plan.warnings);
+  checkPrefix(context, options, plan);
+  const report = rollbackReport(plan, plan.store.revision);
+  const lines = planLines(report, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES).join('\n');
+  const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   if (options.dryRun || plan.changes.length === 0) {
     print.line(`${lines}\nnothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
-    print.rollback(planned);
-    return requireComplete(plan, options, []);
+    print.rollback(report);
+    warn((await checkSpace(deps, plan.store, plan.changes)).warnings);
+    requireComplete(options, plan.skipped);
+    return undefined;
   }
   if (settings.yes || !canAsk(io)) print.line(lines);
   if (!settings.yes && !canAsk(io)) {
@@ -43,94 +54,77 @@ async function rollBack(context: Context, options: Options, signal: AbortSignal)
       details: ['hint: without a terminal, add --yes'],
     });
   }
+  const { roomBytes, warnings } = await checkRollback(deps, plan);
+  warn(warnings);
   signal.throwIfAborted();
   await Promise.race([confirm(io, settings.yes, { text: `${lines}\nApply these changes?` }), once(signal, 'abort')]);
   signal.throwIfAborted();
-  const result = await apply(context, plan, undoCommand(options, plan));
-  const undo = undoCommand(options, plan, result);
-  const transactions = result.transactions === 1 ? 'one transaction' : `${result.transactions} transactions`;
-  print.line(`rolled back in ${transactions}, now at revision ${result.revision}\nto undo: ${undo}`);
-  print.rollback({ ...planned, transactions: result.transactions, revision: result.revision, undo });
-  requireComplete(plan, options, result.concurrent);
+  return { plan, roomBytes };
 }
 
 async function makePlan(context: Context, options: Options, signal: AbortSignal): Promise<RollbackPlan> {
-  const { range, toRev, undoRev, from, allowVolumeDeletion } = options;
+  const { range, toRev, undoRev, from, allowVolumeDeletion, includeLocks, skipConflicts } = options;
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const dropExpiredLeases = options.expiredLeases === 'permanent';
-  const plan = (target: RollbackTarget): Promise<RollbackPlan> =>
-    planRollback(
-      { access: clusterAccess(context), signal },
-      { range, target, dropExpiredLeases, allowVolumeDeletion, encryption },
-    );
-  if (undoRev > 0n)
-    return plan({ kind: 'undo', revision: undoRev }).catch((error: unknown) => explainDenial(error, options));
-  if (from === '') return plan({ kind: 'revision', revision: toRev });
-  const { liveKeys, verifySnapshot } = await import('../../snapshot/index.ts');
-  return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
-    // A key that damage hides would be deleted from the cluster.
-    const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });
-    if (!isSound) {
-      throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
-        details: [problems[0] ?? 'its digest differs', 'hint: use another backup, or etcdutl salvage'],
-      });
-    }
-    if (digest === 'absent' && !options.skipHashCheck) {
-      throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
-        details: [
-          "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
-          'hint: make a snapshot of the data directory with etcdutl salvage, or add --skip-hash-check',
-        ],
-      });
-    }
-    return plan({ kind: 'snapshot', keys: liveKeys(database, { range: storedRange(range), revision: toRev, signal }) });
-  });
+  const common = { range, dropExpiredLeases, includeLocks, skipConflicts, allowVolumeDeletion, encryption };
+  const target =
+    undoRev.length > 0 ? ({ kind: 'undo', revisions: undoRev } as const) : ({ kind: 'revision', revision: toRev } as const);
+  const plan = (snapshot?: Past): Promise<RollbackPlan> =>
+    planRollback({ access: clusterAccess(context), signal }, { ...common, target: { ...target, snapshot } });
+  return from === '' ? plan() : withSnapshotPast(context, options, signal, plan);
 }
 
-function explainDenial(error: unknown, { args }: Options): never {
-  if (args.length > 0 || !(error instanceof ClientError) || !error.message.includes('permission denied')) throw error;
-  throw new CliError(ExitCode.Error, error.message, {
-    details: ['hint: without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix'],
-  });
-}
-
-function apply(context: Context, plan: RollbackPlan, undo: string): Promise<RollbackResult> {
+function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: AbortSignal): Promise<RollbackResult> {
   const bar = progressBar(context.io, 'rollback');
   const total = plan.changes.length;
   let isFirst = true;
-  return applyRollback(plan, (written) => {
-    // Now, because the process may be killed before it has finished.
+  const onProgress = (written: number): void => {
+    // Now, because the process may be killed before it can print the undo command.
     if (isFirst && written < total)
-      context.note(`this takes several transactions; if it stops, run it again, or undo it: ${undo}`);
+      context.note(`this takes several transactions after revision ${plan.store.revision}; if it is killed, run it again`);
     isFirst = false;
     bar.update(written, total);
-  }).finally(() => bar.clear());
+  };
+  return applyRollback(plan, { signal, roomBytes, onProgress }).finally(() => bar.clear());
 }
 
-/** Exit code 0 means that every key has the requested state. */
-function requireComplete(
-  { skipped }: RollbackPlan,
-  { expiredLeases }: Options,
-  concurrent: readonly Uint8Array[],
-): void {
-  const count = (wanted: string): number => skipped.filter(({ reason }) => reason === wanted).length;
-  const expired = expiredLeases === 'fail' ? count('lease-expired') : 0;
-  const details = [
-    ...(expired > 0
-      ? [`keys whose lease is gone: ${expired}; choose --expired-leases=skip or --expired-leases=permanent`]
-      : []),
-    ...(count('modified') > 0 ? [`keys that were modified later: ${count('modified')}; --to-rev overwrites them`] : []),
-    ...concurrent.map((key) => `another client modified ${printable(key)} during the rollback`),
-  ];
-  if (details.length > 0) throw new CliError(ExitCode.Error, 'some keys are not rolled back', { details });
+function conclude(context: Context, options: Options, plan: RollbackPlan, result: RollbackResult): void {
+  const { print, settings } = context;
+  const { revisions, written, stop } = result;
+  const skipped = [...plan.skipped, ...result.skipped];
+  const permanent = [...plan.permanent, ...result.permanent];
+  const revision = revisions.at(-1) ?? plan.store.revision;
+  const transactions = revisions.length;
+  const undo = transactions > 0 ? undoCommand(options, result) : '';
+  for (const line of exceptionLines(result, settings.hex)) print.line(line);
+  for (const key of result.concurrent)
+    context.note(`Warning: another client modified ${printable(key)} during the rollback; it keeps that change`);
+  if (stop === undefined) {
+    const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
+    print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
+  } else if (undo) context.note(`to undo: ${undo}`);
+  print.rollback({ ...rollbackReport({ changes: written, skipped, permanent }, revision), transactions, undo });
+  if (stop !== undefined) throw stopError(options, plan, written.length, stop, context.io.interrupts());
+  requireComplete(options, skipped);
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const signal = context.io.interrupts();
+  const prepared = await orInterrupted(signal, () => prepare(context, options, signal)).catch((error: unknown) => {
+    throw explainRefusal(error, options);
+  });
+  if (prepared === undefined) return;
+  const { plan, roomBytes } = prepared;
+  conclude(context, options, plan, await apply(context, plan, roomBytes, signal));
 }
 
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
-  long: `Bring keys back to an earlier revision or to a snapshot, or revert one revision. It shows the plan and asks;
+  long: `Bring keys back to an earlier revision or to a snapshot, or revert some revisions. It shows the plan and asks;
 scripts need --yes. It never overwrites a change made after the plan, and can be run again if it was interrupted.`,
   examples: [
     'etcdctl rollback --undo-rev 1042',
+    'etcdctl rollback /app/ --prefix --undo-rev 1042-1050,1057',
     'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run',
     'etcdctl rollback /app/config --from backup.db --yes',
   ],
@@ -138,8 +132,5 @@ scripts need --yes. It never overwrites a change made after the plan, and can be
   mutatesCluster: ({ dryRun }: Options) => !dryRun,
   prints: () => ['rollback'],
   options,
-  run: (context, given) => {
-    const signal = context.io.interrupts();
-    return orInterrupted(signal, () => rollBack(context, given, signal));
-  },
+  run,
 });

@@ -1,8 +1,12 @@
 import { changeKind, type RollbackPlan } from '../../operations/rollback/index.ts';
 import { type ChangeKind, changeMarks, keyText } from './stored.ts';
 
-export interface RollbackReport extends Pick<RollbackPlan, 'skipped' | 'permanent'> {
+type Outcome = Pick<RollbackPlan, 'changes' | 'skipped' | 'permanent'>;
+
+export interface RollbackReport extends Omit<Outcome, 'changes'> {
   readonly changes: readonly { readonly change: ChangeKind; readonly key: Uint8Array }[];
+  /** Keys among `changes` that are on a live lease before or after. */
+  readonly leased: readonly Uint8Array[];
   /** 0 if nothing was written. */
   readonly transactions: number;
   readonly revision: bigint;
@@ -10,26 +14,42 @@ export interface RollbackReport extends Pick<RollbackPlan, 'skipped' | 'permanen
   readonly undo: string;
 }
 
-/** The report of a plan that has not been applied. */
-export const rollbackReport = ({ changes, skipped, permanent, store }: RollbackPlan): RollbackReport => ({
+/** The report of changes that have not been applied. */
+export const rollbackReport = ({ changes, skipped, permanent }: Outcome, revision: bigint): RollbackReport => ({
   changes: changes.map((change) => ({ change: changeKind(change), key: change.key })),
   skipped,
   permanent,
+  leased: changes.filter(({ lease, currentLease }) => lease !== 0n || currentLease !== 0n).map(({ key }) => key),
   transactions: 0,
-  revision: store.revision,
+  revision,
   undo: '',
 });
 
-const reasons = { 'lease-expired': 'its lease is gone', modified: 'it was modified later' } as const;
+const reasons = {
+  'lease-expired': 'its lease is gone',
+  modified: 'it was modified later',
+  lock: 'it belongs to a lock or an election (see --include-locks)',
+  conflict: 'another client has just modified it',
+} as const;
 
-/** Lists at most `limit` changes, but every key that does not get its earlier state. */
-export function planLines({ changes, skipped, permanent }: RollbackReport, isHex: boolean, limit: number): string[] {
+/** Lists every key that does not get its earlier state. */
+export const exceptionLines = ({ skipped, permanent }: Omit<Outcome, 'changes'>, isHex: boolean): string[] => [
+  ...skipped.map(({ key, reason }) => `! ${keyText(key, isHex)}: skipped, ${reasons[reason]}`),
+  ...permanent.map((key) => `! ${keyText(key, isHex)}: becomes permanent, its lease is gone`),
+];
+
+/** Lists at most `limit` changes, and all exceptions. */
+export function planLines(report: RollbackReport, isHex: boolean, limit: number): string[] {
+  const { changes } = report;
+  const leased = new Set(report.leased);
   const count = (kind: ChangeKind): number => changes.filter(({ change }) => change === kind).length;
+  const leases = leased.size > 0 ? `; ${leased.size} of them on a live lease` : '';
   return [
-    ...changes.slice(0, limit).map(({ change, key }) => `${changeMarks[change]} ${keyText(key, isHex)}`),
+    ...changes
+      .slice(0, limit)
+      .map(({ change, key }) => `${changeMarks[change]} ${keyText(key, isHex)}${leased.has(key) ? ' (live lease)' : ''}`),
     ...(changes.length > limit ? [`and ${changes.length - limit} more (--dry-run lists all)`] : []),
-    ...skipped.map(({ key, reason }) => `! ${keyText(key, isHex)}: skipped, ${reasons[reason]}`),
-    ...permanent.map((key) => `! ${keyText(key, isHex)}: becomes permanent, its lease is gone`),
-    `${count('added')} to create, ${count('changed')} to change, ${count('removed')} to delete`,
+    ...exceptionLines(report, isHex),
+    `${count('added')} to create, ${count('changed')} to change, ${count('removed')} to delete${leases}`,
   ];
 }

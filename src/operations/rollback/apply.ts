@@ -1,59 +1,189 @@
 import { messageOf } from '../../base/index.ts';
-import { ClientError } from '../../client/index.ts';
+import { type CallBounds, ClientError } from '../../client/index.ts';
+import { StatusCode } from '../../grpc/index.ts';
+import { requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
-import { checkWritable, writeGuarded } from '../transfer/index.ts';
-import { isSame, joinByKey, nameOf } from './changes.ts';
+import type { Store } from '../history/index.ts';
+import { checkWritable, ConflictError, readKeys, writeGuarded } from '../transfer/index.ts';
+import { type Change, isDone, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
+import { expiredLeases, withoutExpired } from './leases.ts';
+import { findWrite } from './lost-response.ts';
 import type { RollbackPlan } from './plan.ts';
+import { checkSpace, isNoSpace, NoSpaceError, type Space, totalCost } from './space.ts';
+import { protectVolumes } from './volumes.ts';
 
 export interface RollbackResult {
-  readonly transactions: number;
-  /** The revision of the last transaction, or of the plan if nothing was written. */
-  readonly revision: bigint;
+  /** One for each transaction. Empty also if the cluster was restored meanwhile, so that they mean nothing. */
+  readonly revisions: readonly bigint[];
+  readonly written: readonly Change[];
+  /** Like those of the plan, but found while writing. */
+  readonly skipped: readonly Skipped[];
+  readonly permanent: readonly Uint8Array[];
   /** Keys that the plan did not include and that other clients changed meanwhile. They were left alone. */
   readonly concurrent: readonly Uint8Array[];
+  /** Why the run ended early. `uncertain` is a transaction that may have been applied, or still be. */
+  readonly stop?: { readonly error: unknown; readonly uncertain: readonly Change[] };
+}
+
+interface ApplyOptions {
+  /** Ends the run between two transactions, so that the revision of each is known. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((writtenKeys: number) => void) | undefined;
+  /** See {@link Space}. */
+  readonly roomBytes?: number;
 }
 
 /** A plan within these limits is first tried as one transaction, because a server may accept more than the defaults. */
 const SINGLE_TXN = { maxItems: 8192, maxBytes: 16_000_000 };
+/** How often a transaction is repeated whose conflict has gone when its keys are read. */
+const MAX_VANISHED_CONFLICTS = 20;
 
-/** @throws ClientError before the first write; OperationError `incomplete` from then on */
-export async function applyRollback(
-  plan: RollbackPlan,
-  onProgress?: (writtenKeys: number) => void,
-): Promise<RollbackResult> {
-  const { store, changes } = plan;
-  let { revision } = store;
-  let transactions = 0;
-  let written = 0;
-  const onWritten = (count: number, at: bigint): void => {
-    revision = at;
-    transactions++;
-    written += count;
-    onProgress?.(written);
-  };
-  await checkWritable(store, changes);
-  try {
-    await writeGuarded({ ...store, onWritten }, changes, changes.length <= SINGLE_TXN.maxItems ? SINGLE_TXN : {});
-    const isOnlyWriter = revision - store.revision === BigInt(transactions);
-    return {
-      transactions,
-      revision,
-      concurrent: isOnlyWriter || !plan.coversRange ? [] : await concurrentKeys(plan, revision),
+/** Finds a lack of space or rights without changing a key. @throws ClientError, NoSpaceError */
+export async function checkRollback(
+  deps: Parameters<typeof checkSpace>[0],
+  { store, changes }: RollbackPlan,
+): Promise<Space> {
+  // First, because etcd raises the alarm even for a request that would write nothing.
+  const space = await checkSpace(deps, store, changes);
+  await checkWritable(store, changes).catch((error: unknown) => {
+    throw isNoSpace(error) ? new NoSpaceError('the cluster has a NOSPACE alarm', { hasAlarm: true }) : error;
+  });
+  return space;
+}
+
+/** Writes a plan. A failure is part of the result, because what was written before it has to be reported. */
+export async function applyRollback(plan: RollbackPlan, options: ApplyOptions = {}): Promise<RollbackResult> {
+  const run = new Run(plan, options);
+  const stop = await run.writeAll().then(
+    () => undefined,
+    (error: unknown) => ({ error, uncertain: run.uncertain }),
+  );
+  const { revisions, written, skipped, permanent } = run;
+  const result = { revisions, written, skipped, permanent, concurrent: [] };
+  if (stop?.error instanceof OperationError && stop.error.reason === 'history-changed')
+    return { ...result, revisions: [], stop };
+  if (stop !== undefined) return { ...result, stop };
+  const isOnlyWriter = run.revision - plan.store.revision === BigInt(revisions.length);
+  if (isOnlyWriter || plan.options.target.kind === 'undo') return result;
+  // All is written. A compaction or a timeout now only costs this remark.
+  return { ...result, concurrent: await concurrentKeys(plan, run.revision).catch(() => []) };
+}
+
+class Run {
+  readonly revisions: bigint[] = [];
+  readonly written: Change[] = [];
+  skipped: readonly Skipped[] = [];
+  permanent: readonly Uint8Array[] = [];
+  uncertain: readonly Change[] = [];
+  readonly #plan: RollbackPlan;
+  readonly #options: ApplyOptions;
+  /** The plan's store, whose requests the signal does not cancel. */
+  readonly #store: Store;
+  #pending: readonly Change[];
+  #vanishedConflicts = 0;
+
+  constructor(plan: RollbackPlan, options: ApplyOptions) {
+    this.#plan = plan;
+    this.#options = options;
+    this.#pending = plan.changes;
+    const bounds = (): CallBounds => {
+      const { signal: _, ...rest } = plan.store.bounds();
+      return rest;
     };
-  } catch (error) {
-    const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
-    throw new OperationError(
-      'incomplete',
-      `rollback stopped after ${written} of ${changes.length} keys: ${messageOf(error)}`,
-      {
-        details: [...causes, 'hint: run it again to see what remains'],
-        cause: error,
-      },
-    );
+    this.#store = { ...plan.store, bounds };
+  }
+
+  get revision(): bigint {
+    return this.revisions.at(-1) ?? this.#store.revision;
+  }
+
+  async writeAll(): Promise<void> {
+    while (this.#pending.length > 0) {
+      const changes = this.#pending;
+      let done = 0;
+      let batch: readonly Change[] = [];
+      const onSending = (count: number): void => {
+        this.#options.signal?.throwIfAborted();
+        batch = changes.slice(done, done + count);
+      };
+      const onWritten = (count: number, revision: bigint): void => {
+        done += count;
+        this.#record(batch, revision);
+      };
+      try {
+        return await writeGuarded({ ...this.#store, revision: this.revision, onSending, onWritten }, changes, this.#limits());
+      } catch (error) {
+        this.#pending = changes.slice(done);
+        await this.#recover(error, batch);
+      }
+    }
+  }
+
+  #limits(): Partial<typeof SINGLE_TXN> {
+    const isSmall = this.revisions.length === 0 && this.#pending.length <= SINGLE_TXN.maxItems;
+    return isSmall && totalCost(this.#pending) < (this.#options.roomBytes ?? Infinity) ? SINGLE_TXN : {};
+  }
+
+  #record(batch: readonly Change[], revision: bigint): void {
+    this.revisions.push(revision);
+    this.written.push(...batch);
+    this.#options.onProgress?.(this.written.length);
+  }
+
+  /** Removes the cause of a failed transaction from what is pending, or throws. */
+  async #recover(error: unknown, batch: readonly Change[]): Promise<void> {
+    if (error instanceof ConflictError) return this.#passConflict(error);
+    if (!(error instanceof ClientError)) throw error;
+    if (error.message.includes('requested lease not found')) return this.#passExpired(error);
+    if (error.code === StatusCode.PermissionDenied || error.code === StatusCode.InvalidArgument) throw error;
+    const revision = await findWrite(this.#store, batch, this.revision).catch(requestFailure);
+    if (typeof revision !== 'bigint') {
+      // A request that has timed out may still be in the log of a member.
+      if (revision !== undefined || !isNoSpace(error)) this.uncertain = batch;
+      throw error;
+    }
+    this.#record(batch, revision);
+    this.#pending = this.#pending.slice(batch.length);
+  }
+
+  async #passConflict(error: ConflictError): Promise<void> {
+    const names = new Set(error.keys.map(nameOf));
+    if (names.size === 0 && ++this.#vanishedConflicts > MAX_VANISHED_CONFLICTS) throw error;
+    const modified = this.#pending.filter(({ key }) => names.has(nameOf(key)));
+    const found = await readKeys(this.#store, modified);
+    // A key that is to be deleted may have expired, for example.
+    const keys = modified.filter((change, at) => !isDone(change, found[at])).map(({ key }) => key);
+    if (keys.length > 0 && !this.#plan.options.skipConflicts) throw new ConflictError(keys);
+    this.skipped = this.skipped.concat(keys.map((key) => ({ key, reason: 'conflict' })));
+    this.#pending = this.#pending.filter(({ key }) => !names.has(nameOf(key)));
+    if (keys.length > 0) await this.#checkVolumes();
+  }
+
+  async #passExpired(error: ClientError): Promise<void> {
+    const expired = await expiredLeases(this.#store, this.#pending);
+    if (expired.size === 0) throw error;
+    const { changes, skipped, permanent } = withoutExpired(this.#pending, expired, this.#plan.options.dropExpiredLeases);
+    this.#pending = changes;
+    this.skipped = this.skipped.concat(skipped);
+    this.permanent = this.permanent.concat(permanent);
+  }
+
+  /** A skipped key may be the claim of a volume that is still to be written. */
+  async #checkVolumes(): Promise<void> {
+    const { client, bounds } = this.#store;
+    const { options } = this.#plan;
+    const { header } = await client.kv.range({ key: options.range.key, count_only: true }, bounds());
+    const now = { ...this.#store, revision: header?.revision ?? this.revision };
+    await protectVolumes(now, this.#pending, options).catch((error: unknown) => {
+      if (!(error instanceof OperationError)) throw error;
+      const message = messageOf(error).replace(': nothing was changed', ' without the skipped keys');
+      throw new OperationError('unsafe-volumes', message, { details: error.details });
+    });
   }
 }
 
-async function concurrentKeys({ store, range, changes }: RollbackPlan, revision: bigint): Promise<Uint8Array[]> {
+async function concurrentKeys({ store, options, changes }: RollbackPlan, revision: bigint): Promise<Uint8Array[]> {
+  const { range } = options;
   const planned = new Set(changes.map(({ key }) => nameOf(key)));
   const keys: Uint8Array[] = [];
   await joinByKey([store.pagesAt(range, store.revision), store.pagesAt(range, revision)], (key, [before, after]) => {

@@ -2,6 +2,7 @@ import { compareBytes, equalBytes } from '../../base/index.ts';
 import type { KeyValue } from '../../wire/index.ts';
 
 export type Version = Pick<KeyValue, 'key' | 'value' | 'lease' | 'create_revision' | 'mod_revision'>;
+type Content = Pick<Version, 'value' | 'lease'>;
 /** Keys in ascending order. */
 export type Pages = AsyncIterable<readonly Version[]>;
 
@@ -14,6 +15,16 @@ export interface Change {
   readonly modRevision: bigint;
   /** Of the version that is restored; 0 for a deletion. */
   readonly createRevision: bigint;
+  /** The lease that the key had when the plan was made. */
+  readonly currentLease: bigint;
+  /** The value that is replaced. Only kept for keys that may be Kubernetes'. */
+  readonly currentValue: Uint8Array | undefined;
+}
+
+/** A key that stays as it is. `conflict`: another client modified it after the plan was made. */
+export interface Skipped {
+  readonly key: Uint8Array;
+  readonly reason: 'lease-expired' | 'modified' | 'lock' | 'conflict';
 }
 
 export function changeKind({ value, modRevision }: Change): 'added' | 'changed' | 'removed' {
@@ -25,8 +36,12 @@ export function changeKind({ value, modRevision }: Change): 'added' | 'changed' 
 export const nameOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
 
 /** Revisions are not compared, because a rollback cannot restore them. */
-export const isSame = (a: Version | undefined, b: Version | undefined): boolean =>
+export const isSame = (a: Content | undefined, b: Content | undefined): boolean =>
   a && b ? a.lease === b.lease && equalBytes(a.value, b.value) : a === b;
+
+/** Whether a key, as it was read, has the state that a change gives it. */
+export const isDone = ({ value, lease }: Change, found: Version | undefined): boolean =>
+  isSame(value && { value, lease }, found);
 
 /** Visits each key that is in any of the states, in order, with its version in each. Holds one page per state. */
 export async function joinByKey(

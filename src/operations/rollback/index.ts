@@ -1,8 +1,11 @@
 /**
- * rollback/: brings a range of keys back to an earlier state with ordinary writes. `planRollback` only reads.
- * `applyRollback` writes a key only if it is unchanged since the plan. A new plan continues an interrupted rollback.
+ * rollback/: brings a range of keys back to an earlier state with ordinary writes. `planRollback` only reads, and
+ * `checkRollback` changes no key. `applyRollback` writes a key only if it is unchanged since the plan. A new plan
+ * continues an interrupted rollback.
  */
-export { applyRollback, type RollbackResult } from './apply.ts';
+export { applyRollback, checkRollback, type RollbackResult } from './apply.ts';
 export { type Change, changeKind } from './changes.ts';
 export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
-export type { RollbackTarget } from './targets.ts';
+export { formatRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
+export { checkSpace, isNoSpace, NoSpaceError } from './space.ts';
+export type { Past, RollbackTarget } from './targets.ts';

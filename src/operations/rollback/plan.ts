@@ -1,96 +1,99 @@
-import { equalBytes } from '../../base/index.ts';
+import { compareBytes, equalBytes } from '../../base/index.ts';
+import { ClientError } from '../../client/index.ts';
+import { isDenied } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectCurrent, type KeyRange, type Store } from '../history/index.ts';
-import { type Change, isSame, joinByKey } from './changes.ts';
-import { type RollbackTarget, targetStates } from './targets.ts';
-import { protectVolumes, type VolumeOptions } from './volumes.ts';
+import { prefixRange } from '../keys/index.ts';
+import type { Change, Skipped } from './changes.ts';
+import { expiredLeases, isLockKey, withoutExpired } from './leases.ts';
+import { type Difference, eachDifference, type RollbackTarget } from './targets.ts';
+import { protectVolumes, rootOf, type VolumeOptions } from './volumes.ts';
 
 export interface RollbackOptions extends VolumeOptions {
   readonly range: KeyRange;
   readonly target: RollbackTarget;
   /** Write keys whose lease is gone without a lease. By default they are skipped. */
   readonly dropExpiredLeases: boolean;
+  /** Write the keys of locks and elections too. By default they are skipped. */
+  readonly includeLocks?: boolean;
+  /** Skip keys that change after the plan. By default the rollback stops. */
+  readonly skipConflicts?: boolean;
 }
 
 export interface RollbackPlan {
   /** Its revision is the one that the plan starts from. */
   readonly store: Store;
-  readonly range: KeyRange;
-  /** Whether the whole range has to equal the target, and not only the keys of one revision. */
-  readonly coversRange: boolean;
+  readonly options: RollbackOptions;
   /** In the order in which they have to be written. */
   readonly changes: readonly Change[];
-  /** Keys that stay as they are: their lease is gone, or they were modified after the revision to undo. */
-  readonly skipped: readonly { readonly key: Uint8Array; readonly reason: 'lease-expired' | 'modified' }[];
+  readonly skipped: readonly Skipped[];
   /** Keys among `changes` that lose their expired lease. */
   readonly permanent: readonly Uint8Array[];
+  /** If the range is one key that exists neither now nor in the target: the keys with this prefix that differ. */
+  readonly keysUnderPrefix: readonly Uint8Array[];
   readonly warnings: readonly string[];
 }
 
-const LEASE_REQUESTS_IN_FLIGHT = 64;
-
-/** Compares a range with its target. @throws ClientError; OperationError `invalid-revision`, `compacted`, `unsafe-volumes` */
+/**
+ * Compares a range with its target.
+ * @throws ClientError; OperationError `invalid-revision`, `compacted`, `incomplete-history`, `unsafe-volumes`
+ */
 export async function planRollback(
   { access, signal }: { readonly access: ClusterAccess; readonly signal?: AbortSignal | undefined },
   options: RollbackOptions,
 ): Promise<RollbackPlan> {
-  const { range, target, dropExpiredLeases } = options;
+  const { range, target, dropExpiredLeases, includeLocks } = options;
   const store = await connectCurrent(access, range, signal);
-  const differences: (Change & { readonly lacksOnlyLease: boolean; readonly isModified: boolean })[] = [];
-  const isUndo = target.kind === 'undo';
-  const states = [store.pagesAt(range, store.revision), ...targetStates(store, range, target)];
-  await joinByKey(states, (view, [current, wanted, undone]) => {
-    if (isSame(current, wanted) || (isUndo && isSame(undone, wanted))) return;
-    // Copies, because a view would keep its whole page in memory.
-    const key = Buffer.from(view);
-    const lease = wanted?.lease ?? 0n;
+  const found: (Change & { readonly lacksOnlyLease: boolean; readonly isModified: boolean })[] = [];
+  const locks: Skipped[] = [];
+  const hasKeys = await eachDifference({ store, signal }, range, target, (difference) => {
+    const { current, wanted, isModified } = difference;
+    const change = changeOf(difference);
+    const { key, lease, currentLease } = change;
     const lacksOnlyLease = current?.lease === 0n && wanted !== undefined && equalBytes(current.value, wanted.value);
-    const isModified = isUndo && !isSame(current, undone);
-    differences.push({
-      key,
-      value: wanted && Buffer.from(wanted.value),
-      lease,
-      modRevision: current?.mod_revision ?? 0n,
-      createRevision: wanted?.create_revision ?? 0n,
-      lacksOnlyLease,
-      isModified,
-    });
+    if (!includeLocks && (isLockKey(key, lease) || isLockKey(key, currentLease))) locks.push({ key, reason: 'lock' });
+    else found.push({ ...change, lacksOnlyLease, isModified });
   });
-  const expired = await expiredLeases(store, differences);
-  const changes: Change[] = [];
-  const skipped: RollbackPlan['skipped'][number][] = [];
-  const permanent: Uint8Array[] = [];
-  for (const change of differences) {
-    const { key } = change;
-    const isExpired = expired.has(change.lease);
-    if (isExpired && dropExpiredLeases && change.lacksOnlyLease) continue; // an earlier run has written it
-    if (change.isModified) skipped.push({ key, reason: 'modified' });
-    else if (!isExpired) changes.push(change);
-    else if (dropExpiredLeases) {
-      changes.push({ ...change, lease: 0n });
-      permanent.push(key);
-    } else skipped.push({ key, reason: 'lease-expired' });
-  }
+  const expired = await expiredLeases(store, found);
+  // An earlier run has made these keys permanent.
+  const open = found.filter(({ lease, lacksOnlyLease }) => !(dropExpiredLeases && lacksOnlyLease && expired.has(lease)));
+  const modified = open.filter(({ isModified }) => isModified).map(({ key }) => ({ key, reason: 'modified' }) as const);
+  const unmodified = open.filter(({ isModified }) => !isModified);
+  const { changes, skipped, permanent } = withoutExpired(unmodified, expired, dropExpiredLeases);
   const { ordered, warnings } = await protectVolumes(store, changes, options);
   return {
     store,
-    range,
-    coversRange: !isUndo,
+    options,
     changes: ordered,
-    skipped,
+    skipped: [...skipped, ...modified, ...locks].sort((a, b) => compareBytes(a.key, b.key)),
     permanent,
+    keysUnderPrefix: hasKeys || range.range_end.length > 0 ? [] : await differingUnder(store, signal, options),
     warnings: [...store.warnings, ...warnings],
   };
 }
 
-async function expiredLeases({ client, bounds }: Store, changes: readonly Change[]): Promise<Set<bigint>> {
-  const ids = new Set(changes.map(({ lease }) => lease));
-  ids.delete(0n);
-  const expired = new Set<bigint>();
-  const queue = ids.values();
-  const work = async (): Promise<void> => {
-    for (const ID of queue) if ((await client.lease.leaseTimeToLive({ ID }, bounds())).TTL < 0n) expired.add(ID);
-  };
-  await Promise.all(Array.from({ length: LEASE_REQUESTS_IN_FLIGHT }, work));
-  return expired;
+/** Copies the bytes, because a view would keep its whole page in memory. */
+const changeOf = ({ key, current, wanted }: Difference): Change => ({
+  key: Buffer.from(key),
+  value: wanted && Buffer.from(wanted.value),
+  lease: wanted?.lease ?? 0n,
+  modRevision: current?.mod_revision ?? 0n,
+  createRevision: wanted?.create_revision ?? 0n,
+  currentLease: current?.lease ?? 0n,
+  currentValue: current && rootOf(key) !== undefined ? Buffer.from(current.value) : undefined,
+});
+
+async function differingUnder(
+  store: Store,
+  signal: AbortSignal | undefined,
+  { range, target }: RollbackOptions,
+): Promise<Uint8Array[]> {
+  const keys: Uint8Array[] = [];
+  try {
+    await eachDifference({ store, signal }, prefixRange(range.key), target, ({ key }) => keys.push(Buffer.from(key)));
+  } catch (error) {
+    // The user may have the right to this one key alone.
+    if (!(error instanceof ClientError && isDenied(error))) throw error;
+  }
+  return keys;
 }

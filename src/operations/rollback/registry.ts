@@ -33,6 +33,11 @@ export class Registry {
     return [...new Set(names)].map((name) => name.slice(this.#root.length));
   }
 
+  changesUnder(prefix: string): (readonly [key: string, change: Change])[] {
+    const found = [...this.#changes].filter(([name]) => name.startsWith(this.#root + prefix));
+    return found.map(([name, change]) => [name.slice(this.#root.length), change]);
+  }
+
   change(key: string): Change | undefined {
     return this.#changes.get(this.#root + key);
   }
@@ -54,13 +59,21 @@ export class Registry {
     return Buffer.from(this.#root + key, 'latin1');
   }
 
-  async #decode(key: string, value: Uint8Array | undefined): Promise<StoredObject> {
-    if (value === undefined) return undefined;
-    const entry = { key: this.#bytes(key), value };
-    const decoded = (await decoderFor([entry], this.#encryption))(entry);
-    if (decoded.type === 'kubernetes') return decoded.value;
-    return decoded.type === 'encrypted' || decoded.type === 'damaged' ? 'unreadable' : undefined;
+  #decode(key: string, value: Uint8Array | undefined): Promise<StoredObject> {
+    return decodeObject(this.#bytes(key), value, this.#encryption);
   }
+}
+
+export async function decodeObject(
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  encryption: EncryptionConfig | undefined,
+): Promise<StoredObject> {
+  if (value === undefined) return undefined;
+  const entry = { key, value };
+  const decoded = (await decoderFor([entry], encryption))(entry);
+  if (decoded.type === 'kubernetes') return decoded.value;
+  return decoded.type === 'encrypted' || decoded.type === 'damaged' ? 'unreadable' : undefined;
 }
 
 /** Returns the value at a path such as `metadata.uid`. */

@@ -4,10 +4,11 @@
  */
 import { printable } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import { isDenied, requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
 import type { Store } from '../history/index.ts';
 import { type Change, nameOf } from './changes.ts';
-import { field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
+import { decodeObject, field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
 
 export interface VolumeOptions {
   /** Report volumes at risk as warnings, instead of refusing the rollback. */
@@ -19,36 +20,39 @@ export interface VolumeOptions {
 const ROOT = /^.*?\/(?=persistentvolume(?:claim)?s\/)|^\/registry\//;
 const PHASE = { disarm: 0, other: 1, claim: 2, volume: 3 };
 
+/** Returns the API server's prefix if a key can be one of Kubernetes'. */
+export const rootOf = (key: Uint8Array): string | undefined => ROOT.exec(nameOf(key))?.[0];
+
 /** Orders changes so that they are safe for volumes. @throws OperationError `unsafe-volumes` if the result is not */
 export async function protectVolumes(
   store: Store,
   changes: readonly Change[],
   { allowVolumeDeletion, encryption }: VolumeOptions,
 ): Promise<{ ordered: readonly Change[]; warnings: string[] }> {
-  const roots = new Set(changes.flatMap(({ key }) => ROOT.exec(nameOf(key))?.[0] ?? []));
+  const roots = await objectRoots(changes, encryption);
   if (roots.size === 0) return { ordered: changes, warnings: [] };
   const phases = new Map<Change, number>();
   const risks: string[] = [];
+  let fix = 'roll back claims and their owners first, or set the reclaim policy to Retain';
   for (const root of roots) {
     const registry = new Registry(store, root, changes, encryption);
-    const volumes = await registry.list('persistentvolumes/');
-    const claims = (await registry.list('persistentvolumeclaims/')).flatMap((key) => registry.change(key) ?? []);
-    for (const claim of claims) phases.set(claim, PHASE.claim);
-    for (const key of volumes) {
-      const change = registry.change(key);
-      const volume = await registry.after(key);
-      if (change) phases.set(change, change.modRevision > 0n && !isErasable(volume) ? PHASE.disarm : PHASE.volume);
-      const isUnknown = volume === 'unreadable' && (change !== undefined || claims.length > 0);
-      const risk = isUnknown ? 'it cannot be decoded (see --encryption-config)' : await riskOf(registry, key, volume);
-      if (risk !== undefined) risks.push(printable(`${root}${key}: ${risk}`));
+    const claims = registry.changesUnder('persistentvolumeclaims/');
+    for (const [, claim] of claims) phases.set(claim, PHASE.claim);
+    for (const [key, change] of registry.changesUnder('persistentvolumes/')) {
+      const isDisarmed = change.modRevision > 0n && !isErasable(await registry.after(key));
+      phases.set(change, isDisarmed ? PHASE.disarm : PHASE.volume);
+    }
+    try {
+      risks.push(...(await risksIn(registry, root, claims.length > 0)));
+    } catch (error) {
+      if (!isDenied(requestFailure(error))) throw error;
+      risks.push(printable(`volumes were not checked: this user may not read all objects under ${root}`));
+      fix = 'run it as a user who may read them';
     }
   }
   if (risks.length > 0 && !allowVolumeDeletion) {
     throw new OperationError('unsafe-volumes', 'Kubernetes could delete the data of volumes: nothing was changed', {
-      details: [
-        ...risks,
-        'hint: roll back claims and their owners first, or set the reclaim policy to Retain; --allow-volume-deletion accepts the risk',
-      ],
+      details: [...risks, `hint: ${fix}; --allow-volume-deletion accepts the risk`],
     });
   }
   const phaseOf = (change: Change): number => phases.get(change) ?? PHASE.other;
@@ -56,6 +60,31 @@ export async function protectVolumes(
   const ordered = changes.toSorted((a, b) => phaseOf(a) - phaseOf(b) || Number(a.createRevision - b.createRevision));
   const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';
   return { ordered, warnings: changes.length > 1 ? [...risks, advice] : risks };
+}
+
+/** Other programs use `/registry/` too. A prefix counts if an object of Kubernetes is written or replaced there. */
+async function objectRoots(changes: readonly Change[], encryption: VolumeOptions['encryption']): Promise<Set<string>> {
+  const roots = new Set<string>();
+  for (const { key, value, currentValue } of changes) {
+    const root = rootOf(key);
+    if (root === undefined || roots.has(root)) continue;
+    if ((await decodeObject(key, value, encryption)) ?? (await decodeObject(key, currentValue, encryption)))
+      roots.add(root);
+  }
+  return roots;
+}
+
+async function risksIn(registry: Registry, root: string, changesClaims: boolean): Promise<string[]> {
+  const risks: string[] = [];
+  const volumes = await registry.list('persistentvolumes/');
+  if (volumes.length > 0) await registry.list('persistentvolumeclaims/'); // one read instead of one for each claim
+  for (const key of volumes) {
+    const volume = await registry.after(key);
+    const isUnknown = volume === 'unreadable' && (registry.change(key) !== undefined || changesClaims);
+    const risk = isUnknown ? 'it cannot be decoded (see --encryption-config)' : await riskOf(registry, key, volume);
+    if (risk !== undefined) risks.push(printable(`${root}${key}: ${risk}`));
+  }
+  return risks;
 }
 
 const claimUid = (volume: StoredObject): string => textField(volume, 'spec.claimRef.uid');

@@ -1,4 +1,4 @@
-import { quote } from '../../base/index.ts';
+import { etcdctl, printable, quote } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import {
   type Compare,
@@ -9,6 +9,7 @@ import {
   type RequestOp,
 } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
+import { forEachParallel } from '../keys/index.ts';
 import { sendInBatches } from './batches.ts';
 
 export interface GuardedChange {
@@ -26,6 +27,10 @@ export interface GuardedChange {
 interface WriteDependencies {
   readonly client: Client;
   readonly bounds: () => CallBounds;
+  /** A revision that the cluster has had. A write below it shows a restore. */
+  readonly revision?: bigint;
+  /** Called before each transaction, with its number of keys. It may throw to end the run. */
+  readonly onSending?: (count: number) => void;
   /** Called after each transaction, with its number of keys. */
   readonly onWritten?: (count: number, revision: bigint) => void;
 }
@@ -49,8 +54,41 @@ const compareOf = ({ key, modRevision }: GuardedChange): Init<Compare> => ({
 const requestOf = ({ key, value, lease = 0n }: GuardedChange): Init<RequestOp> =>
   value === undefined ? { request_delete_range: { key } } : { request_put: { key, value, lease } };
 
-const conflict = (details: readonly string[] = []): OperationError =>
-  new OperationError('conflict', 'another client modified a key', { details });
+const MAX_NAMED_KEYS = 10;
+const READS_IN_FLIGHT = 64;
+
+/** A transaction was not applied. `keys` is empty if the key that was in the way has been deleted again. */
+export class ConflictError extends OperationError<'conflict'> {
+  readonly keys: readonly Uint8Array[];
+
+  constructor(keys: readonly Uint8Array[]) {
+    const more = keys.length > MAX_NAMED_KEYS ? [`and ${keys.length - MAX_NAMED_KEYS} more`] : [];
+    const details = [...keys.slice(0, MAX_NAMED_KEYS).map((key) => `modified: ${printable(key)}`), ...more];
+    super('conflict', 'another client modified a key', { details });
+    this.keys = keys;
+  }
+}
+
+/** Reads the keys of changes, in their order. Revision 0 is the current one. */
+export async function readKeys(
+  { client, bounds }: WriteDependencies,
+  changes: readonly Pick<GuardedChange, 'key'>[],
+  revision = 0n,
+): Promise<(KeyValue | undefined)[]> {
+  const found: (KeyValue | undefined)[] = [];
+  await forEachParallel(changes.entries(), READS_IN_FLIGHT, async ([index, { key }]) => {
+    found[index] = (await client.kv.range({ key, revision }, bounds())).kvs[0];
+  });
+  return found;
+}
+
+export const isUnmodified = ({ modRevision }: GuardedChange, found: KeyValue | undefined): boolean =>
+  (found?.mod_revision ?? 0n) === modRevision;
+
+async function conflictIn(dependencies: WriteDependencies, batch: readonly GuardedChange[]): Promise<ConflictError> {
+  const found = await readKeys(dependencies, batch);
+  return new ConflictError(batch.filter((change, at) => !isUnmodified(change, found[at])).map(({ key }) => key));
+}
 
 /**
  * Finds a missing permission, an alarm or a value that is too large, without changing a key: a server checks both
@@ -59,9 +97,7 @@ const conflict = (details: readonly string[] = []): OperationError =>
  */
 export async function checkWritable({ client, bounds }: WriteDependencies, changes: Changes): Promise<void> {
   const probe = async (batch: readonly GuardedChange[], valueEnd: number): Promise<void> => {
-    const failure = batch.map(({ key, value }) =>
-      requestOf({ key, value: value?.subarray(0, valueEnd), modRevision: 0n }),
-    );
+    const failure = batch.map((change) => requestOf({ ...change, value: change.value?.subarray(0, valueEnd) }));
     await client.kv.txn({ failure }, bounds());
   };
   let largest: GuardedChange | undefined;
@@ -85,7 +121,7 @@ export async function writeGuarded(
   changes: Changes,
   limits: { readonly maxItems?: number; readonly maxBytes?: number } = {},
 ): Promise<void> {
-  const { client, bounds, onWritten } = dependencies;
+  const { client, bounds, onSending, onWritten } = dependencies;
   // Leases are granted with their transaction, so that none expires before it.
   const leases = new Map<bigint, bigint>();
   const withLease = async (change: GuardedChange): Promise<GuardedChange> => {
@@ -95,13 +131,16 @@ export async function writeGuarded(
     leases.set(ttl, lease);
     return { ...change, lease };
   };
-  let reached = 0n;
-  const written = (count: number, revision = 0n): void => {
+  let reached = dependencies.revision ?? 0n;
+  const requireSameHistory = (revision = reached): void => {
     if (revision < reached) {
       throw new OperationError('history-changed', `the revision went back from ${reached} to ${revision}`, {
         details: ['the cluster was restored or wiped, and may have lost keys that were already written'],
       });
     }
+  };
+  const written = (count: number, revision = 0n): void => {
+    requireSameHistory(revision);
     reached = revision;
     leases.clear();
     onWritten?.(count, revision);
@@ -110,10 +149,12 @@ export async function writeGuarded(
     ...limits,
     sizeOf,
     send: async (batch) => {
+      onSending?.(batch.length);
       const success: Init<RequestOp>[] = [];
       for (const change of batch) success.push(requestOf(await withLease(change)));
       const { succeeded, header } = await client.kv.txn({ compare: batch.map(compareOf), success }, bounds());
-      if (!succeeded) throw conflict();
+      requireSameHistory(header?.revision);
+      if (!succeeded) throw await conflictIn(dependencies, batch);
       written(batch.length, header?.revision);
     },
     sendAlone: async (change) => written(1, await writeAlone(dependencies, await withLease(change))),
@@ -125,17 +166,16 @@ export async function writeGuarded(
  * of another client in between is put back. Returns the revision of the write.
  */
 async function writeAlone({ client: { kv }, bounds }: WriteDependencies, change: GuardedChange): Promise<bigint> {
-  const { key, value, lease = 0n, modRevision } = change;
+  const { key, value, lease = 0n } = change;
   const readAt = async (revision: bigint): Promise<KeyValue | undefined> =>
     (await kv.range({ key, revision }, bounds())).kvs[0];
-  const isExpected = (found: KeyValue | undefined): boolean => (found?.mod_revision ?? 0n) === modRevision;
-  if (!isExpected(await readAt(0n))) throw conflict();
+  if (!isUnmodified(change, await readAt(0n))) throw new ConflictError([key]);
   const { header } = await (value === undefined
     ? kv.deleteRange({ key }, bounds())
     : kv.put({ key, value, lease }, bounds()));
   const revision = header?.revision ?? 0n;
   const previous = await readAt(revision - 1n);
-  if (isExpected(previous)) return revision;
+  if (isUnmodified(change, previous)) return revision;
   const undo = {
     key,
     value: previous?.value,
@@ -143,7 +183,9 @@ async function writeAlone({ client: { kv }, bounds }: WriteDependencies, change:
     modRevision: value === undefined ? 0n : revision,
   };
   await kv.txn({ compare: [compareOf(undo)], success: [requestOf(undo)] }, bounds()).catch(() => {
-    throw conflict([`its change of ${quote(key)} was overwritten; get --rev=${revision - 1n} shows it`]);
+    throw new OperationError('conflict', 'another client modified a key', {
+      details: [`its change of ${quote(key)} was overwritten; to see it: ${etcdctl`get --rev=${revision - 1n} ${key}`}`],
+    });
   });
-  throw conflict();
+  throw new ConflictError([key]);
 }

@@ -1,35 +1,48 @@
+import { parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../command.ts';
 import { badArgs } from '../../errors.ts';
-import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
+import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
 import { type KeyRange, keyRange } from '../ranges.ts';
 import { valueFlags } from '../values/flags.ts';
+
+const undoRev: FlagSpec<Revisions> = {
+  typeName: 'revisions',
+  default: [],
+  defaultText: '',
+  usage: 'revert only what these revisions changed, such as 7 or 7-9,12; without a key, in all keys',
+  parse: parseRevisions,
+};
 
 export const flags = {
   prefix: bool(false, 'roll back all keys that begin with the key'),
   fromKey: bool(false, 'roll back all keys from the key on, in byte order'),
   toRev: int64(0n, 'make the keys equal to this revision; with --from, a revision of the snapshot'),
-  undoRev: int64(0n, 'revert only what this revision changed; without a key, in all keys'),
-  from: string('', 'make the keys equal to those in this snapshot'),
+  undoRev,
+  from: string('', "make the keys equal to those in this snapshot; with --undo-rev, use the snapshot's history"),
   skipHashCheck: bool(false, 'with --from, accept a database or data directory, which has no digest'),
   dryRun: bool(false, 'print the plan and change nothing'),
   expiredLeases: string(
     'fail',
     'keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
   ),
+  includeLocks: bool(false, 'also roll back the keys of locks and elections; two clients may then hold a lock'),
+  skipConflicts: bool(false, 'skip keys that other clients have modified, and go on with the others'),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;
 
-export interface Options extends FlagValues<typeof flags>, Pick<Invocation, 'args' | 'given'> {
+export interface Options extends FlagValues<typeof flags>, Pick<Invocation, 'args'> {
+  /** The global flag. */
+  readonly maxRequestBytes?: number;
   readonly range: KeyRange;
 }
 
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const isUndo = given.has('undoRev');
-  if (isUndo === (given.has('toRev') || given.has('from')))
+  if (isUndo ? given.has('toRev') : !given.has('toRev') && !given.has('from'))
     throw badArgs('rollback needs either --undo-rev, or --to-rev or --from');
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
-  if (isUndo && values.undoRev < 2n) throw badArgs('--undo-rev must be at least 2');
+  if (isUndo && spanOf(values.undoRev)[0] < 2n) throw badArgs('--undo-rev must be at least 2');
   if (given.has('from') && values.from === '') throw badArgs('--from needs a filename');
   if (values.skipHashCheck && !given.has('from')) throw badArgs('--skip-hash-check needs --from');
   if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
@@ -42,5 +55,5 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
   if (Number(prefix) + Number(fromKey) + rangeEnd.length > 1)
     throw badArgs('give only one of --prefix, --from-key and range_end');
   if (key === '' && !prefix && !fromKey) throw badArgs('the key is empty: add --prefix for all keys');
-  return { ...values, range: keyRange(key, { prefix, fromKey }, rangeEnd[0]), args, given };
+  return { ...values, range: keyRange(key, { prefix, fromKey }, rangeEnd[0]), args };
 }

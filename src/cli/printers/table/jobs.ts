@@ -52,9 +52,10 @@ export function jobTables(show: Show): Pick<Printer, Methods> {
         ]),
       });
     },
-    rollback: ({ changes, skipped, permanent, transactions, revision, undo }) => {
+    rollback: ({ changes, skipped, permanent, leased, transactions, revision, undo }) => {
+      const isLeased = new Set(leased);
       const rows = [
-        ...changes.map(({ change, key }) => [change, printable(key)]),
+        ...changes.map(({ change, key }) => [isLeased.has(key) ? `${change}: live lease` : change, printable(key)]),
         ...skipped.map(({ reason, key }) => [`skipped: ${reason}`, printable(key)]),
         ...permanent.map((key) => ['permanent: lease-expired', printable(key)]),
       ];

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { FakeStore } from '../../operations/history/fake-store.ts';
+import { fakeIo } from '../../../support/fake-io.ts';
+import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { WatchedStore } from '../../operations/rollback/store.ts';
 
 it.each([
   ['a', 'needs either'],
@@ -19,14 +21,76 @@ it.each([
   });
 });
 
-it('prints an undo command for the same cluster and only the affected prefix, without the password', async () => {
-  const store = new FakeStore().write('/x/a=1 /x/b=1', '/x/a /x/b');
-  store.maxOps = 1;
+async function run(store: WatchedStore, argv: readonly string[], io = fakeIo()) {
   const client = await store.access().client();
-  const { out, err } = await runCli(
-    ['rollback', '--undo-rev=3', '--yes', '--endpoints=127.0.0.1:1', '--user=u:secret'],
-    () => client,
+  return runCli([...argv.slice(0, 1), '--yes', ...argv.slice(1)], () => client, { io });
+}
+
+const rollback = (store: WatchedStore, line: string, io = fakeIo()) => run(store, ['rollback', ...line.split(' ')], io);
+const paste = (store: WatchedStore, command = '') => run(store, printedArguments(command));
+
+it('prints an undo command for the same cluster and only its own revisions, without the password', async () => {
+  const store = new WatchedStore().write('/x/a=1 /x/b=1', '/x/a /x/b');
+  store.maxOps = 1;
+  store.onTxn = ({ success = [] }) => void (success.length > 0 && store.write(`/x/other=${store.revision}`));
+  const { out } = await rollback(store, '--undo-rev=3 --endpoints=127.0.0.1:1 --user=u:secret');
+  expect(printedCommands(out)).toEqual(['etcdctl rollback --undo-rev 5,7 --prefix /x/ --endpoints=127.0.0.1:1 --user=u']);
+});
+
+it('prints the undo command when it is interrupted', async () => {
+  const store = new WatchedStore().write('a=1 b=1 c=1', 'a b c');
+  const io = fakeIo();
+  store.maxOps = 1;
+  store.onTxn = ({ success = [] }) => void (success.length > 0 && store.revision === 4n && io.interrupt('SIGINT'));
+  const { code, err } = await rollback(store, '--undo-rev=3', io);
+  expect([code, store.state]).toEqual([130, 'a=1 b=1']);
+  expect(err).toContain('rollback stopped after 2 of 3 keys: interrupted');
+  await paste(store, /^to undo: (.*)/m.exec(err)?.[1]);
+  expect(store.state).toBe('');
+});
+
+it('names a conflict, and its hint finishes the rollback with the same flags', async () => {
+  const store = new WatchedStore().write('-a=1 -b=1', '-a -b');
+  store.onTxn = ({ success = [] }) => void (success.length === 2 && store.write(`-b=${store.revision}`));
+  const flags = '--expired-leases=skip --include-locks --allow-volume-deletion --max-request-bytes=9000';
+  const { code, err } = await rollback(store, `--to-rev=2 --from-key ${flags} -- -a`);
+  expect([code, err]).toEqual([1, expect.stringContaining('\n  modified: -b\n')]);
+  const [hint] = printedCommands(err);
+  expect(printedArguments(hint!)).toEqual(expect.arrayContaining(flags.split(' ')));
+  const out = expect.stringContaining('! -b: skipped, another client has just modified it');
+  expect(await paste(store, hint)).toMatchObject({ code: 0, out });
+  expect(store.state).toBe('-a=1 -b=4');
+});
+
+it('succeeds with a warning if another client writes to the range meanwhile', async () => {
+  const store = new WatchedStore().write('/a=1', '/a');
+  store.onTxn = () => void store.write('/b=1');
+  const err = expect.stringContaining('Warning: another client modified /b');
+  expect(await rollback(store, '/ --prefix --to-rev=2')).toMatchObject({ code: 0, err });
+});
+
+it.each([
+  ['/app/ --to-rev=2', 1],
+  ['/app --undo-rev=3', 1],
+  ['/ap --to-rev=2', 0],
+])('%s suggests --prefix', async (line, code) => {
+  const store = new WatchedStore().write('/app/a=1', '/app/a');
+  const result = await rollback(store, line);
+  expect([result.code, store.state]).toEqual([code, '']);
+  await paste(store, printedCommands(result.err)[0]);
+  expect(store.state).toBe('/app/a=1');
+});
+
+it('marks keys on live leases in the plan', async () => {
+  const store = new WatchedStore().write('a=1=7 c=1', 'a b=1=7 c lock/7==7');
+  store.leases.add(7n);
+  expect((await rollback(store, 'a --from-key --to-rev=2 --dry-run')).out).toBe(
+    `+ a (live lease)
+- b (live lease)
++ c
+! lock/7: skipped, it belongs to a lock or an election (see --include-locks)
+2 to create, 0 to change, 1 to delete; 2 of them on a live lease
+nothing was changed (--dry-run)
+`,
   );
-  const undo = ': etcdctl rollback --to-rev 3 --prefix /x/ --endpoints=127.0.0.1:1 --user=u\n';
-  expect([out, err]).toEqual([expect.stringContaining(undo), expect.stringContaining(undo)]);
 });

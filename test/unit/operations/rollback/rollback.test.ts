@@ -1,25 +1,29 @@
 import { expect, it, vi } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
+import { createInspector } from '../../../../src/operations/cluster/index.ts';
+import { defaultSettings } from '../../../../src/cli/settings.ts';
 import {
   applyRollback,
   changeKind,
+  checkRollback,
+  formatRevisions,
+  parseRevisions,
   planRollback,
   type RollbackOptions,
   type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
-import { liveKeys, openDatabase } from '../../../../src/snapshot/index.ts';
-import { History } from '../../snapshot/history.ts';
-import { ALL, FakeStore, text } from '../history/fake-store.ts';
+import { ALL, text } from '../history/fake-store.ts';
+import { WatchedStore } from './store.ts';
 
 const to = (revision: bigint): RollbackTarget => ({ kind: 'revision', revision });
-const undo = (revision: bigint): RollbackTarget => ({ kind: 'undo', revision });
+const undo = (list: bigint | string): RollbackTarget => ({ kind: 'undo', revisions: parseRevisions(String(list)) });
 const defaults = { range: ALL, dropExpiredLeases: false, allowVolumeDeletion: false, encryption: undefined };
-const plan = (store: FakeStore, target: RollbackTarget, more: Partial<RollbackOptions> = {}) =>
+const plan = (store: WatchedStore, target: RollbackTarget, more: Partial<RollbackOptions> = {}) =>
   planRollback({ access: store.access() }, { ...defaults, target, ...more });
 const key = (name: string) => Buffer.from(name);
 
 it('restores values, leases and absence in one transaction, within the range', async () => {
-  const store = new FakeStore().write('a=1 b=1 d=1 e=1=7 f=1 z=1', 'a b=2 c=2 d=1 e=1 f=1=7 z=2');
+  const store = new WatchedStore().write('a=1 b=1 d=1 e=1=7 f=1 z=1', 'a b=2 c=2 d=1 e=1 f=1=7 z=2');
   store.leases.add(7n);
   const planned = await plan(store, to(2n), { range: { key: key('a'), range_end: key('z') } });
   expect(planned.changes.map((change) => `${changeKind(change)} ${text(change.key)}`)).toEqual([
@@ -30,19 +34,19 @@ it('restores values, leases and absence in one transaction, within the range', a
     'changed f',
   ]);
   expect(planned).toMatchObject({ skipped: [], permanent: [], warnings: [] });
-  expect(await applyRollback(planned)).toEqual({ transactions: 1, revision: 4n, concurrent: [] });
+  expect(await applyRollback(planned)).toMatchObject({ revisions: [4n], concurrent: [] });
   expect(store.state).toBe('a=1 b=1 d=1 e=1=7 f=1 z=2');
 });
 
 it('uses one transaction above the default limit if the server accepts it', async () => {
-  const store = new FakeStore().write(Array.from({ length: 129 }, (_, i) => `${i}=1`).join(' '));
+  const store = new WatchedStore().write(Array.from({ length: 129 }, (_, i) => `${i}=1`).join(' '));
   store.maxOps = 129;
-  expect(await applyRollback(await plan(store, to(1n)))).toMatchObject({ transactions: 1 });
+  expect(await applyRollback(await plan(store, to(1n)))).toMatchObject({ revisions: [3n] });
   expect(store.state).toBe('');
 });
 
 it('undoes one revision, and skips keys that were modified later', async () => {
-  const store = new FakeStore().write('a=1 b=1 c=1 d=1', 'a b c=2 e=2 f=2', 'b=3 c=1 d=3 f=3 g=3');
+  const store = new WatchedStore().write('a=1 b=1 c=1 d=1', 'a b c=2 e=2 f=2', 'b=3 c=1 d=3 f=3 g=3');
   const planned = await plan(store, undo(3n));
   expect(planned.skipped).toEqual(['b', 'f'].map((name) => ({ key: key(name), reason: 'modified' })));
   store.write('h=4');
@@ -51,7 +55,7 @@ it('undoes one revision, and skips keys that were modified later', async () => {
 });
 
 it.each([to(2n), undo(3n)])('makes keys with an expired lease permanent only on request: $kind', async (target) => {
-  const store = new FakeStore().write('a=1=7 b=1=7 c=1=7 d=1=7 e=1=8', 'a b=2 c=1=8 d=1 e=1');
+  const store = new WatchedStore().write('a=1=7 b=1=7 c=1=7 d=1=7 e=1=8', 'a b=2 c=1=8 d=1 e=1');
   store.leases.add(8n);
   expect(await plan(store, target)).toMatchObject({
     changes: [{ key: key('e') }],
@@ -65,49 +69,49 @@ it.each([to(2n), undo(3n)])('makes keys with an expired lease permanent only on 
 });
 
 it.each(['a=9', 'b=9', 'b', 'c=9'])('does not overwrite the concurrent change %s', async (change) => {
-  const store = new FakeStore().write('a=1 b=1', 'a b=2 c=2');
+  const store = new WatchedStore().write('a=1 b=1', 'a b=2 c=2');
   const planned = await plan(store, to(2n));
   const { state } = store.write(change);
-  await expect(applyRollback(planned)).rejects.toMatchObject({
-    reason: 'incomplete',
-    message: 'rollback stopped after 0 of 3 keys: another client modified a key',
-    details: ['hint: run it again to see what remains'],
+  expect(await applyRollback(planned)).toMatchObject({
+    revisions: [],
+    stop: { error: { reason: 'conflict', details: [`modified: ${change[0]}`] }, uncertain: [] },
   });
   expect(store.state).toBe(state);
 });
 
 it('names other keys of the range that changed meanwhile', async () => {
-  const store = new FakeStore().write('a=1 b=1 c=1', 'a');
+  const store = new WatchedStore().write('a=1 b=1 c=1', 'a');
   const planned = await plan(store, to(2n));
   store.write('b d=1');
   expect((await applyRollback(planned)).concurrent.map(text)).toEqual(['b', 'd']);
 });
 
 it.each([to(2n), undo(3n)])('continues after a failure: $kind', async (target) => {
-  const store = new FakeStore().write('a=1 b=1 c=1 d=1 e=1', 'a b c d e');
+  const store = new WatchedStore().write('a=1 b=1 c=1 d=1 e=1', 'a b c d e');
   store.maxOps = 2;
   store.onTxn = () => {
     if (store.revision === 4n) throw new ClientError('rpc', 'lost', { explanations: [{ cause: 'why' }] });
   };
-  await expect(applyRollback(await plan(store, target))).rejects.toMatchObject({
-    message: 'rollback stopped after 2 of 5 keys: lost',
-    details: ['why', expect.any(String)],
+  expect(await applyRollback(await plan(store, target))).toMatchObject({
+    revisions: [4n],
+    stop: { error: { message: 'lost' }, uncertain: [{ key: key('c') }] },
   });
   store.onTxn = () => void (store.compacted = store.revision);
   const onProgress = vi.fn();
-  expect(await applyRollback(await plan(store, target), onProgress)).toMatchObject({ transactions: 2, revision: 6n });
+  expect(await applyRollback(await plan(store, target), { onProgress })).toMatchObject({ revisions: [5n, 6n] });
   expect(onProgress.mock.calls).toEqual([[2], [3]]);
   expect(store.state).toBe('a=1 b=1 c=1 d=1 e=1');
 });
 
 it('finds a missing permission before the first write', async () => {
-  const store = new FakeStore().write('a=1 b=1', 'a b');
+  const store = new WatchedStore().write('a=1 b=1', 'a b');
   store.maxOps = 1;
   store.onTxn = ({ success = [], failure = [] }) => {
     if ([...success, ...failure].some((op) => text(op.request_put?.key) === 'b'))
       throw new ClientError('rpc', 'permission denied');
   };
-  await expect(applyRollback(await plan(store, to(2n)))).rejects.toThrow(/^permission denied$/);
+  const deps = { access: store.access(), inspector: createInspector(defaultSettings.client) };
+  await expect(checkRollback(deps, await plan(store, to(2n)))).rejects.toThrow(/^permission denied$/);
   expect(store.state).toBe('');
 });
 
@@ -116,29 +120,119 @@ it.each([
   [undo(1n), '1: must be from 2'],
   [to(3n), '3: must be from 1'],
 ])('refuses a revision that does not exist: %#', async (target, message) => {
-  await expect(plan(new FakeStore().write('a=1'), target)).rejects.toMatchObject({
+  await expect(plan(new WatchedStore().write('a=1'), target)).rejects.toMatchObject({
     reason: 'invalid-revision',
     message: `invalid revision ${message} to the current one, 2`,
   });
 });
 
 it('refuses a compacted revision', async () => {
-  const store = new FakeStore().write('a=1', 'a');
+  const store = new WatchedStore().write('a=1', 'a');
   store.compacted = 3n;
   await expect(plan(store, undo(3n))).rejects.toMatchObject({
     reason: 'compacted',
     message: 'revision 2 has been compacted: nothing was changed',
-    details: ['hint: use --from with a backup, or with the result of etcdutl salvage --to-rev 2'],
   });
 });
 
-it('takes the state from a snapshot', async () => {
-  const model = new History();
-  model.commit([
-    ['a', 'saved'],
-    ['b', ''],
-  ]);
-  const store = new FakeStore().write('a=1 c=1');
-  await applyRollback(await plan(store, { kind: 'snapshot', keys: liveKeys(openDatabase('/db', model.write('/db'))) }));
-  expect(store.state).toBe('a=saved b=');
+it('reads and writes lists of revisions', () => {
+  expect(formatRevisions(parseRevisions('12,5-7,8,6,0x10'))).toBe('5-8,12,16');
+  for (const invalid of ['', '7-5', '5,', '5-', 'a']) expect(() => parseRevisions(invalid)).toThrow(Error);
+});
+
+it('undoes several revisions, and keeps what others wrote before, between and after', async () => {
+  const store = new WatchedStore().write('a=1 b=1 c=1 d=1', 'a=2 b=2 c n=1', 'b=3 e=3', 'a=4 b=4 d n', 'f=5');
+  await applyRollback(await plan(store, undo('3,5')));
+  expect(store.state).toBe('a=1 b=3 c=1 d=1 e=3 f=5');
+});
+
+it.each([
+  ['written again with the same value', 'a=2', ['a=2']],
+  ['changed and changed back', 'a=2', ['a=3', 'a=2']],
+  ['created and deleted again', 'a', ['a=3', 'a']],
+])('skips a key that was %s since', async (_how, undone, since) => {
+  const store = new WatchedStore().write('a=1', undone, ...since);
+  expect(await plan(store, undo(3n))).toMatchObject({ changes: [], skipped: [{ key: key('a'), reason: 'modified' }] });
+});
+
+it('does not name a modified key whose value the revision had left as it was', async () => {
+  const store = new WatchedStore().write('a=1', 'a=1', 'a=2');
+  expect(await plan(store, undo(3n))).toMatchObject({ changes: [], skipped: [] });
+});
+
+it('refuses an undo if the watch has left out events', async () => {
+  const store = new WatchedStore().write('a=1 b=1', 'a', 'b');
+  store.lastWatched = 3n;
+  await expect(plan(store, undo('3-4'))).rejects.toMatchObject({ reason: 'incomplete-history' });
+});
+
+it('leaves locks and elections alone unless asked, and never makes one permanent', async () => {
+  const store = new WatchedStore().write('old/1b==27', 'old/1b l/1a==26 e/26=me=26 other/1a=1');
+  const planned = await plan(store, to(2n), { dropExpiredLeases: true });
+  expect(planned.skipped).toEqual(['e/26', 'l/1a', 'old/1b'].map((name) => ({ key: key(name), reason: 'lock' })));
+  await applyRollback(planned);
+  expect(store.state).toBe('e/26=me=26 l/1a==26');
+  await applyRollback(await plan(store, to(2n), { includeLocks: true }));
+  expect(store.state).toBe('');
+});
+
+it('skips conflicts on request, and writes the other keys', async () => {
+  const store = new WatchedStore().write('a=1 b=1 c=1 d=1', 'a b c d');
+  store.maxOps = 2;
+  const planned = await plan(store, to(2n), { skipConflicts: true });
+  store.write('a=9 d=9');
+  const { skipped, stop } = await applyRollback(planned);
+  expect([skipped, stop]).toEqual([['a', 'd'].map((name) => ({ key: key(name), reason: 'conflict' })), undefined]);
+  expect(store.state).toBe('a=9 b=1 c=1 d=9');
+});
+
+it('sees no conflict in a key that has got its wanted state meanwhile', async () => {
+  const store = new WatchedStore().write('a=1', 'a b=1');
+  const planned = await plan(store, to(2n));
+  store.write('b');
+  expect(await applyRollback(planned)).toMatchObject({ revisions: [5n], written: [{ key: key('a') }], skipped: [] });
+});
+
+it('goes on if a lease expires after the plan', async () => {
+  const store = new WatchedStore().write('a=1=7 b=1', 'a b');
+  store.leases.add(7n);
+  const planned = await plan(store, to(2n));
+  store.leases.clear();
+  store.onTxn = ({ success = [] }) => {
+    if (success.some((op) => op.request_put?.lease)) throw new ClientError('rpc', 'etcdserver: requested lease not found');
+  };
+  expect((await applyRollback(planned)).skipped).toEqual([{ key: key('a'), reason: 'lease-expired' }]);
+  expect(store.state).toBe('b=1');
+});
+
+it.each([
+  ['puts', 'a b', 'a=1 b=1', [5n]],
+  ['deletions', 'c=1 d=1', 'c d', [5n]],
+  ["another client's write", 'a b', 'a=1 b=2', []],
+])('finds out whether a transaction without a response was applied: %s', async (_what, since, applied, revisions) => {
+  const store = new WatchedStore().write('a=1 b=1', since);
+  const planned = await plan(store, to(2n));
+  store.onTxn = () => {
+    store.write('x=1', applied, 'x=2', 'x=3');
+    throw new ClientError('rpc', 'context deadline exceeded');
+  };
+  const result = await applyRollback(planned);
+  expect([result.revisions, result.stop === undefined]).toEqual([revisions, revisions.length > 0]);
+});
+
+it('succeeds if the history is compacted while others write', async () => {
+  const store = new WatchedStore().write('a=1', 'a');
+  const planned = await plan(store, to(2n));
+  store.compacted = store.write('b=1').revision;
+  expect(await applyRollback(planned)).not.toHaveProperty('stop');
+});
+
+it('has no revisions to undo after the cluster was restored', async () => {
+  const store = new WatchedStore().write('a=1 b=1', 'a b');
+  store.maxOps = 1;
+  const onProgress = () => void (store.revision = 2n);
+  expect(await applyRollback(await plan(store, to(2n)), { onProgress })).toMatchObject({
+    revisions: [],
+    stop: { error: { reason: 'history-changed' } },
+  });
 });

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
-import { planRollback } from '../../../../src/operations/rollback/index.ts';
+import { applyRollback, planRollback, type RollbackOptions } from '../../../../src/operations/rollback/index.ts';
 import { ownerKeys } from '../../../../src/operations/rollback/registry.ts';
-import { ALL, FakeStore, text } from '../history/fake-store.ts';
+import { denied } from '../../../support/key-store.ts';
+import { ALL, text } from '../history/fake-store.ts';
+import { WatchedStore } from './store.ts';
 
 const PV = '/registry/persistentvolumes/v';
 const PVC = '/registry/persistentvolumeclaims/n/c';
@@ -28,8 +30,8 @@ const lost = (key: string) =>
 
 /** Plans to undo the changes `since`. */
 function plan(before: readonly string[], since: readonly string[], allowVolumeDeletion = false) {
-  const store = new FakeStore().write(...before, since.join(' '));
-  const target = { kind: 'undo', revision: store.revision } as const;
+  const store = new WatchedStore().write(...before, since.join(' '));
+  const target = { kind: 'undo', revisions: [[store.revision, store.revision]] } as const;
   return planRollback(
     { access: store.access() },
     { range: ALL, target, dropExpiredLeases: false, allowVolumeDeletion, encryption: undefined },
@@ -112,4 +114,44 @@ it.each([
     `g/${plural}/n/o`,
     `g/${plural}/o`,
   ]);
+});
+
+const toRevision2 = (store: WatchedStore, more: Partial<RollbackOptions> = {}, access = store.access()) => {
+  const options = { range: ALL, dropExpiredLeases: false, allowVolumeDeletion: false, encryption: undefined };
+  return planRollback({ access }, { ...options, target: { kind: 'revision', revision: 2n }, ...more });
+};
+
+/** The access of a user who may not read volumes. */
+async function restricted(store: WatchedStore) {
+  const access = store.access();
+  const { kv } = await access.client();
+  const range = kv.range.bind(kv);
+  const client = { ...(await access.client()), kv: Object.create(kv) };
+  Object.defineProperty(client.kv, 'range', {
+    value: (...args: Parameters<typeof range>) =>
+      text(args[0].key).includes('persistentvolumes') ? Promise.reject(denied()) : range(...args),
+  });
+  return { ...access, connect: async () => client };
+}
+
+it('needs no right to read volumes for keys under /registry/ that are not objects', async () => {
+  const store = new WatchedStore().write('/registry/services/a=1 /registry/services/b={}', '/registry/services/a=2');
+  expect(await toRevision2(store, {}, await restricted(store))).toMatchObject({ changes: [{}], warnings: [] });
+});
+
+it('refuses to change an object without the right to read volumes, unless the risk is accepted', async () => {
+  const store = new WatchedStore().write('a=1', set);
+  const unchecked = 'volumes were not checked: this user may not read all objects under /registry/';
+  await expect(toRevision2(store, {}, await restricted(store))).rejects.toMatchObject({
+    details: [unchecked, expect.stringContaining('--allow-volume-deletion')],
+  });
+  expect((await toRevision2(store, { allowVolumeDeletion: true }, await restricted(store))).warnings).toEqual([unchecked]);
+});
+
+it('does not write a volume after skipping its claim', async () => {
+  const store = new WatchedStore().write(`${volume()} ${claim()}`, `${PV} ${PVC}`);
+  const planned = await toRevision2(store, { skipConflicts: true });
+  const { state } = store.write(claim({ uid: 'c2' }));
+  expect((await applyRollback(planned)).stop?.error).toMatchObject({ reason: 'unsafe-volumes' });
+  expect(store.state).toBe(state);
 });

@@ -102,6 +102,7 @@ describe('import', () => {
     expect(await refusalOf(importInto(store, abc, replace))).toEqual([
       'conflict',
       'import stopped: another client modified a key',
+      `modified: ${'c' in keys ? 'c' : 'b'}`,
     ]);
     expect(store.keys()).toEqual(keys);
   });

@@ -9,7 +9,7 @@ const change = (key: string, value?: string, modRevision = 0n) => ({
   value: value === undefined ? undefined : bytes(value),
   modRevision,
 });
-const conflict = ['conflict', 'another client modified a key'];
+const conflict = (detail: string) => ['conflict', 'another client modified a key', detail];
 
 describe('sendInBatches', () => {
   it.each([
@@ -83,13 +83,13 @@ describe('a key that leaves no room for a compare', () => {
     store.before = (method) => {
       if (method === 'del') Object.assign(store, { maxRequestBytes: 1000 }).put({ [large]: 'theirs' });
     };
-    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(conflict);
+    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(conflict(`modified: ${large}`));
     expect(store.keys()).toEqual({ [large]: 'theirs' });
   });
 
   it('is not written after a change', async () => {
     const store = Object.assign(new KeyStore({ a: 'theirs' }), limits);
-    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict);
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict('modified: a'));
     expect(store.revision).toBe(2n);
   });
 
@@ -99,20 +99,20 @@ describe('a key that leaves no room for a compare', () => {
   ])('gets back a change made just before the put (%#)', async (meddle, keys) => {
     const store = Object.assign(new KeyStore({ a: 'old' }), limits);
     store.before = (method) => (method === 'put' ? meddle(store) : undefined);
-    expect(await refusalOf(writeGuarded(writing(store), [change('a', large, 2n)]))).toEqual(conflict);
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large, 2n)]))).toEqual(conflict('modified: a'));
     expect(store.keys()).toEqual(keys);
   });
 
-  it.each<[(store: KeyStore) => Error | void, string[], string]>([
-    [denied, ['its change of "a" was overwritten; get --rev=2 shows it'], large],
-    [(store) => store.put({ a: 'later' }), [], 'later'],
-  ])('reports a change that cannot be put back (%#)', async (atUndo, details, a) => {
+  it.each<[(store: KeyStore) => Error | void, string, string]>([
+    [denied, 'its change of "a" was overwritten; to see it: etcdctl get --rev=2 a', large],
+    [(store) => store.put({ a: 'later' }), 'modified: a', 'later'],
+  ])('reports a change that cannot be put back (%#)', async (atUndo, detail, a) => {
     const store = Object.assign(new KeyStore(), limits);
     store.before = (method) => {
       if (method === 'put') store.put({ a: 'theirs' });
       return method === 'txn' && store.revision > 1n ? atUndo(store) : undefined;
     };
-    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual([...conflict, ...details]);
+    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict(detail));
     expect(store.keys()).toEqual({ a });
   });
 });

@@ -1,0 +1,127 @@
+/** Says why a rollback is refused, stops or is incomplete, and what to run next. */
+import { etcdctl, etcdutl, messageOf, printable } from '../../../base/index.ts';
+import { ClientError } from '../../../client/index.ts';
+import { OperationError } from '../../../operations/index.ts';
+import {
+  type Change,
+  isNoSpace,
+  NoSpaceError,
+  type RollbackPlan,
+  type RollbackResult,
+  spanOf,
+} from '../../../operations/rollback/index.ts';
+import type { Context } from '../../context.ts';
+import { CliError } from '../../errors.ts';
+import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import { rollbackCommand } from './commands.ts';
+import type { Options } from './options.ts';
+
+const failure = (message: string, details: readonly string[]): CliError =>
+  new CliError(ExitCode.Error, message, { details });
+
+/** Refuses a key that is only a directory of others. For `/app/a` beside `/app/ab`, it only warns. */
+export function checkPrefix(context: Context, options: Options, { keysUnderPrefix }: RollbackPlan): void {
+  if (keysUnderPrefix.length === 0) return;
+  const { key } = options.range;
+  const isSeparator = (byte = 0): boolean => byte === 0x2f || byte === 0x3a;
+  const problem = `there is no key ${printable(key)}, but keys with this prefix differ: ${keysUnderPrefix.length}`;
+  const hint = `hint: to roll them back: ${rollbackCommand(options, { prefix: true })}`;
+  if (isSeparator(key.at(-1)) || keysUnderPrefix.some((other) => isSeparator(other[key.length])))
+    throw failure(problem, [hint]);
+  context.note(`Warning: ${problem}\n  ${hint}`);
+}
+
+/** Adds the next steps to an error from before the first write. */
+export function explainRefusal(error: unknown, options: Options): unknown {
+  if (error instanceof NoSpaceError) return failure(error.message, [...error.details, ...spaceHints(options, error)]);
+  if (error instanceof OperationError && error.reason === 'compacted') return failure(error.message, backupHints(options));
+  const isDenied = error instanceof ClientError && error.message.includes('permission denied');
+  if (!isDenied || options.args.length > 0) return error;
+  return failure(error.message, [
+    ...error.lines(),
+    'hint: without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix',
+  ]);
+}
+
+function backupHints(options: Options): string[] {
+  const range = options.args.length > 0 ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
+  const revision = options.undoRev.length > 0 ? spanOf(options.undoRev)[0] - 1n : options.toRev;
+  const fromBackup = rollbackCommand(options, { ...range, undoRev: [], toRev: 0n, from: 'BACKUP' });
+  return [
+    `hint: a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
+    `hint: or make the keys equal to an older backup: ${fromBackup}`,
+    `hint: a member's log may give such a backup: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
+  ];
+}
+
+/** Nothing here compacts before the history is in a file. */
+function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = false }): string[] {
+  if (fitsDefragmented) {
+    const disarm = hasAlarm ? [etcdctl`alarm disarm`] : [];
+    const steps = [etcdctl`defrag --cluster`, ...disarm, rollbackCommand(options)];
+    return [`hint: a defragmentation frees enough, and keeps the history: ${steps.join(' && ')}`];
+  }
+  const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
+  const steps = [
+    etcdctl`snapshot save ${file}`,
+    ...(hasAlarm ? [etcdctl`alarm resolve`] : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`]),
+    rollbackCommand(options, { from: options.from || file, dryRun: false }),
+  ];
+  const disarm = hasAlarm ? `, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
+  return [
+    `hint: raise --quota-backend-bytes on the members${disarm}`,
+    `hint: or save the history, which a compaction removes, then free its space: ${steps.join(' && ')}`,
+  ];
+}
+
+/** The error of a run that has begun to write. */
+export function stopError(
+  options: Options,
+  plan: RollbackPlan,
+  written: number,
+  { error, uncertain }: NonNullable<RollbackResult['stop']>,
+  signal: AbortSignal,
+): CliError {
+  const isInterrupt = signal.aborted && error === signal.reason;
+  const cause = isInterrupt ? 'interrupted' : messageOf(error);
+  return new CliError(
+    isInterrupt ? interruptExitCode(signal) : ExitCode.Error,
+    `rollback stopped after ${written} of ${plan.changes.length} keys: ${cause}`,
+    { details: [...uncertainLines(uncertain), ...stopHints(options, error)], cause: error },
+  );
+}
+
+function uncertainLines(batch: readonly Change[]): string[] {
+  if (batch.length === 0) return [];
+  return [
+    'one more transaction may have been applied, which no undo command includes. Its keys:',
+    ...batch.map(({ key }) => `  ${printable(key)}`),
+  ];
+}
+
+function stopHints(options: Options, error: unknown): string[] {
+  if (isNoSpace(error)) return spaceHints(options, { hasAlarm: true });
+  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
+  const reason: unknown = error instanceof OperationError ? error.reason : undefined;
+  // After a restore, the revisions in the command mean other states.
+  if (reason === 'history-changed' || reason === 'unsafe-volumes') return [...causes];
+  if (reason === 'conflict' && !options.skipConflicts)
+    return [...causes, `hint: to go on, and skip keys that change meanwhile: ${rollbackCommand(options, { skipConflicts: true })}`];
+  return [...causes, `hint: to go on: ${rollbackCommand(options)}`];
+}
+
+/** Exit code 0 means that every key has the requested state, except locks and those that a flag allows to skip. */
+export function requireComplete(options: Options, skipped: RollbackPlan['skipped']): void {
+  const count = (wanted: string): number => skipped.filter(({ reason }) => reason === wanted).length;
+  const expired = options.expiredLeases === 'fail' ? count('lease-expired') : 0;
+  const modified = options.skipConflicts ? 0 : count('modified');
+  const details = [
+    ...(expired > 0
+      ? [`keys whose lease is gone: ${expired}; choose --expired-leases=skip or --expired-leases=permanent`]
+      : []),
+    ...(modified > 0
+      ? [`keys that were modified later: ${modified}; add those revisions to --undo-rev, or accept it with --skip-conflicts`]
+      : []),
+  ];
+  if (details.length > 0) throw failure('some keys are not rolled back', details);
+}

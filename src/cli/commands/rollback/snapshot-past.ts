@@ -1,0 +1,51 @@
+import { etcdutl } from '../../../base/index.ts';
+import type { Past } from '../../../operations/rollback/index.ts';
+import type { Context } from '../../context.ts';
+import { CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { storedRange, withKeys } from '../snapshot/key-space.ts';
+import type { Options } from './options.ts';
+
+/** Verifies the snapshot of `--from`, and lets `work` read its history. */
+export async function withSnapshotPast<T>(
+  context: Context,
+  { from, skipHashCheck }: Options,
+  signal: AbortSignal,
+  work: (past: Past) => Promise<T>,
+): Promise<T> {
+  const { eachRecord, liveKeys, revisionBounds, verifySnapshot } = await import('../../../snapshot/index.ts');
+  const salvage = etcdutl`salvage ${from} --output=salvaged.db`;
+  return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
+    // A key that damage hides would be deleted from the cluster.
+    const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });
+    if (!isSound) {
+      throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
+        details: [problems[0] ?? 'its digest differs', `hint: use another backup, or recover what it has: ${salvage}`],
+      });
+    }
+    if (digest === 'absent' && !skipHashCheck) {
+      throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
+        details: [
+          "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
+          `hint: add --skip-hash-check, or make a snapshot of it: ${salvage}`,
+        ],
+      });
+    }
+    return work({
+      isLive: false,
+      revision: revisionBounds(database, 0n).revision,
+      async *pagesAt(range, revision) {
+        for await (const live of liveKeys(database, { range: storedRange(range), revision, signal })) {
+          const { key, value, lease, createRevision, modRevision } = live.read();
+          yield [{ key, value, lease, create_revision: createRevision, mod_revision: modRevision }];
+        }
+      },
+      events: (range, first, visit) =>
+        eachRecord(database, { range: storedRange(range), signal }, (key, _size, { revision, keyValue }) => {
+          if (revision.main < first) return;
+          const { value, lease, createRevision } = keyValue;
+          visit({ key, value, lease, create_revision: createRevision, mod_revision: revision.main }, revision.isTombstone);
+        }),
+    });
+  });
+}

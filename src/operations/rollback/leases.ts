@@ -1,0 +1,38 @@
+import type { Store } from '../history/index.ts';
+import { forEachParallel } from '../keys/index.ts';
+import { type Change, nameOf, type Skipped } from './changes.ts';
+
+const LEASE_REQUESTS_IN_FLIGHT = 64;
+
+/**
+ * Whether a key is a place in the queue of a lock or an election. etcd's clients name it `NAME/LEASE` after its own
+ * lease, in hex; the package etcd3 in decimal.
+ */
+export const isLockKey = (key: Uint8Array, lease: bigint): boolean =>
+  lease !== 0n && [16, 10].some((radix) => nameOf(key).endsWith(`/${lease.toString(radix)}`));
+
+export async function expiredLeases({ client, bounds }: Store, changes: readonly Change[]): Promise<Set<bigint>> {
+  const ids = new Set(changes.map(({ lease }) => lease));
+  ids.delete(0n);
+  const expired = new Set<bigint>();
+  await forEachParallel(ids, LEASE_REQUESTS_IN_FLIGHT, async (ID) => {
+    if ((await client.lease.leaseTimeToLive({ ID }, bounds())).TTL < 0n) expired.add(ID);
+  });
+  return expired;
+}
+
+/** Skips the changes whose lease is gone, or with `drop` makes their keys permanent. */
+export function withoutExpired(
+  all: readonly Change[],
+  expired: ReadonlySet<bigint>,
+  drop: boolean,
+): { changes: Change[]; skipped: Skipped[]; permanent: Uint8Array[] } {
+  const isExpired = ({ lease }: Change): boolean => expired.has(lease);
+  const keys = all.filter(isExpired).map(({ key }) => key);
+  if (drop) {
+    const changes = all.map((change) => (isExpired(change) ? { ...change, lease: 0n } : change));
+    return { changes, skipped: [], permanent: keys };
+  }
+  const skipped = keys.map((key) => ({ key, reason: 'lease-expired' }) as const);
+  return { changes: all.filter((change) => !isExpired(change)), skipped, permanent: [] };
+}

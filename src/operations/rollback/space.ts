@@ -1,0 +1,114 @@
+/**
+ * A write that exceeds the quota raises NOSPACE, which stops all clients. The usual cure is a compaction, and that
+ * removes the history from which a rollback takes its values. So a rollback must know before it begins that it fits.
+ */
+import { formatSize } from '../../base/index.ts';
+import { ClientError } from '../../client/index.ts';
+import {
+  type Inspector,
+  isAnswering,
+  type MemberStatus,
+  readStatus,
+  requestFailure,
+  viewCluster,
+  withSizes,
+} from '../cluster/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { OperationError } from '../errors.ts';
+import type { Store } from '../history/index.ts';
+import type { Change } from './changes.ts';
+
+const PAGE_BYTES = 4096;
+/** etcd fills the pages of its key bucket to 90%. */
+const FILLED_PAGE_BYTES = 3686;
+/** A record's revision, its place in the page, and the other fields of a key-value pair. */
+const RECORD_OVERHEAD_BYTES = 55;
+/** What etcd's check of the quota adds for each put. */
+const PUT_OVERHEAD_BYTES = 256;
+/** The limits of a transaction in transfer/batches.ts. */
+const BATCH = { keys: 128, bytes: 1_000_000 };
+/** Less is like any client's write, and not worth asking all members for their metrics. */
+const SMALL_BYTES = 64 * 1024;
+
+export interface Space {
+  /** The bytes that a transaction may have on top of the fullest database; Infinity if that is not known. */
+  readonly roomBytes: number;
+  readonly warnings: readonly string[];
+}
+
+/** The changes do not fit under the quota. */
+export class NoSpaceError extends OperationError<'no-space'> {
+  /** Whether they would fit after a defragmentation, which keeps the history. */
+  readonly fitsDefragmented: boolean;
+  readonly hasAlarm: boolean;
+
+  constructor(cause: string, { fitsDefragmented = false, hasAlarm = false }) {
+    super('no-space', 'the database has no space for the rollback: nothing was changed', { details: [`cause: ${cause}`] });
+    this.fitsDefragmented = fitsDefragmented;
+    this.hasAlarm = hasAlarm;
+  }
+}
+
+export const isNoSpace = (error: unknown): boolean =>
+  error instanceof ClientError && error.message.includes('database space exceeded');
+
+const costOf = ({ key, value }: Change): number => (value ? PUT_OVERHEAD_BYTES + key.length + value.length : 0);
+
+/** What etcd's check of the quota counts for changes in one transaction. */
+export const totalCost = (changes: readonly Change[]): number => changes.reduce((sum, each) => sum + costOf(each), 0);
+
+/** A leaf of the database has at least two records, and takes whole pages. */
+function storedBytes({ key, value }: Change): number {
+  const bytes = RECORD_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+  const perPage = Math.floor(FILLED_PAGE_BYTES / bytes);
+  return perPage >= 2 ? PAGE_BYTES / perPage : (Math.ceil((2 * bytes) / PAGE_BYTES) * PAGE_BYTES) / 2;
+}
+
+interface SpaceDependencies {
+  readonly access: ClusterAccess;
+  readonly inspector: Inspector;
+}
+
+/** @throws NoSpaceError */
+export async function checkSpace(deps: SpaceDependencies, store: Store, changes: readonly Change[]): Promise<Space> {
+  const cost = totalCost(changes);
+  // etcd accepts deletions whatever its size.
+  if (cost === 0) return { roomBytes: Infinity, warnings: [] };
+  const stored = changes.reduce((sum, change) => sum + storedBytes(change), 0);
+  const largest = changes.reduce((most, change) => Math.max(most, costOf(change)), 0);
+  const overhead = Math.min(changes.length, BATCH.keys) * PUT_OVERHEAD_BYTES;
+  const batchCost = Math.min(cost, BATCH.keys * largest, Math.max(largest, BATCH.bytes + overhead));
+  const statuses = await readStatuses(deps, store, cost >= SMALL_BYTES);
+  const hasAlarm = statuses.some(({ alarms }) => alarms?.some(({ alarm }) => alarm === 'NOSPACE'));
+  let roomBytes = Infinity;
+  const full: { readonly text: string; readonly fitsDefragmented: boolean }[] = [];
+  for (const { dbSize, dbSizeInUse = dbSize, dbSizeQuota = 0n } of statuses) {
+    if (dbSizeQuota <= 0n) continue;
+    const [size, inUse, quota] = [Number(dbSize), Number(dbSizeInUse), Number(dbSizeQuota)];
+    roomBytes = Math.min(roomBytes, quota - size);
+    // Writes use free pages first, but the check of each transaction counts those as taken.
+    const fits = (fileSize: number): boolean => Math.max(inUse + stored + overhead, fileSize + batchCost) < quota;
+    const text = `it needs about ${formatSize(Math.ceil(stored))}, and the database has ${formatSize(size)} of its quota of ${formatSize(quota)}`;
+    if (!fits(size)) full.push({ text, fitsDefragmented: fits(inUse) });
+  }
+  const [first] = full;
+  if (first !== undefined)
+    throw new NoSpaceError(first.text, { hasAlarm, fitsDefragmented: full.every((each) => each.fitsDefragmented) });
+  const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
+  const warning = `the quota could not be read: it was not checked that ${formatSize(Math.ceil(stored))} fit into the database`;
+  return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
+}
+
+/** Any member raises the alarm, and their sizes differ. Returns those that this user can ask. */
+async function readStatuses(deps: SpaceDependencies, store: Store, isThorough: boolean): Promise<MemberStatus[]> {
+  const status = await readStatus(store.client, store.bounds()).catch(requestFailure);
+  if (status instanceof ClientError) return [];
+  if (!isThorough) return [status];
+  const view = await viewCluster(deps.access).catch(requestFailure);
+  const answering = view instanceof ClientError ? [] : view.states.filter(isAnswering);
+  const members = answering.length > 0 ? answering : [{ endpoint: store.client.endpoints[0] ?? '', status }];
+  const statuses = await Promise.all(members.map((member) => withSizes(deps, member)));
+  // Members have the same quota as a rule, and often only one serves its metrics within reach.
+  const quota = statuses.find(({ dbSizeQuota }) => dbSizeQuota !== undefined)?.dbSizeQuota;
+  return statuses.map((each) => ({ ...each, dbSizeQuota: each.dbSizeQuota ?? quota }));
+}
