@@ -13,7 +13,7 @@ export const printedCommands = (text: string): string[] =>
 /** Returns the arguments that bash passes to the tool, for `runCli` and `runOffline`. Needs no build. */
 export function printedArguments(command: string): string[] {
   const script = `etcdctl() { printf '%s\\0' "$@"; }; etcdutl() { etcdctl "$@"; }; ${command}`;
-  return rawText(execFileSync('bash', ['-c', script]))
+  return rawText(execFileSync('bash', ['--norc', '-c', script]))
     .split('\0')
     .slice(0, -1);
 }
@@ -26,7 +26,7 @@ export async function runPrinted(
   const tools = (['etcdctl', 'etcdutl'] as const).map((tool) => `${tool}() { ${shellQuote(subject(tool))} "$@"; }`);
   const { exitCode, stdout, stderr } = await run({
     ...options,
-    argv: ['bash', '-c', [...tools, command].join('\n')],
+    argv: ['bash', '--norc', '-c', [...tools, command].join('\n')],
     env: { PATH: process.env['PATH'], ...options.env },
   });
   return { code: exitCode, out: stdout.toString(), err: stderr.toString() };

@@ -11,6 +11,7 @@ import {
   readStatus,
   requestFailure,
   viewCluster,
+  withAlarms,
   withSizes,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -79,21 +80,24 @@ export async function checkSpace(deps: SpaceDependencies, store: Store, changes:
   const overhead = Math.min(changes.length, BATCH.keys) * PUT_OVERHEAD_BYTES;
   const batchCost = Math.min(cost, BATCH.keys * largest, Math.max(largest, BATCH.bytes + overhead));
   const statuses = await readStatuses(deps, store, cost >= SMALL_BYTES);
-  const hasAlarm = statuses.some(({ alarms }) => alarms?.some(({ alarm }) => alarm === 'NOSPACE'));
   let roomBytes = Infinity;
-  const full: { readonly text: string; readonly fitsDefragmented: boolean }[] = [];
-  for (const { dbSize, dbSizeInUse = dbSize, dbSizeQuota = 0n } of statuses) {
+  const full: { readonly status: MemberStatus; readonly text: string; readonly fitsDefragmented: boolean }[] = [];
+  for (const status of statuses) {
+    const { dbSize, dbSizeInUse = dbSize, dbSizeQuota = 0n } = status;
     if (dbSizeQuota <= 0n) continue;
     const [size, inUse, quota] = [Number(dbSize), Number(dbSizeInUse), Number(dbSizeQuota)];
     roomBytes = Math.min(roomBytes, quota - size);
     // Writes use free pages first, but the check of each transaction counts those as taken.
     const fits = (fileSize: number): boolean => Math.max(inUse + stored + overhead, fileSize + batchCost) < quota;
     const text = `it needs about ${formatSize(Math.ceil(stored))}, and the database has ${formatSize(size)} of its quota of ${formatSize(quota)}`;
-    if (!fits(size)) full.push({ text, fitsDefragmented: fits(inUse) });
+    if (!fits(size)) full.push({ status, text, fitsDefragmented: fits(inUse) });
   }
   const [first] = full;
-  if (first !== undefined)
+  if (first !== undefined) {
+    const { alarms = [] } = await withAlarms({ client: store.client, status: first.status }, store.bounds());
+    const hasAlarm = alarms.some(({ alarm }) => alarm === 'NOSPACE');
     throw new NoSpaceError(first.text, { hasAlarm, fitsDefragmented: full.every((each) => each.fitsDefragmented) });
+  }
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   const warning = `the quota could not be read: it was not checked that ${formatSize(Math.ceil(stored))} fit into the database`;
   return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };

@@ -43,7 +43,7 @@ class World {
     const names = new Set(Array.from({ length: count }, () => `${this.#root}${random.below(KEY_COUNT)}`));
     const ops = [...names].map((name) => {
       const lease = random.below(4) === 0 ? random.pick(this.#leases) : 0n;
-      return { name, key: Buffer.from(name), value: random.pick([undefined, 'x', 'y', 'z']), lease };
+      return { name, key: Buffer.from(name), value: random.pick(['', 'x', 'y', 'z']), lease };
     });
     const { header, responses } = await this.#client.kv.txn({
       success: ops.map(({ key, value, lease }) =>
@@ -137,6 +137,8 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
       if (code !== 0) expect(err).toContain('rollback stopped after');
 
       for (let step = random.below(10); step > 0; step--) await world.step();
+      // A watch of the range then has no event that shows that it has caught up.
+      if (seed % 2 === 0) await client.kv.put({ key: Buffer.from('elsewhere') });
       const undo = /^to undo: (.*)/m.exec(out + err)?.[1] ?? 'true';
       const undone = await runPrinted(`${undo} --yes --command-timeout=30s`);
       const named = namedIn(undone.out);
