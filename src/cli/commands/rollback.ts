@@ -68,7 +68,9 @@ async function makePlan(context: Context, options: Options, signal: AbortSignal)
   const dropExpiredLeases = options.expiredLeases === 'permanent';
   const common = { range, dropExpiredLeases, includeLocks, skipConflicts, allowVolumeDeletion, encryption };
   const target =
-    undoRev.length > 0 ? ({ kind: 'undo', revisions: undoRev } as const) : ({ kind: 'revision', revision: toRev } as const);
+    undoRev.length > 0
+      ? ({ kind: 'undo', revisions: undoRev } as const)
+      : ({ kind: 'revision', revision: toRev } as const);
   const plan = (snapshot?: Past): Promise<RollbackPlan> =>
     planRollback({ access: clusterAccess(context), signal }, { ...common, target: { ...target, snapshot } });
   return from === '' ? plan() : withSnapshotPast(context, options, signal, plan);
@@ -81,7 +83,9 @@ function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: 
   const onProgress = (written: number): void => {
     // Now, because the process may be killed before it can print the undo command.
     if (isFirst && written < total)
-      context.note(`this takes several transactions after revision ${plan.store.revision}; if it is killed, run it again`);
+      context.note(
+        `this takes several transactions after revision ${plan.store.revision}; if it is killed, run it again`,
+      );
     isFirst = false;
     bar.update(written, total);
   };

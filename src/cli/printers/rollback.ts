@@ -47,7 +47,9 @@ export function planLines(report: RollbackReport, isHex: boolean, limit: number)
   return [
     ...changes
       .slice(0, limit)
-      .map(({ change, key }) => `${changeMarks[change]} ${keyText(key, isHex)}${leased.has(key) ? ' (live lease)' : ''}`),
+      .map(
+        ({ change, key }) => `${changeMarks[change]} ${keyText(key, isHex)}${leased.has(key) ? ' (live lease)' : ''}`,
+      ),
     ...(changes.length > limit ? [`and ${changes.length - limit} more (--dry-run lists all)`] : []),
     ...exceptionLines(report, isHex),
     `${count('added')} to create, ${count('changed')} to change, ${count('removed')} to delete${leases}`,

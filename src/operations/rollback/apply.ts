@@ -111,7 +111,11 @@ class Run {
         this.#record(batch, revision);
       };
       try {
-        return await writeGuarded({ ...this.#store, revision: this.revision, onSending, onWritten }, changes, this.#limits());
+        return await writeGuarded(
+          { ...this.#store, revision: this.revision, onSending, onWritten },
+          changes,
+          this.#limits(),
+        );
       } catch (error) {
         this.#pending = changes.slice(done);
         await this.#recover(error, batch);
@@ -162,7 +166,11 @@ class Run {
   async #passExpired(error: ClientError): Promise<void> {
     const expired = await expiredLeases(this.#store, this.#pending);
     if (expired.size === 0) throw error;
-    const { changes, skipped, permanent } = withoutExpired(this.#pending, expired, this.#plan.options.dropExpiredLeases);
+    const { changes, skipped, permanent } = withoutExpired(
+      this.#pending,
+      expired,
+      this.#plan.options.dropExpiredLeases,
+    );
     this.#pending = changes;
     this.skipped = this.skipped.concat(skipped);
     this.permanent = this.permanent.concat(permanent);

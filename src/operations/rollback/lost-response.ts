@@ -25,5 +25,7 @@ export async function findWrite(store: Store, batch: readonly Change[], since: b
     else changed = middle;
   }
   const [before, after] = [await readKeys(store, batch, unchanged), await readKeys(store, batch, changed)];
-  return batch.every((change, at) => isUnmodified(change, before[at]) && isDone(change, after[at])) ? changed : undefined;
+  return batch.every((change, at) => isUnmodified(change, before[at]) && isDone(change, after[at]))
+    ? changed
+    : undefined;
 }

@@ -46,7 +46,9 @@ export async function planRollback(
   const store = await connectCurrent(access, range, signal);
   const found: (Change & { readonly lacksOnlyLease: boolean; readonly isModified: boolean })[] = [];
   const locks: Skipped[] = [];
-  const hasKeys = await eachDifference({ store, signal }, range, target, (difference) => {
+  const doubts: string[] = [];
+  const reading = { store, signal, onWarning: (text: string) => void doubts.push(text) };
+  const hasKeys = await eachDifference(reading, range, target, (difference) => {
     const { current, wanted, isModified } = difference;
     const change = changeOf(difference);
     const { key, lease, currentLease } = change;
@@ -56,7 +58,9 @@ export async function planRollback(
   });
   const expired = await expiredLeases(store, found);
   // An earlier run has made these keys permanent.
-  const open = found.filter(({ lease, lacksOnlyLease }) => !(dropExpiredLeases && lacksOnlyLease && expired.has(lease)));
+  const open = found.filter(
+    ({ lease, lacksOnlyLease }) => !(dropExpiredLeases && lacksOnlyLease && expired.has(lease)),
+  );
   const modified = open.filter(({ isModified }) => isModified).map(({ key }) => ({ key, reason: 'modified' }) as const);
   const unmodified = open.filter(({ isModified }) => !isModified);
   const { changes, skipped, permanent } = withoutExpired(unmodified, expired, dropExpiredLeases);
@@ -68,7 +72,7 @@ export async function planRollback(
     skipped: [...skipped, ...modified, ...locks].sort((a, b) => compareBytes(a.key, b.key)),
     permanent,
     keysUnderPrefix: hasKeys || range.range_end.length > 0 ? [] : await differingUnder(store, signal, options),
-    warnings: [...store.warnings, ...warnings],
+    warnings: [...store.warnings, ...doubts, ...warnings],
   };
 }
 

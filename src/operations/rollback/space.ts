@@ -44,7 +44,9 @@ export class NoSpaceError extends OperationError<'no-space'> {
   readonly hasAlarm: boolean;
 
   constructor(cause: string, { fitsDefragmented = false, hasAlarm = false }) {
-    super('no-space', 'the database has no space for the rollback: nothing was changed', { details: [`cause: ${cause}`] });
+    super('no-space', 'the database has no space for the rollback: nothing was changed', {
+      details: [`cause: ${cause}`],
+    });
     this.fitsDefragmented = fitsDefragmented;
     this.hasAlarm = hasAlarm;
   }

@@ -35,6 +35,7 @@ export interface Difference {
 interface Reading {
   readonly store: Store;
   readonly signal?: AbortSignal | undefined;
+  readonly onWarning?: (text: string) => void;
 }
 
 /**
@@ -42,12 +43,13 @@ interface Reading {
  * @returns whether any key of the range exists now or in the target
  */
 export async function eachDifference(
-  { store, signal }: Reading,
+  reading: Reading,
   range: KeyRange,
   target: RollbackTarget,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
-  const past = target.snapshot ?? clusterPast({ store, signal });
+  const { store } = reading;
+  const past = target.snapshot ?? clusterPast(reading);
   if (target.kind === 'undo') return eachUndone(store, past, range, target.revisions, visit);
   // Revision 1 is the empty store, and etcd reads revision 0 as the current one. A snapshot checks its own.
   if (past.isLive) requireRevision(target.revision, 1n, past);
@@ -119,7 +121,7 @@ async function eachUndone(
     // A watch has no end, and older releases do not tell reliably when it has delivered everything.
     if (past.isLive && !isLatest) {
       throw new OperationError('incomplete-history', 'the server did not send the whole history: nothing was changed', {
-        details: ['hint: run it again'],
+        details: ["hint: run it again; if the endpoint is a proxy, give a member's own address with --endpoints"],
       });
     }
     if (trace?.run === undefined) return;
@@ -140,7 +142,7 @@ async function* undoneKeys(traces: ReadonlyMap<string, Trace>): Pages {
 const compacted = (revision: bigint): OperationError =>
   new OperationError('compacted', `revision ${revision} has been compacted: nothing was changed`);
 
-const clusterPast = ({ store, signal }: Reading): Past => ({
+const clusterPast = ({ store, signal, onWarning }: Reading): Past => ({
   isLive: true,
   revision: store.revision,
   async *pagesAt(range, revision) {
@@ -151,7 +153,13 @@ const clusterPast = ({ store, signal }: Reading): Past => ({
     }
   },
   async events(range, from, visit) {
-    const cutAt = await replay(store, range, from, signal, (type, kv) => visit(kv, type === Event_EventType.DELETE));
-    if (cutAt !== undefined) throw compacted(from - 1n);
+    try {
+      const cutAt = await replay(store, range, from, signal, (type, kv) => visit(kv, type === Event_EventType.DELETE));
+      if (cutAt !== undefined) throw compacted(from - 1n);
+    } catch (error) {
+      // The comparison with the current keys finds every missing event but these.
+      if (!(error instanceof OperationError) || error.reason !== 'stalled') throw error;
+      onWarning?.('the end of the history is not confirmed: a key that was created and deleted again may go unnoticed');
+    }
   },
 });

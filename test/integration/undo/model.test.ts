@@ -33,7 +33,9 @@ class World {
   async read(revision = 0n): Promise<Map<string, string>> {
     const key = Buffer.from(this.#root);
     const { kvs } = await this.#client.kv.range({ key, range_end: prefixEnd(key), revision });
-    return new Map(kvs.map((kv) => [Buffer.from(kv.key).toString(), `${Buffer.from(kv.value).toString()}@${kv.lease}`]));
+    return new Map(
+      kvs.map((kv) => [Buffer.from(kv.key).toString(), `${Buffer.from(kv.value).toString()}@${kv.lease}`]),
+    );
   }
 
   /** Few different values, so that keys are often written with a value that they had. */
@@ -144,7 +146,10 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
       const named = namedIn(undone.out);
       const log = [out, err, undone.out, undone.err].join('\n');
       expect(without(await world.read(), named), log).toEqual(without(world.model, named));
-      expect([...named].filter((key) => !world.touched.has(key)), log).toEqual([]);
+      expect(
+        [...named].filter((key) => !world.touched.has(key)),
+        log,
+      ).toEqual([]);
       expect(undone.code, log).toBe(named.size > 0 ? 1 : 0);
     },
   );

@@ -31,7 +31,14 @@ describe.each(members)('a rollback that does not fit on %s', (_name, start) => {
     await fill(client);
     const { header } = await client.kv.deleteRange(all);
     await client.kv.put({ key: Buffer.from('/app/0'), value: Buffer.from('later') });
-    const argv = ['rollback', `--undo-rev=${header!.revision}`, '--skip-conflicts', '--yes', '--endpoints', server.endpoint];
+    const argv = [
+      'rollback',
+      `--undo-rev=${header!.revision}`,
+      '--skip-conflicts',
+      '--yes',
+      '--endpoints',
+      server.endpoint,
+    ];
     const follow = async (hints: string): Promise<void> => {
       const steps = printedCommands(hints).at(-1)!;
       const { code, err } = await runPrinted(`${steps} --yes`, { cwd, timeoutMs: 60_000 });

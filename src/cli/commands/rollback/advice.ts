@@ -34,7 +34,8 @@ export function checkPrefix(context: Context, options: Options, { keysUnderPrefi
 /** Adds the next steps to an error from before the first write. */
 export function explainRefusal(error: unknown, options: Options): unknown {
   if (error instanceof NoSpaceError) return failure(error.message, [...error.details, ...spaceHints(options, error)]);
-  if (error instanceof OperationError && error.reason === 'compacted') return failure(error.message, backupHints(options));
+  if (error instanceof OperationError && error.reason === 'compacted')
+    return failure(error.message, backupHints(options));
   const isDenied = error instanceof ClientError && error.message.includes('permission denied');
   if (!isDenied || options.args.length > 0) return error;
   return failure(error.message, [
@@ -106,7 +107,10 @@ function stopHints(options: Options, error: unknown): string[] {
   // After a restore, the revisions in the command mean other states.
   if (reason === 'history-changed' || reason === 'unsafe-volumes') return [...causes];
   if (reason === 'conflict' && !options.skipConflicts)
-    return [...causes, `hint: to go on, and skip keys that change meanwhile: ${rollbackCommand(options, { skipConflicts: true })}`];
+    return [
+      ...causes,
+      `hint: to go on, and skip keys that change meanwhile: ${rollbackCommand(options, { skipConflicts: true })}`,
+    ];
   return [...causes, `hint: to go on: ${rollbackCommand(options)}`];
 }
 
@@ -120,7 +124,9 @@ export function requireComplete(options: Options, skipped: RollbackPlan['skipped
       ? [`keys whose lease is gone: ${expired}; choose --expired-leases=skip or --expired-leases=permanent`]
       : []),
     ...(modified > 0
-      ? [`keys that were modified later: ${modified}; add those revisions to --undo-rev, or accept it with --skip-conflicts`]
+      ? [
+          `keys that were modified later: ${modified}; add those revisions to --undo-rev, or accept it with --skip-conflicts`,
+        ]
       : []),
   ];
   if (details.length > 0) throw failure('some keys are not rolled back', details);

@@ -44,7 +44,10 @@ export async function withSnapshotPast<T>(
         eachRecord(database, { range: storedRange(range), signal }, (key, _size, { revision, keyValue }) => {
           if (revision.main < first) return;
           const { value, lease, createRevision } = keyValue;
-          visit({ key, value, lease, create_revision: createRevision, mod_revision: revision.main }, revision.isTombstone);
+          visit(
+            { key, value, lease, create_revision: createRevision, mod_revision: revision.main },
+            revision.isTombstone,
+          );
         }),
     });
   });

@@ -34,7 +34,9 @@ it('prints an undo command for the same cluster and only its own revisions, with
   store.maxOps = 1;
   store.onTxn = ({ success = [] }) => void (success.length > 0 && store.write(`/x/other=${store.revision}`));
   const { out } = await rollback(store, '--undo-rev=3 --endpoints=127.0.0.1:1 --user=u:secret');
-  expect(printedCommands(out)).toEqual(['etcdctl rollback --undo-rev 5,7 --prefix /x/ --endpoints=127.0.0.1:1 --user=u']);
+  expect(printedCommands(out)).toEqual([
+    'etcdctl rollback --undo-rev 5,7 --prefix /x/ --endpoints=127.0.0.1:1 --user=u',
+  ]);
 });
 
 it('prints the undo command when it is interrupted', async () => {

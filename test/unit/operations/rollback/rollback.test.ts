@@ -199,7 +199,8 @@ it('goes on if a lease expires after the plan', async () => {
   const planned = await plan(store, to(2n));
   store.leases.clear();
   store.onTxn = ({ success = [] }) => {
-    if (success.some((op) => op.request_put?.lease)) throw new ClientError('rpc', 'etcdserver: requested lease not found');
+    if (success.some((op) => op.request_put?.lease))
+      throw new ClientError('rpc', 'etcdserver: requested lease not found');
   };
   expect((await applyRollback(planned)).skipped).toEqual([{ key: key('a'), reason: 'lease-expired' }]);
   expect(store.state).toBe('b=1');

@@ -18,7 +18,10 @@ export class WatchedStore extends FakeStore {
         .filter(({ key }) => text(key) >= text(spec.key) && (end === '\0' || text(key) < end))
         .map((kv) => ({ type: kv.version === 0n ? Event_EventType.DELETE : Event_EventType.PUT, kv }));
       const header = { revision: this.revision };
-      return stream([{ header, events }, { header, events: [], isProgressNotify: true }]);
+      return stream([
+        { header, events },
+        { header, events: [], isProgressNotify: true },
+      ]);
     };
     return super.access({ watch: { watch }, ...stubs });
   }

@@ -145,7 +145,9 @@ it('refuses to change an object without the right to read volumes, unless the ri
   await expect(toRevision2(store, {}, await restricted(store))).rejects.toMatchObject({
     details: [unchecked, expect.stringContaining('--allow-volume-deletion')],
   });
-  expect((await toRevision2(store, { allowVolumeDeletion: true }, await restricted(store))).warnings).toEqual([unchecked]);
+  expect((await toRevision2(store, { allowVolumeDeletion: true }, await restricted(store))).warnings).toEqual([
+    unchecked,
+  ]);
 });
 
 it('does not write a volume after skipping its claim', async () => {

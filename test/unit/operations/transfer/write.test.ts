@@ -83,7 +83,9 @@ describe('a key that leaves no room for a compare', () => {
     store.before = (method) => {
       if (method === 'del') Object.assign(store, { maxRequestBytes: 1000 }).put({ [large]: 'theirs' });
     };
-    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(conflict(`modified: ${large}`));
+    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(
+      conflict(`modified: ${large}`),
+    );
     expect(store.keys()).toEqual({ [large]: 'theirs' });
   });
 
