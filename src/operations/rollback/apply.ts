@@ -118,7 +118,7 @@ class Run {
         );
       } catch (error) {
         this.#pending = changes.slice(done);
-        await this.#recover(error, batch);
+        await this.#recover(batch, error);
       }
     }
   }
@@ -135,7 +135,7 @@ class Run {
   }
 
   /** Removes the cause of a failed transaction from what is pending, or throws. */
-  async #recover(error: unknown, batch: readonly Change[]): Promise<void> {
+  async #recover(batch: readonly Change[], error: unknown): Promise<void> {
     if (error instanceof ConflictError) return this.#passConflict(error);
     if (!(error instanceof ClientError)) throw error;
     if (error.message.includes('requested lease not found')) return this.#passExpired(error);

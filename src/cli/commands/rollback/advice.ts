@@ -19,11 +19,12 @@ import type { Options } from './options.ts';
 const failure = (message: string, details: readonly string[]): CliError =>
   new CliError(ExitCode.Error, message, { details });
 
+const isSeparator = (byte = 0): boolean => '/:'.includes(String.fromCharCode(byte));
+
 /** Refuses a key that is only a directory of others. For `/app/a` beside `/app/ab`, it only warns. */
 export function checkPrefix(context: Context, options: Options, { keysUnderPrefix }: RollbackPlan): void {
   if (keysUnderPrefix.length === 0) return;
   const { key } = options.range;
-  const isSeparator = (byte = 0): boolean => byte === 0x2f || byte === 0x3a;
   const problem = `there is no key ${printable(key)}, but keys with this prefix differ: ${keysUnderPrefix.length}`;
   const hint = `hint: to roll them back: ${rollbackCommand(options, { prefix: true })}`;
   if (isSeparator(key.at(-1)) || keysUnderPrefix.some((other) => isSeparator(other[key.length])))
