@@ -1,3 +1,4 @@
+import { rawText } from '../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType, type Init, type RequestOp } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
@@ -51,13 +52,17 @@ export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<
 const requestOf = ({ key, value }: Change): Init<RequestOp> =>
   value === undefined ? { request_delete_range: { key } } : { request_put: { key, value } };
 
+/**
+ * Keeps the last change of each key. With `del --from-key`, one transaction can change a key twice, but etcd refuses
+ * one that names it twice.
+ */
 function byRevision(events: readonly Event[], rename: Rename): Map<bigint, Change[]> {
-  const revisions = new Map<bigint, Change[]>();
+  const revisions = new Map<bigint, Map<string, Change>>();
   for (const { type, kv } of events) {
     if (kv === undefined) continue;
-    const changes = revisions.get(kv.mod_revision) ?? [];
+    const changes = revisions.get(kv.mod_revision) ?? new Map<string, Change>();
     revisions.set(kv.mod_revision, changes);
-    changes.push({ key: rename(kv.key), value: type === Event_EventType.DELETE ? undefined : kv.value });
+    changes.set(rawText(kv.key), { key: rename(kv.key), value: type === Event_EventType.DELETE ? undefined : kv.value });
   }
-  return revisions;
+  return new Map([...revisions].map(([revision, changes]) => [revision, [...changes.values()]]));
 }
