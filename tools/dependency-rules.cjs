@@ -58,7 +58,7 @@ const otherEntries = [
   // The index has types and enum values. Codecs, JSON and errors are loaded by those who use them.
   '^src/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
-  '^src/snapshot/(read/(hash-kv|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  '^src/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
   // The apply code without the rest of the server.
   '^src/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.

@@ -31,6 +31,8 @@ export class LiveContext implements Context {
   readonly #waits: boolean;
   readonly #notices: Notices;
   readonly #opened: Client[] = [];
+  /** The connection that reported each retry. Several connections to one endpoint report the same. */
+  readonly #reporters = new Map<string, object>();
   #bounds: CallBounds | undefined;
   #client: Promise<Client> | undefined;
 
@@ -74,7 +76,9 @@ export class LiveContext implements Context {
     const notices: ClientNotices = {
       warn: (text) => this.inform(reword(`Warning: ${text}`)),
       ...(this.settings.debug && { debug: (text: string) => this.note(text) }),
-      ...(this.#waits && { onRetry: (explanations) => void this.#reportRetry(explanations, isOneOfSeveral, reword) }),
+      ...(this.#waits && {
+        onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
+      }),
     };
     const client = await this.#openClient(changedConfig(this.settings.client, changes), notices);
     this.#opened.push(client);
@@ -85,6 +89,7 @@ export class LiveContext implements Context {
 
   async #reportRetry(
     explanations: readonly Explanation[],
+    reporter: object,
     isOneOfSeveral: boolean,
     reword: (text: string) => string,
   ): Promise<void> {
@@ -92,7 +97,10 @@ export class LiveContext implements Context {
     const isReached = explanations.every(({ endpoint }) => endpoint === undefined);
     const unreachable = isOneOfSeveral ? 'an endpoint cannot be reached' : 'no endpoint can be reached';
     const what = isReached ? 'no leader can be reached' : unreachable;
-    this.note([`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword).join('\n  '));
+    const text = [`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword).join('\n  ');
+    if ((this.#reporters.get(text) ?? reporter) !== reporter) return;
+    this.#reporters.set(text, reporter);
+    this.note(text);
   }
 
   freshBounds(): CallBounds {

@@ -10,17 +10,20 @@
  *   1 MiB. A page that is larger than the client accepts (`maxReceiveBytes`) is requested again with fewer keys, so a
  *   client with a low `maxReceiveBytes` bounds the memory even if small values are followed by large ones.
  * - The server's work is linear in the number of keys: see `RangeWindows`.
- * - Every page is a request with its own bounds, and may be answered by another member. If the request is serializable,
- *   use a client of one endpoint, because another member may not have reached the revision.
+ * - Every page is a request with its own bounds, and may be answered by another member. If that has not reached the
+ *   revision or belongs to another cluster, the page is requested again. Pages with fewer keys than were counted fail.
+ * - From a distant server, pages grow to 8 MiB, as long as each takes only a few round trips.
  * - A first answer that is there already can be continued with `pagesAfter`, in larger pages if asked for.
  * - If the history is compacted beyond the revision meanwhile, the iteration throws an error for which `isCompacted` is
  *   true. The keys of a later revision are then to be read from the start.
  */
-import { equalBytes } from '../base/index.ts';
+import { equalBytes, etcdctl } from '../base/index.ts';
 import { StatusCode } from '../grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../wire/index.ts';
 import { ClientError } from './errors.ts';
+import { pause } from './pause.ts';
 import { RangeWindows } from './range-windows.ts';
+import { RoundTrip } from './round-trip.ts';
 
 /** Key-value pairs in ascending order of their keys: an array, or packed. */
 export interface PageOfKeys extends Iterable<KeyValue> {
@@ -70,6 +73,10 @@ const GROWTH = 8;
 const MIN_WINDOW_KEYS = 1000;
 /** For the last pages, a nearer range end saves less than a wrong estimate costs. */
 const LAST_PAGES = 4;
+const MAX_DISTANT_BYTES = 8 * 1024 * 1024;
+/** How often a page is requested while it comes from a member that cannot have it. */
+const MAX_ATTEMPTS = 8;
+const RETRY_MS = 10;
 
 /**
  * Reads the first page of a range. All further pages are read at the revision of the first.
@@ -110,6 +117,14 @@ export const isCompacted = (error: unknown): boolean =>
   error.code === StatusCode.OutOfRange &&
   error.message.includes('required revision has been compacted');
 
+/** Whether a read failed because the member has not reached its revision. */
+export const isFutureRevision = (error: unknown): boolean =>
+  error instanceof ClientError && error.message.includes('required revision is a future revision');
+
+/** Whether a request was sent, but not answered in time. */
+export const isLate = (error: unknown): boolean =>
+  error instanceof ClientError && error.code === StatusCode.DeadlineExceeded && error.obstacle === undefined;
+
 interface Range {
   readonly key: Uint8Array;
   readonly range_end: Uint8Array;
@@ -133,19 +148,21 @@ async function* followPages<Kvs extends PageOfKeys = KeyValue[]>(
   size: PageSize,
 ): AsyncGenerator<Kvs, undefined, undefined> {
   const windows = new RangeWindows(first.response.kvs.at(0)?.key ?? first.end, first.end);
+  const roundTrip = new RoundTrip();
+  const readNext = roundTrip.timed(fromSameCluster(read, first.response.header));
   let remaining = Number(first.response.count);
   const readAfter = (previous: Page<Kvs>): Promise<Page<Kvs>> | undefined => {
     const { kvs, more, count } = previous.response;
     const last = kvs.at(-1);
     const after = last && keyAfter(last.key);
+    remaining -= kvs.length;
     if (!(more && after) && equalBytes(previous.end, first.end)) return undefined;
     const key = more && after ? after : previous.end;
-    const limit = nextLimit(previous, size);
-    const wanted = Math.max(limit, MIN_WINDOW_KEYS);
-    remaining -= kvs.length;
+    const limit = nextLimit(previous, size, roundTrip.growth);
+    const wanted = Math.max(limit, MIN_WINDOW_KEYS, roundTrip.countedKeys);
     windows.record(after, kvs.length, count);
     const range_end = remaining <= LAST_PAGES * wanted ? first.end : windows.endFrom(key, wanted);
-    return readPage(read, request, { key, range_end }, limit);
+    return readPage(readNext, request, { key, range_end }, limit);
   };
   let page = first;
   for (;;) {
@@ -153,10 +170,38 @@ async function* followPages<Kvs extends PageOfKeys = KeyValue[]>(
     // `await next` reports a failure. This handler prevents an unhandled rejection if the caller stops reading first.
     next?.catch(() => undefined);
     yield page.response.kvs;
-    if (next === undefined) return;
+    if (next === undefined) break;
     page = await next;
   }
+  const { count } = first.response;
+  if (remaining > 0) throw membersDiffer(`the server sent ${Number(count) - remaining} of ${count} keys`);
 }
+
+/** Repeats a request for a later page, which a proxy may send to any member. */
+const fromSameCluster =
+  <Kvs extends PageOfKeys>(read: ReadRange<Kvs>, first: ResponseHeader | undefined): ReadRange<Kvs> =>
+  async (request) => {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const response = await read(request);
+        if (response.header?.cluster_id === first?.cluster_id) return response;
+      } catch (error) {
+        if (!isFutureRevision(error) || attempt === MAX_ATTEMPTS) throw error;
+      }
+      if (attempt === MAX_ATTEMPTS) throw membersDiffer('the pages of the range came from different clusters');
+      await pause(attempt * RETRY_MS, {});
+    }
+  };
+
+const membersDiffer = (message: string): ClientError =>
+  new ClientError('rpc', message, {
+    explanations: [
+      {
+        cause: 'the cluster was restored meanwhile, or its members differ',
+        hint: `compare the members: ${etcdctl`doctor --hash`}`,
+      },
+    ],
+  });
 
 /** Requests a page, with fewer keys if the answer is too large for the client. */
 export async function readPage<Kvs extends PageOfKeys>(
@@ -181,10 +226,15 @@ export const isTooLarge = (error: unknown): boolean =>
   error.code === StatusCode.ResourceExhausted &&
   error.message.includes('message larger than max');
 
-/** As many keys as fit into a page if they are as large as those of the last page. */
-function nextLimit({ response: { kvs }, limit }: Page<PageOfKeys>, size: PageSize): number {
+/**
+ * As many keys as fit into a page if they are as large as those of the last page.
+ * @param growth how many times as large as the last page the next may be, even if that exceeds `size.bytes`
+ */
+function nextLimit({ response: { kvs }, limit }: Page<PageOfKeys>, size: PageSize, growth: number): number {
   if (kvs.length === 0) return limit;
-  const fitting = Math.floor((size.bytes * kvs.length) / Math.max(1, kvs.byteLength ?? sizeOf(kvs)));
+  const lastBytes = Math.max(1, kvs.byteLength ?? sizeOf(kvs));
+  const bytes = Math.max(size.bytes, Math.min(lastBytes * growth, MAX_DISTANT_BYTES));
+  const fitting = Math.floor((bytes * kvs.length) / lastBytes);
   return Math.max(1, Math.min(fitting, limit * GROWTH, size.keys));
 }
 

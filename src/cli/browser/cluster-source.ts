@@ -1,8 +1,16 @@
 import { equalBytes, prefixEnd } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { eachKey, type PageOfKeys, type ReadRange, readPages } from '../../client/pages.ts';
-import { createInspector, isAnswering, isDenied, quotaOf, viewCluster } from '../../operations/cluster/index.ts';
+import { eachKey, readPages } from '../../client/pages.ts';
+import {
+  createInspector,
+  isAnswering,
+  isDenied,
+  proveCurrent,
+  quotaOf,
+  viewCluster,
+} from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
+import { KeyReader } from '../../operations/keys/index.ts';
 import { type ListEntry, listInParts } from '../../operations/list/index.ts';
 import { clusterAccess } from '../cluster-access.ts';
 import { prefixKeys } from '../commands/ranges.ts';
@@ -17,17 +25,18 @@ const isRefused = (error: unknown): boolean => error instanceof ClientError && i
 export function clusterSource(context: Context, client: Client, delimiter: Uint8Array): Source {
   const { context: stored, client: config } = context.settings;
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
-  const reader =
-    (signal: AbortSignal): ReadRange<PageOfKeys> =>
-    (request) =>
-      client.kv.packedRange(request, bounds(signal));
+  const access = clusterAccess(context);
+  /** Each action has a proof of its own that what it reads is current. */
+  const readerOf = async (prefix: Uint8Array, signal: AbortSignal): Promise<KeyReader['range']> =>
+    (await KeyReader.on(client, { access, signal, onWarning: () => undefined }, prefixKeys(prefix).key)).range;
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
     commandLine: (command) => ['etcdctl', ...(stored ? [`--context=${stored.name}`] : []), ...command.split(' ')],
     async *list(prefix, depth, signal) {
       try {
-        for await (const { entries } of listInParts(reader(signal), { prefix, delimiter, depth, counts: depth === 1 }))
+        const read = await readerOf(prefix, signal);
+        for await (const { entries } of listInParts(read, { prefix, delimiter, depth, counts: depth === 1 }))
           yield* entries;
       } catch (error) {
         if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;
@@ -39,17 +48,22 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
     async sizes(prefix, signal) {
       const sizes = new Map<string, number>();
       const level = [idOf(prefix), idOf(delimiter)] as const;
-      for await (const { key, value } of eachKey((await readPages(reader(signal), prefixKeys(prefix))).pages)) {
+      for await (const { key, value } of eachKey(
+        (await readPages(await readerOf(prefix, signal), prefixKeys(prefix))).pages,
+      )) {
         const entry = entryOf(idOf(key), ...level);
         sizes.set(entry, (sizes.get(entry) ?? 0) + key.length + value.length);
       }
       return sizes;
     },
-    read: async (key, signal) => (await client.kv.range({ key }, bounds(signal))).kvs[0],
+    async read(key, signal) {
+      const read = await readerOf(key, signal);
+      return (await read({ key })).kvs.at(0);
+    },
     async history(key, limit, signal) {
       const { readHistory } = await import('../../operations/history/index.ts');
       const range = { key, range_end: new Uint8Array(0) };
-      return withAccess(context, (access) => readHistory({ access, signal }, range, { limit, withPrevious: true }));
+      return withAccess(context, (own) => readHistory({ access: own, signal }, range, { limit, withPrevious: true }));
     },
     cluster: liveSource(context, client),
   };
@@ -59,16 +73,8 @@ function liveSource(context: Context, client: Client): LiveSource {
   const inspector = createInspector(context.settings.client);
   return {
     async ping(prefix) {
-      try {
-        const { header } = await client.kv.range(
-          { key: prefixKeys(prefix).key, count_only: true },
-          context.freshBounds(),
-        );
-        return header?.revision;
-      } catch (error) {
-        if (isRefused(error)) return undefined;
-        throw error;
-      }
+      const { header } = await proveCurrent(client, { access: clusterAccess(context) }, prefixKeys(prefix).key);
+      return header?.revision;
     },
     async *watch(prefix, signal) {
       const { key, range_end: rangeEnd } = prefixKeys(prefix);

@@ -1,13 +1,13 @@
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import type { CallBounds, Client } from '../../client/index.ts';
 import {
   type FirstPage,
+  isLate,
   isTooLarge,
   type PageOfKeys,
   pagesAfter,
   type ReadRange,
   readPages,
 } from '../../client/pages.ts';
-import { StatusCode } from '../../grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../wire/index.ts';
 import { type PackedRange, packedRange } from '../../wire/packed-range.ts';
 import type { Context } from '../context.ts';
@@ -26,6 +26,7 @@ export interface RangeOutput {
 
 /** Larger than the usual pages: all keys are wanted, and from a distant server each request takes long. */
 const pageSize = { keys: 500_000, bytes: 32 * 1024 * 1024 };
+const MAX_ATTEMPTS = 3;
 
 /**
  * Reads a range in pages at one revision, and prints it as one answer. Returns whether it has keys.
@@ -85,17 +86,16 @@ const pageReader =
     methodOf: (client: Client) => (request: Init<RangeRequest>, bounds: CallBounds) => ReturnType<ReadRange<Kvs>>,
   ): ReadRange<Kvs> =>
   async (page) => {
-    try {
-      return await methodOf(client)(page, context.freshBounds());
-    } catch (error) {
-      // One key cannot be divided, so only the user's own limit counts.
-      if (page.limit === 1n && isTooLarge(error)) {
-        return methodOf(await context.client())(page, context.freshBounds());
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await methodOf(client)(page, context.freshBounds());
+      } catch (error) {
+        // One key cannot be divided, so only the user's own limit counts.
+        if (page.limit === 1n && isTooLarge(error)) {
+          return methodOf(await context.client())(page, context.freshBounds());
+        }
+        // The process was suspended with its pager, or a proxy sent the request to a member without a quorum.
+        if (!isLate(error) || attempt === MAX_ATTEMPTS) throw error;
       }
-      // If the process was suspended with its pager, or waited for a disk, the answer is taken too late.
-      if (isLate(error)) return methodOf(client)(page, context.freshBounds());
-      throw error;
     }
   };
-
-const isLate = (error: unknown): boolean => error instanceof ClientError && error.code === StatusCode.DeadlineExceeded;

@@ -26,7 +26,7 @@ export interface SavedBackup {
   readonly keys: number;
   /** The member that sent the snapshot. */
   readonly endpoint: string;
-  /** Whether that member had all committed writes. If not, the backup may be outdated, and nothing was removed. */
+  /** Whether the backup is proved to have all committed writes. If not, the backup may be outdated, and nothing was removed. */
   readonly isCurrent: boolean;
   /** The paths of the older backups that were removed. */
   readonly removed: readonly string[];

@@ -1,5 +1,9 @@
+import { childController, formatMs } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { hasDigest } from '../../snapshot/source/digest.ts';
+import { OperationError } from '../errors.ts';
+
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The destination of a snapshot download. After `commit`, `discard` does nothing. */
 export interface SnapshotTarget {
@@ -11,20 +15,34 @@ export interface SnapshotTarget {
 
 export type OnProgress = (progress: { readonly doneBytes: number; readonly totalBytes: number }) => void;
 
-/** Downloads a snapshot. Returns the server's version, or an empty string if the server does not send it. */
+/**
+ * Downloads a snapshot. Returns the server's version, or an empty string if the server does not send it.
+ * @throws OperationError `stalled` if no data arrives for `stallMs`
+ */
 export async function download(
   client: Client,
   target: Pick<SnapshotTarget, 'write'>,
-  bounds: CallBounds,
+  { stallMs, ...bounds }: CallBounds & { readonly stallMs?: number | undefined },
   onProgress?: OnProgress,
 ): Promise<string> {
   let version = '';
   let doneBytes = 0;
-  for await (const response of client.maintenance.snapshot(bounds)) {
-    version = response.version;
-    target.write(response.blob);
-    doneBytes += response.blob.length;
-    onProgress?.({ doneBytes, totalBytes: doneBytes + Number(response.remaining_bytes) });
+  const stop = childController(bounds.signal);
+  const timer = stallMs === undefined ? undefined : setTimeout(() => stop.abort(), Math.min(stallMs, MAX_TIMER_MS));
+  try {
+    for await (const response of client.maintenance.snapshot({ ...bounds, signal: stop.signal })) {
+      version = response.version;
+      target.write(response.blob);
+      doneBytes += response.blob.length;
+      onProgress?.({ doneBytes, totalBytes: doneBytes + Number(response.remaining_bytes) });
+      timer?.refresh();
+    }
+  } catch (error) {
+    if (stallMs === undefined || !stop.signal.aborted || bounds.signal?.aborted) throw error;
+    throw new OperationError('stalled', `the member sent no data for ${formatMs(stallMs)}`);
+  } finally {
+    clearTimeout(timer);
+    stop.abort();
   }
   if (!hasDigest(doneBytes)) throw new Error(`sha256 checksum not found [bytes: ${doneBytes}]`);
   return version;

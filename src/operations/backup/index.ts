@@ -2,7 +2,8 @@
  * backup/: saves snapshots, and rotates them in a directory. A backup is removed only after a newer one of the same
  * history has been taken from a current member, verified and synced to disk.
  */
-export { download, type SnapshotTarget } from './download.ts';
+export { type CurrentSnapshot, downloadCurrent, DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } from './current-snapshot.ts';
+export { download, type OnProgress, type SnapshotTarget } from './download.ts';
 export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
 export { PartFile } from './part-file.ts';

@@ -69,6 +69,7 @@ export class PartFile {
 
   /** Completes `<name>.part` and returns its path, so that it can be checked before `rename`. */
   async finish(): Promise<string> {
+    if (this.#file === undefined && !this.#isGone) return this.#partPath;
     this.#flush();
     await this.#sync.settle();
     this.#open().fsync();

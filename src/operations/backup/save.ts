@@ -1,4 +1,4 @@
-import { createHash, randomInt } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import {
   type Clock,
@@ -10,11 +10,13 @@ import {
   messageOf,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { corruptIds, pickCurrentMember } from '../cluster/index.ts';
+import { corruptIds, pickCurrentMember, type SourceMember } from '../cluster/index.ts';
+import { downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
-import { download, type OnProgress } from './download.ts';
+import type { OnProgress } from './download.ts';
 import { BackupError } from './errors.ts';
 import { type BackupFile, backupName, backupsIn } from './files.ts';
+import type { Histories } from './histories.ts';
 import { PartFile } from './part-file.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
@@ -46,12 +48,16 @@ export interface SavedSnapshot extends Rotation {
   readonly keys: number;
   /** The member that sent the snapshot. */
   readonly endpoint: string;
-  /** Whether that member had all committed writes. If not, nothing was removed. */
+  /** Whether the snapshot is proved to have all committed writes. If not, nothing was removed. */
   readonly isCurrent: boolean;
 }
 
 /** A partial file that was written to within this time may belong to a running backup. */
 const ABANDONED_AFTER_MS = 86_400_000;
+/** A member sends nothing while it is defragmented, which can take longer than a request may. */
+const MIN_STALL_MS = 30_000;
+/** Concurrent runs and the clocks of their hosts differ by less than this. */
+const OVERLAP_MS = 60_000;
 const MAX_PART_NUMBER = 2 ** 40;
 
 /**
@@ -63,58 +69,65 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   const { directory, minFree, keep } = options;
   requireDirectory(files, directory);
   const atStart = backupsIn(files, directory);
-  const { endpoint, isCurrent, status, warnings } = await pickCurrentMember(access, { signal });
-  const isTrusted = isCurrent && corruptIds(status).length === 0;
-  const client = await access.connect({ endpoints: [endpoint] });
-  const { header, dbSize } = status ?? (await client.maintenance.status(access.freshBounds()));
-  const clusterId = (header?.cluster_id ?? 0n).toString(16);
-  const isOfCluster = (file: BackupFile): boolean => file.clusterId === clusterId;
+  const pick = (): Promise<SourceMember> => pickCurrentMember(access, { signal });
+  const first = await pick();
+  const { header, dbSize } = first.status ?? (await first.client.maintenance.status(access.freshBounds()));
+  const clusterId = (first.header?.cluster_id ?? header?.cluster_id ?? 0n).toString(16);
+  const earlier = atStart.filter((file) => file.clusterId === clusterId);
   const startMs = clock.wallMs();
   // First, because these files may be what fills the disk.
   for (const path of partFiles(files, directory, clusterId)) {
     if (startMs - (disk.modifiedMs(path) ?? startMs) > ABANDONED_AFTER_MS) discardTree(files, path);
   }
   if (minFree !== undefined) checkSpace(disk, directory, Number(dbSize), minFree);
-  // Not the process ID: jobs in containers all have the same.
-  const part = PartFile.create(files, join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`));
+  const snapshot = await downloadCurrent(
+    {
+      files,
+      // Not the process ID: jobs in containers all have the same.
+      createPart: () => PartFile.create(files, join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`)),
+      pickAgain: pick,
+      bounds: { ...(signal && { signal }), ...(timeoutMs !== undefined && { deadline: Deadline.after(timeoutMs) }) },
+      stallMs: Math.max(access.requestTimeoutMs, MIN_STALL_MS),
+      withHash: true,
+      onProgress,
+    },
+    first,
+  );
+  const { part, partPath, sha256, source, warnings } = snapshot;
+  const isCurrent = source.isCurrent && !source.isAlone && snapshot.doubt === undefined;
+  const isTrusted = isCurrent && corruptIds(source.status).length === 0;
   try {
-    const hash = createHash('sha256');
-    const write = (bytes: Uint8Array): void => {
-      hash.update(bytes);
-      part.write(bytes);
-    };
-    const bounds = {
-      ...(signal && { signal }),
-      ...(timeoutMs !== undefined && { deadline: Deadline.after(timeoutMs) }),
-    };
-    await download(client, { write }, bounds, onProgress);
-    const partPath = await part.finish();
     const { revision, keys } = await verify(files, partPath, signal);
-    const { Histories } = await import('./histories.ts');
-    const histories = new Histories(files, backupsIn(files, directory).filter(isOfCluster), signal);
-    const earlier = atStart.filter(isOfCluster);
-    const history = await histories.find(
-      partPath,
-      (file) => !isTrusted || !earlier.some(({ path }) => path === file.path),
-    );
+    const mayBeAhead = (file: BackupFile): boolean =>
+      !isTrusted || snapshot.lacksEntries || !earlier.some(({ path }) => path === file.path);
+    const { histories, history } = await findHistory(dependencies, { directory, clusterId, partPath }, mayBeAhead);
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
     files.syncDirectory(directory);
-    const result = {
-      path: saved.path,
-      size: part.size,
-      sha256: hash.digest('hex'),
-      revision,
-      keys,
-      endpoint,
-      isCurrent,
-    };
+    const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
     if (!isTrusted) return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
     const rotation = await rotate(files, histories, { saved, earlier, keep });
     return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
   } finally {
     await part.discard();
+  }
+}
+
+/** Compares again if a concurrent run has removed a backup meanwhile, which would look like the end of its history. */
+async function findHistory(
+  { files, signal }: BackupDependencies,
+  { directory, clusterId, partPath }: { directory: string; clusterId: string; partPath: string },
+  mayBeAhead: (file: BackupFile) => boolean,
+): Promise<{ histories: Histories; history: number }> {
+  const { Histories } = await import('./histories.ts');
+  const list = (): BackupFile[] => backupsIn(files, directory).filter((file) => file.clusterId === clusterId);
+  for (;;) {
+    const backups = list();
+    const histories = new Histories(files, backups, signal);
+    const history = await histories.find(partPath, mayBeAhead);
+    const left = new Set(list().map(({ path }) => path));
+    if (backups.every(({ path }) => left.has(path))) return { histories, history };
   }
 }
 
@@ -162,9 +175,20 @@ const corrupt = (problem: string): BackupError =>
     details: [problem, 'no older snapshot was removed'],
   });
 
-/** Never replaces a backup: users, roles and leases can change within one second and revision. */
+/**
+ * Never replaces a backup: users, roles and leases can change within one second and revision. Does not take the name of
+ * one that was just removed either, which a concurrent run may still be about to remove.
+ */
 function unusedName(files: FileSystem, directory: string, description: Omit<BackupFile, 'path'>): BackupFile {
-  const path = join(directory, backupName(description));
-  if (!files.stat(path)) return { ...description, path };
-  return unusedName(files, directory, { ...description, savedAt: new Date(description.savedAt.getTime() + 1000) });
+  const { clusterId, history, revision } = description;
+  const startMs = description.savedAt.getTime();
+  const following = backupsIn(files, directory)
+    .filter((file) => file.clusterId === clusterId && file.history === history && file.revision === revision)
+    .map(({ savedAt }) => savedAt.getTime() + 1000)
+    .filter((ms) => ms <= startMs + OVERLAP_MS);
+  for (let ms = Math.max(startMs, ...following); ; ms += 1000) {
+    const savedAt = new Date(ms);
+    const path = join(directory, backupName({ ...description, savedAt }));
+    if (!files.stat(path)) return { ...description, savedAt, path };
+  }
 }

@@ -1,22 +1,27 @@
 import { childController } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { ClientError } from '../../client/index.ts';
+import { type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../errors.ts';
 import { requestFailure } from './failures.ts';
-import { type Probe, probeEndpoint } from './probe.ts';
+import type { Probe } from './probe.ts';
+import { byRevision, isCurrent, isProbe, probeAddress, revisionOf } from './probe-address.ts';
 import { sleep } from './sleep.ts';
 import type { MemberStatus } from './status.ts';
 import { corruptIds, hasOwnCorruptAlarm } from './status-alarms.ts';
 
 /** The member to read a backup or an export from. */
-interface SourceMember {
+export interface SourceMember {
   readonly endpoint: string;
+  /** The connection that was probed. Another one to the same endpoint may lead to another member. */
+  readonly client: Client;
   /** Whether it has applied all that was committed before the call. If not, no member that answers has. */
   readonly isCurrent: boolean;
   /** Whether the members that serve linearizable reads were all rejected, as for lost data. */
   readonly hasRejectedOthers: boolean;
+  /** Whether it is the only one of several endpoints that answered, so that lost data would not show. */
+  readonly isAlone: boolean;
   /** Cluster ID, member ID, term and revision. Undefined if the user may read neither the status nor `key`. */
   readonly header: ResponseHeader | undefined;
   /** Undefined if the user may not read it. */
@@ -58,23 +63,18 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
   const picked = complete ?? newest;
   if (!probes.includes(picked) && !probes.some(isCurrent))
     warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
-  const { endpoint, header, status, doubt } = picked;
+  const { endpoint, client, header, status, doubt } = picked;
+  const isAlone = access.endpoints.length > 1 && answers.length === 1 && answers.includes(picked);
   if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
-  else if (access.endpoints.length > 1 && answers.length === 1 && answers.includes(picked))
-    warnings.push(`only ${endpoint} answered: its data was not compared with another member's`);
+  else if (isAlone) warnings.push(`only ${endpoint} answered: its data was not compared with another member's`);
   // The alarm does not always name the member whose data is wrong.
   if (corruptIds(status).length > 0)
     warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
   const hasRejectedOthers = complete === undefined && current.length > 0;
-  return { endpoint, isCurrent: isCurrent(picked), hasRejectedOthers, header, status, warnings };
+  return { endpoint, client, isCurrent: isCurrent(picked), isAlone, hasRejectedOthers, header, status, warnings };
 }
 
-const isProbe = (result: Probe | ClientError | undefined): result is Probe =>
-  result !== undefined && !(result instanceof ClientError);
-const isCurrent = ({ doubt }: Probe): boolean => doubt === undefined;
-const revisionOf = ({ header }: Probe): bigint => header?.revision ?? 0n;
 const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;
-const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) - revisionOf(a));
 const leads = ({ status, header }: Probe): number => Number(status?.leader === header?.member_id);
 
 /**
@@ -100,7 +100,7 @@ async function probeAll(
 ): Promise<(Probe | ClientError | undefined)[]> {
   const done = childController(options.signal);
   const { signal } = done;
-  const pending = endpoints.map((endpoint) => probeEndpoint(access, endpoint, { ...options, signal }));
+  const pending = endpoints.map((endpoint) => probeAddress(access, endpoint, { ...options, signal }));
   // Lost data shows only in a comparison, so a single quick member does not end the wait for the others.
   let missing = endpoints.length > 2 ? 2 : 1;
   const grace = new Promise<undefined>((resolve, reject) => {
@@ -158,7 +158,7 @@ async function highestRevision(
     .toSorted(byRevision);
   for (const probe of ahead) {
     // An election may have ended since the first answer.
-    const latest = probe.status?.leader === 0n ? await probeEndpoint(access, probe.endpoint, options) : probe;
+    const latest = probe.status?.leader === 0n ? await probeAddress(access, probe.endpoint, options) : probe;
     if (!isProbe(latest) || isCurrent(latest) || latest.status?.leader !== 0n) return revisionOf(probe);
     warnings.push(
       `${probe.endpoint} is at revision ${revisionOf(probe)}, after ${highest}, but has no leader and is not used`,
@@ -180,7 +180,7 @@ async function firstComplete(
 ): Promise<Probe | undefined> {
   const complete: Probe[] = [];
   for (const first of current) {
-    const probe = revisionOf(first) === highest ? first : await probeEndpoint(access, first.endpoint, options);
+    const probe = revisionOf(first) === highest ? first : await probeAddress(access, first.endpoint, options);
     if (!isProbe(probe) || !isCurrent(probe)) continue;
     if (revisionOf(probe) >= highest) complete.push(probe);
     else {

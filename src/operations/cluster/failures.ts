@@ -1,4 +1,5 @@
 import { ClientError } from '../../client/index.ts';
+import { StatusCode } from '../../grpc/index.ts';
 
 /** Whether a call failed because the cluster has no leader or did not agree in time, not because of the request. */
 export const lacksQuorum = ({ message }: ClientError): boolean =>
@@ -18,3 +19,7 @@ export const isFromLearner = ({ message }: ClientError): boolean => message.incl
 
 /** Whether the member runs and has no leader. After a timeout, the client finds that out without a login. */
 export const hasNoLeader = (error: ClientError): boolean => /no leader|quorum is lost/.test(error.summary());
+
+/** Whether a request failed for lack of a connection, a leader or time. */
+export const isTransient = (error: unknown): boolean =>
+  error instanceof ClientError && (error.code === StatusCode.Unavailable || error.code === StatusCode.DeadlineExceeded);

@@ -4,8 +4,9 @@
  */
 export { compactLatest, latestRevision } from './compact.ts';
 export { connectTo, connectToAny } from './connections.ts';
-export { pickCurrentMember } from './current-member.ts';
-export { hasNoLeader, isDenied, lacksQuorum, requestFailure } from './failures.ts';
+export { pickCurrentMember, type SourceMember } from './current-member.ts';
+export { proveCurrent, reachesSeveralMembers } from './current-connection.ts';
+export { hasNoLeader, isDenied, isTransient, lacksQuorum, requestFailure } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
 export { findMetrics, type FoundMetrics, type MissingMetrics } from './member-metrics.ts';

@@ -1,10 +1,11 @@
-import { Deadline, utf8Encode } from '../../base/index.ts';
+import { childController, utf8Encode } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';
 import { ELECTION_MS } from './members.ts';
+import { sleep } from './sleep.ts';
 import { type MemberStatus, readStatus, withAlarms } from './status.ts';
 import { hasOwnCorruptAlarm } from './status-alarms.ts';
 
@@ -46,21 +47,37 @@ export async function probeEndpoint(
   endpoint: string,
   { signal, key }: { readonly signal?: AbortSignal | undefined; readonly key?: Uint8Array | undefined },
 ): Promise<Probe | ClientError> {
-  const bounds = (): CallBounds => ({ ...access.freshBounds(), ...(signal && { signal }) });
   const client = await connectTo(access, endpoint).catch(requestFailure);
   if (client instanceof ClientError) return client;
-  const answer = await readStatus(client, bounds()).catch(requestFailure);
-  if (answer instanceof ClientError && !isDenied(answer)) return answer;
-  const status = answer instanceof ClientError ? undefined : await withAlarms({ client, status: answer }, bounds());
-  const probe = { endpoint, client, status, header: status?.header };
-  if (status?.isLearner) return { ...probe, doubt: 'it is a learner' };
-  if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
-  const hasNoLeader = status?.leader === 0n;
-  const election = hasNoLeader && { deadline: Deadline.after(Math.min(ELECTION_MS, access.requestTimeoutMs)) };
-  const read = await readLinearizable(client, { ...bounds(), ...election }, key).catch(requestFailure);
-  if (!(read instanceof ClientError)) {
+  const done = childController(signal);
+  const bounds = (): CallBounds => ({ ...access.freshBounds(), signal: done.signal });
+  try {
+    const asking = readStatus(client, bounds()).catch(requestFailure);
+    // Sent beside the status, to save a round trip.
+    const reading = readLinearizable(client, bounds(), key).catch(requestFailure);
+    reading.catch(() => undefined);
+    const answer = await asking;
+    if (answer instanceof ClientError && !isDenied(answer)) return answer;
+    const status = answer instanceof ClientError ? undefined : await withAlarms({ client, status: answer }, bounds());
+    const probe = { endpoint, client, status, header: status?.header };
+    if (status?.isLearner) return { ...probe, doubt: 'it is a learner' };
+    if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
+    const hasNoLeader = status?.leader === 0n;
+    if (hasNoLeader) void sleep(ELECTION_MS, done.signal).then(() => done.abort());
+    const read = await reading;
+    if (read instanceof ClientError)
+      return { ...probe, doubt: hasNoLeader ? 'it has no leader' : `a linearizable read failed: ${read.message}` };
     const doubt = status !== undefined && status.alarms === undefined ? 'its alarms could not be read' : undefined;
-    return { ...probe, header: read ?? probe.header, doubt };
+    return { ...probe, header: latestHeader(read, status), doubt };
+  } finally {
+    done.abort();
   }
-  return { ...probe, doubt: hasNoLeader ? 'it has no leader' : `a linearizable read failed: ${read.message}` };
+}
+
+/** If a proxy has sent the read to a member that has lost data, the status may be that of one with more. */
+function latestHeader(read: ResponseHeader | undefined, status: MemberStatus | undefined): ResponseHeader | undefined {
+  const other = status?.header;
+  if (read === undefined || other === undefined) return read ?? other;
+  const isPeer = other.cluster_id === read.cluster_id && other.member_id !== read.member_id && status?.leader !== 0n;
+  return isPeer && other.revision > read.revision ? { ...read, revision: other.revision } : read;
 }

@@ -30,6 +30,9 @@ export class Collector {
   readonly #previous: Map<string, KeyValue | undefined> | undefined;
   #events: Event[] = [];
   #count = 0;
+  #revision = 0n;
+  /** The last event of each key in `#revision`. */
+  readonly #inRevision = new Map<string, Event>();
 
   constructor({ limit, withPrevious }: HistoryOptions) {
     this.#limit = limit || Number.POSITIVE_INFINITY;
@@ -38,7 +41,15 @@ export class Collector {
 
   add(type: Event['type'], kv: KeyValue): void {
     const name = Buffer.from(kv.key).toString('latin1');
-    this.#events.push({ type, kv, prev_kv: this.#previous?.get(name) });
+    const event = { type, kv, prev_kv: this.#previous?.get(name) };
+    if (kv.mod_revision !== this.#revision) this.#inRevision.clear();
+    this.#revision = kv.mod_revision;
+    // With `del --from-key`, one transaction can change a key twice. The later change has to come first.
+    const earlier = this.#inRevision.get(name);
+    const at = earlier === undefined ? -1 : this.#events.lastIndexOf(earlier);
+    if (at < 0) this.#events.push(event);
+    else this.#events.splice(at, 0, event);
+    this.#inRevision.set(name, event);
     this.#previous?.set(name, type === DELETE ? undefined : kv);
     if (++this.#count % this.#limit === 0) this.#events = this.result().events;
   }

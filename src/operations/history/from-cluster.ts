@@ -1,4 +1,5 @@
-import { isCompacted } from '../../client/pages.ts';
+import { rawText } from '../../base/index.ts';
+import { eachKey, isCompacted } from '../../client/pages.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../errors.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
@@ -31,9 +32,9 @@ export async function readHistory(
     const { header, revision, warnings } = store;
     const from = compactRevision;
     const collector = new Collector(options);
-    if (from > 0n) await addCompacted(collector, store, range, from);
+    const written = from > 0n ? await addCompacted(collector, store, range, from) : undefined;
     const cutAt = await replay(store, range, from || 1n, signal, (type, kv) => {
-      if (type === DELETE || kv.mod_revision > from) collector.add(type, kv);
+      if (kv.mod_revision > from || (type === DELETE && !written?.has(rawText(kv.key)))) collector.add(type, kv);
       onProgress?.({ done: kv.mod_revision - from, total: revision - from });
     });
     if (cutAt === undefined) return { header, ...collector.result(), compactRevision, warnings };
@@ -42,11 +43,24 @@ export async function readHistory(
   throw new OperationError('compacted', 'the history is compacted faster than it can be read');
 }
 
-/** Adds the versions that a compaction has kept. If there was another one since, the watch that follows reports it. */
-async function addCompacted(collector: Collector, store: Store, range: KeyRange, revision: bigint): Promise<void> {
+/**
+ * Adds the versions that a compaction has kept. If there was another one since, the watch that follows reports it.
+ * @returns the keys that were written at `revision`, perhaps after a deletion in the same transaction
+ */
+async function addCompacted(
+  collector: Collector,
+  store: Store,
+  range: KeyRange,
+  revision: bigint,
+): Promise<Set<string>> {
+  const written = new Set<string>();
   try {
-    for await (const page of store.pagesAt(range, revision)) for (const kv of page) collector.add(PUT, kv);
+    for await (const kv of eachKey(store.pagesAt(range, revision))) {
+      collector.add(PUT, kv);
+      if (kv.mod_revision === revision) written.add(rawText(kv.key));
+    }
   } catch (error) {
     if (!isCompacted(error)) throw error;
   }
+  return written;
 }

@@ -1,96 +1,153 @@
 /**
  * Reads past events with a watch. A watch has no end, so this has to find out when it has caught up: from an event of
- * the last revision, or from the answer to a progress request.
+ * the last revision, or from the answer to a progress request. etcd's gRPC proxy drops that request, and releases before
+ * 3.3.14 ignore it. Then the rest is read with a watch of all keys, which has an event for every revision.
  */
-import { childController } from '../../base/index.ts';
-import type { WatchUpdate } from '../../client/index.ts';
+import { childController, compareBytes, equalBytes, formatMs } from '../../base/index.ts';
+import type { Client, WatchUpdate } from '../../client/index.ts';
+import { isBeforeEnd } from '../../client/range-windows.ts';
 import type { Event, KeyValue } from '../../wire/index.ts';
-import { sleep } from '../cluster/index.ts';
+import { supports } from '../../wire/releases.ts';
 import { OperationError } from '../errors.ts';
+import { prefixRange } from '../keys/index.ts';
 import { revisionOf } from './collector.ts';
+import { Poller } from './poller.ts';
 import type { KeyRange, Store } from './store.ts';
 
-/** etcd sends a watch that is behind its next events every 100 ms. */
-const POLL_MS = 120;
 /** An early answer counts only after this many polls without an event. */
 const QUIET_POLLS = 4;
+/** While the member answers other requests, a scan of its history may take this many times their timeout. */
+const SCAN_TIMEOUTS = 6;
+/** etcd sends a watch that is behind at most this many revisions at a time. */
+const BATCH_REVISIONS = 1000;
+const MAX_STALE_WATCHES = 8;
+/** After this many watches on members that are behind, a member is picked again. */
+const WATCHES_PER_PICK = 3;
+const ALL_KEYS = prefixRange(new Uint8Array(0));
 
-/** These releases can answer a progress request before they have sent all events. All let any user read their version. */
-export function answersEarly(version: string | undefined): boolean {
-  const [, minor, patch] = version?.split(/[.-]/).map(Number) ?? [];
-  if (minor === undefined || patch === undefined) return false;
-  return minor < 4 || (minor === 4 && patch < 31) || (minor === 5 && patch < 13);
-}
+type Visit = (type: Event['type'], kv: KeyValue) => void;
+
+/** Why a watch was ended: it is complete, or another one has to continue it, or the compacted revision. */
+type End = 'complete' | 'stale' | 'unanswered' | 'skipped' | bigint;
 
 /**
  * Visits the events of a range from `startRevision` to the store's revision.
  * @returns the compacted revision if some of them are compacted
+ * @throws ClientError; OperationError `canceled`, `stalled`, `stale-answer`
  */
-export async function replay(
+export const replay = (
   store: Store,
   range: KeyRange,
   startRevision: bigint,
   signal: AbortSignal | undefined,
-  visit: (type: Event['type'], kv: KeyValue) => void,
-): Promise<bigint | undefined> {
-  const stop = childController(signal);
-  const stopped = stop.signal;
-  const isEarly = answersEarly(store.version);
-  const poller = new Poller(store, range, isEarly);
-  poller.run(stopped).catch((error: unknown) => stop.abort(error));
-  const spec = { key: range.key, rangeEnd: range.range_end, startRevision };
-  try {
-    for await (const update of store.client.watch.watch(spec, { signal: stopped, yieldCreated: true })) {
-      if (update.compactRevision > 0n) return update.compactRevision;
-      if (update.canceled) throw cancellation(update);
-      for (const { type, kv } of update.events) if (kv && kv.mod_revision <= store.revision) visit(type, kv);
-      if (update.events.some((event) => revisionOf(event) >= store.revision)) return undefined;
-      if (!update.isProgressNotify) poller.quietPolls = 0;
-      else if (!isEarly || poller.quietPolls >= QUIET_POLLS) return undefined;
-    }
-    throw stopped.reason;
-  } finally {
-    stop.abort();
-  }
-}
+  visit: Visit,
+): Promise<bigint | undefined> => new Replay(store, range, startRevision, visit).run(signal);
 
-const cancellation = ({ error, cancelReason }: WatchUpdate): Error =>
-  error ?? new OperationError('canceled', cancelReason);
-
-/** Repeats the progress request, which etcd ignores while the watch is behind. Fails if the member stops answering. */
-class Poller {
-  quietPolls = 0;
+class Replay {
   readonly #store: Store;
-  readonly #key: Uint8Array;
-  readonly #isEarly: boolean;
+  readonly #range: KeyRange;
+  readonly #visit: Visit;
+  /** The first revision that has not been visited. */
+  #next: bigint;
+  #watchesAll = false;
+  /** The last revision has no event if it is the first, or if a compaction or a restore has left none. */
+  readonly #mayBeEmpty: boolean;
+  /** The number of events in the last response of the current watch. Undefined until that is created. */
+  #lastEvents: number | undefined;
 
-  constructor(store: Store, { key }: KeyRange, isEarly: boolean) {
+  constructor(store: Store, range: KeyRange, startRevision: bigint, visit: Visit) {
     this.#store = store;
-    this.#key = key;
-    this.#isEarly = isEarly;
+    this.#range = range;
+    this.#next = startRevision;
+    this.#visit = visit;
+    this.#mayBeEmpty = startRevision === store.revision;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { client, bounds, revision } = this.#store;
-    for (await sleep(POLL_MS, signal); !signal.aborted; await sleep(POLL_MS, signal)) {
-      const { header } = await client.kv.range(
-        { key: this.#key, count_only: true, serializable: true },
-        { ...bounds(), signal },
+  async run(signal: AbortSignal | undefined): Promise<bigint | undefined> {
+    let { client } = this.#store;
+    for (let stale = 0; ; ) {
+      const end = await this.#watch(client, signal);
+      if (typeof end === 'bigint') return end;
+      if (end === 'complete') return undefined;
+      if (end === 'unanswered') this.#watchesAll = true;
+      if (end !== 'stale') continue;
+      if (++stale === MAX_STALE_WATCHES) throw this.#stalled('each watch went to a member that lacks it');
+      if (stale % WATCHES_PER_PICK === 0) client = await this.#store.reconnect();
+    }
+  }
+
+  async #watch(client: Client, signal: AbortSignal | undefined): Promise<End> {
+    const stop = childController(signal);
+    const poller = new Poller(this.#store, client, this.#range);
+    let end: End | undefined;
+    this.#lastEvents = undefined;
+    poller
+      .run(stop.signal, () => (end = this.#endOfSilence(poller)) !== undefined)
+      .then(
+        () => stop.abort(),
+        (error: unknown) => stop.abort(error),
       );
-      if ((header?.revision ?? 0n) < revision)
-        throw new OperationError('restored', 'the revision went back while the history was read');
-      if (this.#isEarly) await this.#waitForScan(signal);
-      this.quietPolls++;
-      client.watch.requestProgress();
+    const { key, range_end: rangeEnd } = this.#watchesAll ? ALL_KEYS : this.#range;
+    const spec = { key, rangeEnd, startRevision: this.#next };
+    try {
+      for await (const update of client.watch.watch(spec, { signal: stop.signal, yieldCreated: true })) {
+        const result = this.#take(update, poller);
+        if (result !== undefined) return result;
+      }
+      if (end === undefined) throw stop.signal.reason;
+      return end;
+    } finally {
+      stop.abort();
     }
   }
 
-  /** etcd creates no watch while it scans the history for others, so a slow scan does not count as quiet time. */
-  async #waitForScan(signal: AbortSignal): Promise<void> {
-    const { client, bounds } = this.#store;
-    for await (const update of client.watch.watch({ key: this.#key }, { ...bounds(), signal, yieldCreated: true })) {
-      if (update.canceled) throw cancellation(update);
-      if (update.created) return;
+  #take(update: WatchUpdate, poller: Poller): End | undefined {
+    const { header, events } = update;
+    const { revision, versionOf } = this.#store;
+    if (update.compactRevision > 0n) return update.compactRevision;
+    if (update.canceled) throw this.#cancellation(update);
+    // etcd's gRPC proxy makes up some headers, which have no cluster ID.
+    if (header?.cluster_id && (header.revision < revision || header.cluster_id !== this.#store.header?.cluster_id))
+      return 'stale';
+    const version = versionOf(header?.member_id ?? 0n);
+    poller.answersEarly = version === undefined || !supports(version, 'orderedProgress');
+    if (update.isProgressNotify)
+      return !poller.answersEarly || poller.quietPolls >= QUIET_POLLS ? 'complete' : undefined;
+    const [first] = events;
+    // The proxy merges a watch that has had one batch with other watches of its range, which are at the latest revision.
+    if (first && (this.#lastEvents ?? 0) >= BATCH_REVISIONS && revisionOf(first) > revision) return 'skipped';
+    poller.quietPolls = 0;
+    this.#lastEvents = events.length;
+    for (const { type, kv } of events) {
+      if (kv === undefined) continue;
+      if (kv.mod_revision <= revision && contains(this.#range, kv.key)) this.#visit(type, kv);
+      this.#next = kv.mod_revision + 1n;
     }
+    return this.#next > revision ? 'complete' : undefined;
+  }
+
+  /** Returns undefined to go on waiting. @throws OperationError `stalled` */
+  #endOfSilence({ isIgnored, quietMs }: Poller): End | undefined {
+    const isCreated = this.#lastEvents !== undefined;
+    if (isCreated && isIgnored && !this.#watchesAll) return 'unanswered';
+    if (isCreated && isIgnored && this.#mayBeEmpty) return 'complete';
+    const timeouts = isCreated && !isIgnored ? SCAN_TIMEOUTS : 1;
+    if (quietMs < timeouts * this.#store.requestTimeoutMs) return undefined;
+    throw this.#stalled(`the watch got no answer for ${formatMs(timeouts * this.#store.requestTimeoutMs)}`);
+  }
+
+  #cancellation({ error, cancelReason }: WatchUpdate): Error {
+    if (this.#watchesAll && cancelReason.includes('permission denied'))
+      return this.#stalled('progress requests get no answer, and the user may not watch all keys instead');
+    return error ?? new OperationError('canceled', cancelReason);
+  }
+
+  #stalled(cause: string): OperationError {
+    return new OperationError('stalled', `the history could not be read up to revision ${this.#store.revision}`, {
+      details: [cause, "hint: if the endpoint is a proxy, give a member's own address with --endpoints"],
+    });
   }
 }
+
+const contains = ({ key: start, range_end: end }: KeyRange, key: Uint8Array): boolean =>
+  end.length === 0 ? equalBytes(key, start) : compareBytes(key, start) >= 0 && isBeforeEnd(key, end);

@@ -2,35 +2,53 @@ import type { CallBounds, Client } from '../../client/index.ts';
 import { readPages } from '../../client/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { pickCurrentMember } from '../cluster/index.ts';
+import { KeyReader } from '../keys/index.ts';
 
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly range_end: Uint8Array;
 }
 
-/** One current member. All requests go to it, so that its revisions and its version apply to them. */
+/** A cluster as of one linearizable read. */
 export interface Store {
+  /** For writes and streams. Behind a proxy, it may reach a member that lacks data: read with `range`. */
   readonly client: Client;
   /** Of a linearizable read at the start. */
   readonly header: ResponseHeader | undefined;
   readonly revision: bigint;
-  /** Undefined if the user may not read the member's status. */
-  readonly version: string | undefined;
+  /** Returns the release of a member; undefined unless it is the one that sent its status. */
+  readonly versionOf: (memberId: bigint) => string | undefined;
   readonly warnings: readonly string[];
+  readonly requestTimeoutMs: number;
   readonly bounds: () => CallBounds;
+  /** Reads from a member that has reached `revision`. */
+  readonly range: KeyReader['range'];
   /** Yields the keys of a range at a revision, in pages. */
   readonly pagesAt: (range: KeyRange, revision: bigint) => AsyncIterable<readonly KeyValue[]>;
+  /** Picks a member again, and returns its client. */
+  readonly reconnect: () => Promise<Client>;
 }
 
 /** @throws ClientError without a quorum, or if the user may not read the range */
 export async function connectCurrent(access: ClusterAccess, { key }: KeyRange, signal?: AbortSignal): Promise<Store> {
-  const { endpoint, status, warnings } = await pickCurrentMember(access, { signal, key });
-  const client = await access.connect({ endpoints: [endpoint] });
-  const bounds = (): CallBounds => ({ ...access.freshBounds(), ...(signal && { signal }) });
-  const { header } = await client.kv.range({ key, count_only: true }, bounds());
+  const warnings: string[] = [];
+  const onWarning = (text: string): void => void (warnings.includes(text) || warnings.push(text));
+  const reader = await KeyReader.open({ access, signal, onWarning }, key);
+  const { client, header, status } = await reader.requireLinearizable(key);
+  reader.source.warnings.forEach(onWarning);
   async function* pagesAt(range: KeyRange, revision: bigint): AsyncGenerator<readonly KeyValue[]> {
-    yield* (await readPages((request) => client.kv.range(request, bounds()), { ...range, revision })).pages;
+    for await (const page of (await readPages(reader.range, { ...range, revision })).pages) yield [...page];
   }
-  return { client, header, revision: header?.revision ?? 0n, version: status?.version, warnings, bounds, pagesAt };
+  return {
+    client,
+    header,
+    revision: header?.revision ?? 0n,
+    versionOf: (memberId) => (memberId === (status?.header?.member_id ?? 0n) ? status?.version : undefined),
+    warnings,
+    requestTimeoutMs: access.requestTimeoutMs,
+    bounds: () => reader.bounds(),
+    range: reader.range,
+    pagesAt,
+    reconnect: () => reader.reconnect(),
+  };
 }

@@ -1,4 +1,5 @@
 /** keys/: what the operations that read many keys share. */
+export { isTransient } from '../cluster/index.ts';
 export { forEachParallel } from './parallel.ts';
 export { hasPrefix, prefixRange } from './prefix.ts';
-export { connectToCurrent, isTransient, type KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';
+export { connectToCurrent, KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';

@@ -1,9 +1,17 @@
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { isTooLarge, type ReadRange } from '../../client/pages.ts';
-import { StatusCode } from '../../grpc/index.ts';
-import type { PackedKeyValues } from '../../wire/packed-range.ts';
-import { connectTo } from '../cluster/connections.ts';
-import { pickCurrentMember } from '../cluster/index.ts';
+import { childController, etcdctl } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import type { CallBounds, Client } from '../../client/index.ts';
+import { isFutureRevision, isTooLarge, type ReadRange } from '../../client/pages.ts';
+import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
+import type { PackedKeyValues, PackedRange } from '../../wire/packed-range.ts';
+import {
+  corruptIds,
+  isTransient,
+  pickCurrentMember,
+  proveCurrent,
+  sleep,
+  type SourceMember,
+} from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../errors.ts';
 
@@ -11,21 +19,199 @@ export interface ReadDependencies {
   readonly access: ClusterAccess;
   /** A page that is larger is requested again with fewer keys. Default: the limit of `access`. */
   readonly pageLimits?: { readonly maxReceiveBytes?: number };
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   readonly onWarning: (text: string) => void;
   readonly onProgress?: (done: number, total: number) => void;
 }
 
-/** Reads from one member, and from another one if that fails. */
-export interface KeyReader {
-  readonly range: ReadRange<PackedKeyValues>;
-  /** Sends a request that may be repeated. */
-  readonly call: <T>(request: (client: Client, bounds: CallBounds) => Promise<T>) => Promise<T>;
+/** How often a request is sent while members that lack data answer it. */
+const MAX_ATTEMPTS = 9;
+/** After this many of those answers, the member is picked again. */
+const ATTEMPTS_PER_PICK = 3;
+const RETRY_MS = 10;
+/** How often a request is sent that gets no answer. */
+const MAX_FAILURES = 3;
+/** After this time without an answer, a linearizable read is also sent as a serializable one. */
+const OVERDUE_MS = 1000;
+
+const notCurrent = ({ warnings }: SourceMember): OperationError =>
+  new OperationError('not-current', 'no member is known to have the latest data', {
+    details: [...warnings, `hint: --consistency=s reads what a member has; to see the cause: ${etcdctl`doctor`}`],
+  });
+
+/** An answer came from a member that lacks data, or from a cache. */
+class StaleAnswer extends OperationError<'stale-answer'> {
+  constructor(message: string) {
+    super('stale-answer', `${message} while the keys were read`, {
+      details: [
+        'the cluster was restored, or the endpoint leads to members whose data differ',
+        `hint: compare the members: ${etcdctl`doctor --hash`}`,
+      ],
+    });
+  }
 }
 
-/** Whether a request failed for lack of a connection, a leader or time. */
-export const isTransient = (error: unknown): boolean =>
-  error instanceof ClientError && (error.code === StatusCode.Unavailable || error.code === StatusCode.DeadlineExceeded);
+/**
+ * Reads keys, and proves that each answer is current by its own header: it must have the cluster ID and at least the
+ * revision of the linearizable read that picked the member. Behind a proxy, any member may answer any request.
+ */
+export class KeyReader {
+  /** The member that was picked first. Its header is the proof. */
+  source: SourceMember;
+  readonly #dependencies: ReadDependencies;
+  readonly #pick: () => Promise<SourceMember>;
+  #member: Promise<SourceMember>;
+  /**
+   * Reads begin as linearizable ones, which etcd's gRPC proxy never answers from its cache. But a member without a
+   * quorum does not answer them, so they are serializable after the first that fails or is overdue.
+   */
+  #isSerializable: boolean;
+  /** A member that refuses a revision up to this one is behind. */
+  #highest: bigint;
+
+  private constructor(dependencies: ReadDependencies, pick: () => Promise<SourceMember>, source: SourceMember) {
+    this.source = source;
+    this.#dependencies = dependencies;
+    this.#pick = pick;
+    this.#member = Promise.resolve(source);
+    this.#isSerializable = !source.isCurrent;
+    this.#highest = source.header?.revision ?? 0n;
+  }
+
+  /** Picks a member, whether or not one is current. @param key a key that the user may read */
+  static async open(dependencies: ReadDependencies, key: Uint8Array): Promise<KeyReader> {
+    const { access, pageLimits, signal } = dependencies;
+    // The pages use the connection that was probed: a new one may lead to another member.
+    const limited: ClusterAccess = { ...access, connect: (changes) => access.connect({ ...pageLimits, ...changes }) };
+    const pick = (): Promise<SourceMember> => pickCurrentMember(limited, { key, signal });
+    return new KeyReader(dependencies, pick, await pick());
+  }
+
+  /** Reads with a client that stays open, without picking a member. @throws ClientError without a quorum */
+  static async on(client: Client, dependencies: ReadDependencies, key: Uint8Array): Promise<KeyReader> {
+    const pick = (): Promise<SourceMember> => proveCurrent(client, dependencies, key);
+    return new KeyReader(dependencies, pick, await pick());
+  }
+
+  /**
+   * For callers that also use a member with a doubt, such as an alarm, as long as it has a quorum.
+   * @returns the source, with the header of a linearizable read
+   * @throws ClientError without a quorum, or if the user may not read the key
+   */
+  async requireLinearizable(key: Uint8Array): Promise<SourceMember> {
+    const { source } = this;
+    const request = { key, count_only: true };
+    const { header } = await (source.isCurrent ? this.range(request) : source.client.kv.range(request, this.bounds()));
+    this.source = { ...source, header, isCurrent: true };
+    this.#highest = header?.revision ?? 0n;
+    return this.source;
+  }
+
+  /** @throws ClientError, OperationError `stale-answer` */
+  readonly range: ReadRange<PackedKeyValues> = async (page) => {
+    for (let attempt = 1; ; attempt++) {
+      const used = this.#member;
+      const endsRound = attempt % ATTEMPTS_PER_PICK === 0;
+      try {
+        return await this.#repeat((member) => this.#read(member, page, endsRound));
+      } catch (error) {
+        if (!(error instanceof StaleAnswer) || attempt === MAX_ATTEMPTS) throw error;
+      }
+      await sleep(attempt * RETRY_MS, this.#dependencies.signal);
+      if (endsRound) await this.#leave(used);
+    }
+  };
+
+  /** Sends a request that may be repeated. Its answer is not checked. */
+  readonly call = <T>(request: (client: Client, bounds: CallBounds) => Promise<T>): Promise<T> =>
+    this.#repeat(({ client }) => request(client, this.bounds()));
+
+  readonly bounds = (signal = this.#dependencies.signal): CallBounds => ({
+    ...this.#dependencies.access.freshBounds(),
+    ...(signal && { signal }),
+  });
+
+  /** Picks the member again, for a caller whose stream came from one that lacks data. */
+  async reconnect(): Promise<Client> {
+    await this.#leave(this.#member);
+    return (await this.#member).client;
+  }
+
+  async #leave(used: Promise<SourceMember>): Promise<void> {
+    if (this.#member === used) this.#member = this.#pickAgain();
+    await this.#member;
+  }
+
+  async #pickAgain(): Promise<SourceMember> {
+    const member = await this.#pick();
+    // A member without a quorum will do if its answers pass the check.
+    if (member.isCurrent || !this.source.isCurrent)
+      member.warnings.forEach((text) => this.#dependencies.onWarning(text));
+    else if (member.hasRejectedOthers || corruptIds(member.status).length > 0) throw notCurrent(member);
+    return member;
+  }
+
+  async #repeat<T>(request: (member: SourceMember) => Promise<T>): Promise<T> {
+    for (let failures = 1; ; failures++) {
+      const used = this.#member;
+      const member = await used;
+      try {
+        return await request(member);
+      } catch (error) {
+        if (!isTransient(error) || failures === MAX_FAILURES || (failures > 1 && !member.isCurrent)) throw error;
+      }
+      this.#isSerializable = true;
+      await this.#leave(used);
+    }
+  }
+
+  async #read(member: SourceMember, page: Init<RangeRequest>, avoidsCache: boolean): Promise<PackedRange> {
+    if (this.#isSerializable) return this.#send(member, page, !(avoidsCache && member.isCurrent));
+    const done = childController(this.#dependencies.signal);
+    const linearizable = this.#send(member, page, false, done.signal);
+    const whenOverdue = async (): Promise<PackedRange> => {
+      await sleep(Math.min(OVERDUE_MS, this.#dependencies.access.requestTimeoutMs / 2), done.signal);
+      if (done.signal.aborted) return linearizable;
+      this.#isSerializable = true;
+      return this.#send(member, page, true, done.signal);
+    };
+    try {
+      return await Promise.race([linearizable, whenOverdue()]);
+    } finally {
+      done.abort();
+    }
+  }
+
+  async #send(
+    { client }: SourceMember,
+    page: Init<RangeRequest>,
+    serializable: boolean,
+    signal?: AbortSignal,
+  ): Promise<PackedRange> {
+    const request = { ...page, ...(serializable && { serializable }) };
+    const response = await client.kv.packedRange(request, this.bounds(signal)).catch(async (error: unknown) => {
+      const { revision = 0n } = page;
+      if (isFutureRevision(error) && revision <= this.#highest)
+        throw new StaleAnswer(`the revision went back below ${revision}`);
+      // One key cannot be divided, so only the user's own limit applies.
+      if (page.limit !== 1n || !isTooLarge(error)) throw error;
+      const { kv } = await this.#dependencies.access.connect({ endpoints: client.endpoints });
+      return kv.packedRange(request, this.bounds(signal));
+    });
+    this.#check(response.header);
+    return response;
+  }
+
+  #check(header: ResponseHeader | undefined): void {
+    const { header: proof, isCurrent } = this.source;
+    const { cluster_id = 0n, revision = 0n } = header ?? {};
+    if (proof?.cluster_id && cluster_id !== proof.cluster_id)
+      throw new StaleAnswer(`another cluster (${formatId(cluster_id)}) answered`);
+    if (isCurrent && proof !== undefined && revision < proof.revision)
+      throw new StaleAnswer(`the revision went back from ${proof.revision} to ${revision}`);
+    if (revision > this.#highest) this.#highest = revision;
+  }
+}
 
 /**
  * Connects to a member that is current, a follower if possible.
@@ -34,46 +220,15 @@ export const isTransient = (error: unknown): boolean =>
  * @throws OperationError `not-current`
  */
 export async function openKeyReader(
-  { access, pageLimits, signal, onWarning }: ReadDependencies,
+  dependencies: ReadDependencies,
   key: Uint8Array,
   allowStale = false,
 ): Promise<KeyReader> {
-  const connect = async (): Promise<Client> => {
-    const { endpoint, isCurrent, warnings } = await pickCurrentMember(access, { key, signal });
-    if (!isCurrent && !allowStale) {
-      throw new OperationError('not-current', 'no member is known to have the latest data', {
-        details: [...warnings, 'hint: etcdctl doctor shows the cause; --consistency=s reads what a member has'],
-      });
-    }
-    for (const warning of warnings) onWarning(warning);
-    return access.connect({ ...pageLimits, endpoints: [endpoint] });
-  };
-  const bounds = (): CallBounds => ({ ...access.freshBounds(), ...(signal && { signal }) });
-  let current = connect();
-  await current;
-  const call: KeyReader['call'] = async (request) => {
-    const used = current;
-    try {
-      return await request(await used, bounds());
-    } catch (error) {
-      if (!isTransient(error)) throw error;
-      if (current === used) current = connect();
-      return request(await current, bounds());
-    }
-  };
-  const range: KeyReader['range'] = async (page) => {
-    // The member has just been checked, so that a page needs no further round to the leader.
-    const request = { ...page, serializable: true };
-    try {
-      return await call(({ kv }, limits) => kv.packedRange(request, limits));
-    } catch (error) {
-      // One key cannot be divided, so only the user's own limit applies.
-      if (page.limit !== 1n || !isTooLarge(error)) throw error;
-      const { kv } = await access.connect({ endpoints: (await current).endpoints });
-      return kv.packedRange(request, bounds());
-    }
-  };
-  return { range, call };
+  const reader = await KeyReader.open(dependencies, key);
+  const { isCurrent, warnings } = reader.source;
+  if (!isCurrent && !allowStale) throw notCurrent(reader.source);
+  for (const warning of warnings) dependencies.onWarning(warning);
+  return reader;
 }
 
 /**
@@ -86,11 +241,8 @@ export async function connectToCurrent(
   onWarning: (text: string) => void,
 ): Promise<Client> {
   if (access.endpoints.length === 1) return access.client();
-  const { endpoint, isCurrent, hasRejectedOthers, warnings } = await pickCurrentMember(access, {
-    key,
-    discover: false,
-  });
+  const { client, isCurrent, hasRejectedOthers, warnings } = await pickCurrentMember(access, { key, discover: false });
   if (!isCurrent && !hasRejectedOthers) return access.client();
   for (const warning of warnings) onWarning(warning);
-  return connectTo(access, endpoint);
+  return client;
 }

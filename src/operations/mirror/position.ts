@@ -1,5 +1,4 @@
-import type { StatusResponse } from '../../wire/index.ts';
-import { isDenied, requestFailure } from '../cluster/index.ts';
+import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
 import type { Side } from './side.ts';
 
 /** Two numbers that never decrease within one history of a cluster. */
@@ -33,9 +32,9 @@ export async function observe(side: Side): Promise<Observation> {
 }
 
 /** Returns undefined if the user may not read it. */
-const statusOf = (side: Side): Promise<StatusResponse | undefined> =>
-  side.call(({ maintenance }, bounds) =>
-    maintenance.status(bounds).catch((error: unknown) => {
+const statusOf = (side: Side): Promise<MemberStatus | undefined> =>
+  side.call((client, bounds) =>
+    readStatus(client, bounds).catch((error: unknown) => {
       if (isDenied(requestFailure(error))) return undefined;
       throw error;
     }),

@@ -1,10 +1,12 @@
 import type { SpoolOptions } from '../../base/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { eachKey, isCompacted, readPages } from '../../client/pages.ts';
+import { eachKey, isCompacted, isLate, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
 import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
 import { prefixRange } from '../keys/index.ts';
+
+const MAX_READ_ATTEMPTS = 3;
 
 export type SideName = 'source' | 'destination';
 
@@ -86,18 +88,31 @@ export class Side {
     return response;
   }
 
+  /** Like `kv`, and repeats a read without an answer: a proxy may have sent it to a member without a quorum. */
+  async #read<T extends { readonly header: ResponseHeader | undefined }>(
+    request: (kv: Client['kv'], bounds: CallBounds) => Promise<T>,
+  ): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.kv(request);
+      } catch (error) {
+        if (!(error instanceof SideError && isLate(error.cause)) || attempt === MAX_READ_ATTEMPTS) throw error;
+      }
+    }
+  }
+
   saw(revision: bigint): void {
     if (revision > this.revision) this.revision = revision;
   }
 
   /** Makes a linearizable read of no data. */
   async header(revision = 0n): Promise<ResponseHeader | undefined> {
-    return (await this.kv((kv, bounds) => kv.range({ key: this.range.key, count_only: true, revision }, bounds)))
+    return (await this.#read((kv, bounds) => kv.range({ key: this.range.key, count_only: true, revision }, bounds)))
       .header;
   }
 
   async count(range: { readonly key: Uint8Array } = this.range): Promise<bigint> {
-    return (await this.kv((kv, bounds) => kv.range({ ...range, count_only: true }, bounds))).count;
+    return (await this.#read((kv, bounds) => kv.range({ ...range, count_only: true }, bounds))).count;
   }
 
   /** Whether the keys can be read at a revision. */
@@ -115,7 +130,7 @@ export class Side {
   /** Reads all keys of the prefix, by default at the latest revision. */
   async read(at?: bigint): Promise<Keys> {
     const { revision, count, pages } = await readPages(
-      (page) => this.kv((kv, bounds) => kv.packedRange(page, bounds)),
+      (page) => this.#read((kv, bounds) => kv.packedRange(page, bounds)),
       {
         ...this.range,
         ...(at !== undefined && { revision: at }),

@@ -62,7 +62,10 @@ function byRevision(events: readonly Event[], rename: Rename): Map<bigint, Chang
     if (kv === undefined) continue;
     const changes = revisions.get(kv.mod_revision) ?? new Map<string, Change>();
     revisions.set(kv.mod_revision, changes);
-    changes.set(rawText(kv.key), { key: rename(kv.key), value: type === Event_EventType.DELETE ? undefined : kv.value });
+    changes.set(rawText(kv.key), {
+      key: rename(kv.key),
+      value: type === Event_EventType.DELETE ? undefined : kv.value,
+    });
   }
   return new Map([...revisions].map(([revision, changes]) => [revision, [...changes.values()]]));
 }

@@ -30,7 +30,7 @@ export interface ExportOptions {
 
 /**
  * Writes the keys of a prefix at one revision. After a failure the last line is missing, so that `import` refuses it.
- * @throws OperationError `not-current`, `compacted`, `incomplete`
+ * @throws OperationError `not-current`, `compacted`, `stale-answer`; ClientError
  */
 export async function exportKeys(dependencies: ExportDependencies, options: ExportOptions): Promise<void> {
   try {
@@ -64,11 +64,6 @@ async function writeKeys(
     write(decodedLines === undefined ? entryLines(kvs, ttlOf) : await decodedLines([...kvs], ttlOf));
     done += kvs.length;
     onProgress?.(done, Number(read.count));
-  }
-  if (done < read.count) {
-    throw new OperationError('incomplete', `the server sent ${done} of ${read.count} keys`, {
-      details: ['hint: the cluster was restored meanwhile, or its members differ: run etcdctl doctor --hash'],
-    });
   }
   write(endLine(BigInt(done)));
 }

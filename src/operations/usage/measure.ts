@@ -66,10 +66,31 @@ export async function measureHistory(dependencies: HistoryDependencies, options:
     await grouperOf(by, { skip: prefix.length, delimiter, depth: shared + depth }),
     true,
   );
-  await dependencies.withDatabase(download(reader, dependencies), (database, signal) =>
+  await withCurrentSnapshot(reader, dependencies, (database, signal) =>
     countDatabase(database, { prefix, revision: 0n, history: true, signal }, counter),
   );
   return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
+}
+
+/** Calls `work` for the first snapshot that has the revision of the reader's proof. */
+async function withCurrentSnapshot(
+  reader: KeyReader,
+  dependencies: HistoryDependencies,
+  work: Parameters<HistoryDependencies['withDatabase']>[1],
+): Promise<void> {
+  const { positionOf } = await import('../../snapshot/read/position.ts');
+  const { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } = await import('../backup/index.ts');
+  for (let attempt = 1; ; attempt++) {
+    let doubt: string | undefined;
+    await dependencies.withDatabase(download(reader, dependencies), async (database, signal) => {
+      ({ doubt } = lagOf(positionOf(database), reader.source));
+      if (doubt === undefined) await work(database, signal);
+    });
+    if (doubt === undefined) return;
+    if (attempt === MAX_DOWNLOADS)
+      throw new OperationError('not-current', `the snapshot lacks recent writes: ${doubt}`);
+    if (attempt % DOWNLOADS_PER_PICK === 0) await reader.reconnect();
+  }
 }
 
 /** Yields a snapshot. The request timeout applies to each chunk. */

@@ -1,7 +1,22 @@
 import { formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { BackupError, type BackupOptions, download, PartFile, saveBackup } from '../../../operations/backup/index.ts';
-import { pickCurrentMember } from '../../../operations/cluster/index.ts';
+import {
+  BackupError,
+  type BackupOptions,
+  type CurrentSnapshot,
+  download,
+  downloadCurrent,
+  type OnProgress,
+  PartFile,
+  saveBackup,
+} from '../../../operations/backup/index.ts';
+import {
+  isTransient,
+  pickCurrentMember,
+  reachesSeveralMembers,
+  requestFailure,
+  type SourceMember,
+} from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../operations/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
@@ -29,7 +44,8 @@ interface Options {
 async function run(context: Context, { path, backup }: Options): Promise<number> {
   const signal = context.io.interrupts();
   try {
-    await (backup === undefined ? saveToFile(context, path, signal) : saveToDirectory(context, backup, signal));
+    if (backup !== undefined) await saveToDirectory(context, backup, signal);
+    else await (path === '-' ? saveToStdout(context, signal) : saveToFile(context, path, signal));
     return ExitCode.Success;
   } catch (error) {
     if (signal.aborted) return interruptExitCode(signal);
@@ -38,52 +54,87 @@ async function run(context: Context, { path, backup }: Options): Promise<number>
 }
 
 async function saveToDirectory(context: Context, options: BackupOptions, signal: AbortSignal): Promise<void> {
-  const bar = progressBar(context.io, 'snapshot', formatSize);
   const access = clusterAccess(context);
-  const saved = await saveBackup(
-    {
-      access,
-      files: nodeFiles,
-      clock: systemClock,
-      signal,
-      timeoutMs: context.settings.hasExplicitTimeout ? access.requestTimeoutMs : undefined,
-      onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
-    },
-    options,
-  ).finally(() => bar.clear());
+  const timeoutMs = context.settings.hasExplicitTimeout ? access.requestTimeoutMs : undefined;
+  const saved = await withProgress(context, (onProgress) =>
+    saveBackup({ access, files: nodeFiles, clock: systemClock, signal, timeoutMs, onProgress }, options),
+  );
   reportSource(context, saved);
   context.print.snapshotSaved(saved);
 }
 
 async function saveToFile(context: Context, path: string, signal: AbortSignal): Promise<void> {
-  const toStdout = path === '-';
-  const target = toStdout
-    ? (await import('./stdout-target.ts')).stdoutTarget(context.io)
-    : PartFile.create(nodeFiles, path);
-  const bar = progressBar(context.io, 'snapshot', formatSize);
+  // First, so that a path that cannot be written is reported without a server.
+  const unused = [PartFile.create(nodeFiles, path)];
   try {
-    const client = await context.connect({ endpoints: [await sourceEndpoint(context, signal)] });
-    const version = await download(client, target, { ...context.explicitBounds, signal }, ({ doneBytes, totalBytes }) =>
-      bar.update(doneBytes, totalBytes),
-    ).finally(() => bar.clear());
-    await target.commit();
-    if (toStdout) return;
+    const createPart = (): PartFile => unused.pop() ?? PartFile.create(nodeFiles, path);
+    const { part, version } = await fetchCurrent(context, await pickSource(context, signal), createPart, signal);
+    try {
+      await part.commit();
+    } finally {
+      await part.discard();
+    }
     const serverText = version === '' ? '' : `Server version ${version}\n`;
     const facts = { path, ...(version !== '' && { server_version: version }) };
     context.print.outcome(`Snapshot saved at ${path}\n${serverText}`, facts);
   } finally {
-    await target.discard();
+    await unused.pop()?.discard();
   }
 }
 
+/** What is written cannot be taken back. So if requests go to several members, the snapshot is checked in a file first. */
+async function saveToStdout(context: Context, signal: AbortSignal): Promise<void> {
+  const { stdoutTarget, throughTemporaryFile } = await import('./stdout-target.ts');
+  const target = stdoutTarget(context.io);
+  const source = await pickSource(context, signal);
+  if (await reachesSeveralMembers(source, { ...context.freshBounds(), signal })) {
+    await throughTemporaryFile(context.io, target, (createPart) => fetchCurrent(context, source, createPart, signal));
+  } else {
+    reportSource(context, source);
+    await withProgress(context, (onProgress) =>
+      download(source.client, target, { ...context.explicitBounds, signal }, onProgress),
+    );
+  }
+  await target.commit();
+}
+
+async function fetchCurrent(
+  context: Context,
+  source: SourceMember,
+  createPart: () => PartFile,
+  signal: AbortSignal,
+): Promise<CurrentSnapshot> {
+  const pickAgain = (): Promise<SourceMember> => pickOnce(context, signal);
+  const bounds = { ...context.explicitBounds, signal };
+  const snapshot = await withProgress(context, (onProgress) =>
+    downloadCurrent({ files: nodeFiles, createPart, pickAgain, bounds, onProgress }, source),
+  );
+  reportSource(context, { endpoint: snapshot.source.endpoint, warnings: snapshot.warnings });
+  return snapshot;
+}
+
+function withProgress<T>({ io }: Context, work: (onProgress: OnProgress) => Promise<T>): Promise<T> {
+  const bar = progressBar(io, 'snapshot', formatSize);
+  return work(({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes)).finally(() => bar.clear());
+}
+
 /** A single endpoint is used in any state, as by Go's etcdctl: recovery depends on that. */
-async function sourceEndpoint(context: Context, signal: AbortSignal): Promise<string> {
-  const [first, ...others] = context.settings.client.endpoints;
-  if (first === undefined) throw new Error('snapshot must be requested to one selected node, not multiple []');
-  if (others.length === 0) return first;
-  const source = await pickCurrentMember(clusterAccess(context), { signal });
-  reportSource(context, source);
-  return source.endpoint;
+const pickOnce = (context: Context, signal: AbortSignal, access = clusterAccess(context)): Promise<SourceMember> =>
+  pickCurrentMember(access, { signal, discover: access.endpoints.length > 1 });
+
+/** Like Go's etcdctl, waits for a single endpoint unless a timeout is given. */
+async function pickSource(context: Context, signal: AbortSignal): Promise<SourceMember> {
+  const access = clusterAccess(context);
+  const { length } = access.endpoints;
+  if (length === 0) throw new Error('snapshot must be requested to one selected node, not multiple []');
+  const waits = length === 1 && !context.settings.hasExplicitTimeout;
+  for (;;) {
+    try {
+      return await pickOnce(context, signal, access);
+    } catch (error) {
+      if (!waits || !isTransient(error) || requestFailure(error).kind !== 'rpc') throw error;
+    }
+  }
 }
 
 function reportSource(

@@ -1,8 +1,12 @@
-import { equalBytes } from '../../../base/index.ts';
-import type { SnapshotTarget } from '../../../operations/backup/index.ts';
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
+import { discardTree, equalBytes, nodeFiles } from '../../../base/index.ts';
+import { type CurrentSnapshot, PartFile, type SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../snapshot/source/digest.ts';
+import { SPOOL_PREFIX } from '../../../snapshot/source/spool-prefix.ts';
 import { badArgs } from '../../errors.ts';
 import type { Io } from '../../io.ts';
+import { spoolOptions } from '../../spooled-output.ts';
 
 /**
  * Writes a snapshot to stdout. The output cannot be read again, so the digest is computed while
@@ -24,4 +28,20 @@ export function stdoutTarget({ stdout }: Pick<Io, 'stdout'>): SnapshotTarget {
     },
     discard: () => undefined,
   };
+}
+
+/** Lets `fetch` download a snapshot into a private temporary directory, and copies it to `target`. */
+export async function throughTemporaryFile(
+  io: Pick<Io, 'env'>,
+  target: SnapshotTarget,
+  fetch: (createPart: () => PartFile) => Promise<CurrentSnapshot>,
+): Promise<void> {
+  const directory = join(spoolOptions(io).directory, SPOOL_PREFIX + crypto.randomUUID());
+  nodeFiles.makeDirectories(directory);
+  try {
+    const { partPath } = await fetch(() => PartFile.create(nodeFiles, join(directory, 'db')));
+    for await (const chunk of createReadStream(partPath)) target.write(chunk);
+  } finally {
+    discardTree(nodeFiles, directory);
+  }
 }

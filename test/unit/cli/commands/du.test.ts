@@ -5,7 +5,7 @@ import { type FakeClient, fakeClient, stream } from '../../../support/fake-clien
 import { History } from '../../snapshot/history.ts';
 import { databaseOf, withDigest } from './offline/scratch.ts';
 
-const header = { revision: 9n, member_id: 1n };
+const header = { revision: 5n, member_id: 1n };
 const status = { header, leader: 1n };
 
 const store: readonly (readonly [key: string, value: string, version: bigint])[] = [

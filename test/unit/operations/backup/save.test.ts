@@ -32,7 +32,9 @@ it('saves a snapshot that survives a power failure', async () => {
   expect(onProgress.mock.calls).toEqual(
     [100, bytes.length].map((doneBytes) => [{ doneBytes, totalBytes: bytes.length }]),
   );
-  expect(bench.client.requests('maintenance.snapshot')).toEqual([{ signal, deadline: expect.any(Deadline) }]);
+  expect(bench.client.requests('maintenance.snapshot')).toEqual([
+    { signal: expect.any(AbortSignal), deadline: expect.any(Deadline) },
+  ]);
 });
 
 it('removes old backups only when the new one is durable', async () => {
@@ -42,7 +44,7 @@ it('removes old backups only when the new one is durable', async () => {
   expect(await bench.save(bytes, 1)).toMatchObject({ removed: [first.path], warnings: [] });
   expect(durable).toEqual([['r2', 'r3']]);
   expect(bench.names()).toEqual(['r3']);
-  expect(bench.client.requests('maintenance.snapshot')).toEqual([{}]);
+  expect(bench.client.requests('maintenance.snapshot')).toEqual([{ signal: expect.any(AbortSignal) }]);
 });
 
 it.each([

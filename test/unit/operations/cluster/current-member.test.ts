@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pickCurrentMember } from '../../../../src/operations/cluster/index.ts';
 import { connectToCurrent } from '../../../../src/operations/keys/reader.ts';
-import { denied, errorLines, finish, inTurn, SimulatedCluster, timeout } from './simulated-cluster.ts';
+import { denied, errorLines, finish, SimulatedCluster, timeout } from './simulated-cluster.ts';
 
 async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCurrentMember>[1] = {}) {
   const { access, signal } = cluster.dependencies();
@@ -13,6 +13,8 @@ async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCu
     errorLines,
   );
 }
+
+const failsAfter = (calls: number) => () => (calls-- > 0 ? undefined : timeout());
 
 describe('pickCurrentMember', () => {
   it('prefers a follower', async () => {
@@ -66,7 +68,7 @@ describe('pickCurrentMember', () => {
     const cluster = new SimulatedCluster()
       .with({ endpoints: ['c1', 'c2', 'c3'] })
       .set({ revision: 48n }, 2)
-      .set({ before: { range: inTurn(0, timeout()) } }, 2);
+      .set({ before: { range: failsAfter(1) } }, 2);
     expect(await pick(cluster)).toEqual(['c3 current at 50 after 0 ms']);
   });
 
@@ -76,14 +78,14 @@ describe('pickCurrentMember', () => {
       .set({ isLearner: true }, 2)
       .set({ state: 'busy' }, 1);
     setTimeout(() => cluster.set({ state: 'up' }), 2900);
-    expect(await pick(cluster)).toEqual(['c1 current at 50 after 3000 ms']);
+    expect(await pick(cluster)).toEqual(['c1 current at 50 after 2900 ms']);
   });
 
   it('waits for a second member to compare with', async () => {
     const cluster = new SimulatedCluster().set({ state: 'busy' }).set({ state: 'up', revision: 7n }, 3);
     setTimeout(() => cluster.set({ state: 'up' }), 2900);
     expect(await pick(cluster.with({ endpoints: ['c1', 'c2', 'c3'] }))).toEqual([
-      'c2 current at 50 after 3000 ms',
+      'c2 current at 50 after 2900 ms',
       'the data of the members differ: c3 is at revision 7, not 50, and is not used',
     ]);
   });
@@ -92,7 +94,7 @@ describe('pickCurrentMember', () => {
     const cluster = new SimulatedCluster().set({ state: 'busy' }).set({ state: 'up', revision: 7n }, 3);
     setTimeout(() => cluster.set({ state: 'up' }), 7900);
     expect(await pick(cluster.with({ endpoints: ['c1', 'c2', 'c3'] }))).toEqual([
-      'c2 current at 50 after 8000 ms',
+      'c2 current at 50 after 7900 ms',
       'the data of the members differ: c3 is at revision 7, not 50, and is not used',
     ]);
   });
@@ -140,7 +142,7 @@ describe('pickCurrentMember', () => {
 
   it('compares with a member that had no leader, and then did not answer', async () => {
     const cluster = new SimulatedCluster()
-      .set({ state: 'cut off', before: { status: inTurn(0, timeout()) } }, 1)
+      .set({ state: 'cut off', before: { status: failsAfter(1) } }, 1)
       .set({ revision: 7n }, 2, 3);
     expect((await pick(cluster))[0]).toMatch(/^c1 stale at 50/);
   });

@@ -156,7 +156,15 @@ export class SimulatedCluster {
             this.#call(member, method, args),
       },
     );
-    return { kv: api, lease: api, cluster: api, maintenance: api, auth: api, authToken: () => 'token' } as Client;
+    return {
+      kv: api,
+      lease: api,
+      cluster: api,
+      maintenance: api,
+      auth: api,
+      authToken: () => 'token',
+      close: () => {},
+    } as Client;
   }
 
   async #call(member: SimulatedMember, method: string, args: unknown[]): Promise<object> {

@@ -7,7 +7,6 @@ import {
   readHistory,
   readSnapshotHistory,
 } from '../../../../src/operations/history/index.ts';
-import { answersEarly } from '../../../../src/operations/history/replay.ts';
 import { openDatabase, prefixRange } from '../../../../src/snapshot/index.ts';
 import { stream } from '../../../support/fake-client.ts';
 import { History } from '../../snapshot/history.ts';
@@ -113,11 +112,6 @@ it.each([{ delayMs: 350 }, { delayMs: 1500, scanMs: 1000 }])(
   },
 );
 
-it('knows the releases that answer early', () => {
-  const versions = ['3.3.40', '3.4.30', '3.4.31', '3.5.0-rc.1', '3.5.12', '3.5.13', '3.6.0', '', undefined];
-  expect(versions.filter(answersEarly)).toEqual(['3.3.40', '3.4.30', '3.5.0-rc.1', '3.5.12']);
-});
-
 it('includes what a compaction has kept', async () => {
   const store = new FakeStore().write('a=1 b=1 c=1', 'a=2 c', 'b=2');
   store.compacted = 3n;
@@ -161,8 +155,8 @@ it('fails if the member stops answering', async () => {
 it('fails if the cluster is restored', async () => {
   const store = new FakeStore().write('a=1');
   await expect(read(store, { onWatch: () => void store.revision-- })).rejects.toMatchObject({
-    reason: 'restored',
-    message: 'the revision went back while the history was read',
+    reason: 'stale-answer',
+    message: 'the revision went back from 2 to 1 while the keys were read',
   });
 });
 

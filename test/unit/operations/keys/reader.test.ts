@@ -21,7 +21,7 @@ describe('openKeyReader', () => {
       'not-current',
       'no member is known to have the latest data',
       doubt,
-      'hint: etcdctl doctor shows the cause; --consistency=s reads what a member has',
+      'hint: --consistency=s reads what a member has; to see the cause: etcdctl doctor',
     ]);
     expect(await (await openKeyReader(dependencies, key, true)).range({ key })).toMatchObject({ count: 1n });
     expect(dependencies.onWarning.mock.calls).toEqual([[doubt]]);
@@ -32,9 +32,9 @@ describe('openKeyReader', () => {
     const { signal } = new AbortController();
     const { range } = await openKeyReader({ ...dependencies, signal, pageLimits: { maxReceiveBytes: 9 } }, key);
     a.before = () => rpcError('down', code);
-    connect.mockClear();
     await Promise.all([range({ key }), range({ key })]);
-    expect(connect.mock.calls).toEqual([[{ endpoints: ['b'], maxReceiveBytes: 9 }]]);
+    expect(b.client.requests('maintenance.status')).toHaveLength(2);
+    expect(connect).toHaveBeenCalledWith({ endpoints: ['b'], maxReceiveBytes: 9 });
     expect(b.client.calls.at(-1)?.args).toEqual([{ key, serializable: true }, { signal }]);
   });
 

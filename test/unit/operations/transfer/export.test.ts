@@ -61,11 +61,12 @@ describe('export', () => {
       ],
     ],
     [
-      (store) => store.replace(ten('x')),
+      (store) => store.replace(),
       [
-        'incomplete',
-        'the server sent 8 of 10 keys',
-        'hint: the cluster was restored meanwhile, or its members differ: run etcdctl doctor --hash',
+        'stale-answer',
+        'the revision went back below 11 while the keys were read',
+        expect.any(String),
+        expect.any(String),
       ],
     ],
   ])('has no last line after a failure (%#)', async (midway, refusal) => {
@@ -73,6 +74,14 @@ describe('export', () => {
     store.before = (_, request) => (Reflect.get(request, 'revision') ? midway(store) : undefined);
     const { done, out } = exporting(store);
     expect(await refusalOf(done)).toEqual(refusal);
+    expect(out()).toMatch(/"\/7","value":""}\n$/);
+  });
+
+  it('has no last line if a later page lacks keys', async () => {
+    const store = new KeyStore(ten('/'));
+    store.before = (_, request) => (Reflect.get(request, 'revision') ? store.replace(ten('x')) : undefined);
+    const { done, out } = exporting(store);
+    await expect(done).rejects.toThrow('the server sent 8 of 10 keys');
     expect(out()).toMatch(/"\/7","value":""}\n$/);
   });
 

@@ -28,7 +28,10 @@ function member(bytes: Uint8Array, ends?: Error, chunk = 700_000) {
     const blob = bytes.subarray(at, at + chunk);
     blobs.push({ blob, remaining_bytes: BigInt(bytes.length - at - blob.length), version: '3.6.1' });
   }
-  return fakeClient({ maintenance: { snapshot: stream(ends ? [...blobs, ends] : blobs) } });
+  return fakeClient({
+    kv: { range: {} },
+    maintenance: { status: { leader: 1n }, snapshot: stream(ends ? [...blobs, ends] : blobs) },
+  });
 }
 
 const save = (path: string, bytes: Uint8Array, ends?: Error, options = {}) =>
@@ -95,7 +98,7 @@ describe('snapshot save to a file', () => {
       io.interrupt('SIGINT');
       yield new Error('cancelled');
     })();
-    const client = fakeClient({ maintenance: { snapshot: stream(items) } });
+    const client = fakeClient({ kv: { range: {} }, maintenance: { status: { leader: 1n }, snapshot: stream(items) } });
     const run = await runCli(['snapshot', 'save', join(dir, 's.db')], client, { io });
     expect(run).toMatchObject({ code: 130, out: '' });
     expect(run.err).toContain('snapshot');

@@ -1,0 +1,125 @@
+/** Proves by a snapshot's own revision that it is current: behind a proxy, any member may send it. */
+import { createHash } from 'node:crypto';
+import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { type CallBounds, ClientError } from '../../client/index.ts';
+import type { DatabasePosition } from '../../snapshot/read/position.ts';
+import { isTransient, requestFailure, type SourceMember } from '../cluster/index.ts';
+import { OperationError } from '../errors.ts';
+import { download, type OnProgress } from './download.ts';
+import type { PartFile } from './part-file.ts';
+
+export const MAX_DOWNLOADS = 6;
+/** After this many downloads from one connection, the member is picked again. */
+export const DOWNLOADS_PER_PICK = 3;
+
+/** What a snapshot lacks of the state that the member had when it was picked. */
+export interface Lag {
+  /** Set if it lacks keys, or if that is unknown. */
+  readonly doubt: string | undefined;
+  /** Whether it lacks log entries. These may change no key, like those for leases and users. */
+  readonly lacksEntries: boolean;
+}
+
+const NO_LAG: Lag = { doubt: undefined, lacksEntries: false };
+
+export function lagOf({ revision, appliedIndex }: DatabasePosition, { isCurrent, header, status }: SourceMember): Lag {
+  if (!isCurrent || header === undefined) return NO_LAG;
+  if (revision < header.revision)
+    return { doubt: `it has revision ${revision}, but the cluster had ${header.revision}`, lacksEntries: true };
+  return {
+    doubt: undefined,
+    lacksEntries: appliedIndex !== undefined && appliedIndex < (status?.raftAppliedIndex ?? 0n),
+  };
+}
+
+interface DownloadDependencies {
+  readonly files: FileSystem;
+  readonly createPart: () => PartFile;
+  readonly pickAgain: () => Promise<SourceMember>;
+  /** For all downloads together. */
+  readonly bounds: CallBounds;
+  /** If set, a download that breaks off or gets no data for this long is repeated once. */
+  readonly stallMs?: number;
+  readonly withHash?: boolean;
+  readonly onProgress?: OnProgress | undefined;
+}
+
+/** The caller has to rename or discard `part`. */
+export interface CurrentSnapshot extends Lag {
+  readonly part: PartFile;
+  readonly partPath: string;
+  readonly version: string;
+  /** Of the whole file, in hexadecimal; empty without `withHash`. */
+  readonly sha256: string;
+  /** The member that was picked last. */
+  readonly source: SourceMember;
+  /** Those of `source`, and the doubt. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Downloads snapshots until one has all that `first` had. If none has, returns the last one with a doubt.
+ * @throws ClientError, OperationError `stalled`, errors of the file system
+ */
+export async function downloadCurrent(
+  dependencies: DownloadDependencies,
+  first: SourceMember,
+): Promise<CurrentSnapshot> {
+  let source = first;
+  let mayFail = dependencies.stallMs !== undefined;
+  for (let attempt = 1; ; attempt++) {
+    const part = dependencies.createPart();
+    const isLast = attempt >= MAX_DOWNLOADS;
+    try {
+      const snapshot = await downloadTo(part, dependencies, source);
+      if (!snapshot.lacksEntries || isLast) return snapshot;
+    } catch (error) {
+      await part.discard();
+      const isBroken = isTransient(error) || (error instanceof OperationError && error.reason === 'stalled');
+      if (!mayFail || !isBroken || dependencies.bounds.deadline?.hasPassed) throw error;
+      mayFail = false;
+      source = await nextSource(dependencies, source).then((next) => next ?? Promise.reject(error));
+      continue;
+    }
+    await part.discard();
+    if (attempt % DOWNLOADS_PER_PICK === 0) source = (await nextSource(dependencies, source)) ?? source;
+  }
+}
+
+/** Returns undefined unless the new pick proves at least as much as the last. */
+async function nextSource({ pickAgain }: DownloadDependencies, last: SourceMember): Promise<SourceMember | undefined> {
+  const next = await pickAgain().catch(requestFailure);
+  if (next instanceof ClientError || !next.isCurrent) return undefined;
+  const isSameCluster = next.header?.cluster_id === last.header?.cluster_id;
+  return isSameCluster && (next.header?.revision ?? 0n) >= (last.header?.revision ?? 0n) ? next : undefined;
+}
+
+async function downloadTo(
+  part: PartFile,
+  { files, bounds, stallMs, withHash, onProgress }: DownloadDependencies,
+  source: SourceMember,
+): Promise<CurrentSnapshot> {
+  const hash = withHash ? createHash('sha256') : undefined;
+  const write = (bytes: Uint8Array): void => {
+    hash?.update(bytes);
+    part.write(bytes);
+  };
+  const version = await download(source.client, { write }, { ...bounds, stallMs }, onProgress);
+  const partPath = await part.finish();
+  const lag = await lagOfFile(files, partPath, source);
+  const doubts = lag.doubt === undefined ? [] : [`the snapshot may lack recent writes: ${lag.doubt}`];
+  const warnings = [...source.warnings, ...doubts];
+  return { ...lag, part, partPath, version, sha256: hash?.digest('hex') ?? '', source, warnings };
+}
+
+async function lagOfFile(files: FileSystem, path: string, source: SourceMember): Promise<Lag> {
+  if (!source.isCurrent || source.header === undefined) return NO_LAG;
+  const { positionOfFile } = await import('../../snapshot/read/position.ts');
+  try {
+    return lagOf(positionOfFile(files, path), source);
+  } catch (error) {
+    if (error instanceof FileError) throw error;
+    // A copy of a damaged database may still be what the user needs.
+    return { doubt: `its revision cannot be read: ${messageOf(error)}`, lacksEntries: false };
+  }
+}
