@@ -18,13 +18,14 @@ interface Change {
  */
 export function diffLines(before: readonly string[], after: readonly string[]): string[] {
   const texts = { '-': before, '+': after };
+  const parentIndices = { '-': parentIndicesOf(before), '+': parentIndicesOf(after) };
   const changes = changesOf(before, after);
   const changed = new Set(changes.map(({ side, at }) => side + at));
   const lines: string[] = [];
   let shown: readonly string[] = [];
   for (const { side, at } of changes) {
     const text = texts[side];
-    const parents = parentsOf(text, at).filter((parent) => !changed.has(side + parent));
+    const parents = parentsOf(parentIndices[side], at).filter((parent) => !changed.has(side + parent));
     const names = parents.map((parent) => text[parent] ?? '');
     const first = names.findIndex((name, depth) => name !== shown[depth]);
     if (first >= 0) lines.push(...names.slice(first).map((name) => `  ${name}`));
@@ -35,19 +36,26 @@ export function diffLines(before: readonly string[], after: readonly string[]): 
 }
 
 /** The indices of the lines that a line is inside of, from the outermost. */
-function parentsOf(text: readonly string[], at: number): number[] {
+function parentsOf(parentIndices: readonly number[], at: number): number[] {
   const parents: number[] = [];
-  let level = levelOf(text[at]);
-  for (let i = at - 1; i >= 0 && level > 0; i--) {
-    if (levelOf(text[i]) >= level) continue;
-    level = levelOf(text[i]);
-    parents.unshift(i);
-  }
-  return parents;
+  for (let i = parentIndices[at] ?? -1; i >= 0; i = parentIndices[i] ?? -1) parents.push(i);
+  return parents.reverse();
+}
+
+/** For each line, the nearest earlier one of a lower level, or -1. */
+function parentIndicesOf(text: readonly string[]): number[] {
+  const open: { readonly at: number; readonly level: number }[] = [];
+  return text.map((line, at) => {
+    const level = levelOf(line);
+    while ((open.at(-1)?.level ?? -1) >= level) open.pop();
+    const parent = open.at(-1)?.at ?? -1;
+    open.push({ at, level });
+    return parent;
+  });
 }
 
 /** Items of a list begin where its name does, and are inside of it all the same. Empty lines are in a text. */
-function levelOf(line = ''): number {
+function levelOf(line: string): number {
   if (line === '') return Infinity;
   const spaces = line.search(/[^ ]|$/);
   return line.startsWith('- ', spaces) ? spaces + 1 : spaces;

@@ -103,6 +103,14 @@ describe('diffLines', () => {
     );
   });
 
+  it('reads each line of a long text a fixed number of times', () => {
+    let reads = 0;
+    const text = ['data:', '  hosts: |', ...Array.from({ length: 3000 }, (_, n) => `    host-${n}`)];
+    const counted = new Proxy(text, { get: (...args) => (reads++, Reflect.get(...args)) });
+    expect(diffLines(text.slice(0, 2), counted)).toHaveLength(text.length + 2);
+    expect(reads).toBeLessThan(10 * text.length);
+  });
+
   it('applied to the first text it gives the second', () => {
     const text = fc.array(fc.constantFrom('a:', '  b: 1', '  c: 2', '- d', ''), { maxLength: 12 });
     const property = fc.property(text, text, (first, second) => {
