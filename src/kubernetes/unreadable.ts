@@ -1,7 +1,8 @@
 /** One value that the API server cannot read makes every list of its kind fail. */
+import { utf8DecodeStrict } from '../base/index.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
 import { decryptValue, encryptedBy } from './encryption/decrypt.ts';
-import { ProtobufReader } from './protobuf-reader.ts';
+import { ProtobufReader, Wire } from './protobuf-reader.ts';
 import { parseRegistryKey } from './registry-keys.ts';
 import { decoderFor, isKubernetes, isProtobuf } from './value.ts';
 
@@ -27,11 +28,14 @@ export async function whyUnreadable(
 ): Promise<string | undefined> {
   const value = Buffer.from(bytes);
   if (encryptedBy(value) !== undefined) return checkEncrypted(key, value, evidence);
+  if (isComplete(value)) return undefined;
   const isObjectKey = parseRegistryKey(Buffer.from(key).toString()) !== undefined;
   const decode = await decoderFor([{ key, value }]);
   const decoded = decode({ key, value });
   if (decoded.type === 'damaged' && (isObjectKey || isProtobuf(value))) {
-    if (withoutLineBreaks(value).some((each) => decode({ key, value: each }).type !== 'damaged')) return addedLineBreak;
+    if (decoded.reason.startsWith('it nests deeper')) return undefined;
+    const isIntact = (each: Buffer): boolean => isComplete(each) || decode({ key, value: each }).type !== 'damaged';
+    if (withoutLineBreaks(value).some(isIntact)) return addedLineBreak;
     // The protobuf of every object begins with the tag of its type, which is a line feed.
     const isCopy = !isProtobuf(value) || /^\r?\n/.test(value.toString('latin1', 4, 6));
     return isObjectKey && isCopy ? `it is damaged (${decoded.reason})` : undefined;
@@ -41,7 +45,44 @@ export async function whyUnreadable(
   if (decoded.type === 'kubernetes') return undefined;
   if (/^k8s\r?\n.{1,6}[\w./]*v\d/s.test(value.toString('latin1', 0, HEAD_BYTES)))
     return 'a shell removed its zero bytes';
-  return decoded.type !== 'json' && isKubernetes(value) ? 'it is not valid JSON' : undefined;
+  return isKubernetes(value) && !isJson(value) ? 'it is not valid JSON' : undefined;
+}
+
+/**
+ * Whether a value is an envelope with all four fields, around a message. The API server reads more than our decoder,
+ * such as times after the year 9999 and fields that had another type in its release.
+ */
+function isComplete(value: Buffer): boolean {
+  if (!isProtobuf(value)) return false;
+  try {
+    const reader = new ProtobufReader(value, 4);
+    const fields = [1, 2, 3, 4].map((expected) => {
+      const { number, wire } = reader.tag();
+      return number === expected && wire === Wire.Bytes ? reader.bytes() : undefined;
+    });
+    return reader.isDone && fields.every((field) => field !== undefined) && fields.slice(0, 2).every(isMessage);
+  } catch {
+    return false;
+  }
+}
+
+function isMessage(bytes: Buffer): boolean {
+  try {
+    for (const reader = new ProtobufReader(bytes); !reader.isDone; ) reader.skip(reader.tag().wire);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Unlike our decoder, and like the API server's, it takes deep nesting and invalid UTF-8. */
+function isJson(value: Buffer): boolean {
+  try {
+    JSON.parse(value.toString());
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** What a value was before a tool printed a line break after it, or a terminal wrote `\r\n` for each `\n`. */
@@ -89,18 +130,15 @@ async function checkEncrypted(key: Uint8Array, value: Buffer, evidence: Evidence
 
 /** aescbc has whole blocks, and KMS v2 a protobuf message. The other providers have no structure to check. */
 function isWellFormed(value: Buffer): boolean {
-  const header = /^k8s:enc:(aescbc:v1|kms:v2):[^:]+:/.exec(value.toString('latin1', 0, HEAD_BYTES));
-  if (header === null) return true;
-  const payload = value.subarray(header[0].length);
-  if (header[1] === 'aescbc:v1') {
-    // The name of the key may contain colons.
-    const nameEnd = payload.toString('latin1', 0, payload.length % AES_BLOCK_BYTES);
-    return nameEnd === '' || /^[\w.:-]+:$/.test(nameEnd);
+  const head = value.toString('latin1', 0, HEAD_BYTES);
+  const [kmsHeader] = /^k8s:enc:kms:v2:[^:]+:/.exec(head) ?? [];
+  if (kmsHeader !== undefined) return isMessage(value.subarray(kmsHeader.length));
+  if (!head.startsWith('k8s:enc:aescbc:v1:')) return true;
+  // The name of the key is any text, so it may end at any colon. The random bytes after it are no text.
+  for (let end = value.length % AES_BLOCK_BYTES; end < head.length; end += AES_BLOCK_BYTES) {
+    if (end <= 'k8s:enc:aescbc:v1:'.length || head[end - 1] !== ':') continue;
+    const header = utf8DecodeStrict(value.subarray(0, end));
+    return header !== undefined && !/(?![\t\r\n])\p{Cc}/u.test(header);
   }
-  try {
-    for (const reader = new ProtobufReader(payload); !reader.isDone; ) reader.skip(reader.tag().wire);
-    return true;
-  } catch {
-    return false;
-  }
+  return false;
 }
