@@ -6,6 +6,7 @@
 export { type DecodedValue, type Decoder, decoderFor, isKubernetes } from './value.ts';
 export { whyUnreadable } from './unreadable.ts';
 export { groupKindOf, nameOf, textAt } from './fields.ts';
+export { fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
 export { manifestOf } from './manifest/manifest.ts';
 export { namespaceOmissions, whyNotRestorable } from './manifest/omissions.ts';
 export { inCreationOrder } from './manifest/order.ts';

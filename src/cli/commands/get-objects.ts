@@ -1,13 +1,16 @@
+import { etcdctl } from '../../base/index.ts';
 import type { ReadRange } from '../../client/pages.ts';
 import { clusterStore } from '../../operations/objects/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
 import type { Context } from '../context.ts';
+import type { TypedRead } from './values/flags.ts';
 import type { ObjectSource } from './values/objects.ts';
 
 /** The cluster as a source of Kubernetes objects, at the revision and with the consistency of `request`. */
 export function clusterSource(
   context: Context,
   { revision = 0n, serializable = false }: Init<RangeRequest>,
+  { args, flags }: TypedRead,
   readRange: ObjectSource['readRange'],
 ): ObjectSource {
   let header: ResponseHeader | undefined;
@@ -18,5 +21,17 @@ export function clusterSource(
     return response;
   };
   const current = revision > 0n ? clusterStore(read, 0n) : undefined;
-  return { store: clusterStore(read, revision), current, header: () => header, readRange };
+  return {
+    store: clusterStore(read, revision),
+    current,
+    isSnapshot: false,
+    // Without a revision, a later command would read the restored objects.
+    command: (form) => etcdctl`get ${args} ${{ ...flags, rev: revision > 0n ? revision : header?.revision, ...form }}`,
+    header: () => header,
+    readRange: (receive) =>
+      readRange((response) => {
+        header ??= response.header;
+        return receive(response);
+      }),
+  };
 }

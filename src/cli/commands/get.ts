@@ -8,7 +8,7 @@ import { bool, type FlagValues, int64, string } from '../flags/index.ts';
 import { printOne, printRange } from './get-range.ts';
 import { mergeRangeStream } from './get-stream.ts';
 import { keyRange } from './ranges.ts';
-import { objectFlags, objectOptions, selectionOf, selectsObjects, type ValueOptions } from './values/flags.ts';
+import { objectFlags, objectOptions, readingFlags, type TypedRead, selectionOf, selectsObjects, type ValueOptions } from './values/flags.ts';
 import type { PrintRange } from './values/print.ts';
 import { isPlain, rangeMethod, rangePrinter } from './values/printer.ts';
 
@@ -118,6 +118,7 @@ interface Options extends GetOptions {
   readonly mustExist: boolean;
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
+  readonly typed: TypedRead;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
@@ -144,7 +145,7 @@ async function getRange(context: Context, options: Options, print: PrintRange): 
 async function getObjects(context: Context, options: Options): Promise<boolean> {
   const { clusterSource } = await import('./get-objects.ts');
   const { printObjects } = await import('./values/objects.ts');
-  const source = clusterSource(context, options.request, (print) => getRange(context, options, print));
+  const source = clusterSource(context, options.request, options.typed, (print) => getRange(context, options, print));
   return printObjects(context, source, { ...options, limit: options.request.limit ?? 0n });
 }
 
@@ -155,7 +156,8 @@ export const command = defineCommand({
     'etcdctl get /app/config',
     'etcdctl get /app/ --prefix --keys-only',
     'etcdctl get --namespace shop --kind deployments,services --decode',
-    'etcdctl get --namespace shop --manifest --rev 4711 | kubectl apply --server-side --force-conflicts -f -',
+    'etcdctl get --namespace shop --manifest --rev 4711 | kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
+    'etcdctl get --namespace shop --field-managers --rev 4711 | sh',
   ],
   mutatesCluster: false,
   flags: { ...getFlags, ...objectFlags, mustExist },
@@ -163,6 +165,7 @@ export const command = defineCommand({
   options: (flags, { args, given }): Options => ({
     ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
     selection: selectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
+    typed: { args, flags: readingFlags(flags, given) },
     mustExist: flags.mustExist,
     values: objectOptions(flags, given),
   }),

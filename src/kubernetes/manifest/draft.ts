@@ -4,6 +4,8 @@ import { objectAt, objectsAt, remove, valueAt } from '../fields.ts';
 export interface ManifestOptions {
   /** The CustomResourceDefinition of a custom resource. */
   readonly definition?: JsonObject | undefined;
+  /** Whether it is a custom resource, even if its definition is unknown. */
+  readonly isCustom?: boolean;
   /** Whether applying a PersistentVolume detaches the existing one from its deleted claim. */
   readonly rebind?: boolean;
 }

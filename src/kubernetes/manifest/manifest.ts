@@ -1,7 +1,8 @@
 import type { JsonObject } from '../../base/index.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { applyWarnings } from './apply-limits.ts';
-import type { Draft, ManifestOptions } from './draft.ts';
+import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';
+import { LAST_APPLIED } from './field-managers.ts';
 import { resets } from './resets.ts';
 import { convertToServedVersion } from './versions.ts';
 
@@ -36,8 +37,10 @@ export function manifestOf(stored: JsonObject, options: ManifestOptions): Manife
   const problem = convertToServedVersion(draft);
   if (problem !== undefined) return { problem };
   resets.get(groupKindOf(stored))?.(draft);
+  // kubectl would replace it with the whole manifest, and the next apply would remove all that its file lacks.
+  removeAnnotations(draft, LAST_APPLIED);
   resetMetadata(draft);
-  return { object, warnings: [...draft.warnings, ...applyWarnings(object, options.definition !== undefined)] };
+  return { object, warnings: [...draft.warnings, ...applyWarnings(object, options.isCustom ?? options.definition !== undefined)] };
 }
 
 function resetMetadata({ object, warnings }: Draft): void {

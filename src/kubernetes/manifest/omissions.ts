@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../base/index.ts';
 import { groupKindOf, nameOf, objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
+import { isApplied } from './field-managers.ts';
 
 const isFinal = (condition: JsonObject): boolean =>
   ['Complete', 'Failed'].includes(textAt(condition, 'type')) && condition['status'] === 'True';
@@ -58,6 +59,10 @@ function isDefault(object: JsonObject): boolean {
   return !settings.some((name) => name in fields);
 }
 
+/** The next apply would create a missing Job, and run it again. Releases that cannot suspend a Job lack the field. */
+const isKeptSuspended = (object: JsonObject): boolean =>
+  isApplied(object) && 'suspend' in objectAt(object, 'spec') && !('ttlSecondsAfterFinished' in objectAt(object, 'spec'));
+
 /** Takes the objects of a namespace. The result says why one of them is not restored with the namespace, if so. */
 export function namespaceOmissions(objects: readonly JsonObject[]): (object: JsonObject) => string | undefined {
   const services = objects.filter((object) => groupKindOf(object) === 'Service');
@@ -65,7 +70,9 @@ export function namespaceOmissions(objects: readonly JsonObject[]): (object: Jso
   return (object) => {
     const kind = groupKindOf(object);
     if (kind === 'Event' || kind === 'Event.events.k8s.io') return 'about the old objects';
-    if (isFinished(object)) return 'finished, and would run again';
+    if (isFinished(object) && !isKeptSuspended(object)) {
+      return isApplied(object) ? "finished; its owner's next apply runs it again" : 'finished, and would run again';
+    }
     const isDerived = kind === 'Endpoints' && withSelector.has(nameOf(object));
     return isDerived || isControlled(object) || isDefault(object) ? 'created by a controller' : undefined;
   };

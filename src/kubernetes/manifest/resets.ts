@@ -1,6 +1,7 @@
 import { formatJson, type JsonObject, type JsonValue, parseJson } from '../../base/index.ts';
 import { objectAt, objectsAt, remove, textAt } from '../fields.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
+import { lastAppliedOf } from './field-managers.ts';
 import { isFinished } from './omissions.ts';
 import { resetClaim, resetSnapshot, resetSnapshotContent, resetVolume } from './storage.ts';
 
@@ -73,7 +74,7 @@ function resetService(draft: Draft): void {
 
 function lastApplied(object: JsonObject): JsonValue {
   try {
-    return parseJson(textAt(object, 'metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'));
+    return parseJson(lastAppliedOf(object));
   } catch {
     return null;
   }

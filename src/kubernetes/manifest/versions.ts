@@ -37,6 +37,10 @@ export function convertToServedVersion(draft: Draft): string | undefined {
   const apiVersion = textAt(stored, 'apiVersion');
   const [group = '', version = ''] = apiVersion.split('/');
   if (definition !== undefined) return convertCustomResource(draft, group, version);
+  if (draft.isCustom === true && hasStatus(stored)) {
+    object['status'] = objectAt(stored, 'status');
+    draft.warnings.push('its definition cannot be read; if status is a subresource, Kubernetes drops the status');
+  }
   const isIn = (set: ReadonlySet<string>): boolean =>
     set.has(apiVersion) || set.has(`${apiVersion} ${textAt(stored, 'kind')}`);
   const stable = `${group}/v1`;
@@ -68,8 +72,12 @@ function convertCustomResource(draft: Draft, group: string, version: string): st
   const { status } = draft.stored;
   const hasSubresource = [spec, target].some((each) => valueAt(each, 'subresources', 'status') !== undefined);
   if (status !== undefined && !hasSubresource) draft.object['status'] = status;
+  else if (hasStatus(draft.stored))
+    draft.warnings.push('its status is dropped; if its controller cannot rebuild it, --decode prints it');
   return undefined;
 }
+
+const hasStatus = (object: JsonObject): boolean => Object.keys(objectAt(object, 'status')).length > 0;
 
 /** v1beta1 has settings that are equal in all versions at the top; v1 has them in each version. */
 function convertDefinition(spec: JsonObject): string | undefined {

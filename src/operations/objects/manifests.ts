@@ -36,7 +36,7 @@ interface Omission {
 
 export interface Manifests {
   /** In the order in which they can be created. */
-  readonly objects: readonly JsonObject[];
+  readonly objects: readonly { readonly manifest: JsonObject; readonly stored: JsonObject }[];
   readonly omitted: readonly Omission[];
   readonly warnings: readonly string[];
   /** Whether applying the objects resets the binding of existing volumes. */
@@ -69,16 +69,18 @@ export async function buildManifests(
   const definitions = await readDefinitions(store, entries, encryption);
   const keys = new Set(entries.map(({ key }) => key));
   const warnings: string[] = [];
-  const objects = entries.map((entry) => {
+  const pairs = entries.map((entry) => {
     const definition = definitions.get(definitionKeyOf(entry));
-    const manifest = manifestOf(entry.object, { definition, rebind: rebound.has(entry) });
+    const manifest = manifestOf(entry.object, { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) });
     if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
     for (const warning of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
       if (warning !== undefined) warnings.push(`${printable(entry.key)}: ${warning}`);
     }
-    return manifest.object;
+    return [manifest.object, entry.object] as const;
   });
-  return { objects: inCreationOrder(objects), omitted, warnings, rebindsVolumes: rebound.size > 0 };
+  const storedOf = new Map(pairs);
+  const objects = inCreationOrder([...storedOf.keys()]).map((manifest) => ({ manifest, stored: storedOf.get(manifest) ?? {} }));
+  return { objects, omitted, warnings, rebindsVolumes: rebound.size > 0 };
 }
 
 function refuseTerminating(entries: readonly Entry[]): void {
@@ -109,6 +111,10 @@ function definitionKeyOf({ key }: Entry): string | undefined {
   const resource = parseRegistryKey(key)?.kind;
   return resource?.includes('.') === true ? `${rootOf(key)}${definitionsPath}${resource}` : undefined;
 }
+
+/** Of Kubernetes' own groups, only these two have their names in their keys. */
+const isCustom = (entry: Entry): boolean =>
+  definitionKeyOf(entry) !== undefined && !/^api(extensions|registration)\.k8s\.io\//.test(textAt(entry.object, 'apiVersion'));
 
 /** A custom resource whose definition is missing or unreadable keeps its stored version. */
 async function readDefinitions(

@@ -65,15 +65,25 @@ export class ControlPlane {
   }
 
   /** Returns stdout. Throws if kubectl fails, as it does when one object is rejected. */
-  async kubectl(line: string, input = ''): Promise<string> {
+  kubectl(line: string, input = ''): Promise<string> {
+    return this.run(join(bin, 'kubectl'), line, input);
+  }
+
+  /** The variables with which a shell finds kubectl, and kubectl this cluster. */
+  get env(): Record<string, string> {
+    return { HOME: this.#directory, KUBECONFIG: join(this.#directory, 'kubeconfig'), PATH: `${bin}:${process.env.PATH}` };
+  }
+
+  /** As `kubectl`, for another client. */
+  async run(program: string, line: string, input = ''): Promise<string> {
     const { exitCode, stdout, stderr } = await run({
-      argv: [join(bin, 'kubectl'), '--kubeconfig=kubeconfig', ...line.split(' ')],
+      argv: [program, ...line.split(' ')],
       cwd: this.#directory,
-      env: { HOME: this.#directory },
+      env: this.env,
       stdin: { text: input },
       timeoutMs: 150_000,
     });
-    if (exitCode !== 0) throw new Error(`kubectl ${line}: ${stderr.toString()}`);
+    if (exitCode !== 0) throw new Error(`${program} ${line}: ${stderr.toString()}`);
     return stdout.toString();
   }
 

@@ -1,19 +1,21 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../src/base/index.ts';
 import { startCluster as startOwnCluster } from '../../../src/embed/index.ts';
 import { nameOf, objectAt, objectsAt, remove, textAt } from '../../../src/kubernetes/fields.ts';
 import { describeNewestEtcd } from '../../support/describe-etcd.ts';
 import { startCluster } from '../../support/etcd-server.ts';
+import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
 import { run } from '../../support/run.ts';
 import { subject } from '../../support/subject.ts';
 import { ControlPlane, eventually, hasKubernetes } from './control-plane.ts';
+import { helmOwner, kubectlOwners, type Owner } from './owners.ts';
 
 const TIMEOUT_MS = 400_000;
-const apply = 'apply --server-side --force-conflicts -f -';
+const apply = 'apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -';
 const volumes = ['a', 'b', 'c'];
 const fixture = (name: string): string => readFileSync(new URL(`${name}.yaml`, import.meta.url), 'utf8');
 const document = (kind: string, name: string, rest: object): string =>
@@ -145,6 +147,9 @@ function suite(start: () => Promise<Etcd>, source: 'history' | 'snapshot'): void
 
   it('creates an equal object of every other kind', { timeout: TIMEOUT_MS }, () => restoresKinds(source));
   it('restores a deleted namespace with one pipe', { timeout: TIMEOUT_MS }, () => restoresNamespace(source));
+  // The commands for a snapshot differ only in how they read, which unit tests cover.
+  if (source === 'snapshot') return;
+  it("leaves no difference after its owners' next applies", { timeout: TIMEOUT_MS }, () => keepsOwners(source));
 }
 
 async function restoresKinds(source: 'history' | 'snapshot'): Promise<void> {
@@ -193,4 +198,62 @@ async function restoresNamespace(source: 'history' | 'snapshot'): Promise<void> 
   if (source === 'snapshot') await plane.kubectl('annotate pvc --all -n shop pv.kubernetes.io/bind-completed-');
   expect(await bindings()).toEqual(bound);
   expect(volumes.map((name) => readFileSync(join(directory, name, 'file'), 'utf8'))).toEqual(volumes);
+}
+
+/** The objects of owners, with their records of ownership, without what differs between any two namespaces. */
+async function ownedObjects(namespace: string, owners: readonly Owner[]): Promise<unknown[]> {
+  const objects = await list(`secret,sa,cm,mice,svc,deploy -n ${namespace} --show-managed-fields`);
+  return objects
+    .filter((object) => owners.some(({ name }) => name === nameOf(object)))
+    .map((object) => {
+      const metadata = objectAt(object, 'metadata');
+      const managers = objectsAt(metadata, 'managedFields').filter(({ manager }) => manager !== 'kube-controller-manager');
+      metadata['managedFields'] = managers.map((entry) => JSON.stringify({ ...entry, time: undefined })).sort();
+      remove(metadata, 'uid', 'resourceVersion', 'creationTimestamp', 'generation');
+      remove(object, 'status');
+      return JSON.parse(JSON.stringify(object).replaceAll(namespace, 'NAMESPACE'));
+    });
+}
+
+async function keepsOwners(source: 'history' | 'snapshot'): Promise<void> {
+  const helms = (process.env.HELM_PROGRAMS ?? '').split(delimiter).filter(Boolean);
+  if (helms.length === 0) process.stderr.write('skipped Helm as an owner: HELM_PROGRAMS is not set\n');
+  const owners = [...kubectlOwners(plane), ...helms.map((helm, n) => helmOwner(plane, helm, `helm${n}`, directory))];
+  const namespaces = ['never-deleted', 'once-deleted'] as const;
+  const inBoth = (step: (owner: Owner, namespace: string) => Promise<unknown> | undefined): Promise<unknown> =>
+    Promise.all(namespaces.flatMap((namespace) => owners.map(async (owner) => step(owner, namespace))));
+  const expectEqual = async (): Promise<void> => {
+    const [kept, restored] = await Promise.all(namespaces.map((namespace) => ownedObjects(namespace, owners)));
+    expect(restored).toEqual(kept);
+    expect(restored).toHaveLength(6 * owners.length);
+    expect(JSON.stringify(restored).match(/"generated":"eA=="|"replicas":4/g)).toHaveLength(2 * owners.length);
+  };
+  await plane.kubectl('create -f -', namespaces.map((name) => document('Namespace', name, {})).join(''));
+  await inBoth(async (owner, namespace) => {
+    await owner.apply(namespace, 1);
+    await plane.kubectl(`patch -n ${namespace} secret/${owner.name} -p {"stringData":{"generated":"x"}}`);
+    await plane.kubectl(`scale -n ${namespace} deploy/${owner.name} --replicas=4`);
+  });
+  const get = await mark(source);
+  await plane.kubectl('delete namespace once-deleted');
+
+  const options = { env: plane.env, cwd: directory, timeoutMs: 150_000 };
+  const flags = `--namespace=once-deleted --endpoints=${etcd.endpoints[0]}`;
+  const steps = printedCommands((await runPrinted(`etcdctl ${get.join(' ')} ${flags}`, options)).err);
+  expect(steps).toHaveLength(2);
+  for (const step of steps) expect(await runPrinted(`set -o pipefail; ${step}`, options)).toMatchObject({ code: 0 });
+
+  await expectEqual();
+  for (const version of [1, 2] as const) {
+    await inBoth((owner, namespace) => owner.apply(namespace, version));
+    await expectEqual();
+  }
+  await inBoth((owner, namespace) => owner.switchMode?.(namespace));
+  await expectEqual();
+  // The records are now newer than those of the script.
+  expect(await runPrinted(steps[1]?.replace(' | sh', ' | grep -v -e ^restore.Se -e ^restore.[DM] | sh') ?? '', options)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('ConfigMap.v1./client is left as it is'),
+  });
+  await expectEqual();
 }

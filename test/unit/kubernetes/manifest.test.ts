@@ -1,12 +1,14 @@
+import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../src/base/index.ts';
-import { manifestOf, namespaceOmissions, whyNotRestorable } from '../../../src/kubernetes/index.ts';
+import { fieldManagerScript, manifestOf, namespaceOmissions, whyNotRestorable } from '../../../src/kubernetes/index.ts';
 
 const object = (apiVersion: string, kind: string, rest: JsonObject = {}): JsonObject => ({ apiVersion, kind, ...rest });
 const specOf = (stored: JsonObject): unknown => manifestOf(stored, {}).object?.['spec'];
 const ownedBy = (apiVersion: string, kind: string): JsonObject => ({
   metadata: { ownerReferences: [{ apiVersion, kind, controller: true }] },
 });
+const applied = { metadata: { managedFields: [{ operation: 'Apply' }] } };
 const complete = { status: { conditions: [{ type: 'Complete', status: 'True' }] } };
 
 describe('manifestOf', () => {
@@ -84,6 +86,17 @@ describe('manifestOf', () => {
     expect(manifestOf(stored, {}).object).toMatchObject({ apiVersion });
   });
 
+  it.each<[string, JsonObject | undefined, boolean, string[]]>([
+    ['a subresource', { subresources: { status: {} } }, false, ['its status is dropped']],
+    ['an ordinary field', {}, true, []],
+    ['of an unknown definition', undefined, true, ['Kubernetes drops the status']],
+  ])('says what becomes of a status that is %s', (_, version, isKept, expected) => {
+    const definition = version && { spec: { versions: [{ name: 'v1', served: true, ...version }] } };
+    const manifest = manifestOf(object('a.test/v1', 'A', { status: { id: 1 } }), { definition, isCustom: true });
+    expect(manifest.object?.['status']).toEqual(isKept ? { id: 1 } : undefined);
+    expect(manifest.warnings).toEqual(expected.map((text) => expect.stringContaining(text)));
+  });
+
   it('refuses a definition whose resources would lose fields', () => {
     const stored = object('apiextensions.k8s.io/v1beta1', 'CustomResourceDefinition', {
       spec: { preserveUnknownFields: true },
@@ -94,6 +107,9 @@ describe('manifestOf', () => {
 
 it.each([
   [true, object('batch/v1', 'Job', complete)],
+  [false, object('batch/v1', 'Job', { ...complete, ...applied, spec: { suspend: false } })],
+  [true, object('batch/v1', 'Job', { ...complete, ...applied, spec: {} })],
+  [true, object('batch/v1', 'Job', { ...complete, spec: { suspend: false } })],
   [true, object('batch/v1', 'Job', ownedBy('batch/v1', 'CronJob'))],
   [true, object('v1', 'PersistentVolumeClaim', ownedBy('v1', 'Pod'))],
   [true, object('v1', 'ServiceAccount', { metadata: { name: 'default' } })],
@@ -111,4 +127,25 @@ it('never restores mirror pods and attached volumes', () => {
   expect(whyNotRestorable(object('storage.k8s.io/v1', 'VolumeAttachment', { status: { attached: true } }))).toContain(
     'former node',
   );
+});
+
+describe('fieldManagerScript', () => {
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': `{"a":"'$(exit)%s\\\\n"}\n` };
+  const stored = object('apps/v1', 'Deployment', { metadata: { name: "a'; `b`", namespace: 'shop', annotations } });
+  /** @param records what `kubectl get` prints */
+  const run = (records: string) => {
+    const kubectl = `kubectl() { if [ "$2" = get ]; then printf %s '${records}'; else printf '%s\\n' "$1" "$3" "$4"; cat; fi; }\n`;
+    const input = kubectl + fieldManagerScript([{ stored, manifest: stored }]);
+    return spawnSync('sh', ['-s', '--', '--context=prod'], { input, encoding: 'utf8' });
+  };
+
+  it.each(['etcdctl-restore other ', ' '])('passes names and the patch to kubectl as text: "%s"', (records) => {
+    const { status, stdout } = run(records);
+    const patch = JSON.stringify({ metadata: { managedFields: [{}], annotations } });
+    expect([status, stdout]).toEqual([0, `--context=prod\nDeployment.v1.apps/a'; \`b\`\n--namespace=shop\n${patch}`]);
+  });
+
+  it.each(['helm ', ' {}'])('leaves an object that was not restored, and fails: "%s"', (records) => {
+    expect(run(records)).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('left as it is') });
+  });
 });

@@ -1,3 +1,4 @@
+import { etcdutl, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { Database, KeyRange } from '../../../snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../wire/index.ts';
@@ -8,7 +9,7 @@ import type { FlagValues } from '../../flags/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
 import { getFlags, mustExist, noSuchKey } from '../get.ts';
 import { keyRange } from '../ranges.ts';
-import { objectFlags, objectOptions, selectionOf, selectsObjects, type ValueOptions } from '../values/flags.ts';
+import { objectFlags, objectOptions, readingFlags, type TypedRead, selectionOf, selectsObjects, type ValueOptions } from '../values/flags.ts';
 import type { PrintRange } from '../values/print.ts';
 import { rangeMethod, rangePrinter } from '../values/printer.ts';
 import { storedRange, withKeys } from './key-space.ts';
@@ -40,6 +41,7 @@ interface Options extends SourceOptions {
   readonly mustExist: boolean;
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
+  readonly typed: TypedRead;
 }
 
 /** Validates the arguments with the same messages as `get`. */
@@ -63,6 +65,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     timeout: values.timeout,
     range: storedRange(range),
     selection: selectionOf(values, given, key === undefined ? undefined : range),
+    typed: { args, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,
     limit: values.limit > 0n ? values.limit : 0n,
     keysOnly: values.keysOnly,
@@ -93,6 +96,8 @@ async function getObjects(context: Context, database: Database, options: Options
   const source = {
     store: snapshotStore(database, options.revision, signal),
     current: undefined,
+    isSnapshot: true,
+    command: (form: PrintedFlags) => etcdutl`snapshot get ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
     header: () => header,
     readRange: (printRange: PrintRange) => print(database, options, { printRange, isStreamed: false }, signal),
   };
@@ -159,8 +164,9 @@ export const command = defineCommand({
 The database of a member that was killed may lack the last changes, which are in its write-ahead log.`,
   examples: [
     'etcdutl snapshot get monday.db /app/ --prefix',
-    'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest | kubectl create -f -',
-    'etcdutl snapshot get monday.db --namespace shop --manifest | kubectl apply --server-side --force-conflicts -f -',
+    'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest | kubectl create --field-manager=etcdctl-restore -f -',
+    'etcdutl snapshot get monday.db --namespace shop --manifest | kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
+    'etcdutl snapshot get monday.db --namespace shop --field-managers | sh',
   ],
   flags,
   offline: true,

@@ -1,3 +1,4 @@
+import type { PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { badArgs } from '../../errors.ts';
 import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts';
@@ -12,6 +13,7 @@ export const valueFlags = {
 export const objectFlags = {
   ...valueFlags,
   manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
+  fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
   namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional'),
   kind: stringSlice([], 'only Kubernetes objects of these kinds, named as for kubectl; the key is then optional'),
   raw: bool(false, 'print the bytes of one value and nothing else'),
@@ -22,6 +24,8 @@ export type ValueForm = 'auto' | 'stored' | 'decoded' | 'manifest' | 'raw';
 
 export interface ValueOptions {
   readonly form: ValueForm;
+  /** With the form `manifest`: the script that follows the manifests is printed instead. */
+  readonly isFieldManagers?: boolean;
   /** A path; empty if there is none. */
   readonly encryptionConfig: string;
 }
@@ -40,21 +44,41 @@ type ObjectFlags = FlagValues<typeof objectFlags> & { readonly keysOnly: boolean
 
 /** @throws {CliError} exit code 128 if two forms are asked for */
 export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): ValueOptions {
-  const { manifest, raw, decode, keysOnly, encryptionConfig } = flags;
+  const { fieldManagers, raw, decode, keysOnly, encryptionConfig } = flags;
+  const manifest = flags.manifest || fieldManagers;
   if (keysOnly && (manifest || raw)) throw badArgs('--keys-only leaves no value for --manifest and --raw');
   if (Number(manifest) + Number(raw) + Number(decode) > 1)
     throw badArgs('--decode, --manifest and --raw exclude each other');
   if (raw && encryptionConfig !== '')
     throw badArgs('--raw prints a value as it is stored, so --encryption-config has no use');
-  if (manifest || raw) return { form: manifest ? 'manifest' : 'raw', encryptionConfig };
+  if (manifest || raw) return { form: manifest ? 'manifest' : 'raw', isFieldManagers: fieldManagers, encryptionConfig };
   return valueOptions(flags, given);
 }
+
+/** What a command line says to read. */
+export interface TypedRead {
+  readonly args: readonly string[];
+  readonly flags: PrintedFlags;
+}
+
+/** Returns the given flags of a command that say what it reads, for a printed command that reads the same. */
+export function readingFlags(
+  flags: Readonly<Record<string, unknown>>,
+  given: ReadonlySet<string>,
+): PrintedFlags {
+  const names = ['prefix', 'fromKey', 'namespace', 'kind', 'rev', 'limit', 'encryptionConfig', ...orderFlags];
+  return Object.fromEntries(
+    names.filter((name) => given.has(name)).map((name) => [name, typeof flags[name] === 'boolean' ? flags[name] : String(flags[name])]),
+  );
+}
+
+const orderFlags = ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'];
 
 export const selectsObjects = (given: ReadonlySet<string>): boolean => given.has('namespace') || given.has('kind');
 
 /** Validates --namespace and --kind. An empty value, as from an unset variable, must not select everything. */
 export function selectionOf(
-  { namespace, kind: kinds, manifest }: ObjectFlags,
+  { namespace, kind: kinds, manifest, fieldManagers }: ObjectFlags,
   given: ReadonlySet<string>,
   range: Selection['range'],
 ): Selection | undefined {
@@ -63,13 +87,9 @@ export function selectionOf(
     throw badArgs('--namespace must be the name of one Kubernetes namespace');
   }
   if (given.has('kind') && (kinds.length === 0 || kinds.includes(''))) throw badArgs('--kind must not be empty');
-  if (
-    ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev', 'stream'].some((name) =>
-      given.has(name),
-    )
-  ) {
+  if ([...orderFlags, 'stream'].some((name) => given.has(name))) {
     throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
   }
-  if (manifest && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
+  if ((manifest || fieldManagers) && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
   return { range, namespace: namespace === '' ? undefined : namespace, kinds };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
+import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
 
 /** Objects as the API server stores them, by kind. */
@@ -126,6 +127,7 @@ ${damaged.toString('base64')}
     [['--kind=po', '--manifest', '--limit=1'], 128, '--limit would make the manifests incomplete'],
     [['--decode', '--raw'], 128, '--decode, --manifest and --raw exclude each other'],
     [['--manifest', '-w', 'table'], 4, 'table not supported as output format'],
+    [['--field-managers', '-w', 'json'], 128, '--field-managers is only for `--write-out=simple`'],
     [['--raw', '-w', 'json'], 128, '--raw is only for `--write-out=simple`'],
     [['--encryption-config=/nowhere'], 1, '--encryption-config=/nowhere: open /nowhere: no such file or directory'],
   ])('refuses %j before it connects', async (flags, code, message) => {
@@ -165,6 +167,26 @@ describe('get --manifest', () => {
       kind: 'List',
       items: [{ apiVersion: 'example.com/v1', kind: 'Scale', metadata: { name: 'x' } }],
     });
+  });
+
+  it('prints the two steps for an applied object, at the revision that it read', async () => {
+    const metadata = { name: 'x', annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{"a":1}' } };
+    const applied = kv('x', utf8(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata })));
+    const { out, err } = await runCli(['get', 'x y', '--prefix', '--manifest', '--endpoints=a:1'], answering(applied));
+    expect(out).not.toContain('last-applied');
+    const steps = printedCommands(err);
+    expect(steps).toEqual([
+      "etcdctl get 'x y' --prefix --rev=9 --manifest --endpoints=a:1 | kubectl create --field-manager=etcdctl-restore -f -",
+      "etcdctl get 'x y' --prefix --rev=9 --field-managers --endpoints=a:1 | sh",
+    ]);
+    const script = await runCli(printedArguments(steps[1]?.replace('| sh', '') ?? ''), answering(applied));
+    expect(script).toMatchObject({ code: 0, err: '', out: expect.stringContaining('\nrestore Secret.v1./x ') });
+  });
+
+  it('names a custom resource whose status may be dropped', async () => {
+    const value = utf8('{"apiVersion":"a.test/v1","kind":"A","status":{"id":1}}');
+    const { err } = await runCli(['get', 'x', '--manifest'], answering(kv('/registry/a.test/as/shop/x', value)));
+    expect(err).toMatch(/^Warning: \/registry\/a.test\/as\/shop\/x: .*status/);
   });
 
   it('warns of an owner', async () => {
@@ -221,6 +243,8 @@ describe('put of an object from stdin', () => {
   });
 
   const key = '/registry/configmaps/default/x';
+  /** An Event of the year 10000. */
+  const lateEvent = 'k8s\0\n\x0b\n\x02v1\x12\x05Event\x12\x09\x32\x07\x08\x80\x83\xd1\xff\xaf\x07\x1a\0"\0';
   const outputs = [
     '-wsimple',
     '-wjson',
@@ -250,6 +274,17 @@ describe('put of an object from stdin', () => {
     [0, 'k8s:enc:kms:v2:p:\n\x01\n'],
     [0, '{"apiVersion":"v1","kind":"ConfigMap"}\n'],
     [0, '/any/text\n'],
+    [0, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}`],
+    [3, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}\n`],
+    [0, `k8s:enc:aescbc:v1:a: a long name with spaces and \xc3\xa4:${'\0'.repeat(32)}`],
+    [3, `k8s:enc:aescbc:v1:k:\0:${'\0'.repeat(32)}`],
+    [0, `{"apiVersion":"a.test/v1","kind":"A","spec":${'['.repeat(2000)}${']'.repeat(2000)}}\n`],
+    [0, '{"apiVersion":"a.test/v1","kind":"A","spec":"\xff"}\n'],
+    [3, '{"apiVersion":"a.test/v1","kind":"A","spec":'],
+    [0, `\xd9\xd9\xf7${'\x81'.repeat(2000)}\0`],
+    [0, lateEvent],
+    [3, `${lateEvent}\n`],
+    [3, lateEvent.replace('\x32\x07', '\x32\x08')],
   ])("exits with %i under an object's key: %#", async (code, input) => {
     const client = fakeClient({ kv: { put: {}, range: {} } });
     expect(await runCli(['put', key], client, { stdin: Buffer.from(input, 'latin1') })).toMatchObject({ code });
