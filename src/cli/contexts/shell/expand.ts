@@ -35,7 +35,7 @@ export class Expander {
   #join(parts: readonly WordPart[], splits: boolean): string {
     let text = '';
     for (const part of parts) {
-      text += this.#part(part, splits);
+      text += isBracketedHost(text, part) ? part.text : this.#part(part, splits);
       if (text.length > MAX_TEXT_LENGTH) throw refusal('a word of the text expands to more than 64 KiB');
     }
     return text;
@@ -84,6 +84,10 @@ export class Expander {
     return /["'\\]/.test(operand.text) && /\s/.test(text) ? undefined : joined([text], splits);
   }
 }
+
+/** The shell leaves a pattern that matches no file as it is, and no file has the name of a URL or an address. */
+const isBracketedHost = (before: string, { type, text }: WordPart): boolean =>
+  type === 'Glob' && (before.endsWith('://') ? /^\[[\w.-]+\]$/ : /^\[(\d+\.){3}\d+\]$/).test(text);
 
 function joined(values: readonly string[] | undefined, splits: boolean): string | undefined {
   return splits ? values?.join(' ').replaceAll(/[ \t\n]/g, SEPARATOR) : values?.join(SEPARATOR + QUOTED);

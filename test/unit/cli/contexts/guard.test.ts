@@ -133,6 +133,7 @@ describe('a protected context', () => {
     ['put a b --context=dev --endpoints=127.1.0.2:2479', {}],
     ['make-mirror --context=dev HTTP://127.1.0.2:2479/', {}],
     ['make-mirror --endpoints=x:1 [::1]:2379', {}],
+    ['make-mirror --endpoints=x:1 http://[127.0.0.1]:2379', {}],
   ])('is not bypassed by %s %j', async (line, env) => {
     home.write('local', { endpoints: [' localhost:2379'], protected: true });
     home.use('local');

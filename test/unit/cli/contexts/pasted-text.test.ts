@@ -132,6 +132,14 @@ describe('a pasted text', () => {
     });
   });
 
+  it.each(['https://[127.0.0.1]:2379', '[127.0.0.1]:2379,[127.0.0.2]:2379', 'https://[localhost]:2379'])(
+    'takes the brackets of %s as a part of the address',
+    (endpoints) => {
+      for (const separator of ['=', ' '])
+        expect(connection(`etcdctl --endpoints${separator}${endpoints}`)).toEqual({ endpoints: endpoints.split(',') });
+    },
+  );
+
   it('takes unset variables from the environment', () => {
     expect(connection('etcdctl --endpoints=https://${HOST0}:2379', { HOST0: 'a' })).toEqual({
       endpoints: ['https://a:2379'],
@@ -159,6 +167,7 @@ describe('a pasted text', () => {
     ['etcdctl --password="a“b”"', 'may be part of the password'],
     ['e() { etcdctl --key=$1; }', 'depends on $1'],
     ['etcdctl --key /p/*.key', 'depends on *'],
+    ['etcdctl --key /p/[12].key', 'depends on [12]'],
     ['etcdctl --endpoints=m{1,2}:1', 'depends on {1,2}'],
     ['A=ab; etcdctl --key=${A%b}', 'depends on ${A%b}'],
     ['A=b; etcdctl --key=${!A}', 'depends on ${!A}'],
