@@ -18,6 +18,8 @@ export interface Selection {
   readonly range: KeyRange | undefined;
   /** Selects the objects in it, and the Namespace itself. */
   readonly namespace: string | undefined;
+  /** The name of the objects; undefined for any. */
+  readonly name?: string | undefined;
   /** Names that kubectl accepts. Empty: all kinds. */
   readonly kinds: readonly string[];
 }
@@ -65,7 +67,7 @@ async function declaredAs(
 
 async function scan(
   store: ObjectStore,
-  { range, namespace, kinds }: Selection,
+  { range, namespace, name, kinds }: Selection,
   keysOnly: boolean,
 ): Promise<{ kvs: KeyValue[]; resources: string[]; root: string | undefined }> {
   const isSelected = new Map<string, boolean>();
@@ -78,7 +80,7 @@ async function scan(
       isSelected.get(object.kind) ?? (kinds.length === 0 || kinds.some((kind) => namesResource(kind, object.kind)));
     isSelected.set(object.kind, isOfKind);
     const itsNamespace = object.kind === 'namespaces' ? object.name : object.namespace;
-    return isOfKind && (namespace === undefined || namespace === itsNamespace);
+    return isOfKind && (name === undefined || name === object.name) && (namespace === undefined || namespace === itsNamespace);
   };
   const parts: KeyValue[][] = [];
   for (const each of range === undefined ? registryRoots.map(under) : [range]) {

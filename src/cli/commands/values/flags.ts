@@ -91,5 +91,8 @@ export function selectionOf(
     throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
   }
   if ((manifest || fieldManagers) && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
-  return { range, namespace: namespace === '' ? undefined : namespace, kinds };
+  const key = range === undefined || range.range_end.length > 0 ? '' : Buffer.from(range.key).toString();
+  // No key of Kubernetes lacks a slash, so this is a name, as kubectl takes it.
+  const isName = /^[^/]+$/.test(key);
+  return { ...(isName ? { range: undefined, name: key } : { range }), namespace: namespace === '' ? undefined : namespace, kinds };
 }

@@ -54,7 +54,7 @@ function nextSteps(
 
 /** Returns the selected namespace, unless kinds or a range select only a part of it. */
 function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue[]): string | undefined {
-  if (selection?.namespace === undefined || selection.kinds.length > 0) return undefined;
+  if (selection?.namespace === undefined || selection.kinds.length > 0 || selection.name !== undefined) return undefined;
   const { namespace, range } = selection;
   const isNamespace = ({ key }: KeyValue): boolean => Buffer.from(key).toString().endsWith(`/namespaces/${namespace}`);
   return range === undefined || kvs.some(isNamespace) ? namespace : undefined;

@@ -44,7 +44,8 @@ export async function printObjects(context: Context, source: ObjectSource, optio
   }
   const keysOnly = options.keysOnly || countOnly;
   const { kvs, unknownKinds } = await selectObjects(source.store, selection, { keysOnly, encryption });
-  for (const kind of unknownKinds) context.note(`Warning: found no objects of the kind ${printable(kind)}`);
+  const where = selection.range === undefined ? '' : ' in this range of keys';
+  for (const kind of unknownKinds) context.note(`Warning: found no objects of the kind ${printable(kind)}${where}`);
   const count = BigInt(kvs.length);
   const more = limit > 0n && count > limit;
   await print({ header: source.header(), kvs: countOnly ? [] : more ? kvs.slice(0, Number(limit)) : kvs, more, count });

@@ -139,6 +139,20 @@ ${damaged.toString('base64')}
   });
 });
 
+describe('get --kind', () => {
+  const stored = (): FakeClient => answering(...['a', 'b'].map((name) => kv(`/registry/pods/shop/${name}`, scale)));
+
+  it("takes a key without a slash for the object's name", async () => {
+    const run = await runCli(['get', '--kind=pod', 'b', '--keys-only'], stored());
+    expect(run).toMatchObject({ code: 0, out: '/registry/pods/shop/b\n\n', err: '' });
+  });
+
+  it('says that only a range was searched', async () => {
+    const { err } = await runCli(['get', '--kind=pod', '/x', '--prefix'], answering());
+    expect(err).toBe('Warning: found no objects of the kind pod in this range of keys\n');
+  });
+});
+
 describe('get --raw', () => {
   it('prints the bytes of one value and nothing else', async () => {
     const { io } = await runCli(['get', 'x', '--raw'], answering(kv('x', objectOf('Secret'))));
