@@ -1,7 +1,7 @@
 import { formatMs, setPrintedConnection } from '../base/index.ts';
 import type { ClientConfig, TlsFiles } from '../client/index.ts';
 import { chooseContext } from './contexts/choose.ts';
-import { kubeFlags } from './contexts/connection.ts';
+import { accessFlags, kubeFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { variableName } from './environment.ts';
 import { badArgs } from './errors.ts';
@@ -28,7 +28,8 @@ export async function resolveSettings(
     const { applyContext } = await import('./contexts/apply.ts');
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
     setPrintedConnection(printedConnection(io, { flags: applied.flags, set: new Set(typed.keys()) }, name));
-    return { ...(await settingsOf(io, notices, applied)), context };
+    const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
+    return { ...(await settingsOf(io, notices, applied, isUnchanged ? name : undefined)), context };
   }
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable says how to connect');
@@ -49,11 +50,13 @@ export async function resolveSettings(
 /**
  * Validates the flags. Prompts for a password if only a user name was given. Contacts no etcd server;
  * with --discovery-srv it sends DNS queries, and with --kube-pod it runs kubectl.
+ * @param contextName the context that has exactly this connection, if any
  */
 export async function settingsOf(
   io: Io,
   notices: Pick<Notices, 'add' | 'release'>,
   { flags, set }: SettingsSource,
+  contextName?: string,
 ): Promise<Settings> {
   if (flags.debug) {
     notices.release();
@@ -83,7 +86,7 @@ export async function settingsOf(
     commandTimeoutMs: flags.commandTimeout,
     hasExplicitTimeout: set.has('commandTimeout'),
     yes: flags.yes,
-    ...(await routed(io, { flags, set }, client)),
+    ...(await routed(io, { flags, set }, client, contextName)),
   };
 }
 
@@ -91,11 +94,12 @@ async function routed(
   io: Io,
   { flags, set }: SettingsSource,
   client: ClientConfig,
+  contextName: string | undefined,
 ): Promise<Pick<Settings, 'client' | 'route'>> {
   if (!kubeFlags.some((flag) => flags[flag] || set.has(flag))) return { client };
   const { openRoute } = await import('./kubectl/route.ts');
   const { endpoints: _, ...withoutEndpoints } = flags;
-  return openRoute(io, set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints, client);
+  return openRoute(io, set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints, client, contextName);
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */

@@ -21,6 +21,9 @@ export const targetFlags = ['endpoints', 'discoverySrv', ...kubeFlags] as const;
 
 export const fileFlags = ['cacert', 'cert', 'key'] as const;
 
+/** PEM text for file flags. */
+export type FileContents = { readonly [Flag in (typeof fileFlags)[number]]?: string };
+
 /** Whether a file flag of a connection through kubectl names something in Kubernetes. */
 export const isInCluster = (path: string): boolean => /^(pod|secret|configmap):/.test(path);
 

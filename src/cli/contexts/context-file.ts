@@ -1,6 +1,7 @@
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import {
   decodeSavedText,
+  etcdctl,
   formatJson,
   type JsonObject,
   type JsonValue,
@@ -103,7 +104,7 @@ export const holdsSecret = ({ password, authJwtToken }: Connection): boolean =>
 export const unusable = (
   path: string,
   cause: string,
-  fix = 'correct it, or make it anew: etcdctl context add',
+  fix = `correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --endpoints=URL`}`,
 ): CliError =>
   new CliError(ExitCode.Error, `${path}: ${cause}`, {
     details: [`hint: ${fix}`, 'hint: --context="" does without a context'],

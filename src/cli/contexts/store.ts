@@ -1,7 +1,9 @@
 import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import {
+  builtins,
   decodeSavedText,
+  etcdctl,
   FileError,
   fileError,
   type FileSystem,
@@ -11,12 +13,13 @@ import {
   readBytes,
   readLimitedFile,
   replacePrivateText,
+  shellWord,
 } from '../../base/index.ts';
 import { badArgs, CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import type { Io } from '../io.ts';
 import { configFolder, currentContext } from './choose.ts';
-import type { Connection } from './connection.ts';
+import { type Connection, type FileContents, fileFlags } from './connection.ts';
 import { formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
 
 type Owner = Pick<Io, 'env' | 'userId'>;
@@ -75,7 +78,7 @@ export class ContextStore {
     this.#checkOwner(path, stats);
     const found = parseContext(name, path, bytes, this.#io.env['HOME'] ?? '');
     if ((stats.mode & othersMayRead) !== 0 && holdsSecret(found.context.connection)) {
-      throw unusable(path, 'it holds a password, and others can read it', `chmod 600 ${path}`);
+      throw unusable(path, 'it holds a password, and others can read it', `chmod 600 ${shellWord(path)}`);
     }
     return found;
   }
@@ -106,6 +109,44 @@ export class ContextStore {
     }
   }
 
+  /**
+   * Stores certificates for a context, and returns their paths. The names are new, so a context changes from one whole
+   * set to the next when its own file is replaced.
+   */
+  writeCertificates(name: string, contents: FileContents): Connection {
+    makeDirectoriesDurably(this.#files, this.#certificates);
+    this.#files.chmod(this.#certificates, 0o700);
+    const prefix = resolve(this.#certificates, `${checkedName(name)}-${builtins.crypto.randomUUID().slice(0, 8)}`);
+    const files = Object.entries(contents).map(([flag, text]) => ({ flag, text, path: `${prefix}-${flag}.pem` }));
+    for (const { path, text } of files) this.#replace(path, text);
+    return Object.fromEntries(files.map(({ flag, path }) => [flag, path]));
+  }
+
+  /** Removes those files of a connection that `writeCertificates` stored, unless a context names them. */
+  releaseCertificates(connection: Connection): void {
+    const paths = fileFlags
+      .flatMap((flag) => connection[flag] ?? [])
+      .filter((path) => dirname(path) === this.#certificates && /-[\da-f]{8}-(cacert|cert|key)\.pem$/.test(path));
+    if (paths.length === 0) return;
+    let texts: string[];
+    try {
+      // As text, because a damaged context may be repaired.
+      texts = this.names().map((name) => decodeSavedText(this.#open(name, this.#path(name)).bytes));
+    } catch {
+      return; // A context that cannot be read may name them.
+    }
+    for (const path of paths) if (!texts.some((text) => text.includes(basename(path)))) this.#files.removeTree(path);
+  }
+
+  /** The connection of a context; empty if there is none, or if it cannot be used. */
+  connectionOf(name: string): Connection {
+    try {
+      return this.read(name).context.connection;
+    } catch {
+      return {};
+    }
+  }
+
   /** Makes an existing context the current one; an empty name makes none the current one. */
   use(name: string): void {
     const path = `${this.#folder}/context`;
@@ -117,8 +158,14 @@ export class ContextStore {
   remove(name: string): void {
     if (!this.has(name)) throw this.#missing(name);
     const isCurrent = this.current === name;
+    const connection = this.connectionOf(name);
     this.#remove(this.#path(name));
     if (isCurrent) this.use('');
+    this.releaseCertificates(connection);
+  }
+
+  get #certificates(): string {
+    return resolve(this.#folder, 'certificates');
   }
 
   #path(name: string): string {
@@ -150,8 +197,8 @@ export class ContextStore {
   #missing(name: string): CliError {
     const names = this.names();
     const known =
-      names.length === 0 ? 'there are none: etcdctl context add makes one' : `there are ${names.join(', ')}`;
-    const isCurrent = name === this.current ? ['it is the current one: etcdctl context use selects another'] : [];
+      names.length === 0 ? `there are none; to add it: ${etcdctl`context add ${name} --endpoints=URL`}` : `there are ${names.join(', ')}`;
+    const isCurrent = name === this.current ? [`it is the current one; to select another: ${etcdctl`context use NAME`}`] : [];
     return new CliError(ExitCode.Error, `there is no context ${name}`, { details: [known, ...isCurrent] });
   }
 

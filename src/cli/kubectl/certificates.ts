@@ -1,7 +1,7 @@
 import { type Connection, fileFlags, isInCluster } from '../contexts/connection.ts';
 import { badArgs } from '../errors.ts';
 import { KubectlError, routeError } from './errors.ts';
-import { fetchCommands } from './fetch-commands.ts';
+import { contextCommand, sshCommands } from './fetch-advice.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { Pod } from './pod.ts';
 
@@ -13,29 +13,35 @@ const readers = [
 
 /**
  * Reads what a connection names as `pod:`, `secret:` or `configmap:` into memory.
- * @param contextName for the commands that are suggested if the pod cannot supply its files
+ * @param contextName the context that has this connection, for the commands that are suggested if the pod cannot supply its files
  */
 export function readCertificates(
   kubectl: Kubectl,
   pod: Promise<Pod>,
   connection: Connection,
-  contextName: string,
+  contextName: string | undefined,
 ): Promise<[source: string, content: Buffer][]> {
   const read = async (source: string): Promise<Buffer> => {
     if (!source.startsWith('pod:')) return readFromObject(kubectl, source);
     const named = await pod;
-    const content = await readFromPod(kubectl, named, source.slice('pod:'.length));
+    const content = await readSource(kubectl, named, source);
     if (content !== undefined) return content;
     throw routeError(
       `the image of ${named.name} has neither cat nor sh, so its certificates cannot be read`,
-      ...fetchCommands(kubectl, named, connection, contextName),
+      'hint: if they are mounted from a Secret, name them as secret:NAME/KEY',
+      `hint: to fetch them once with a short-lived pod: ${contextCommand(named, connection, contextName, { fetchCertificates: true })}`,
+      ...sshCommands(named, connection, contextName),
     );
   };
   const sources = new Set(fileFlags.map((flag) => connection[flag] ?? '').filter(isInCluster));
   return Promise.all([...sources].map(async (source): Promise<[string, Buffer]> => [source, await read(source)]));
 }
 
-async function readFromPod(kubectl: Kubectl, { name, container }: Pod, path: string): Promise<Buffer | undefined> {
+/** Returns undefined if the source is in the pod, and its image has no program to read it. */
+export const readSource = (kubectl: Kubectl, pod: Pod, source: string): Promise<Buffer | undefined> =>
+  source.startsWith('pod:') ? readFromPod(kubectl, pod, source.slice('pod:'.length)) : readFromObject(kubectl, source);
+
+export async function readFromPod(kubectl: Kubectl, { name, container }: Pick<Pod, 'name' | 'container'>, path: string): Promise<Buffer | undefined> {
   if (!/^[^-]/.test(path)) throw badArgs(`pod:${path} must be pod:PATH`);
   for (const reader of readers) {
     try {
@@ -56,16 +62,17 @@ async function readFromObject(kubectl: Kubectl, source: string): Promise<Buffer>
   return kind === 'secret' ? Buffer.from(value.toString(), 'base64') : value;
 }
 
-/** Returns the flags that probably name the client certificate of a pod; undefined if it requires none. */
-export function suggestedFlags(pod: Pod): string | undefined {
+/** Returns where the client certificate of a pod probably is; undefined if it requires none. */
+export function suggestedFiles(pod: Pod): Record<(typeof fileFlags)[number], string> | undefined {
   if (pod.namespace === 'openshift-etcd') {
-    return '--cacert=configmap:etcd-ca-bundle/ca-bundle.crt --cert=secret:etcd-client/tls.crt --key=secret:etcd-client/tls.key';
+    return { cacert: 'configmap:etcd-ca-bundle/ca-bundle.crt', cert: 'secret:etcd-client/tls.crt', key: 'secret:etcd-client/tls.key' };
   }
   const ca = pod.setting('trusted-ca-file');
   if (ca === '') return undefined;
   // kubeadm has a client certificate beside that of the server.
+  const isKubeadm = pod.group === 'component' && ca.endsWith('/etcd/ca.crt');
   const [cert, key] = ['cert-file', 'key-file'].map((flag) =>
-    pod.setting(flag).replace('/kubernetes/pki/etcd/server.', '/kubernetes/pki/etcd/healthcheck-client.'),
+    pod.setting(flag).replace(/(?<=\/etcd\/)server(?=\.(crt|key)$)/, isKubeadm ? 'healthcheck-client' : 'server'),
   );
-  return `--cacert=pod:${ca} --cert=pod:${cert} --key=pod:${key}`;
+  return { cacert: `pod:${ca}`, cert: `pod:${cert}`, key: `pod:${key}` };
 }

@@ -12,7 +12,7 @@ const selectors: ReadonlyMap<string, string> = new Map([
   ['openshift-etcd', 'app=etcd'],
 ]);
 
-async function get(kubectl: Kubectl, ...args: readonly string[]): Promise<JsonObject> {
+export async function getJson(kubectl: Kubectl, ...args: readonly string[]): Promise<JsonObject> {
   const output = await kubectl.output('get', ...args, '-o', 'json');
   try {
     return JSON.parse(output.toString());
@@ -22,7 +22,7 @@ async function get(kubectl: Kubectl, ...args: readonly string[]): Promise<JsonOb
 }
 
 const list = async (kubectl: Kubectl, selector: string | undefined): Promise<Pod[]> =>
-  objectsAt(await get(kubectl, 'pods', ...(selector === undefined ? [] : ['-l', selector])), 'items').map(readPod);
+  objectsAt(await getJson(kubectl, 'pods', ...(selector === undefined ? [] : ['-l', selector])), 'items').map(readPod);
 
 const withSiblings = (named: Pod, pods: readonly Pod[]): Pods => ({
   named,
@@ -37,7 +37,7 @@ export async function readPods(kubectl: Kubectl, namespace: string, name: string
       pods = await list(kubectl, selector);
     } catch (error) {
       if (!(error instanceof KubectlError) || error.reason !== 'forbidden') throw error;
-      const only = readPod(await get(kubectl, 'pod', name));
+      const only = readPod(await getJson(kubectl, 'pod', name));
       return { named: only, all: [only], isPartial: true };
     }
     const named = pods.find((pod) => pod.name === name);

@@ -1,15 +1,17 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process';
 import { delimiter } from 'node:path';
-import { InputLimitError, inputLimits, printable, shellQuote } from '../../base/index.ts';
+import { InputLimitError, inputLimits, printable, shellWord } from '../../base/index.ts';
 import type { Io } from '../io.ts';
 import { endWithProcess } from './children.ts';
-import { KubectlError, withoutLogLines } from './errors.ts';
+import { KubectlError, runtimeErrorIn, withoutLogLines } from './errors.ts';
 import type { KubeTarget } from './target.ts';
 
 /** After this time without a result, kubectl waits either for a login or for the API server. */
 const SLOW_MS = 3000;
 const LOGIN_TIMEOUT_MS = 120_000;
 const RESPONSE_TIMEOUT_MS = 15_000;
+/** After kubectl has ended, its output is read for this long, if another process keeps the pipes open. */
+const DRAIN_MS = 100;
 const MAX_STDERR_LENGTH = 16_384;
 /** kubectl spends a sixth of its start on collecting garbage. This costs 3 MB. The user's own setting takes precedence. */
 const GO_VARIABLES = { GOGC: '400' };
@@ -47,8 +49,8 @@ export class Kubectl {
 
   /** A command line for the user to run. */
   commandLine(...args: readonly string[]): string {
-    const variables = Object.entries(this.#variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
-    return [...variables, 'kubectl', ...[...this.#flags, ...args].map(shellQuote)].join(' ');
+    const variables = Object.entries(this.#variables).map(([name, value]) => `${name}=${shellWord(value)}`);
+    return [...variables, 'kubectl', ...[...this.#flags, ...args].map(shellWord)].join(' ');
   }
 
   /** Returns stdout. @throws {KubectlError} */
@@ -62,8 +64,26 @@ export class Kubectl {
       else running.stop(new InputLimitError(limit).message);
     });
     const error = await this.#withTimeout(running, running.ended);
+    const output = Buffer.concat(chunks);
+    const runtimeError = args[0] === 'exec' ? runtimeErrorIn(output) : undefined;
+    if (runtimeError !== undefined) throw new KubectlError(runtimeError);
     if (error !== undefined) throw error;
-    return Buffer.concat(chunks);
+    return output;
+  }
+
+  /** Makes a change that signals to this process, or to its terminal's process group, do not interrupt. @throws {KubectlError} */
+  async change(args: readonly string[], input = ''): Promise<void> {
+    const child = this.#spawn(args, 'pipe', true);
+    // If kubectl ends without reading, its own message says why.
+    child.stdin?.on('error', () => undefined).end(input);
+    const running = observe(child, () => undefined);
+    const error = await this.#withTimeout(running, running.ended);
+    if (error !== undefined) throw error;
+  }
+
+  /** Starts a kubectl that outlives this process. */
+  startDetached(...args: readonly string[]): void {
+    this.#spawn(args, 'ignore', true).on('error', () => undefined);
   }
 
   /** Resolves once a local port is forwarded to a pod. @throws {KubectlError} */
@@ -88,32 +108,17 @@ export class Kubectl {
   }
 
   #start(args: readonly string[], onOutput: (chunk: Buffer) => void): Running {
+    // A login plugin may ask on the terminal. Piped input belongs to the command.
+    const child = this.#spawn(args, [this.#io.stdin.isTty ? 'inherit' : 'ignore', 'pipe', 'pipe'], false);
+    endWithProcess(child);
+    return observe(child, onOutput);
+  }
+
+  #spawn(args: readonly string[], stdio: StdioOptions, detached: boolean): ChildProcess {
     // Our variables may hold etcd's password.
     const inherited = Object.entries(this.#io.env).filter(([name]) => !name.startsWith('ETCDCTL_'));
-    const child = spawn('kubectl', [...this.#flags, ...args], {
-      env: { ...GO_VARIABLES, ...Object.fromEntries(inherited), ...this.#variables },
-      // A login plugin may ask on the terminal. Piped input belongs to the command.
-      stdio: [this.#io.stdin.isTty ? 'inherit' : 'ignore', 'pipe', 'pipe'],
-    });
-    endWithProcess(child);
-    let stderr = '';
-    child.stdout?.on('data', onOutput);
-    child.stderr?.on('data', (chunk: Buffer) => {
-      stderr = (stderr + chunk.toString()).slice(-MAX_STDERR_LENGTH);
-    });
-    let end: (error: KubectlError | undefined) => void;
-    const ended = new Promise<KubectlError | undefined>((resolve) => {
-      end = resolve;
-    });
-    child.on('error', ({ code }: NodeJS.ErrnoException) =>
-      end(new KubectlError(`cannot be started: ${code === 'ENOENT' ? 'not found' : code}`)),
-    );
-    child.on('close', (code) => end(code === 0 ? undefined : new KubectlError(stderr)));
-    const stop = (reason: string): void => {
-      end(new KubectlError(reason));
-      child.kill();
-    };
-    return { ended, stderr: () => stderr, stop };
+    const env = { ...GO_VARIABLES, ...Object.fromEntries(inherited), ...this.#variables };
+    return spawn('kubectl', [...this.#flags, ...args], { env, stdio, detached, windowsHide: detached });
   }
 
   /** Stops kubectl if it has no result in time. The time for logging in does not count. */
@@ -151,4 +156,30 @@ export class Kubectl {
       this.#shown.add(line);
     }
   }
+}
+
+function observe(child: ChildProcess, onOutput: (chunk: Buffer) => void): Running {
+  let end: (error: KubectlError | undefined) => void;
+  const ended = new Promise<KubectlError | undefined>((resolve) => {
+    end = resolve;
+  });
+  const stop = (reason: string): void => {
+    end(new KubectlError(reason));
+    child.kill();
+  };
+  let stderr = '';
+  child.stdout?.on('data', onOutput);
+  child.stderr?.on('data', (chunk: Buffer) => {
+    stderr = (stderr + chunk.toString()).slice(-MAX_STDERR_LENGTH);
+    // Before 1.23, kubectl only logs that a forward is useless, and goes on listening.
+    if (/error forwarding port .*(socat not found|connection refused).*\n/i.test(stderr)) stop(stderr);
+  });
+  child.on('error', ({ code }: NodeJS.ErrnoException) =>
+    end(new KubectlError(`cannot be started: ${code === 'ENOENT' ? 'not found' : code}`)),
+  );
+  const finish = (code: number | null): void => end(code === 0 ? undefined : new KubectlError(stderr));
+  child.on('close', finish);
+  // A browser or agent that a login plugin started inherits the pipes, so they may never close.
+  child.on('exit', (code) => setTimeout(() => setImmediate(finish, code), DRAIN_MS).unref());
+  return { ended, stderr: () => stderr, stop };
 }

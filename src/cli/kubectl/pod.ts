@@ -8,6 +8,7 @@ export interface Pod {
   /** Equal for the members of one cluster. */
   readonly group: string;
   readonly container: string;
+  readonly image: string;
   readonly isRunning: boolean;
   readonly isReady: boolean;
   readonly ips: readonly string[];
@@ -27,6 +28,7 @@ export function readPod(pod: JsonObject): Pod {
     namespace: textAt(pod, 'metadata', 'namespace'),
     group: groupOf(pod),
     container: textAt(container, 'name'),
+    image: textAt(container, 'image'),
     isRunning: textAt(pod, 'status', 'phase') === 'Running',
     isReady: objectsAt(pod, 'status', 'conditions').some(({ type, status }) => type === 'Ready' && status === 'True'),
     ips: [textAt(pod, 'status', 'podIP'), ...objectsAt(pod, 'status', 'podIPs').map((each) => textAt(each, 'ip'))],

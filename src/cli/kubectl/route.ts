@@ -1,10 +1,11 @@
 /** kubectl/: connects to etcd pods through `kubectl port-forward`. Loaded only for `--kube-pod`. */
-import { Deadline } from '../../base/index.ts';
+import { Deadline, shellWord } from '../../base/index.ts';
 import type { Client, ClientConfig } from '../../client/index.ts';
 import type { Connection } from '../contexts/connection.ts';
 import type { Io } from '../io.ts';
-import { readCertificates, suggestedFlags } from './certificates.ts';
+import { readCertificates, suggestedFiles } from './certificates.ts';
 import { KubectlError, routeError } from './errors.ts';
+import { contextCommand } from './fetch-advice.ts';
 import { readPods, searchPods } from './find-pods.ts';
 import { Forwards } from './forwards.ts';
 import { Kubectl } from './kubectl.ts';
@@ -47,12 +48,14 @@ export async function locate(
 /**
  * Logs in, reads pods and certificates, and opens the first forward, before any timeout of the command starts.
  * @param connection without endpoints it means the named pod
+ * @param contextName the context that has exactly this connection, if any
  * @throws {CliError} exit code 2 if kubectl fails
  */
 export async function openRoute(
   io: Io,
   connection: Connection,
   config: ClientConfig,
+  contextName: string | undefined,
 ): Promise<{ client: ClientConfig; route: Route }> {
   const startMs = performance.now();
   const { kubectl, pod, pods: reading } = await locate(io, connection);
@@ -62,7 +65,7 @@ export async function openRoute(
   const named = reading.then((pods) => pods.named);
   const [pods, certificates, { PodTunnel }, { within }, { provideTlsFile }] = await Promise.all([
     reading,
-    readCertificates(kubectl, named, connection, pod),
+    readCertificates(kubectl, named, connection, contextName),
     import('./pod-tunnel.ts'),
     import('../../client/index.ts'),
     import('../../client/tls-file.ts'),
@@ -77,7 +80,7 @@ export async function openRoute(
   const client = { ...config, endpoints, tunnel: new PodTunnel(pods, forwards, timeoutMs) };
   const open = ({ name }: Pod): Promise<number> => forwards.localPort(name, portOf(endpoints));
   const openBriefly = (each: Pod): Promise<number> => within(open(each), { deadline: Deadline.after(timeoutMs) });
-  requireCertificate(client, pods.named);
+  requireCertificate(client, pods.named, connection, contextName);
   await (endpoints.length === 1 ? open : openBriefly)(pods.named).catch((error: unknown) => {
     // If only this pod fails, the endpoints may name others.
     const isGeneral = error instanceof KubectlError && error.reason !== 'pod' && error.reason !== 'node';
@@ -116,12 +119,13 @@ const hasCredentials = (config: ClientConfig): boolean =>
   config.user !== undefined || config.jwt !== undefined || (Boolean(config.tls?.certFile) && !isPlaintext(config));
 
 /** Keys are read only if the user names them. */
-function requireCertificate(config: ClientConfig, pod: Pod): void {
-  const flags = suggestedFlags(pod);
-  if (config.tls !== undefined || flags === undefined || isPlaintext(config)) return;
+function requireCertificate(config: ClientConfig, pod: Pod, connection: Connection, contextName: string | undefined): void {
+  const files = suggestedFiles(pod);
+  if (config.tls !== undefined || files === undefined || isPlaintext(config)) return;
+  const flags = Object.entries(files).map(([flag, source]) => shellWord(`--${flag}=${source}`));
   throw routeError(
     `etcd in ${pod.name} requires a client certificate`,
-    `hint: add ${flags}`,
-    `hint: to save them: etcdctl context add NAME --kube-pod=${pod.namespace}/${pod.name} ${flags}`,
+    `hint: to fetch it once and keep it in a context: ${contextCommand(pod, connection, contextName, { fetchCertificates: true })}`,
+    `hint: or read it for each command: add ${flags.join(' ')}`,
   );
 }

@@ -15,12 +15,17 @@ export interface Pods {
   readonly ports: readonly number[];
 }
 
-/** Writes the certificates to `home`, and kubectl to its folder `bin`. */
-export async function startPods(home: string): Promise<Pods> {
+/** Writes the scripted kubectl to the folder `bin`. */
+export function installKubectl(home: string): void {
   const source = readFileSync(new URL('scripted-kubectl.ts', import.meta.url), 'utf8');
   const { code } = transformSync(source, { loader: 'ts', format: 'cjs' });
   mkdirSync(join(home, 'bin'));
   writeFileSync(join(home, 'bin/kubectl'), `#!${process.execPath}\n${code}`, { mode: 0o755 });
+}
+
+/** Writes the certificates to `home`, and kubectl to its folder `bin`. */
+export async function startPods(home: string): Promise<Pods> {
+  installKubectl(home);
   const authority = await issueAuthority('etcd-ca');
   const client = await authority.issue({ commonName: 'root' });
   await writePair(home, 'ca', authority);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { startCluster } from '../../../src/embed/index.ts';
 import { runCli } from '../../support/cli.ts';
+import { runPrinted } from '../../support/printed-commands.ts';
 import { run } from '../../support/run.ts';
 import { subject } from '../../support/subject.ts';
 import { type Pods, startPods } from './pods.ts';
@@ -107,7 +108,7 @@ it.each([
 
 it.each([
   ['an image without programs', `${pod(0)} ${filesIn('pod:/pki')}`, {}, 'ssh node-0 sudo cat /node/pki/client.key >'],
-  ['no certificates', pod(0), {}, `hint: add --cacert=pod:${home}/ca.crt`],
+  ['no certificates', pod(0), {}, `add --cacert=pod:${home}/ca.crt`],
   ['a missing key', `${pod(0)} --cacert=secret:client/x`, {}, 'the secret client has no key x'],
   ['no such pod', pod(7), {}, 'the etcd pods there are etcd-0, etcd-1, etcd-2'],
   ['an expired login', route, { '': 'error: You must be logged in to the server (Unauthorized)' }, 'log in again'],
@@ -182,6 +183,16 @@ it("makes a context of an alias, pinned to kubectl's context", async () => {
   expect((await etcdctl('--context=prod --kube-context=other put b 5')).err).toMatch(
     /not in the context prod: --kube-context is set\n.*protected/,
   );
+});
+
+it('advises copies that keep the name and protection of the context', async () => {
+  await etcdctl(`context add ssh --protected ${pod(0)} ${filesIn('pod:/pki')}`);
+  const { err } = await etcdctl('--context=ssh get a');
+  const ssh = `ssh() { cat "${home}/\${4##*/}"; }`;
+  const advice = err.slice(err.indexOf('by SSH:') + 'by SSH:'.length);
+  expect(await runPrinted(`${ssh}\n${advice}`, { env, cwd: home })).toMatchObject({ code: 0 });
+  expect((await etcdctl('--context=ssh get a')).out).toBe('a\n1\n');
+  expect(saved('ssh')).toMatchObject({ protected: true });
 });
 
 it('makes a direct context of an alias on a node', async () => {

@@ -1,20 +1,24 @@
 /** Stands in for kubectl, with the messages of kubectl 1.34. It reads its cluster from HOME, and logs its calls there. */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { homedir } from 'node:os';
 
 export interface Script {
-  readonly pods: readonly { readonly metadata: { readonly name: string } }[];
+  readonly pods: readonly { readonly metadata: { readonly name: string; readonly namespace: string }; readonly [field: string]: unknown }[];
   /** The local port behind `pod:port`. */
   readonly ports: Readonly<Record<string, number | undefined>>;
-  /** The program that the image of a pod has. */
+  /** The program that an image has, by the name of a listed pod or by the image of a created one. */
   readonly programs: Readonly<Record<string, string>>;
   /** Output by JSONPath. */
   readonly fields: Readonly<Record<string, string>>;
   /** The message with which calls fail, by the start of their arguments. */
   readonly failures?: Readonly<Record<string, string>>;
   readonly loginMs?: number;
+  /** Why the container of a created pod does not start. */
+  readonly waiting?: string;
+  /** How long the creation of a pod takes. */
+  readonly createMs?: number;
 }
 
 const home = homedir();
@@ -44,16 +48,39 @@ function forward(pod: string, port: string): void {
   });
 }
 
-function output([verb, what = '', name]: readonly string[]): string | Buffer {
+/** A created pod is a file in `running`, with the name of its image. */
+const imageOf = (pod: string): string | undefined =>
+  existsSync(`${home}/running/${pod}`) ? readFileSync(`${home}/running/${pod}`, 'utf8') : undefined;
+
+function create(): void {
+  const text = readFileSync(0, 'utf8');
+  const { metadata, spec } = JSON.parse(text);
+  appendFileSync(`${home}/created`, `${text}\n`);
+  writeFileSync(`${home}/running/${metadata.name}`, spec.containers[0].image);
+}
+
+function statusOf(image: string): object {
+  if (script.waiting !== undefined)
+    return { phase: 'Pending', containerStatuses: [{ state: { waiting: { reason: script.waiting } } }] };
+  if (image in script.programs) return { phase: 'Running' };
+  return { phase: 'Failed', containerStatuses: [{ state: { terminated: { reason: 'StartError' } } }] };
+}
+
+function output([verb, what = '', name = '']: readonly string[]): string | Buffer {
+  if (verb === 'create') create();
+  if (verb === 'delete') rmSync(`${home}/running/${name}`, { force: true });
+  if (verb === 'create' || verb === 'delete') return '';
+  const image = what === 'pod' ? imageOf(name) : undefined;
+  if (image !== undefined) return JSON.stringify({ status: statusOf(image) });
   if (verb === 'config') return what === 'current-context' ? 'admin@prod\n' : 'kube-system';
   if (what === 'pods') return JSON.stringify({ items: script.pods });
   if (what === 'pod') return JSON.stringify(script.pods.find(({ metadata }) => metadata.name === name));
   if (verb !== 'exec') return script.fields[args.at(-1) ?? ''] ?? '';
   const [program = '', ...rest] = args.slice(args.indexOf('--') + 1);
-  if (script.programs[what] !== program) fail(`error: exec: "${program}": executable file not found in $PATH`);
+  if (script.programs[imageOf(what) ?? what] !== program) fail(`error: exec: "${program}": executable file not found in $PATH`);
   return spawnSync(
     program,
-    rest.map((arg) => arg.replace(/^\/pki/, home)),
+    rest.map((arg) => arg.replace(/^(\/etc\/kubernetes\/pki\/etcd|\/pki)/, home)),
   ).stdout;
 }
 
@@ -63,4 +90,4 @@ if (script.loginMs !== undefined) process.stderr.write('Enter the code ABCD in y
 setTimeout(() => {
   if (args[0] === 'port-forward') forward(args[2]?.slice('pod/'.length) ?? '', args[3]?.slice(1) ?? '');
   else process.stdout.write(output(args));
-}, script.loginMs ?? 0);
+}, (args[0] === 'create' ? script.createMs : script.loginMs) ?? 0);

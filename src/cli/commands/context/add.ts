@@ -1,4 +1,4 @@
-import { FileError, nodeFiles, printable } from '../../../base/index.ts';
+import { etcdctl, FileError, nodeFiles, printable } from '../../../base/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
@@ -12,6 +12,7 @@ import {
 } from '../../contexts/connection.ts';
 import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
+import { isLayout } from '../../contexts/layouts.ts';
 import { ContextStore } from '../../contexts/store.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
@@ -24,6 +25,8 @@ const flags = {
   from: string('', `take the connection from here (${sources.join(', ')})`, { values: sources }),
   direct: bool(false, 'connect directly, even if the alias runs kubectl exec'),
   discover: bool(false, 'ask the cluster for the endpoints of all its members'),
+  fetchCertificates: bool(false, "copy etcd's client certificate to this machine through kubectl, with a short-lived pod if necessary"),
+  fetchImage: string('', 'the image of that pod, with cat and sleep (default: one that is on the node)'),
   protected: bool(false, 'require confirmation for writes; kept on replacement unless --protected=false'),
 } as const;
 
@@ -37,6 +40,8 @@ interface Options {
   readonly typed: Connection;
   readonly isDirect: boolean;
   readonly discover: boolean;
+  /** Undefined: certificates are not fetched. An empty image is one that is on the node. */
+  readonly fetch: { readonly image: string } | undefined;
   /** Undefined keeps the protection of an existing context. */
   readonly protect: boolean | undefined;
 }
@@ -56,6 +61,9 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (given.has('metricsUrls') && values.metricsUrls.length === 0)
     throw badArgs('empty string is passed to --metrics-urls option');
   if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
+  if (values.fetchCertificates && (values.direct || isLayout(from)))
+    throw badArgs(`--fetch-certificates and ${values.direct ? '--direct' : `--from=${from}`} exclude each other`);
+  if (given.has('fetchImage') && !values.fetchCertificates) throw badArgs('--fetch-image requires --fetch-certificates');
   if (given.has('context')) throw badArgs('context add takes the name as an argument, not --context');
   return {
     name,
@@ -64,50 +72,66 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     typed: Object.fromEntries(typed.map((flag) => [flag, values[flag]])),
     isDirect: values.direct,
     discover: values.discover,
+    fetch: values.fetchCertificates ? { image: values.fetchImage } : undefined,
     protect: given.has('protected') ? values.protected : undefined,
   };
 }
 
 async function run(context: Context, options: Options, root: string): Promise<void> {
-  const { name, typed, discover, protect } = options;
+  const { name, typed, discover, protect, fetch } = options;
   const { io, settings } = context;
   const store = new ContextStore(io);
-  if (store.has(name)) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
+  // Fetching has one question for both.
+  if (store.has(name) && fetch === undefined) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
   const given = await connectionFrom(context, store, options, root);
-  const whole = { ...besideFlags(given, (flag) => typed[flag] !== undefined), ...typed };
+  const whole = { ...(fetch && { kubePod: 'auto' }), ...besideFlags(given, (flag) => typed[flag] !== undefined), ...typed };
   const named =
     (whole.endpoints ?? whole.discoverySrv ?? whole.kubePod) ? whole : { endpoints: flags.endpoints.default, ...whole };
-  const connection = await withRoute(context, completed(named, '.', io.env['HOME'] ?? ''), name);
-  const stored = discover ? await withMembers(context, connection) : connection;
-  warnOfFiles(context, connection);
-  const isProtected = await store.write(name, stored, protect);
+  const connection = await withRoute(context, store, completed(named, '.', io.env['HOME'] ?? ''), options);
+  const previous = store.connectionOf(name);
+  let stored: Connection;
+  let isProtected: boolean;
+  try {
+    stored = discover ? await withMembers(context, connection) : connection;
+    warnOfFiles(context, connection);
+    isProtected = await store.write(name, stored, protect);
+  } finally {
+    store.releaseCertificates(previous);
+    if (fetch !== undefined) store.releaseCertificates(connection);
+  }
   if (isProtected && protect === undefined) context.inform(`${name} stays protected; --protected=false changes that`);
   const hosts = [hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']), stored.kubePod]
     .filter(Boolean)
     .join(' through ');
   context.print.outcome(`Context ${name}: ${printable(hosts)}\n`, { context: name, hosts });
-  if (store.current !== name) context.inform(`etcdctl context use ${name} makes it the current one`);
+  if (store.current !== name) context.inform(`To make it the current one: ${etcdctl`context use ${name}`}`);
 }
 
 async function connectionFrom(
   context: Context,
   store: ContextStore,
-  { name, from, text, typed, protect, isDirect }: Options,
+  { name, from, text, typed, protect, isDirect, fetch }: Options,
   root: string,
 ): Promise<Connection> {
-  if (from === 'alias') return connectionOfText(context, text, typed, isDirect);
+  if (from === 'context') return store.read(name).context.connection;
+  if (from === 'alias') return connectionOfText(context, text, typed, isDirect ? 'direct' : fetch && 'pod');
   const variables = connectionOfVariables(context.io);
   const isGiven = Object.keys({ ...variables, ...typed }).some((flag) => flag !== 'metricsUrls');
-  const isAmendment = protect !== undefined || typed.metricsUrls !== undefined;
+  const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
   if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
-  return from === 'flags' || (from === '' && isGiven) ? variables : connectionOfNode(from, root);
+  return from === 'flags' || (from === '' && (isGiven || fetch !== undefined)) ? variables : connectionOfNode(from, root);
 }
 
-/** Like missing files, a pod that cannot be read now is no failure. */
-async function withRoute(context: Context, connection: Connection, name: string): Promise<Connection> {
+/** Like missing files, a pod that cannot be read now is no failure, unless certificates are to be fetched. */
+async function withRoute(context: Context, store: ContextStore, connection: Connection, { name, typed, fetch }: Options): Promise<Connection> {
   if (!kubeFlags.some((flag) => connection[flag])) return connection;
   const { pinned, routeProblem } = await import('./through-kubectl.ts');
   const fixed = await pinned(context.io, connection);
+  if (fetch !== undefined) {
+    const { fetchCertificates } = await import('./fetch-certificates.ts');
+    const contents = await fetchCertificates(context, fixed, { name, typed, isReplaced: store.has(name), ...fetch });
+    return { ...fixed, ...store.writeCertificates(name, contents) };
+  }
   const problem = await routeProblem(context.io, fixed, name);
   if (problem !== undefined) context.note([`Warning: ${problem.message}`, ...problem.details].join('\n  '));
   return fixed;
@@ -141,10 +165,12 @@ export const addCommand = (root = ''): AnyCommand =>
     long: `Add a context, or replace one: a name for the endpoints and certificates of a cluster.
 
 Without flags and ETCDCTL_ variables it takes the certificates of the Kubernetes control plane on this
-machine. An alias is read, not run; --from=alias reads it from stdin.`,
+machine. An alias is read, not run; --from=alias reads it from stdin. --from=context changes only what
+the flags name. --fetch-certificates needs only a kubeconfig.`,
     examples: [
       'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
       'etcdctl context add prod --from=kubeadm --discover --protected',
+      'etcdctl context add prod --fetch-certificates --protected',
       'etcdctl context add prod --kube-pod=kube-system/etcd-master-1 --cacert=ca.crt --cert=client.crt --key=client.key',
       `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
     ],

@@ -1,3 +1,4 @@
+import { etcdctl } from '../../../base/index.ts';
 import { readEntry } from '../../contexts/entry.ts';
 import { ContextStore } from '../../contexts/store.ts';
 import { defineCommand } from '../../command.ts';
@@ -23,7 +24,7 @@ export const command = defineCommand({
     const name = typed ?? (context.io.env['ETCDCTL_CONTEXT'] || store.current);
     if (name === '') {
       throw new CliError(ExitCode.Error, 'no context is the current one', {
-        details: ['hint: etcdctl context ls lists them, etcdctl context use selects one'],
+        details: [`hint: to list them: ${etcdctl`context ls`}`, `hint: to select one: ${etcdctl`context use NAME`}`],
       });
     }
     context.print.contextShow(readEntry(store, name));

@@ -11,7 +11,7 @@ import { globalFlags } from '../../globals.ts';
 import { LineReader } from '../../input.ts';
 
 /** The values of `--from`. */
-export const sources = ['alias', 'flags', 'k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
+export const sources = ['alias', 'context', 'flags', 'k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
 
 /** Returns the connection that the variables give. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
@@ -47,21 +47,21 @@ export function connectionOfNode(from: string, root: string): Connection {
 /**
  * Reads a connection from an alias or something like it, and says what a context cannot hold.
  * @param text undefined or `-` for stdin
- * @param isDirect whether to ignore the pod of `kubectl exec`
+ * @param route whether to ignore or to use the pod of `kubectl exec`; undefined to decide by what works
  */
 export async function connectionOfText(
   context: Context,
   text: string | undefined,
   typed: Connection,
-  isDirect: boolean,
+  route: 'direct' | 'pod' | undefined,
 ): Promise<Connection> {
   const { io } = context;
   const bytes = text === undefined || text === '-' ? await pasted(io) : Buffer.from(text);
   const { connection: written, left, wrapper, kubectlExec } = readPastedText(bytes, io.env);
   const routed =
-    kubectlExec === undefined || isDirect
+    kubectlExec === undefined || route === 'direct'
       ? undefined
-      : await (await import('./through-kubectl.ts')).throughPod(context, written, kubectlExec, typed);
+      : await (await import('./through-kubectl.ts')).throughPod(context, written, kubectlExec, typed, route === 'pod');
   const connection = typeof routed === 'object' ? routed : written;
   const reason = typeof routed === 'string' ? ` (${routed})` : '';
   if (Object.keys(connection).length === 0) {

@@ -5,7 +5,7 @@ import type { Context } from '../../context.ts';
 import { besideFlags, type Connection, fileFlags, isInCluster } from '../../contexts/connection.ts';
 import { includesEndpoint } from '../../contexts/hosts.ts';
 import type { KubectlExec } from '../../contexts/kubectl-exec.ts';
-import { CliError } from '../../errors.ts';
+import { badArgs, CliError } from '../../errors.ts';
 import type { Io } from '../../io.ts';
 import { readCertificates } from '../../kubectl/certificates.ts';
 import { Kubectl } from '../../kubectl/kubectl.ts';
@@ -47,17 +47,24 @@ export async function routeProblem(io: Io, connection: Connection, name: string)
 /**
  * Returns the connection through the pod of a `kubectl exec` alias, or the reason to connect directly.
  * @param typed the flags of `context add`, which win over the alias
+ * @param needsPod whether a direct connection is ruled out
  */
 export async function throughPod(
   context: Context,
   alias: Connection,
   exec: KubectlExec,
   typed: Connection,
+  needsPod: boolean,
 ): Promise<Connection | string> {
   const { io } = context;
   const isAsked = typed.kubePod !== undefined;
   const unresolved = exec.unresolved.filter((field) => field !== 'container');
-  if (unresolved.length > 0 && !isAsked) return `its ${unresolved.join(', ')} cannot be stored; use --kube-pod`;
+  if (unresolved.length > 0 && !isAsked) {
+    const reason = `its ${unresolved.join(', ')} cannot be stored; use --kube-pod`;
+    // Searching kubectl's current context could find another cluster than the alias means.
+    if (needsPod) throw badArgs(`the pod of the alias is unknown: ${reason}`);
+    return reason;
+  }
   const kept = besideFlags(alias, (flag) => typed[flag] !== undefined);
   const given: Connection = {
     ...kept,
@@ -67,7 +74,7 @@ export async function throughPod(
     ...typed,
   };
   const inPod = Object.fromEntries(fileFlags.flatMap((flag) => (kept[flag] ? [[flag, `pod:${kept[flag]}`]] : [])));
-  if (isAsked) return { ...given, ...inPod };
+  if (isAsked || needsPod) return { ...given, ...inPod };
   const local = await pinned(io, given).catch((error: Error) => error.message);
   if (typeof local === 'string') return local;
   const remote = { ...local, ...inPod };

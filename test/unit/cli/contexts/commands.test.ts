@@ -113,7 +113,7 @@ describe('context add', () => {
     [
       ['add', 'a', '--from=gke'],
       128,
-      '--from is one of alias, flags, k3s, kubeadm, kubespray, openshift, rke2: not "gke"',
+      '--from is one of alias, context, flags, k3s, kubeadm, kubespray, openshift, rke2: not "gke"',
     ],
     [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no text'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],
@@ -122,12 +122,14 @@ describe('context add', () => {
     [['use'], 128, 'context use takes the name of a context'],
     [['rm'], 128, 'context rm takes the name of a context'],
     [['show', 'a', 'b'], 128, 'context show takes the name of one context'],
-    [['use', 'x'], 1, 'there is no context x\n  there are none: etcdctl context add makes one'],
-    [['rm', 'x'], 1, 'there is no context x\n  there are none: etcdctl context add makes one'],
+    [['add', 'a', '--fetch-certificates', '--direct'], 128, '--fetch-certificates and --direct exclude each other'],
+    [['add', 'a', '--fetch-image=x'], 128, '--fetch-image requires --fetch-certificates'],
+    [['use', 'x'], 1, 'there is no context x\n  there are none; to add it: etcdctl context add x --endpoints=URL'],
+    [['rm', 'x'], 1, 'there is no context x\n  there are none; to add it: etcdctl context add x --endpoints=URL'],
     [
       ['show'],
       1,
-      'no context is the current one\n  hint: etcdctl context ls lists them, etcdctl context use selects one',
+      'no context is the current one\n  hint: to list them: etcdctl context ls\n  hint: to select one: etcdctl context use NAME',
     ],
   ])('%j is refused', async (argv, code, message) => {
     const run = await context(argv);

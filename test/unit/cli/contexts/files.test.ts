@@ -68,7 +68,7 @@ describe('the file of a context', () => {
     const { code, err, endpoints } = await get();
     expect({ code, endpoints }).toEqual({ code: 1, endpoints: undefined });
     expect(err.startsWith(`Error: ${path}: ${cause}`)).toBe(true);
-    expect(err).toContain('hint: correct it, or make it anew: etcdctl context add');
+    expect(err).toContain('hint: correct it, or replace it: etcdctl context add ');
     expect(await get({}, '--context=')).toMatchObject({ code: 0, endpoints: ['127.0.0.1:2379'] });
   });
 
@@ -127,7 +127,7 @@ describe('the file of a context', () => {
     expect(await get()).toEqual({
       code: 1,
       endpoints: undefined,
-      err: 'Error: there is no context prod\n  there are other\n  it is the current one: etcdctl context use selects another\n',
+      err: 'Error: there is no context prod\n  there are other\n  it is the current one; to select another: etcdctl context use NAME\n',
     });
   });
 

@@ -1,10 +1,15 @@
-import { describe, expect, it, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import type { JsonObject } from '../../../../src/base/index.ts';
 import { KubectlError } from '../../../../src/cli/kubectl/errors.ts';
 import { Forwards } from '../../../../src/cli/kubectl/forwards.ts';
+import { Kubectl } from '../../../../src/cli/kubectl/kubectl.ts';
 import { withOwnUrls } from '../../../../src/cli/kubectl/member-urls.ts';
 import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../src/cli/kubectl/pod.ts';
 import { runCli } from '../../../support/cli.ts';
+import { fakeIo } from '../../../support/fake-io.ts';
 
 const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   const env = [
@@ -77,4 +82,46 @@ it.each(['--kube-pod=', '--kube-pod=-x', '--kube-pod=a/b/c', '--kube-pod=a;b', '
 
 it('names the quorum if the API server has lost its storage', () => {
   expect(new KubectlError('Error from server (TooManyRequests): storage is (re)initializing').hint).toContain('quorum');
+});
+
+describe('kubectl', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'kubectl-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const kubectlOf = (script: string): Kubectl => {
+    writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\n${script}`, { mode: 0o755 });
+    const io = fakeIo({ env: { PATH: `${folder}:${process.env.PATH}` } });
+    return new Kubectl(io, { namespace: '', pod: undefined, context: '', kubeconfig: '' });
+  };
+
+  it.each([0, 1])('ends with its exit code %i, although a login plugin has left a process behind', async (code) => {
+    const kubectl = kubectlOf(`sleep 60 & echo $! >${folder}/pid; head -c 300000 /dev/zero; echo no >&2; exit ${code}`);
+    const result = await kubectl.output('get').then(({ length }) => length, ({ message }: Error) => message);
+    process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')));
+    expect(result).toBe(code === 0 ? 300_000 : 'kubectl: no');
+  });
+
+  it.each([
+    'OCI runtime exec failed: exec failed: exec: "cat": executable file not found in $PATH: unknown',
+    'rpc error: code = 2 desc = oci runtime error: exec failed: "exec: "cat": executable file not found in $PATH"',
+  ])("reads Docker's error from stdout: %s", async (message) => {
+    await expect(kubectlOf(`echo '${message}'; exit 126`).output('exec')).rejects.toMatchObject({ reason: 'no-program' });
+  });
+
+  it('does not show other output of a failed exec', async () => {
+    await expect(kubectlOf('echo secret; echo EOF >&2; exit 1').output('exec')).rejects.toThrow(/^kubectl: EOF$/);
+  });
+
+  it('ends a forward that an old kubectl only reports as broken', async () => {
+    const log = 'E0101 an error occurred: error forwarding port 2379 to pod a, uid : unable to do port forwarding: socat not found';
+    const forward = await kubectlOf(`echo '127.0.0.1:1 -> 2379'; sleep 0.1; echo '${log}' >&2; exec sleep 60`).forward('a', 2379);
+    expect((await forward.ended).hint).toContain('install socat');
+  });
+
+  it.each([
+    ['exec: executable kubelogin not found\n\nIt looks like\na\nb\nc', 'install the login plugin'],
+    ['exec plugin cannot support interactive mode: standard input is not a terminal', 'needs a terminal'],
+    ['exec: executable kubelogin failed with exit code 1', 'log in again'],
+  ])('explains a login plugin: %j', (cause, hint) => {
+    expect(new KubectlError(`Unable to connect to the server: getting credentials: ${cause}`).hint).toContain(hint);
+  });
 });
