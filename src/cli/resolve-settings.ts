@@ -99,7 +99,12 @@ async function routed(
   if (!kubeFlags.some((flag) => flags[flag] || set.has(flag))) return { client };
   const { openRoute } = await import('./kubectl/route.ts');
   const { endpoints: _, ...withoutEndpoints } = flags;
-  return openRoute(io, set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints, client, contextName);
+  return openRoute(
+    io,
+    set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints,
+    client,
+    contextName,
+  );
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */

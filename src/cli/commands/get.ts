@@ -8,7 +8,15 @@ import { bool, type FlagValues, int64, string } from '../flags/index.ts';
 import { printOne, printRange } from './get-range.ts';
 import { mergeRangeStream } from './get-stream.ts';
 import { keyRange } from './ranges.ts';
-import { objectFlags, objectOptions, readingFlags, type TypedRead, selectionOf, selectsObjects, type ValueOptions } from './values/flags.ts';
+import {
+  objectFlags,
+  objectOptions,
+  readingFlags,
+  type TypedRead,
+  selectionOf,
+  selectsObjects,
+  type ValueOptions,
+} from './values/flags.ts';
 import type { PrintRange } from './values/print.ts';
 import { isPlain, rangeMethod, rangePrinter } from './values/printer.ts';
 

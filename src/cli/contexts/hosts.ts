@@ -7,4 +7,6 @@ export const includesEndpoint = (endpoints: readonly string[], endpoint: string)
   endpoints.map(addressOf).includes(addressOf(endpoint));
 
 const addressOf = (endpoint: string): string =>
-  hostsOf([endpoint.trim().toLowerCase().replace(/\/$/, '')]).replace(/^\[([^:\]]+)\]/, '$1').replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');
+  hostsOf([endpoint.trim().toLowerCase().replace(/\/$/, '')])
+    .replace(/^\[([^:\]]+)\]/, '$1')
+    .replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');

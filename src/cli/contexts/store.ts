@@ -197,8 +197,11 @@ export class ContextStore {
   #missing(name: string): CliError {
     const names = this.names();
     const known =
-      names.length === 0 ? `there are none; to add it: ${etcdctl`context add ${name} --endpoints=URL`}` : `there are ${names.join(', ')}`;
-    const isCurrent = name === this.current ? [`it is the current one; to select another: ${etcdctl`context use NAME`}`] : [];
+      names.length === 0
+        ? `there are none; to add it: ${etcdctl`context add ${name} --endpoints=URL`}`
+        : `there are ${names.join(', ')}`;
+    const isCurrent =
+      name === this.current ? [`it is the current one; to select another: ${etcdctl`context use NAME`}`] : [];
     return new CliError(ExitCode.Error, `there is no context ${name}`, { details: [known, ...isCurrent] });
   }
 

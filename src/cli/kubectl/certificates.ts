@@ -41,7 +41,11 @@ export function readCertificates(
 export const readSource = (kubectl: Kubectl, pod: Pod, source: string): Promise<Buffer | undefined> =>
   source.startsWith('pod:') ? readFromPod(kubectl, pod, source.slice('pod:'.length)) : readFromObject(kubectl, source);
 
-export async function readFromPod(kubectl: Kubectl, { name, container }: Pick<Pod, 'name' | 'container'>, path: string): Promise<Buffer | undefined> {
+export async function readFromPod(
+  kubectl: Kubectl,
+  { name, container }: Pick<Pod, 'name' | 'container'>,
+  path: string,
+): Promise<Buffer | undefined> {
   if (!/^[^-]/.test(path)) throw badArgs(`pod:${path} must be pod:PATH`);
   for (const reader of readers) {
     try {
@@ -65,7 +69,11 @@ async function readFromObject(kubectl: Kubectl, source: string): Promise<Buffer>
 /** Returns where the client certificate of a pod probably is; undefined if it requires none. */
 export function suggestedFiles(pod: Pod): Record<(typeof fileFlags)[number], string> | undefined {
   if (pod.namespace === 'openshift-etcd') {
-    return { cacert: 'configmap:etcd-ca-bundle/ca-bundle.crt', cert: 'secret:etcd-client/tls.crt', key: 'secret:etcd-client/tls.key' };
+    return {
+      cacert: 'configmap:etcd-ca-bundle/ca-bundle.crt',
+      cert: 'secret:etcd-client/tls.crt',
+      key: 'secret:etcd-client/tls.key',
+    };
   }
   const ca = pod.setting('trusted-ca-file');
   if (ca === '') return undefined;

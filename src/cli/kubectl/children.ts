@@ -36,7 +36,9 @@ function endAll(): void {
  * `signal` and rejects `interrupted`.
  * @throws {CliError} after a signal, with the exit code that a shell reports for it
  */
-export async function deferSignals<T>(task: (signal: AbortSignal, interrupted: Promise<never>) => Promise<T>): Promise<T> {
+export async function deferSignals<T>(
+  task: (signal: AbortSignal, interrupted: Promise<never>) => Promise<T>,
+): Promise<T> {
   const controller = new AbortController();
   const { signal } = controller;
   const interrupted = new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));

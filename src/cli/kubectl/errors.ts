@@ -4,15 +4,27 @@ import { ExitCode } from '../exit-codes.ts';
 /** The first pattern that matches kubectl's message gives the reason. */
 const reasons = [
   ['no-kubectl', /^cannot be started/, 'install kubectl and put it on PATH'],
-  ['login', /getting credentials: exec: (executable \S+ not found|fork\/exec)/, "install the login plugin that the kubeconfig names, and put it on PATH"],
+  [
+    'login',
+    /getting credentials: exec: (executable \S+ not found|fork\/exec)/,
+    'install the login plugin that the kubeconfig names, and put it on PATH',
+  ],
   ['login', /interactive mode/, 'the login plugin needs a terminal: run any kubectl command on one first'],
   [
     'login',
     /Unauthorized|must be logged in|provide credentials|getting credentials/,
     'the login to Kubernetes is invalid or has expired: log in again',
   ],
-  ['policy', /violates PodSecurity|pod security policy|admission webhook .* denied|exceeded quota|failed quota/i, 'a policy of the cluster rejects this request'],
-  ['forbidden', /cannot (create|delete) resource "pods" /, '--fetch-certificates requires the rights to create and delete pods'],
+  [
+    'policy',
+    /violates PodSecurity|pod security policy|admission webhook .* denied|exceeded quota|failed quota/i,
+    'a policy of the cluster rejects this request',
+  ],
+  [
+    'forbidden',
+    /cannot (create|delete) resource "pods" /,
+    '--fetch-certificates requires the rights to create and delete pods',
+  ],
   [
     'forbidden',
     /forbidden/i,

@@ -33,7 +33,11 @@ export function sshCommands(pod: Pod, connection: Connection, contextName: strin
   });
   // --from=context takes a certificate and its key only together.
   const { cert, key } = connection;
-  const copies = { cert: cert || undefined, key: key || undefined, ...Object.fromEntries(files.map(({ flag, local }) => [flag, local])) };
+  const copies = {
+    cert: cert || undefined,
+    key: key || undefined,
+    ...Object.fromEntries(files.map(({ flag, local }) => [flag, local])),
+  };
   return [
     'hint: or copy them by SSH:',
     ...files.map(

@@ -56,7 +56,10 @@ export async function readFromNode(
     const cancel = atExit(() => kubectl.startDetached(...deletion));
     try {
       // A signal does not end this step: a deletion could overtake a creation that is under way.
-      await kubectl.change(['create', '--validate=false', '-f', '-'], JSON.stringify(manifest(name, node, image, paths)));
+      await kubectl.change(
+        ['create', '--validate=false', '-f', '-'],
+        JSON.stringify(manifest(name, node, image, paths)),
+      );
       return await Promise.race([read(signal), interrupted]);
     } finally {
       await remove(kubectl, name, deletion).finally(cancel);
@@ -100,20 +103,30 @@ async function hasStarted(kubectl: Kubectl, name: string, signal: AbortSignal): 
     const pod = await getJson(kubectl, 'pod', name);
     const [container] = objectsAt(pod, 'status', 'containerStatuses');
     const waiting = textAt(container, 'state', 'waiting', 'reason');
-    if (textAt(container, 'state', 'terminated', 'reason') !== '' || /^(Run|Create)ContainerError$/.test(waiting)) return false;
+    if (textAt(container, 'state', 'terminated', 'reason') !== '' || /^(Run|Create)ContainerError$/.test(waiting))
+      return false;
     const phase = textAt(pod, 'status', 'phase');
     if (phase === 'Running') return true;
     if (phase === 'Failed' || /Err|BackOff|Invalid/.test(waiting)) {
-      throw notStarted(name, textAt(container, 'state', 'waiting', 'message') || textAt(pod, 'status', 'message') || waiting);
+      throw notStarted(
+        name,
+        textAt(container, 'state', 'waiting', 'message') || textAt(pod, 'status', 'message') || waiting,
+      );
     }
     await sleep(POLL_MS);
   }
   // Only an event says that a file is missing on the node.
-  const events = await getJson(kubectl, 'events', `--field-selector=involvedObject.name=${name},type=Warning`).catch(() => ({}));
-  throw notStarted(name, textAt(objectsAt(events, 'items').at(-1), 'message') || `timed out after ${START_TIMEOUT_MS / 1000}s`);
+  const events = await getJson(kubectl, 'events', `--field-selector=involvedObject.name=${name},type=Warning`).catch(
+    () => ({}),
+  );
+  throw notStarted(
+    name,
+    textAt(objectsAt(events, 'items').at(-1), 'message') || `timed out after ${START_TIMEOUT_MS / 1000}s`,
+  );
 }
 
-const notStarted = (name: string, cause: string): Error => routeError(`the pod ${name} did not start: ${printable(cause)}`);
+const notStarted = (name: string, cause: string): Error =>
+  routeError(`the pod ${name} did not start: ${printable(cause)}`);
 
 async function remove(kubectl: Kubectl, name: string, deletion: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {

@@ -119,7 +119,12 @@ const hasCredentials = (config: ClientConfig): boolean =>
   config.user !== undefined || config.jwt !== undefined || (Boolean(config.tls?.certFile) && !isPlaintext(config));
 
 /** Keys are read only if the user names them. */
-function requireCertificate(config: ClientConfig, pod: Pod, connection: Connection, contextName: string | undefined): void {
+function requireCertificate(
+  config: ClientConfig,
+  pod: Pod,
+  connection: Connection,
+  contextName: string | undefined,
+): void {
   const files = suggestedFiles(pod);
   if (config.tls !== undefined || files === undefined || isPlaintext(config)) return;
   const flags = Object.entries(files).map(([flag, source]) => shellWord(`--${flag}=${source}`));

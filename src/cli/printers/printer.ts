@@ -36,8 +36,8 @@ export interface Printer {
   txn(response: pb.TxnResponse): void;
   watch(update: WatchUpdate): void;
   /** `get` and `watch` with values as what they are. */
-  decodedGet(response: pb.RangeResponse, decode: Decoder, options?: GetPrintOptions): void;
-  decodedWatch(update: WatchUpdate, decode: Decoder): void;
+  decodedGet(response: pb.RangeResponse, decode: Decoder, options?: GetPrintOptions & DecodedOptions): void;
+  decodedWatch(update: WatchUpdate, decode: Decoder, options?: DecodedOptions): void;
   /** Prints the lines of each value that changed, for people on a terminal. */
   decodedChanges(update: WatchUpdate, decode: Decoder, now: Date): void;
   /** `snapshotDiff` with the lines of each value that changed. */
@@ -139,6 +139,11 @@ export interface Printer {
 
 /** Values by their names in YAML, such as `compacted_revision`. */
 export type Facts = Readonly<Record<string, string | bigint | number | boolean | readonly string[]>>;
+
+export interface DecodedOptions {
+  /** Writes IDs as the format does without decoding, not in hexadecimal. */
+  readonly hasDecimalIds?: boolean;
+}
 
 export interface GetPrintOptions {
   readonly valueOnly?: boolean;

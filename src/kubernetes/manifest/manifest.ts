@@ -40,7 +40,10 @@ export function manifestOf(stored: JsonObject, options: ManifestOptions): Manife
   // kubectl would replace it with the whole manifest, and the next apply would remove all that its file lacks.
   removeAnnotations(draft, LAST_APPLIED);
   resetMetadata(draft);
-  return { object, warnings: [...draft.warnings, ...applyWarnings(object, options.isCustom ?? options.definition !== undefined)] };
+  return {
+    object,
+    warnings: [...draft.warnings, ...applyWarnings(object, options.isCustom ?? options.definition !== undefined)],
+  };
 }
 
 function resetMetadata({ object, warnings }: Draft): void {

@@ -61,7 +61,9 @@ function isDefault(object: JsonObject): boolean {
 
 /** The next apply would create a missing Job, and run it again. Releases that cannot suspend a Job lack the field. */
 const isKeptSuspended = (object: JsonObject): boolean =>
-  isApplied(object) && 'suspend' in objectAt(object, 'spec') && !('ttlSecondsAfterFinished' in objectAt(object, 'spec'));
+  isApplied(object) &&
+  'suspend' in objectAt(object, 'spec') &&
+  !('ttlSecondsAfterFinished' in objectAt(object, 'spec'));
 
 /** Takes the objects of a namespace. The result says why one of them is not restored with the namespace, if so. */
 export function namespaceOmissions(objects: readonly JsonObject[]): (object: JsonObject) => string | undefined {

@@ -79,7 +79,10 @@ export async function buildManifests(
     return [manifest.object, entry.object] as const;
   });
   const storedOf = new Map(pairs);
-  const objects = inCreationOrder([...storedOf.keys()]).map((manifest) => ({ manifest, stored: storedOf.get(manifest) ?? {} }));
+  const objects = inCreationOrder([...storedOf.keys()]).map((manifest) => ({
+    manifest,
+    stored: storedOf.get(manifest) ?? {},
+  }));
   return { objects, omitted, warnings, rebindsVolumes: rebound.size > 0 };
 }
 
@@ -114,7 +117,8 @@ function definitionKeyOf({ key }: Entry): string | undefined {
 
 /** Of Kubernetes' own groups, only these two have their names in their keys. */
 const isCustom = (entry: Entry): boolean =>
-  definitionKeyOf(entry) !== undefined && !/^api(extensions|registration)\.k8s\.io\//.test(textAt(entry.object, 'apiVersion'));
+  definitionKeyOf(entry) !== undefined &&
+  !/^api(extensions|registration)\.k8s\.io\//.test(textAt(entry.object, 'apiVersion'));
 
 /** A custom resource whose definition is missing or unreadable keeps its stored version. */
 async function readDefinitions(

@@ -80,7 +80,11 @@ async function scan(
       isSelected.get(object.kind) ?? (kinds.length === 0 || kinds.some((kind) => namesResource(kind, object.kind)));
     isSelected.set(object.kind, isOfKind);
     const itsNamespace = object.kind === 'namespaces' ? object.name : object.namespace;
-    return isOfKind && (name === undefined || name === object.name) && (namespace === undefined || namespace === itsNamespace);
+    return (
+      isOfKind &&
+      (name === undefined || name === object.name) &&
+      (namespace === undefined || namespace === itsNamespace)
+    );
   };
   const parts: KeyValue[][] = [];
   for (const each of range === undefined ? registryRoots.map(under) : [range]) {

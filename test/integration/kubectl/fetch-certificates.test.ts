@@ -1,6 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
@@ -21,14 +30,24 @@ const folder = '/etc/kubernetes/pki/etcd';
 
 const pod = (name: string, nodeName: string, container: object, metadata: object = {}): Script['pods'][number] => ({
   metadata: { name, namespace: 'kube-system', ...metadata },
-  spec: { nodeName, hostNetwork: true, containers: [container], volumes: [{ name: 'pki', hostPath: { path: '/pki' } }] },
+  spec: {
+    nodeName,
+    hostNetwork: true,
+    containers: [container],
+    volumes: [{ name: 'pki', hostPath: { path: '/pki' } }],
+  },
   status: { phase: 'Running' },
 });
 const daemon = { ownerReferences: [{ kind: 'DaemonSet', name: 'agent' }] };
 const etcd = {
   name: 'etcd',
   image: 'etcd',
-  command: ['etcd', `--trusted-ca-file=${folder}/ca.crt`, `--cert-file=${folder}/server.crt`, `--key-file=${folder}/server.key`],
+  command: [
+    'etcd',
+    `--trusted-ca-file=${folder}/ca.crt`,
+    `--cert-file=${folder}/server.crt`,
+    `--key-file=${folder}/server.key`,
+  ],
   volumeMounts: [{ name: 'pki', mountPath: folder }],
 };
 const pods = [
@@ -40,13 +59,21 @@ const pods = [
 ];
 
 const script = (changes: Partial<Script>): void =>
-  writeFileSync(join(home, 'script.json'), JSON.stringify({ pods, ports: {}, fields: {}, programs: { proxy: 'cat' }, ...changes }));
+  writeFileSync(
+    join(home, 'script.json'),
+    JSON.stringify({ pods, ports: {}, fields: {}, programs: { proxy: 'cat' }, ...changes }),
+  );
 const calls = (): string => readFileSync(join(home, 'calls'), 'utf8');
 const created = (): { spec: { containers: { image: string }[]; volumes: unknown } }[] =>
-  readFileSync(join(home, 'created'), 'utf8').split('\n').filter(Boolean).map((line) => JSON.parse(line));
-const saved = (): Record<string, string> => JSON.parse(readFileSync(`${home}/.config/etcdctl/contexts/prod.json`, 'utf8'));
+  readFileSync(join(home, 'created'), 'utf8')
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line));
+const saved = (): Record<string, string> =>
+  JSON.parse(readFileSync(`${home}/.config/etcdctl/contexts/prod.json`, 'utf8'));
 const stored = (): string[] => (existsSync(certificates) ? readdirSync(certificates) : []);
-const etcdctl = (argv: readonly string[], options = {}): ReturnType<typeof runCli> => runCli(argv, undefined, { env, ...options });
+const etcdctl = (argv: readonly string[], options = {}): ReturnType<typeof runCli> =>
+  runCli(argv, undefined, { env, ...options });
 
 beforeAll(async () => {
   installKubectl(home);
@@ -120,7 +147,8 @@ it('tries the next image of the node', async () => {
   expect(created().map(({ spec }) => spec.containers[0]?.image)).toEqual(['proxy', 'agent']);
 });
 
-const forbidden = 'Error from server (Forbidden): pods "x" is forbidden: User "u" cannot delete resource "pods" in API group';
+const forbidden =
+  'Error from server (Forbidden): pods "x" is forbidden: User "u" cannot delete resource "pods" in API group';
 
 it.each<[string, string[], Partial<Script>, string, number]>([
   ['an image without programs', ['--fetch-image=empty'], {}, 'cannot be run in the image empty', 1],

@@ -5,7 +5,10 @@ import { connect, createServer } from 'node:net';
 import { homedir } from 'node:os';
 
 export interface Script {
-  readonly pods: readonly { readonly metadata: { readonly name: string; readonly namespace: string }; readonly [field: string]: unknown }[];
+  readonly pods: readonly {
+    readonly metadata: { readonly name: string; readonly namespace: string };
+    readonly [field: string]: unknown;
+  }[];
   /** The local port behind `pod:port`. */
   readonly ports: Readonly<Record<string, number | undefined>>;
   /** The program that an image has, by the name of a listed pod or by the image of a created one. */
@@ -77,7 +80,8 @@ function output([verb, what = '', name = '']: readonly string[]): string | Buffe
   if (what === 'pod') return JSON.stringify(script.pods.find(({ metadata }) => metadata.name === name));
   if (verb !== 'exec') return script.fields[args.at(-1) ?? ''] ?? '';
   const [program = '', ...rest] = args.slice(args.indexOf('--') + 1);
-  if (script.programs[imageOf(what) ?? what] !== program) fail(`error: exec: "${program}": executable file not found in $PATH`);
+  if (script.programs[imageOf(what) ?? what] !== program)
+    fail(`error: exec: "${program}": executable file not found in $PATH`);
   return spawnSync(
     program,
     rest.map((arg) => arg.replace(/^(\/etc\/kubernetes\/pki\/etcd|\/pki)/, home)),
@@ -87,7 +91,10 @@ function output([verb, what = '', name = '']: readonly string[]): string | Buffe
 for (const [start, message] of Object.entries(script.failures ?? {}))
   if (args.join(' ').startsWith(start)) fail(message);
 if (script.loginMs !== undefined) process.stderr.write('Enter the code ABCD in your browser\n');
-setTimeout(() => {
-  if (args[0] === 'port-forward') forward(args[2]?.slice('pod/'.length) ?? '', args[3]?.slice(1) ?? '');
-  else process.stdout.write(output(args));
-}, (args[0] === 'create' ? script.createMs : script.loginMs) ?? 0);
+setTimeout(
+  () => {
+    if (args[0] === 'port-forward') forward(args[2]?.slice('pod/'.length) ?? '', args[3]?.slice(1) ?? '');
+    else process.stdout.write(output(args));
+  },
+  (args[0] === 'create' ? script.createMs : script.loginMs) ?? 0,
+);

@@ -71,7 +71,11 @@ export class ControlPlane {
 
   /** The variables with which a shell finds kubectl, and kubectl this cluster. */
   get env(): Record<string, string> {
-    return { HOME: this.#directory, KUBECONFIG: join(this.#directory, 'kubeconfig'), PATH: `${bin}:${process.env.PATH}` };
+    return {
+      HOME: this.#directory,
+      KUBECONFIG: join(this.#directory, 'kubeconfig'),
+      PATH: `${bin}:${process.env.PATH}`,
+    };
   }
 
   /** As `kubectl`, for another client. */

@@ -21,7 +21,11 @@ function files(name: string, version: 1 | 2): string {
     { apiVersion: 'v1', kind: 'ServiceAccount' },
     { apiVersion: 'v1', kind: 'ConfigMap', data },
     { apiVersion: 'example.test/v1', kind: 'Mouse', spec: data },
-    { apiVersion: 'v1', kind: 'Service', spec: { clusterIP: 'None', ports: ports.map((port) => ({ name: `p${port}`, port })) } },
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      spec: { clusterIP: 'None', ports: ports.map((port) => ({ name: `p${port}`, port })) },
+    },
     {
       apiVersion: 'apps/v1',
       kind: 'Deployment',
@@ -41,7 +45,10 @@ export function kubectlOwners(plane: ControlPlane): Owner[] {
     apply: (namespace, version) => plane.kubectl(`apply -n ${namespace} ${mode} -f -`, files(name, version)),
     switchMode: (namespace) => plane.kubectl(`apply -n ${namespace} ${otherMode} -f -`, files(name, 2)),
   });
-  return [owner('client', '--server-side=false', '--server-side'), owner('server', '--server-side', '--server-side=false')];
+  return [
+    owner('client', '--server-side=false', '--server-side'),
+    owner('server', '--server-side', '--server-side=false'),
+  ];
 }
 
 /** Helm 3 applies client-side, Helm 4 server-side. */

@@ -207,7 +207,9 @@ async function ownedObjects(namespace: string, owners: readonly Owner[]): Promis
     .filter((object) => owners.some(({ name }) => name === nameOf(object)))
     .map((object) => {
       const metadata = objectAt(object, 'metadata');
-      const managers = objectsAt(metadata, 'managedFields').filter(({ manager }) => manager !== 'kube-controller-manager');
+      const managers = objectsAt(metadata, 'managedFields').filter(
+        ({ manager }) => manager !== 'kube-controller-manager',
+      );
       metadata['managedFields'] = managers.map((entry) => JSON.stringify({ ...entry, time: undefined })).sort();
       remove(metadata, 'uid', 'resourceVersion', 'creationTimestamp', 'generation');
       remove(object, 'status');
@@ -251,7 +253,9 @@ async function keepsOwners(source: 'history' | 'snapshot'): Promise<void> {
   await inBoth((owner, namespace) => owner.switchMode?.(namespace));
   await expectEqual();
   // The records are now newer than those of the script.
-  expect(await runPrinted(steps[1]?.replace(' | sh', ' | grep -v -e ^restore.Se -e ^restore.[DM] | sh') ?? '', options)).toMatchObject({
+  expect(
+    await runPrinted(steps[1]?.replace(' | sh', ' | grep -v -e ^restore.Se -e ^restore.[DM] | sh') ?? '', options),
+  ).toMatchObject({
     code: 1,
     err: expect.stringContaining('ConfigMap.v1./client is left as it is'),
   });

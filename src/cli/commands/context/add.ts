@@ -25,7 +25,10 @@ const flags = {
   from: string('', `take the connection from here (${sources.join(', ')})`, { values: sources }),
   direct: bool(false, 'connect directly, even if the alias runs kubectl exec'),
   discover: bool(false, 'ask the cluster for the endpoints of all its members'),
-  fetchCertificates: bool(false, "copy etcd's client certificate to this machine through kubectl, with a short-lived pod if necessary"),
+  fetchCertificates: bool(
+    false,
+    "copy etcd's client certificate to this machine through kubectl, with a short-lived pod if necessary",
+  ),
   fetchImage: string('', 'the image of that pod, with cat and sleep (default: one that is on the node)'),
   protected: bool(false, 'require confirmation for writes; kept on replacement unless --protected=false'),
 } as const;
@@ -63,7 +66,8 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
   if (values.fetchCertificates && (values.direct || isLayout(from)))
     throw badArgs(`--fetch-certificates and ${values.direct ? '--direct' : `--from=${from}`} exclude each other`);
-  if (given.has('fetchImage') && !values.fetchCertificates) throw badArgs('--fetch-image requires --fetch-certificates');
+  if (given.has('fetchImage') && !values.fetchCertificates)
+    throw badArgs('--fetch-image requires --fetch-certificates');
   if (given.has('context')) throw badArgs('context add takes the name as an argument, not --context');
   return {
     name,
@@ -84,7 +88,11 @@ async function run(context: Context, options: Options, root: string): Promise<vo
   // Fetching has one question for both.
   if (store.has(name) && fetch === undefined) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
   const given = await connectionFrom(context, store, options, root);
-  const whole = { ...(fetch && { kubePod: 'auto' }), ...besideFlags(given, (flag) => typed[flag] !== undefined), ...typed };
+  const whole = {
+    ...(fetch && { kubePod: 'auto' }),
+    ...besideFlags(given, (flag) => typed[flag] !== undefined),
+    ...typed,
+  };
   const named =
     (whole.endpoints ?? whole.discoverySrv ?? whole.kubePod) ? whole : { endpoints: flags.endpoints.default, ...whole };
   const connection = await withRoute(context, store, completed(named, '.', io.env['HOME'] ?? ''), options);
@@ -119,11 +127,18 @@ async function connectionFrom(
   const isGiven = Object.keys({ ...variables, ...typed }).some((flag) => flag !== 'metricsUrls');
   const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
   if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
-  return from === 'flags' || (from === '' && (isGiven || fetch !== undefined)) ? variables : connectionOfNode(from, root);
+  return from === 'flags' || (from === '' && (isGiven || fetch !== undefined))
+    ? variables
+    : connectionOfNode(from, root);
 }
 
 /** Like missing files, a pod that cannot be read now is no failure, unless certificates are to be fetched. */
-async function withRoute(context: Context, store: ContextStore, connection: Connection, { name, typed, fetch }: Options): Promise<Connection> {
+async function withRoute(
+  context: Context,
+  store: ContextStore,
+  connection: Connection,
+  { name, typed, fetch }: Options,
+): Promise<Connection> {
   if (!kubeFlags.some((flag) => connection[flag])) return connection;
   const { pinned, routeProblem } = await import('./through-kubectl.ts');
   const fixed = await pinned(context.io, connection);

@@ -38,12 +38,16 @@ export async function fetchCertificates(
   const lines = [
     `From ${pod.namespace}/${pod.name} in the Kubernetes context ${connection.kubeContext}:`,
     ...sources.map(([, source]) => `  ${source}`),
-    ...(reader === undefined ? [] : [`A short-lived pod on ${pod.node} reads them, with the image ${reader.images.join(' or ')}.`]),
+    ...(reader === undefined
+      ? []
+      : [`A short-lived pod on ${pod.node} reads them, with the image ${reader.images.join(' or ')}.`]),
     `The key gives full access to etcd. Store these files on this machine${isReplaced ? `, and replace the context ${name}` : ''}?`,
   ];
   await confirm(io, settings.yes, { text: lines.map((line) => printable(line)).join('\n') });
   const fromNode = await reader?.read();
-  const files = Object.fromEntries(sources.map(([flag, source], n) => [flag, String(contents[n] ?? fromNode?.get(source))]));
+  const files = Object.fromEntries(
+    sources.map(([flag, source], n) => [flag, String(contents[n] ?? fromNode?.get(source))]),
+  );
   check(context, files);
   return files;
 }
@@ -86,7 +90,8 @@ async function planReader(
   const read = async (): Promise<Map<string, Buffer | undefined>> => {
     for (const each of images) {
       const contents = await readFromNode(kubectl, pod.node, each, paths);
-      if (contents !== undefined) return new Map(sources.map((source) => [source, contents[paths.indexOf(pathOf(source))]]));
+      if (contents !== undefined)
+        return new Map(sources.map((source) => [source, contents[paths.indexOf(pathOf(source))]]));
     }
     throw routeError(`cat or sleep cannot be run in the image ${printable(images.join(' or '))}`, otherImage);
   };

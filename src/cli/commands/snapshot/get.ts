@@ -9,7 +9,15 @@ import type { FlagValues } from '../../flags/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
 import { getFlags, mustExist, noSuchKey } from '../get.ts';
 import { keyRange } from '../ranges.ts';
-import { objectFlags, objectOptions, readingFlags, type TypedRead, selectionOf, selectsObjects, type ValueOptions } from '../values/flags.ts';
+import {
+  objectFlags,
+  objectOptions,
+  readingFlags,
+  type TypedRead,
+  selectionOf,
+  selectsObjects,
+  type ValueOptions,
+} from '../values/flags.ts';
 import type { PrintRange } from '../values/print.ts';
 import { rangeMethod, rangePrinter } from '../values/printer.ts';
 import { storedRange, withKeys } from './key-space.ts';

@@ -62,13 +62,12 @@ export interface TypedRead {
 }
 
 /** Returns the given flags of a command that say what it reads, for a printed command that reads the same. */
-export function readingFlags(
-  flags: Readonly<Record<string, unknown>>,
-  given: ReadonlySet<string>,
-): PrintedFlags {
+export function readingFlags(flags: Readonly<Record<string, unknown>>, given: ReadonlySet<string>): PrintedFlags {
   const names = ['prefix', 'fromKey', 'namespace', 'kind', 'rev', 'limit', 'encryptionConfig', ...orderFlags];
   return Object.fromEntries(
-    names.filter((name) => given.has(name)).map((name) => [name, typeof flags[name] === 'boolean' ? flags[name] : String(flags[name])]),
+    names
+      .filter((name) => given.has(name))
+      .map((name) => [name, typeof flags[name] === 'boolean' ? flags[name] : String(flags[name])]),
   );
 }
 
@@ -94,5 +93,9 @@ export function selectionOf(
   const key = range === undefined || range.range_end.length > 0 ? '' : Buffer.from(range.key).toString();
   // No key of Kubernetes lacks a slash, so this is a name, as kubectl takes it.
   const isName = /^[^/]+$/.test(key);
-  return { ...(isName ? { range: undefined, name: key } : { range }), namespace: namespace === '' ? undefined : namespace, kinds };
+  return {
+    ...(isName ? { range: undefined, name: key } : { range }),
+    namespace: namespace === '' ? undefined : namespace,
+    kinds,
+  };
 }

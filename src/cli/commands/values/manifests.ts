@@ -28,7 +28,8 @@ export function manifestPrinter(
     if (values.isFieldManagers) return context.io.stdout.write(fieldManagerScript(manifests.objects));
     for (const warning of manifests.warnings) context.note(`Warning: ${warning}`);
     for (const line of omissionLines(manifests)) context.note(line);
-    const command = (form: PrintedFlags): string => source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
+    const command = (form: PrintedFlags): string =>
+      source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     for (const line of nextSteps(manifests, namespace, command)) context.note(line);
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
   };
@@ -54,7 +55,8 @@ function nextSteps(
 
 /** Returns the selected namespace, unless kinds or a range select only a part of it. */
 function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue[]): string | undefined {
-  if (selection?.namespace === undefined || selection.kinds.length > 0 || selection.name !== undefined) return undefined;
+  if (selection?.namespace === undefined || selection.kinds.length > 0 || selection.name !== undefined)
+    return undefined;
   const { namespace, range } = selection;
   const isNamespace = ({ key }: KeyValue): boolean => Buffer.from(key).toString().endsWith(`/namespaces/${namespace}`);
   return range === undefined || kvs.some(isNamespace) ? namespace : undefined;

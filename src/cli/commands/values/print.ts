@@ -1,6 +1,6 @@
-import { decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
+import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
 import type { WatchUpdate } from '../../../client/index.ts';
-import type { RangeResponse } from '../../../wire/index.ts';
+import type { KeyValue, RangeResponse } from '../../../wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
@@ -37,7 +37,22 @@ export function decodingPrinter(
   return async (response) => {
     if (form === 'auto' && !response.kvs.some(({ value }) => isKubernetes(value)))
       return context.print.get(response, how);
-    context.print.decodedGet(response, await decoderFor(response.kvs, encryption), how);
+    const decode = await decoderOf(form, response.kvs, encryption);
+    context.print.decodedGet(response, decode, { ...how, hasDecimalIds: form === 'auto' && !context.settings.hex });
+  };
+}
+
+/** Without --decode, a value that is no object must not change its form because an object is beside it. */
+async function decoderOf(
+  form: ValueForm,
+  kvs: readonly KeyValue[],
+  encryption: EncryptionConfig | undefined,
+): Promise<Decoder> {
+  const decode = await decoderFor(kvs, encryption);
+  if (form !== 'auto') return decode;
+  return (kv) => {
+    const decoded = decode(kv);
+    return decoded.type === 'json' ? { type: 'text', value: Buffer.from(kv.value).toString() } : decoded;
   };
 }
 
@@ -72,9 +87,9 @@ export async function objectUpdatePrinter(
     print: async (update) => {
       const kvs = update.events.flatMap(({ kv, prev_kv }) => [kv ?? [], prev_kv ?? []].flat());
       if (form === 'auto' && !kvs.some(({ value }) => isKubernetes(value))) return print.watch(update);
-      const decode = await decoderFor(kvs, encryption);
+      const decode = await decoderOf(form, kvs, encryption);
       if (isForPeople) print.decodedChanges(update, decode, new Date());
-      else print.decodedWatch(update, decode);
+      else print.decodedWatch(update, decode, { hasDecimalIds: form === 'auto' && !settings.hex });
     },
   };
 }

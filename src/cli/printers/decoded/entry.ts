@@ -10,7 +10,7 @@ interface Members {
 }
 
 /** The members of a key-value pair whose value is printed as what it is. */
-export function entryOf(kv: KeyValue, decode: Decoder): Members {
+export function entryOf(kv: KeyValue, decode: Decoder, idText: (id: bigint) => string = hex): Members {
   const key = utf8DecodeStrict(kv.key);
   const decoded = decode(kv);
   return {
@@ -18,7 +18,7 @@ export function entryOf(kv: KeyValue, decode: Decoder): Members {
     create_revision: kv.create_revision,
     mod_revision: kv.mod_revision,
     version: kv.version,
-    lease: hex(kv.lease),
+    lease: idText(kv.lease),
     value_type: decoded.type,
     value: decoded.type === 'encrypted' ? { encrypted: { ...decoded.value } } : decoded.value,
     ...remarks(decoded),

@@ -1,6 +1,6 @@
 import { formatJson } from '../../../base/index.ts';
 import type { ResponseHeader } from '../../../wire/index.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { DecodedOptions, Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName, hex } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';
@@ -48,29 +48,34 @@ export function decodedYamlPrinter({ out }: PrinterOptions, begin: (sink: Sink) 
 
 function listPrinter(write: (document: ListDocument) => void): Pick<Printer, 'decodedGet' | 'decodedWatch'> {
   return {
-    decodedGet: ({ header, kvs, count, more }, decode) =>
+    decodedGet: ({ header, kvs, count, more }, decode, how) =>
       write({
-        before: { header: headerOf(header) },
+        before: { header: headerOf(header, how) },
         name: 'kvs',
-        items: mapped(kvs, (kv) => entryOf(kv, decode)),
+        items: mapped(kvs, (kv) => entryOf(kv, decode, idText(how))),
         after: { count, more },
       }),
-    decodedWatch: (update, decode) =>
+    decodedWatch: (update, decode, how) =>
       write({
-        before: { header: headerOf(watchHeader(update)) },
+        before: { header: headerOf(watchHeader(update), how) },
         name: 'events',
         items: mapped(update.events, ({ type, kv, prev_kv }) => ({
           type: eventTypeName(type),
-          ...(kv && entryOf(kv, decode)),
-          prev_kv: prev_kv && entryOf(prev_kv, decode),
+          ...(kv && entryOf(kv, decode, idText(how))),
+          prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how)),
         })),
         after: { compact_revision: update.compactRevision, canceled: update.canceled, created: update.created },
       }),
   };
 }
 
-const headerOf = (header: ResponseHeader | undefined): { cluster_id: string; revision: bigint } | null =>
-  header === undefined ? null : { cluster_id: hex(header.cluster_id), revision: header.revision };
+const idText = (how: DecodedOptions | undefined): ((id: bigint) => string) => (how?.hasDecimalIds ? String : hex);
+
+const headerOf = (
+  header: ResponseHeader | undefined,
+  how: DecodedOptions | undefined,
+): { cluster_id: string; revision: bigint } | null =>
+  header === undefined ? null : { cluster_id: idText(how)(header.cluster_id), revision: header.revision };
 
 function* mapped<From, To>(items: readonly From[], change: (item: From) => To): Iterable<To> {
   for (const item of items) yield change(item);

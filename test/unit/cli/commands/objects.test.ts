@@ -76,9 +76,26 @@ ${damaged.toString('base64')}
     };
     expect(JSON.parse(json.out)).toEqual(expected);
     const { load } = await import('js-yaml');
-    const yaml = await runCli(['get', '', '--prefix', '-w', 'yaml'], answering(...values));
+    const yaml = await runCli(['get', '', '--prefix', '--decode', '-w', 'yaml'], answering(...values));
     expect(load(yaml.out)).toEqual(expected);
   });
+
+  it.each([[[]], [['--hex']]])(
+    '-w yaml %j writes IDs and ordinary values in the same way beside an object',
+    async (flags) => {
+      const { load } = await import('js-yaml');
+      const ordinary = { ...kv('a', utf8('{"a":1}')), lease: 26n };
+      const read = async (...kvs: ReturnType<typeof kv>[]): Promise<object> =>
+        Object(load((await runCli(['get', 'a', '-w', 'yaml', ...flags], answering(...kvs))).out));
+      const [id, lease] = flags.length === 0 ? ['255', '26'] : ['ff', '1a'];
+      const entry = { lease, value: '{"a":1}' };
+      expect(await read(ordinary)).toMatchObject({ header: { cluster_id: id }, kvs: [entry] });
+      expect(await read(ordinary, widget)).toMatchObject({
+        header: { cluster_id: id },
+        kvs: [entry, { value: { kind: 'Scale' } }],
+      });
+    },
+  );
 
   it('-w yaml stays as it is if no value is an object, or with --decode=false', async () => {
     const plain = await runCli(['get', 'a', '-w', 'yaml'], answering(kv('a', utf8('{"a":1}'))));
@@ -140,7 +157,7 @@ ${damaged.toString('base64')}
 });
 
 describe('get --kind', () => {
-  const stored = (): FakeClient => answering(...['a', 'b'].map((name) => kv(`/registry/pods/shop/${name}`, scale)));
+  const stored = (): FakeClient => answering(...['a', 'b'].map((name) => kv(`/registry/pods/shop/${name}`, utf8(''))));
 
   it("takes a key without a slash for the object's name", async () => {
     const run = await runCli(['get', '--kind=pod', 'b', '--keys-only'], stored());

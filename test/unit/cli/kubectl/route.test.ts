@@ -95,7 +95,10 @@ describe('kubectl', () => {
 
   it.each([0, 1])('ends with its exit code %i, although a login plugin has left a process behind', async (code) => {
     const kubectl = kubectlOf(`sleep 60 & echo $! >${folder}/pid; head -c 300000 /dev/zero; echo no >&2; exit ${code}`);
-    const result = await kubectl.output('get').then(({ length }) => length, ({ message }: Error) => message);
+    const result = await kubectl.output('get').then(
+      ({ length }) => length,
+      ({ message }: Error) => message,
+    );
     process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')));
     expect(result).toBe(code === 0 ? 300_000 : 'kubectl: no');
   });
@@ -104,7 +107,9 @@ describe('kubectl', () => {
     'OCI runtime exec failed: exec failed: exec: "cat": executable file not found in $PATH: unknown',
     'rpc error: code = 2 desc = oci runtime error: exec failed: "exec: "cat": executable file not found in $PATH"',
   ])("reads Docker's error from stdout: %s", async (message) => {
-    await expect(kubectlOf(`echo '${message}'; exit 126`).output('exec')).rejects.toMatchObject({ reason: 'no-program' });
+    await expect(kubectlOf(`echo '${message}'; exit 126`).output('exec')).rejects.toMatchObject({
+      reason: 'no-program',
+    });
   });
 
   it('does not show other output of a failed exec', async () => {
@@ -112,8 +117,12 @@ describe('kubectl', () => {
   });
 
   it('ends a forward that an old kubectl only reports as broken', async () => {
-    const log = 'E0101 an error occurred: error forwarding port 2379 to pod a, uid : unable to do port forwarding: socat not found';
-    const forward = await kubectlOf(`echo '127.0.0.1:1 -> 2379'; sleep 0.1; echo '${log}' >&2; exec sleep 60`).forward('a', 2379);
+    const log =
+      'E0101 an error occurred: error forwarding port 2379 to pod a, uid : unable to do port forwarding: socat not found';
+    const forward = await kubectlOf(`echo '127.0.0.1:1 -> 2379'; sleep 0.1; echo '${log}' >&2; exec sleep 60`).forward(
+      'a',
+      2379,
+    );
     expect((await forward.ended).hint).toContain('install socat');
   });
 
