@@ -17,8 +17,14 @@ export function contextCommand(
   const { kubeContext, kubeconfig, endpoints, cacert, cert, key, user, insecureSkipTlsVerify } = connection;
   const flags = {
     kubePod: `${pod.namespace}/${pod.name}`,
-    ...{ kubeContext, kubeconfig, endpoints: endpoints && formatCsvLine(endpoints), cacert, cert, key },
-    ...{ user: user?.replace(/:.*/s, ''), insecureSkipTlsVerify },
+    kubeContext,
+    kubeconfig,
+    endpoints: endpoints && formatCsvLine(endpoints),
+    cacert,
+    cert,
+    key,
+    user: user?.replace(/:.*/s, ''),
+    insecureSkipTlsVerify,
   };
   const given = Object.fromEntries(Object.entries(flags).filter(([, value]) => value));
   return etcdctl`context add ${pod.name} ${{ ...given, ...changes }}`;

@@ -6,27 +6,7 @@ import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
-
-/** Objects as the API server stores them, by kind. */
-const stored = new Map(
-  readFileSync(new URL('../../kubernetes/testdata/objects.jsonl', import.meta.url), 'utf8')
-    .trim()
-    .split('\n')
-    .map((line) => {
-      const { value, json }: { value: string; json: { kind: string } } = JSON.parse(line);
-      return [json.kind, Buffer.from(value, 'base64')];
-    }),
-);
-const objectOf = (kind: string): Buffer => stored.get(kind) ?? Buffer.alloc(0);
-
-const scale = utf8('{"apiVersion":"example.com/v1","kind":"Scale","metadata":{"name":"x","uid":"1"},"status":{}}');
-const kv = (key: string, value: Uint8Array): { key: Uint8Array; value: Uint8Array; mod_revision: bigint } => ({
-  key: utf8(key),
-  value,
-  mod_revision: 7n,
-});
-const answering = (...kvs: ReturnType<typeof kv>[]): FakeClient =>
-  fakeClient({ kv: { range: { header: { cluster_id: 255n, revision: 9n }, kvs, count: BigInt(kvs.length) } } });
+import { answering, kv, objectOf, scale } from './stored-objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'objects-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -256,77 +236,6 @@ describe('what a newer Kubernetes stored', () => {
     expect(field.err).toContain('Warning: x: left out are the fields 9');
     const kind = await runCli(['get', 'x', '--manifest'], answering(kv('x', newKind)));
     expect(kind).toMatchObject({ code: 1, out: '' });
-  });
-});
-
-describe('put of an object from stdin', () => {
-  const value = objectOf('ConfigMap');
-  const text = value.toString('latin1');
-
-  it.each([
-    ['a line break behind it', `${text}\n`],
-    ['the ends of lines of a terminal', text.replaceAll('\n', '\r\n')],
-    ['both', `${text}\n`.replaceAll('\n', '\r\n')],
-  ])('is refused with %s', async (_, damaged) => {
-    const { code, err } = await runCli(['put', 'x'], undefined, { stdin: Buffer.from(damaged, 'latin1') });
-    expect(code).toBe(3);
-    expect(err).toContain('this object would be unreadable for Kubernetes: a line break was added on the way');
-  });
-
-  const key = '/registry/configmaps/default/x';
-  /** An Event of the year 10000. */
-  const lateEvent = 'k8s\0\n\x0b\n\x02v1\x12\x05Event\x12\x09\x32\x07\x08\x80\x83\xd1\xff\xaf\x07\x1a\0"\0';
-  const outputs = [
-    '-wsimple',
-    '-wjson',
-    '-wyaml',
-    '-wfields',
-    '-wtable',
-    '-wprotobuf',
-    '--hex',
-    '--decode',
-    '--manifest',
-  ];
-
-  it.each(outputs)('is refused as the output of get %s', async (flag) => {
-    for (const object of [value, scale]) {
-      const { io } = await runCli(['get', key, flag], answering(kv(key, object)));
-      expect(await runCli(['put', key], undefined, { stdin: io.outBytes() })).toMatchObject({ code: 3 });
-    }
-  });
-
-  it.each([
-    [3, text.slice(0, -1)],
-    [3, '{"apiVersion":"v1","kind":"List","items":[]}'],
-    [3, text.replaceAll('\0', '')],
-    [3, 'k8s:enc:kms:v2:p:\n\x01a\n'],
-    [3, `k8s:enc:aescbc:v1:k:${'a'.repeat(32)}\n`],
-    [0, `k8s:enc:aescbc:v1:k:${'a'.repeat(31)}\n`],
-    [0, 'k8s:enc:kms:v2:p:\n\x01\n'],
-    [0, '{"apiVersion":"v1","kind":"ConfigMap"}\n'],
-    [0, '/any/text\n'],
-    [0, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}`],
-    [3, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}\n`],
-    [0, `k8s:enc:aescbc:v1:a: a long name with spaces and \xc3\xa4:${'\0'.repeat(32)}`],
-    [3, `k8s:enc:aescbc:v1:k:\0:${'\0'.repeat(32)}`],
-    [0, `{"apiVersion":"a.test/v1","kind":"A","spec":${'['.repeat(2000)}${']'.repeat(2000)}}\n`],
-    [0, '{"apiVersion":"a.test/v1","kind":"A","spec":"\xff"}\n'],
-    [3, '{"apiVersion":"a.test/v1","kind":"A","spec":'],
-    [0, `\xd9\xd9\xf7${'\x81'.repeat(2000)}\0`],
-    [0, lateEvent],
-    [3, `${lateEvent}\n`],
-    [3, lateEvent.replace('\x32\x07', '\x32\x08')],
-  ])("exits with %i under an object's key: %#", async (code, input) => {
-    const client = fakeClient({ kv: { put: {}, range: {} } });
-    expect(await runCli(['put', key], client, { stdin: Buffer.from(input, 'latin1') })).toMatchObject({ code });
-  });
-
-  it('is sent as it came if it is sound, or damaged otherwise', async () => {
-    for (const stdin of [...stored.values(), value.subarray(0, -1)]) {
-      const client = fakeClient({ kv: { put: {} } });
-      expect(await runCli(['put', 'x'], client, { stdin })).toMatchObject({ code: 0 });
-      expect(client.requests('kv.put')).toMatchObject([{ value: new Uint8Array(stdin) }]);
-    }
   });
 });
 
