@@ -11,6 +11,8 @@ const SINCE = {
   orderedProgress: ['3.4.31', '3.5.13'],
   /** Older servers add a voting member when they are asked for a learner, and lack MemberPromote. */
   learners: ['3.4.0'],
+  /** Members are at most one minor version apart. An older one may have a peer without learners. */
+  onlyPeersWithLearners: ['3.5.0'],
   /** Older servers ignore the option, and add a user whose password is empty. */
   usersWithoutPassword: ['3.4.0'],
   /** Status has `raftAppliedIndex`. Before, `raftIndex` is the applied index, not the committed one. */

@@ -34,11 +34,13 @@ async function run(context: Context, options: Options): Promise<void> {
 }
 
 async function defragMembers(context: Context, options: Options): Promise<void> {
-  const { clusterQueue, defragment, endpointQueue, requestBounds } = await import('../../operations/defrag/index.ts');
+  const { clusterQueue, defragment, endpointQueue, findScope, requestBounds } = await import(
+    '../../operations/defrag/index.ts'
+  );
   const { defragDependencies, explainFailure } = await import('./defrag/output.ts');
   const deps = defragDependencies(context, (line) => context.print.line(line));
   const queue = options.cluster
-    ? clusterQueue(deps, await clusterMembers(deps.access, () => requestBounds(deps)))
+    ? clusterQueue(deps, await findScope(deps, await clusterMembers(deps.access, () => requestBounds(deps))))
     : endpointQueue(deps, givenEndpoints(context));
   const result = await defragment(deps, queue, options).finally(() => deps.clear());
   context.print.defrag(result.report);

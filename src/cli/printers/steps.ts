@@ -47,6 +47,7 @@ function planText(report: DefragReport): string {
 const width = (texts: readonly string[]): number => Math.max(0, ...texts.map((text) => text.length));
 
 function plan(member: DefragMember): string {
-  const { result, reason, sizeBefore = 0n } = member;
-  return result === 'planned' ? `${formatSize(sizeBefore)}, ${freeText(member)}` : `left out: ${reason}`;
+  const { result, reason, sizeBefore } = member;
+  if (result !== 'planned') return `left out: ${reason}`;
+  return sizeBefore === undefined ? 'one of several members' : `${formatSize(sizeBefore)}, ${freeText(member)}`;
 }

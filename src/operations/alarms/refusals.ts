@@ -1,6 +1,7 @@
-import { printable } from '../../base/index.ts';
+import { etcdctl, etcdutl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { FORMER_MEMBER_FIX } from '../cluster/index.ts';
+import { FORMER_MEMBER_FIX, memberName } from '../cluster/index.ts';
+import type { Scope } from '../defrag/index.ts';
 import { OperationError } from '../errors.ts';
 import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.ts';
 
@@ -15,11 +16,11 @@ export function corruptError({ member, id }: ActiveAlarm, isMember: boolean): Op
   const text = isKnown
     ? `${printable(member)} has a CORRUPT alarm: its data differ from those of the others`
     : 'the cluster has a CORRUPT alarm: the data of its members differ';
-  const first = isKnown ? '' : 'etcdctl endpoint hashkv --cluster shows which member differs; ';
   return new OperationError('corrupt', text, {
     details: [
       'the alarm was not disarmed: the member would serve these data',
-      `hint: ${first}etcdctl member replace ${isKnown ? formatId(id) : 'NAME'} --peer-urls=URL replaces it`,
+      ...(isKnown ? [] : [`hint: to see which member differs: ${etcdctl`endpoint hashkv --cluster`}`]),
+      `hint: to replace it: ${etcdctl`member replace ${isKnown ? formatId(id) : 'NAME'} --peer-urls=URL`}`,
     ],
   });
 }
@@ -32,19 +33,43 @@ export function requireLearnerSpace(usage: readonly Usage[], maxUsage: number): 
   throw new OperationError('full-learner', text, {
     details: [
       'etcd does not defragment a running learner',
-      `hint: etcdctl member promote ${formatId(full.id)}, or etcdctl member remove ${formatId(full.id)}`,
-      'hint: or run etcdctl compaction --latest, stop the learner, run etcdutl defrag on its host, and start it',
+      `hint: promote it: ${etcdctl`member promote ${formatId(full.id)}`}`,
+      `hint: or remove it: ${etcdctl`member remove ${formatId(full.id)}`}`,
+      `hint: or compact, stop it, and run on its host: ${etcdutl`defrag --data-dir=DIR`}`,
     ],
   });
 }
 
-/** @throws OperationError `still-full` */
-export function requireSpace(usage: readonly Usage[], maxUsage: number): void {
+/** A learner raises the alarm too. @throws OperationError `out-of-reach` */
+export function requireKnownLearners({ remote }: Scope): void {
+  const names = (remote?.states ?? []).map(({ member }) => memberName(member)).join(', ');
+  if (names === '') return;
+  throw new OperationError('out-of-reach', `the learner ${names} cannot be reached from here: its size is unknown`, {
+    details: [
+      `hint: on its host, check that it is under its quota: ${etcdctl`endpoint status --endpoints=ITS_CLIENT_URL`}`,
+    ],
+  });
+}
+
+/** @throws OperationError `still-full`, or `history-kept` if less history may be enough */
+export function requireSpace(
+  usage: readonly Usage[],
+  { maxUsage, keep }: { readonly maxUsage: number; readonly keep: bigint },
+): void {
   const full = usage.filter((each) => usagePercent(each) > maxUsage);
   if (full.length === 0) return;
   const names = full.map(({ name }) => printable(name)).join(', ');
-  const text = `the keys themselves need the space: ${usageText(full)} on ${names}, more than ${maxUsage}%`;
-  throw new OperationError('still-full', text, {
+  const amount = `${usageText(full)} on ${names}, more than ${maxUsage}%`;
+  if (keep > 0n) {
+    throw new OperationError(
+      'history-kept',
+      `the keys and the history that --keep=${keep} leaves need the space: ${amount}`,
+      {
+        details: [`hint: give a smaller --keep, or remove all history: ${etcdctl`alarm resolve`}`],
+      },
+    );
+  }
+  throw new OperationError('still-full', `the keys themselves need the space: ${amount}`, {
     details: ['hint: delete keys, or raise --quota-backend-bytes on the servers'],
   });
 }

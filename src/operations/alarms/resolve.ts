@@ -7,13 +7,15 @@ import {
   type DefragDependencies,
   type DefragEvent,
   defragment,
+  findScope,
   noThresholds,
   requestBounds,
   requireLock,
+  type Scope,
   waitForHealthyCluster,
 } from '../defrag/index.ts';
 import { OperationError } from '../errors.ts';
-import { corruptError, requireLearnerSpace, requireSpace } from './refusals.ts';
+import { corruptError, requireKnownLearners, requireLearnerSpace, requireSpace } from './refusals.ts';
 import { type ActiveAlarm, type AlarmResolution, alarmNames } from './report.ts';
 import { measureSpace, type Space, waitUntilCompacted } from './space.ts';
 
@@ -53,7 +55,7 @@ export async function resolveAlarms(
 class Resolution {
   report: Omit<AlarmResolution, 'ok'> = { alarms: [] };
   readonly #deps: ResolveDependencies;
-  readonly #directory: MemberDirectory;
+  #directory: Scope;
   readonly #options: ResolveOptions;
 
   constructor(deps: ResolveDependencies, directory: MemberDirectory, options: ResolveOptions) {
@@ -68,14 +70,22 @@ class Resolution {
     if (this.report.alarms.length === 0) return;
     // Only root may list roles. Before 3.6, other users could compact, and would fail at the next step.
     await (await this.#deps.access.client()).auth.roleList(requestBounds(this.#deps));
+    this.#directory = await findScope(this.#deps, this.#directory);
     // The lock of a run that was killed is no reason to remove the history.
     if (this.report.alarms.every(({ id }) => isLockAlarm(id))) return this.#requireNoAlarms();
     const before = await this.#withLock(() => this.#checkAndCompact());
     const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
     const { report, failure } = await defragment(this.#deps, clusterQueue(this.#deps, this.#directory), options);
     this.report = { ...this.report, defrag: report };
+    // The alarm stays while the size of a member is unknown. But it is no use to go to the other hosts without space.
+    if (failure instanceof OperationError && failure.reason === 'out-of-reach') {
+      const { usage } = await measureSpace(this.#deps, this.#directory, before);
+      const done = usage.filter(({ id }) => report.members.some((each) => each.id === id && each.result === 'done'));
+      requireSpace(done, this.#options);
+    }
     if (failure !== undefined) throw failure;
     if (isDryRun) return;
+    requireKnownLearners(this.#directory);
     const result = await this.#withLock(() => this.#disarm(before));
     await this.#requireNoAlarms();
     this.#deps.onProgress({ kind: 'disarmed', ...result });
@@ -106,14 +116,14 @@ class Resolution {
     const revision = await compactLatest(access, { keep, physical: true }, bounds);
     this.report = { ...this.report, compactedRevision: revision };
     onProgress({ kind: 'compacted', revision });
-    await waitUntilCompacted(this.#deps, this.#directory);
+    await waitUntilCompacted(this.#deps, this.#directory, revision, bounds);
     return space;
   }
 
   async #disarm(before: Space): Promise<{ alarms: readonly ActiveAlarm[]; space: Space }> {
     const space = await measureSpace(this.#deps, this.#directory, before);
     this.report = { ...this.report, usage: space.usage };
-    requireSpace(space.usage, this.#options.maxUsage);
+    requireSpace(space.usage, this.#options);
     // Other members may have raised the alarm too, before there was space again.
     const alarms = (await this.#listAlarms()).filter(({ id }) => !isLockAlarm(id));
     const { maintenance } = await this.#deps.access.client();

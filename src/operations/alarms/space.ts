@@ -1,13 +1,7 @@
-import {
-  type AnsweringMember,
-  isAnswering,
-  type MemberDirectory,
-  problemText,
-  quotaOf,
-  sleep,
-  surveyMembers,
-} from '../cluster/index.ts';
-import type { DefragDependencies } from '../defrag/index.ts';
+import type { CallBounds } from '../../client/index.ts';
+import { isCompacted } from '../../client/pages.ts';
+import { type AnsweringMember, isAnswering, problemText, quotaOf, sleep, surveyMembers } from '../cluster/index.ts';
+import { type DefragDependencies, localMembers, type Scope } from '../defrag/index.ts';
 import { OperationError } from '../errors.ts';
 import type { Usage } from './report.ts';
 
@@ -24,11 +18,7 @@ export interface Space {
  * @param before an earlier measurement of the same members
  * @throws OperationError `unknown-size` if a member cannot be asked
  */
-export async function measureSpace(
-  deps: DefragDependencies,
-  directory: MemberDirectory,
-  before?: Space,
-): Promise<Space> {
+export async function measureSpace(deps: DefragDependencies, directory: Scope, before?: Space): Promise<Space> {
   const states = await askAll(deps, directory);
   const largest = states.reduce((max, { status }) => (status.dbSize > max ? status.dbSize : max), 0n);
   const quotas = await Promise.all(
@@ -50,18 +40,31 @@ export async function measureSpace(
  * Waits until the space in use stops shrinking. The response to a compaction only means that one member has removed
  * the history.
  */
-export async function waitUntilCompacted(deps: DefragDependencies, directory: MemberDirectory): Promise<void> {
+export async function waitUntilCompacted(
+  deps: DefragDependencies,
+  directory: Scope,
+  revision: bigint,
+  freshBounds: () => CallBounds,
+): Promise<void> {
   let least = Infinity;
   for (;;) {
-    const inUse = (await askAll(deps, directory)).reduce((sum, { status }) => sum + Number(status.dbSizeInUse), 0);
+    const states = await askAll(deps, directory);
+    // 3.3 does not tell the space in use. A repeated physical compaction fails, but only once the first one is done.
+    for (const { client, status } of least === Infinity && revision > 0n ? states : []) {
+      if (status.dbSizeInUse !== undefined) continue;
+      await client.kv.compact({ revision, physical: true }, freshBounds()).catch((error: unknown) => {
+        if (!isCompacted(error)) throw error;
+      });
+    }
+    const inUse = states.reduce((sum, { status }) => sum + Number(status.dbSizeInUse ?? 0n), 0);
     if (inUse >= least) return;
     least = inUse;
     await sleep(POLL_MS, deps.signal);
   }
 }
 
-async function askAll({ access, signal }: DefragDependencies, directory: MemberDirectory): Promise<AnsweringMember[]> {
-  const states = await surveyMembers(access, directory, directory.members, { signal });
+async function askAll({ access, signal }: DefragDependencies, directory: Scope): Promise<AnsweringMember[]> {
+  const states = await surveyMembers(access, directory, localMembers(directory), { signal });
   for (const state of states) {
     // A member that was never started has no database.
     if (isAnswering(state) || state.problem === 'not-started') continue;

@@ -5,25 +5,28 @@ import { isFromLearner, lacksQuorum, requestFailure } from './failures.ts';
 const opened = new WeakMap<ClusterAccess, Map<string, Client>>();
 
 /** Clients are reused, because each login costs a password hash and a log entry. */
-async function connectOnce(access: ClusterAccess, changes: Partial<ClientConfig>): Promise<Client> {
+async function connectOnce(access: ClusterAccess, changes: Partial<ClientConfig>, connection = 0): Promise<Client> {
   const clients = opened.get(access) ?? new Map<string, Client>();
   opened.set(access, clients);
-  const key = JSON.stringify(changes);
+  const key = JSON.stringify([changes, connection]);
   const client = clients.get(key) ?? (await access.connect(changes));
   clients.set(key, client);
   return client;
 }
 
-/** Returns a client for one endpoint. A learner refuses logins, but accepts the token that a voter has issued. */
-export async function connectTo(access: ClusterAccess, endpoint: string): Promise<Client> {
+/**
+ * Returns a client for one endpoint. A learner refuses logins, but accepts the token that a voter has issued.
+ * @param connection each number has a connection of its own, which a balancer may pass to another member
+ */
+export async function connectTo(access: ClusterAccess, endpoint: string, connection = 0): Promise<Client> {
   try {
-    return await connectOnce(access, { endpoints: [endpoint] });
+    return await connectOnce(access, { endpoints: [endpoint] }, connection);
   } catch (error) {
     if (!isFromLearner(requestFailure(error))) throw error;
     const voter = await connectToAny(access);
     // A request renews the token if it has expired.
     await voter.maintenance.status(access.freshBounds()).catch(requestFailure);
-    return connectOnce(access, { endpoints: [endpoint], jwt: voter.authToken() });
+    return connectOnce(access, { endpoints: [endpoint], jwt: voter.authToken() }, connection);
   }
 }
 

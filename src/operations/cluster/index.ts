@@ -2,19 +2,21 @@
  * cluster/: the view of a cluster that all operations share. An answer counts for a member only if it has that member's
  * ID and the cluster's. A member that could not be asked stays in the view, with the reason.
  */
+export { areFromSeveral, sampleStatus } from './balanced.ts';
 export { compactLatest, latestRevision } from './compact.ts';
 export { connectTo, connectToAny } from './connections.ts';
 export { pickCurrentMember, type SourceMember } from './current-member.ts';
 export { proveCurrent, reachesSeveralMembers } from './current-connection.ts';
 export { hasNoLeader, isDenied, isTransient, lacksQuorum, requestFailure } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
+export { versionWithoutLearners } from './learners.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
-export { findMetrics, type FoundMetrics, type MissingMetrics } from './member-metrics.ts';
-export { listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
+export { findMetrics, type FoundMetrics, type MetricsDependencies, type MissingMetrics } from './member-metrics.ts';
+export { isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { observePeers, PEER_TIMEOUT_MS, peersIn, type Witness } from './peers.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
-export { connectedPeers, provesQuorum } from './quorum.ts';
+export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
 export { corruptIds, FORMER_MEMBER_FIX } from './status-alarms.ts';
@@ -25,6 +27,7 @@ export {
   isAnswering,
   type MemberState,
   problemText,
+  sharedUrls,
   surveyMembers,
   type UnaskedMember,
   unlistedEndpoints,

@@ -2,9 +2,11 @@ import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { CallBounds } from '../../client/index.ts';
 import type { Member } from '../../wire/index.ts';
+import { supports } from '../../wire/releases.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectToAny } from './connections.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';
+import { ELECTION_MS, readLinearizable } from './probe.ts';
 import { sleep } from './sleep.ts';
 
 /** The members as the cluster knows them. */
@@ -15,14 +17,15 @@ export interface MemberDirectory {
   readonly isConfirmed: boolean;
 }
 
-/** An election takes less than this. */
-export const ELECTION_MS = 2000;
-
 /** The name of a member in a message; its ID if it was never started. */
 export const memberName = ({ ID, name }: Pick<Member, 'ID' | 'name'>): string => printable(name || formatId(ID));
 
 export const votersOf = ({ members }: Pick<MemberDirectory, 'members'>): Member[] =>
   members.filter(({ isLearner }) => !isLearner);
+
+/** `etcd grpc-proxy` lists itself, without an ID, in place of the members. */
+export const isProxy = ({ members }: Pick<MemberDirectory, 'members'>): boolean =>
+  members.length > 0 && members.every(({ ID }) => ID === 0n);
 
 /**
  * Lists the members with a linearizable read. If there is no quorum, returns the list of one member.
@@ -32,14 +35,22 @@ export async function listMembers(
   access: ClusterAccess,
   freshBounds: () => CallBounds = () => access.freshBounds(),
 ): Promise<MemberDirectory> {
-  const { cluster, maintenance } = await connectToAny(access);
+  const client = await connectToAny(access);
+  const { cluster, maintenance } = client;
   const done = new AbortController();
   const { signal } = done;
   const ask = async (linearizable: boolean): Promise<MemberDirectory> => {
     const { header, members } = await cluster.memberList({ linearizable }, { ...freshBounds(), signal });
     return { clusterId: header?.cluster_id ?? 0n, members, isConfirmed: linearizable };
   };
-  const confirmed = ask(true).catch((error: unknown) => {
+  const askQuorum = async (): Promise<MemberDirectory> => {
+    const status = maintenance.status({ ...freshBounds(), signal }).catch(() => undefined);
+    const directory = await ask(true);
+    if (supports((await status)?.version ?? '', 'linearizableMemberList')) return directory;
+    await readLinearizable(client, { ...freshBounds(), signal });
+    return ask(true);
+  };
+  const confirmed = askQuorum().catch((error: unknown) => {
     if (!lacksQuorum(requestFailure(error))) throw error;
     // Without any endpoint the second request fails too. The first error has the better explanations.
     return ask(false).catch(() => Promise.reject(error));

@@ -4,10 +4,12 @@ import type { ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';
-import { ELECTION_MS } from './members.ts';
 import { sleep } from './sleep.ts';
 import { type MemberStatus, readStatus, withAlarms } from './status.ts';
 import { hasOwnCorruptAlarm } from './status-alarms.ts';
+
+/** An election takes less than this. */
+export const ELECTION_MS = 2000;
 
 /** The key that `endpoint health` reads. */
 const HEALTH_KEY = utf8Encode('health');

@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import type { MemberPromoteResponse } from '../../wire/index.ts';
@@ -7,7 +7,7 @@ import { OperationError } from '../errors.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';
 import { listMembers, memberName } from './members.ts';
 import { sleep } from './sleep.ts';
-import { askMember, problemText } from './view.ts';
+import { problemText, surveyMembers } from './view.ts';
 
 const RETRY_MS = 1000;
 /** Even the last attempt needs time for a response. */
@@ -47,7 +47,7 @@ export async function promoteMember(
   const access = limitToWait(unlimited, waitMs);
   const { cluster } = await access.client();
   const deadline = Deadline.after(waitMs);
-  const again = `etcdctl member promote ${formatId(id)} --wait=10m`;
+  const again = etcdctl`member promote ${formatId(id)} --wait=10m`;
   const bounds = () => ({ ...access.freshBounds(), ...(signal && { signal }) });
   for (let isRetry = false; ; isRetry = true) {
     const result = await cluster.memberPromote({ ID: id }, bounds()).catch(requestFailure);
@@ -73,12 +73,15 @@ const isVoter = ({ message }: ClientError): boolean => message === 'etcdserver: 
 
 async function learnerState(access: ClusterAccess, id: bigint): Promise<string> {
   const directory = await listMembers(access);
-  const learner = directory.members.find(({ ID }) => ID === id);
-  if (learner === undefined) return `${formatId(id)} is no longer a member`;
-  const state = await askMember(access, directory, learner);
+  const [state] = await surveyMembers(
+    access,
+    directory,
+    directory.members.filter(({ ID }) => ID === id),
+  );
+  if (state === undefined) return `${formatId(id)} is no longer a member`;
   if (state.error !== undefined) return problemText(state);
   const { maintenance } = await access.client();
   const leading = (await maintenance.status(access.freshBounds())).header?.revision ?? 0n;
   const share = leading === 0n ? 0n : ((state.status.header?.revision ?? 0n) * 100n) / leading;
-  return `${memberName(learner)}: ${share}% of ${leading} revisions`;
+  return `${memberName(state.member)}: ${share}% of ${leading} revisions`;
 }

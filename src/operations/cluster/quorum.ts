@@ -1,35 +1,72 @@
 /** A member that cannot be reached from here may be healthy. This tells what is known about it through the others. */
-import type { Sample } from '../../client/inspect/index.ts';
+import type { Member } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { requestFailure } from './failures.ts';
+import { connectToAny } from './connections.ts';
+import { findMetrics, type MetricsDependencies } from './member-metrics.ts';
+import { observePeers } from './peers.ts';
 import { readLinearizable } from './probe.ts';
-import { followsLeader, isAnswering, type MemberState } from './view.ts';
+import { type AnsweringMember, followsLeader, isAnswering, type MemberState } from './view.ts';
 
-/** Whether a linearizable read at a voter succeeds. That proves a quorum, however few members answer from here. */
+/** The voters that answer and follow a leader. */
+export const servingVoters = (states: readonly MemberState[]): AnsweringMember[] =>
+  states.filter(isAnswering).filter((state) => followsLeader(state) && !state.member.isLearner);
+
+export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
+/** Whether a linearizable read succeeds. That proves a quorum, however few members answer from here. */
 export async function provesQuorum(access: ClusterAccess, states: readonly MemberState[]): Promise<boolean> {
-  const voters = states.filter(isAnswering).filter((state) => followsLeader(state) && !state.member.isLearner);
-  const reads = voters.map(({ client }) => readLinearizable(client, access.freshBounds()));
-  try {
-    await Promise.any(reads);
-    return true;
-  } catch (error) {
-    if (error instanceof AggregateError) error.errors.forEach(requestFailure);
-    return false;
-  }
+  // A proxy or a refusal hides who answers, but passes the read on.
+  const isHidden = states.some(({ problem }) => problem === 'proxy' || problem === 'denied');
+  const clients = [
+    ...servingVoters(states).map(async ({ client }) => client),
+    ...(isHidden ? [connectToAny(access)] : []),
+  ];
+  const reads = clients.map(async (client) => readLinearizable(await client, access.freshBounds()));
+  return Promise.any(reads).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Whether no request got as far as the member. One that accepts a connection and does not answer is busy or frozen. */
+const hasNoRoute = ({ problem, error }: MemberState): boolean =>
+  problem === 'other-member' ||
+  problem === 'other-cluster' ||
+  (problem === 'unreachable' && error.obstacle !== undefined);
+
+/** A member that cannot be reached from here, in a cluster that has a quorum, and that is not known to be down. */
+interface RemoteMember {
+  readonly member: Member;
+  /** True: another member is connected to it. False: nobody tells, but the quorum needs some of those not reached. */
+  readonly isConnected: boolean;
 }
 
 /**
- * Whether a member has a connection to each of its peers, by their IDs. A peer that it has not seen since its start is
- * absent.
- * @param samples the member's metrics
- * @returns undefined if they do not tell, as in 3.3
+ * Tells the members that only this host cannot reach from those that are down. Without metrics, one that is missing
+ * beside a majority that answers counts as down.
  */
-export function connectedPeers(samples: readonly Sample[]): ReadonlyMap<bigint, boolean> | undefined {
-  const peers = samples.flatMap(({ name, labels, value }) => {
-    const id = labels.get('Remote') ?? '';
-    return name === 'etcd_network_active_peers' && /^[\da-f]+$/.test(id)
-      ? [[BigInt(`0x${id}`), value > 0] as const]
-      : [];
-  });
-  return peers.length === 0 ? undefined : new Map(peers);
+export async function findRemoteMembers(
+  deps: MetricsDependencies,
+  states: readonly MemberState[],
+): Promise<RemoteMember[]> {
+  const missing = states.filter(hasNoRoute).map(({ member }) => member);
+  if (missing.length === 0 || !(await provesQuorum(deps.access, states))) return [];
+  const serving = servingVoters(states);
+  const connected = await askAboutPeers(deps, serving, missing);
+  const needsMissing = serving.length < majorityOf(states.filter(({ member }) => !member.isLearner).length);
+  return missing
+    .filter(({ ID }) => connected.get(ID) ?? needsMissing)
+    .map((member) => ({ member, isConnected: connected.has(member.ID) }));
+}
+
+async function askAboutPeers(
+  deps: MetricsDependencies,
+  serving: readonly AnsweringMember[],
+  peers: readonly Member[],
+): Promise<ReadonlyMap<bigint, boolean>> {
+  const witness = serving.find(({ member, status }) => status.leader === member.ID) ?? serving[0];
+  const metrics = witness && (await findMetrics(deps, witness));
+  if (witness === undefined || metrics?.samples === undefined) return new Map();
+  const ids = peers.map(({ ID }) => ID);
+  return observePeers(deps, { id: witness.member.ID, leader: witness.status.leader, metrics }, ids);
 }

@@ -2,9 +2,9 @@ import { type CallBounds, type Client, ClientError } from '../../client/index.ts
 import type { Sample } from '../../client/inspect/index.ts';
 import { AlarmType, type StatusResponse } from '../../wire/index.ts';
 import { supports } from '../../wire/releases.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
 import { requestFailure } from './failures.ts';
-import { type Inspector, metricValue } from './inspector.ts';
+import { metricValue } from './inspector.ts';
+import { findMetrics, type MetricsDependencies } from './member-metrics.ts';
 
 /** An alarm of the cluster. The periodic check of etcd 3.5 names no member: ID 0. */
 export interface Alarm {
@@ -63,10 +63,8 @@ export async function withAlarms(
   };
 }
 
-/** Adds the sizes that the status lacks from the metrics, unless these are another member's, as behind a balancer. */
+/** Adds the sizes that the status lacks from the member's metrics. */
 export function withMetrics(status: MemberStatus, samples: readonly Sample[]): MemberStatus {
-  const id = samples.find(({ name }) => name === 'etcd_server_id')?.labels.get('server_id');
-  if (id !== undefined && id !== status.header?.member_id.toString(16)) return status;
   const bytes = (name: string): bigint | undefined => {
     const value = metricValue(samples, name);
     return value === undefined || !Number.isFinite(value) ? undefined : BigInt(Math.round(value));
@@ -78,13 +76,14 @@ export function withMetrics(status: MemberStatus, samples: readonly Sample[]): M
   };
 }
 
-/** `withMetrics` with the metrics at the member's endpoint. They may be served elsewhere, or to other certificates. */
+/** `withMetrics`, if the status lacks a size and the member's metrics can be found. */
 export async function withSizes(
-  { access, inspector }: { readonly access: ClusterAccess; readonly inspector: Inspector },
-  { endpoint, status }: { readonly endpoint: string; readonly status: MemberStatus },
+  deps: MetricsDependencies,
+  member: { readonly endpoint: string; readonly status: MemberStatus },
 ): Promise<MemberStatus> {
+  const { status } = member;
   if (status.dbSizeInUse !== undefined && status.dbSizeQuota !== undefined) return status;
-  return withMetrics(status, await inspector.metrics(endpoint, access.requestTimeoutMs).catch(() => []));
+  return withMetrics(status, (await findMetrics(deps, member)).samples ?? []);
 }
 
 /** The quota of a member's database in bytes, or undefined if it does not tell it. Zero or less: there is no limit. */

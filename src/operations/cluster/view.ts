@@ -1,37 +1,35 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { type Client, ClientError } from '../../client/index.ts';
+import { type CallBounds, ClientError } from '../../client/index.ts';
 import type { Member } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { type Reached, searchBehind } from './balanced.ts';
 import { connectTo } from './connections.ts';
 import { hasNoLeader, isDenied, requestFailure } from './failures.ts';
-import { listMembers, type MemberDirectory, memberName } from './members.ts';
+import { isProxy, listMembers, type MemberDirectory, memberName } from './members.ts';
 import { sleep } from './sleep.ts';
-import { type MemberStatus, readStatus } from './status.ts';
+import { readStatus } from './status.ts';
 
 /** How long only the advertised URLs of a member are tried. */
 const HEAD_START_MS = 500;
 
 /** A member that answered with its own member ID and the ID of the cluster. */
-export interface AnsweringMember {
+export interface AnsweringMember extends Reached {
   readonly member: Member;
+  /** `client` is connected to it alone. */
   readonly endpoint: string;
-  /** Connected to `endpoint` only. */
-  readonly client: Client;
-  /** Has the member's leader, term and revision. */
-  readonly status: MemberStatus;
   readonly problem?: undefined;
   readonly error?: undefined;
 }
 
-/** A member that could not be asked. With `denied` and `other-member`, it may be healthy. */
+/** A member that could not be asked. With `denied`, `other-member` and `proxy`, it may be healthy. */
 export interface UnaskedMember {
   readonly member: Member;
   /** Undefined for a member that never started: it has announced no client URL. */
   readonly endpoint: string | undefined;
   readonly status?: undefined;
   /** `no-leader`: it runs, but without a leader it cannot check the password. */
-  readonly problem: 'not-started' | 'unreachable' | 'no-leader' | 'denied' | 'other-member' | 'other-cluster';
+  readonly problem: 'not-started' | 'unreachable' | 'no-leader' | 'denied' | 'other-member' | 'other-cluster' | 'proxy';
   readonly error: ClientError;
 }
 
@@ -69,44 +67,70 @@ export async function viewCluster(access: ClusterAccess): Promise<ClusterView> {
 }
 
 /** Asks members for their status at the same time. The order is that of `members`. */
-export const surveyMembers = (
+export function surveyMembers(
   access: ClusterAccess,
   directory: MemberDirectory,
   members: readonly Member[] = directory.members,
-  limits: SurveyLimits = {},
-): Promise<MemberState[]> => Promise.all(members.map((member) => askMember(access, directory, member, limits)));
+  { timeoutMs = access.requestTimeoutMs, signal }: SurveyLimits = {},
+): Promise<MemberState[]> {
+  const freshBounds = (): CallBounds => ({ deadline: Deadline.after(timeoutMs), ...(signal && { signal }) });
+  const searches = [...sharedUrls(directory), ...unlistedEndpoints(access, directory)].map((endpoint) => ({
+    endpoint,
+    find: searchBehind(access, endpoint, directory.members.length, freshBounds),
+  }));
+  return Promise.all(members.map((member) => askMember({ access, directory, freshBounds, searches }, member)));
+}
+
+interface Survey {
+  readonly access: ClusterAccess;
+  readonly directory: MemberDirectory;
+  readonly freshBounds: () => CallBounds;
+  /** For each address that may lead to any member. */
+  readonly searches: readonly { readonly endpoint: string; readonly find: ReturnType<typeof searchBehind> }[];
+}
 
 /**
  * Asks one member for its status, through all its client URLs at the same time. If it does not answer there, one of the
  * configured endpoints may lead to it.
  */
-export async function askMember(
-  access: ClusterAccess,
-  directory: MemberDirectory,
-  member: Member,
-  { timeoutMs = access.requestTimeoutMs, signal }: SurveyLimits = {},
-): Promise<MemberState> {
+async function askMember({ access, directory, freshBounds, searches }: Survey, member: Member): Promise<MemberState> {
+  const [firstUrl] = member.clientURLs;
+  if (firstUrl === undefined) {
+    const error = new ClientError('rpc', 'the member has not been started');
+    return { member, endpoint: undefined, problem: 'not-started', error };
+  }
+  if (isProxy(directory)) {
+    const error = new ClientError('rpc', 'it is a gRPC proxy, which does not list the members of the cluster');
+    return { member, endpoint: firstUrl, problem: 'proxy', error };
+  }
   const ask = async (endpoint: string): Promise<MemberState> => {
     try {
       const client = await connectTo(access, endpoint);
-      const status = await readStatus(client, { deadline: Deadline.after(timeoutMs), ...(signal && { signal }) });
-      return identify({ member, endpoint, client, status }, directory);
+      return identify({ member, endpoint, client, status: await readStatus(client, freshBounds()) }, directory);
     } catch (failure) {
       const error = requestFailure(failure);
       return { member, endpoint, problem: problemOf(error), error };
     }
   };
-  const advertised = member.clientURLs.map(ask);
-  const [first] = advertised;
-  if (first === undefined) {
-    const error = new ClientError('rpc', 'the member has not been started');
-    return { member, endpoint: undefined, problem: 'not-started', error };
-  }
+  const ownUrls = member.clientURLs.filter((url) => !searches.some(({ endpoint }) => endpoint === url));
+  const direct = ownUrls.map(ask);
   const answered = new AbortController();
-  const direct = firstAnswer(advertised);
-  const early = await Promise.race([direct, sleep(HEAD_START_MS, answered.signal)]);
+  const early = await Promise.race([firstAnswer(direct), sleep(HEAD_START_MS, answered.signal)]);
   answered.abort();
-  return early ?? (await firstAnswer([...advertised, ...unlistedEndpoints(access, directory).map(ask)])) ?? first;
+  if (early !== undefined) return early;
+  const reason = direct[0] ?? ask(firstUrl);
+  reason.catch(() => undefined); // thrown below, unless the member is found
+  const indirect = searches.map(async ({ endpoint, find }) => {
+    const reached = await find(member.ID);
+    return reached && identify({ member, endpoint, ...reached }, directory);
+  });
+  return (await firstAnswer([...direct, ...indirect])) ?? reason;
+}
+
+/** The client URLs that several members advertise: localhost, or the address of a balancer. */
+export function sharedUrls({ members }: Pick<MemberDirectory, 'members'>): string[] {
+  const urls = members.flatMap(({ clientURLs }) => [...new Set(clientURLs)]);
+  return [...new Set(urls.filter((url, at) => urls.indexOf(url) < at))];
 }
 
 /** The configured endpoints that no member advertises. */
@@ -122,12 +146,12 @@ function problemOf(error: ClientError): UnaskedMember['problem'] {
   return hasNoLeader(error) ? 'no-leader' : 'unreachable';
 }
 
-const firstAnswer = (attempts: readonly Promise<MemberState>[]): Promise<AnsweringMember | undefined> =>
+const firstAnswer = (attempts: readonly Promise<MemberState | undefined>[]): Promise<AnsweringMember | undefined> =>
   Promise.any(
     attempts.map(async (attempt) => {
       const state = await attempt;
-      if (isAnswering(state)) return state;
-      throw state.error;
+      if (state !== undefined && isAnswering(state)) return state;
+      throw state?.error;
     }),
   ).catch(() => undefined);
 

@@ -1,9 +1,9 @@
 import { ClientError } from '../../client/index.ts';
 import {
   type AnsweringMember,
+  findMetrics,
   isAnswering,
   lacksQuorum,
-  type MemberDirectory,
   type MemberState,
   metricValue,
   quotaOf,
@@ -15,10 +15,13 @@ import {
 import { type DefragDependencies, MIN_REQUEST_MS, requestTimeoutMs, waitDeadline } from './dependencies.ts';
 import { refusal, waitForHealthyCluster } from './gate.ts';
 import { DefragLock } from './lock.ts';
+import { localMembers, type Scope } from './scope.ts';
 
 const POLL_MS = 500;
 /** What etcd counts against the quota for a lease. */
 const LEASE_BYTES = 64n;
+
+const localVoters = (scope: Scope) => votersOf({ members: localMembers(scope) });
 
 /**
  * Waits until no member is defragmenting and no other run has the lock, and takes it.
@@ -28,14 +31,14 @@ const LEASE_BYTES = 64n;
  */
 export async function acquireLock(
   deps: DefragDependencies,
-  directory: MemberDirectory,
+  directory: Scope,
   surveyMs: number,
 ): Promise<DefragLock | ClientError> {
   const { access, signal, onProgress } = deps;
   const deadline = waitDeadline(deps);
   const lock = new DefragLock(deps);
   for (let isContended = false; ; isContended = true) {
-    const states = await surveyMembers(access, directory, votersOf(directory), { timeoutMs: surveyMs, signal });
+    const states = await surveyMembers(access, directory, localVoters(directory), { timeoutMs: surveyMs, signal });
     signal.throwIfAborted();
     const busy = await Promise.all(states.map((state) => isDefragmenting(deps, state, isContended)));
     if (!busy.includes(true)) {
@@ -52,7 +55,7 @@ export async function acquireLock(
 }
 
 /** Takes the lock of a cluster that has to be healthy. @throws OperationError `unsafe` */
-export async function requireLock(deps: DefragDependencies, directory: MemberDirectory): Promise<DefragLock> {
+export async function requireLock(deps: DefragDependencies, directory: Scope): Promise<DefragLock> {
   const lock = await acquireLock(deps, directory, requestTimeoutMs(deps));
   if (lock instanceof DefragLock) return lock;
   // This names the member that is the cause.
@@ -80,14 +83,10 @@ async function tryLock(
 }
 
 /** A request for the lock also times out if the member has just begun to defragment for another run. */
-async function hasBecomeBusy(
-  deps: DefragDependencies,
-  directory: MemberDirectory,
-  error: ClientError,
-): Promise<boolean> {
+async function hasBecomeBusy(deps: DefragDependencies, directory: Scope, error: ClientError): Promise<boolean> {
   if (!lacksQuorum(error)) return false;
   const limits = { timeoutMs: MIN_REQUEST_MS, signal: deps.signal };
-  return (await surveyMembers(deps.access, directory, votersOf(directory), limits)).some(isSilent);
+  return (await surveyMembers(deps.access, directory, localVoters(directory), limits)).some(isSilent);
 }
 
 /** A member that is defragmenting accepts connections, but does not return its status. */
@@ -95,13 +94,10 @@ const isSilent = ({ problem, error }: MemberState): boolean =>
   problem === 'unreachable' && error.obstacle === undefined;
 
 /** A defragmentation outlasts the lock of a run that was killed, and other tools take no lock. */
-async function isDefragmenting(
-  { inspector }: DefragDependencies,
-  state: MemberState,
-  isContended: boolean,
-): Promise<boolean> {
+async function isDefragmenting(deps: DefragDependencies, state: MemberState, isContended: boolean): Promise<boolean> {
   if (!isSilent(state) || state.endpoint === undefined) return false;
-  const samples = await inspector.metrics(state.endpoint, MIN_REQUEST_MS).catch(() => []);
+  const source = { endpoint: state.endpoint, status: { header: { member_id: state.member.ID } } };
+  const { samples = [] } = await findMetrics(deps, source, MIN_REQUEST_MS);
   const inFlight = metricValue(samples, 'etcd_disk_defrag_inflight');
   return inFlight === undefined ? isContended : inFlight > 0;
 }

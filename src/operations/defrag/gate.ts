@@ -1,9 +1,12 @@
+import { etcdctl } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { AlarmType, type Member } from '../../wire/index.ts';
 import {
   type AnsweringMember,
+  findRemoteMembers,
   isAnswering,
   type MemberDirectory,
+  type MemberState,
   memberName,
   problemText,
   readLinearizable,
@@ -15,47 +18,73 @@ import {
 } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
 import { type DefragDependencies, requestBounds, requestTimeoutMs } from './dependencies.ts';
+import { localMembers, type Scope } from './scope.ts';
 
 const PAUSE_MS = 200;
 
 /**
  * Waits until it is safe to take one member out of service: all voting members follow the same leader and serve
- * linearizable reads.
- * @returns the voting members
+ * linearizable reads, or are remote and not known to be down.
+ * @returns the voting members that are not remote
  * @throws OperationError `unsafe` if that is not so within the timeout of a request, or if their data differ
  */
 export async function waitForHealthyCluster(
   deps: DefragDependencies,
-  directory: MemberDirectory,
+  directory: Scope,
 ): Promise<readonly AnsweringMember[]> {
   const { deadline, signal } = requestBounds(deps);
   const limits = { timeoutMs: requestTimeoutMs(deps), signal };
   for (;;) {
-    const states = await surveyMembers(deps.access, directory, votersOf(directory), limits);
+    const states = await surveyMembers(deps.access, directory, votersOf({ members: localMembers(directory) }), limits);
     signal.throwIfAborted();
     for (const state of states) if (!isAnswering(state)) throw refuseUnasked(state);
     const voters = states.filter(isAnswering);
-    const leader = voters.find(({ member }) => voters.every(({ status }) => status.leader === member.ID));
-    if (leader !== undefined) {
-      await requireNoCorruption(deps, leader, directory.members);
-      await requireSameVoters(deps, leader, directory);
-      await Promise.all(voters.map((voter) => requireCurrent(deps, voter)));
+    const leader = votersOf(directory).find(({ ID }) => voters.every(({ status }) => status.leader === ID));
+    const asked = voters.find(({ member }) => member === leader) ?? voters[0];
+    if (leader !== undefined && asked !== undefined) {
+      const reads = voters.map((voter) => requireCurrent(deps, voter));
+      await inOrder([
+        requireNoCorruption(deps, asked, directory.members),
+        // Before 3.5, the list of a member is only current after a linearizable read.
+        reads[voters.indexOf(asked)]?.then(() => requireSameVoters(deps, asked, directory)),
+        ...reads,
+        requireRemoteUp(deps, directory, states),
+      ]);
       return voters;
     }
     // An election takes about a second.
     if (deadline.remainingMs() <= PAUSE_MS) {
-      throw refusal('the members do not agree on a leader', ['hint: etcdctl doctor shows the cause']);
+      throw refusal('the members do not agree on a leader', [`hint: to see the cause: ${etcdctl`doctor`}`]);
     }
     await sleep(PAUSE_MS, signal);
   }
 }
 
+/** Waits for checks that run at the same time. The first in the list that fails gives the error. */
+async function inOrder(checks: readonly (Promise<void> | undefined)[]): Promise<void> {
+  for (const check of checks) check?.catch(() => undefined);
+  for (const check of checks) await check;
+}
+
+async function requireRemoteUp(
+  deps: DefragDependencies,
+  { remote }: Scope,
+  local: readonly MemberState[],
+): Promise<void> {
+  if (!remote?.validUntil.hasPassed) return;
+  const up = (await findRemoteMembers(deps, [...local, ...remote.states])).map(({ member }) => member);
+  const down = remote.states.find(({ member }) => !member.isLearner && !up.includes(member));
+  if (down !== undefined) throw refusal(`${memberName(down.member)} has lost its connection to the cluster`, []);
+}
+
 function refuseUnasked(state: UnaskedMember): OperationError {
   const name = memberName(state.member);
+  if (state.problem === 'proxy') return refusal(problemText(state), ['hint: name the members in --endpoints']);
   if (state.problem === 'denied') return refusal(problemText(state), ['hint: use a user with the role root']);
   if (state.problem === 'other-member') {
     return refusal(`${state.endpoint}, the client URL of ${name}, leads to another member`, [
-      `hint: correct --advertise-client-urls of ${name}, or name each member in --endpoints`,
+      `${name} is not known to be connected to the cluster`,
+      `hint: if it is running, name each member in --endpoints, or run on each host: ${etcdctl`defrag`}`,
     ]);
   }
   return refusal(`${problemText(state)}, and another member would be out of service too`, [
@@ -75,7 +104,8 @@ async function requireNoCorruption(
   // The periodic check of etcd 3.5 raises the alarm without a member.
   const member = members.find(({ ID }) => ID === corrupt.memberID);
   throw refusal(`${member ? memberName(member) : 'the cluster'} has a CORRUPT alarm: the data of the members differ`, [
-    'hint: etcdctl endpoint hashkv --cluster shows which member differs; etcdctl member replace replaces it',
+    `hint: to see which member differs: ${etcdctl`endpoint hashkv --cluster`}`,
+    `hint: to replace it: ${etcdctl`member replace NAME --peer-urls=URL`}`,
   ]);
 }
 

@@ -7,5 +7,6 @@ export { type DefragDependencies, type DefragEvent, requestBounds } from './depe
 export { waitForHealthyCluster } from './gate.ts';
 export { clusterQueue, endpointQueue } from './queue.ts';
 export { type DefragOptions, type DefragRun, defragment } from './run.ts';
+export { findScope, localMembers, type Scope } from './scope.ts';
 export { MemberFailure } from './target.ts';
 export { type MinFree, noThresholds } from './thresholds.ts';

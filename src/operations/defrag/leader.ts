@@ -23,19 +23,21 @@ export const isLeader = ({ status }: Pick<Target, 'status'>): boolean => status.
  */
 export async function moveLeadership({ signal, onProgress }: DefragDependencies, leader: Target): Promise<LeaderMove> {
   const from = leader.status.leader;
-  const [transferee] = leader.others
+  const [follower] = leader.others
     .filter(({ status }) => status.leader === from)
     .toSorted((a, b) => Number(b.status.raftAppliedIndex - a.status.raftAppliedIndex));
+  const transferee = follower?.member ?? (await leader.findRemote())[0];
   if (transferee === undefined) throw notMoved(leader, 'another member: no follower answers');
   const bounds = { deadline: Deadline.after(MOVE_MS), signal };
   const { maintenance } = leader.client;
-  const result = await maintenance.moveLeader({ targetID: transferee.member.ID }, bounds).catch(requestFailure);
-  const name = memberName(transferee.member);
+  const result = await maintenance.moveLeader({ targetID: transferee.ID }, bounds).catch(requestFailure);
+  const name = memberName(transferee);
+  const known = [transferee, ...leader.others.map(({ member }) => member)];
   for (;;) {
     // Leadership may have moved in spite of a failure.
     const { leader: to } = await maintenance.status(bounds).catch(() => leader.status);
     if (to !== 0n && to !== from) {
-      const elected = leader.others.find(({ member }) => member.ID === to)?.member ?? { ID: to, name: '' };
+      const elected = known.find(({ ID }) => ID === to) ?? { ID: to, name: '' };
       onProgress({ kind: 'notice', text: `Moved leadership from ${memberLabel(leader)} to ${memberName(elected)}` });
       return { from, to };
     }

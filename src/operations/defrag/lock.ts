@@ -3,7 +3,7 @@
  * revision. A full cluster grants no lease and stores no key, but it does store alarms: there the lock is an additional
  * NOSPACE alarm with a made-up member ID.
  */
-import { Deadline } from '../../base/index.ts';
+import { Deadline, etcdctl } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../wire/index.ts';
 import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
@@ -106,7 +106,7 @@ export class DefragLock {
     try {
       await this.#atAnyMember((client, bounds) => setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE, id, bounds));
     } catch {
-      const text = `the NOSPACE alarm with member ID ${id} was the lock of this run and may remain: etcdctl alarm resolve removes it`;
+      const text = `the NOSPACE alarm with member ID ${id} was the lock of this run and may remain; to remove it: ${etcdctl`alarm resolve`}`;
       this.#deps.onProgress({ kind: 'warning', text: `Warning: ${text}` });
     }
   }

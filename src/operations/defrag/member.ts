@@ -29,6 +29,14 @@ export async function defragmentMember(deps: DefragDependencies, target: Target)
     if (error !== undefined) throw failure('busy', error);
     throw failure('failed', after.wrap(`it is defragmented, but does not serve requests yet: ${after.message}`));
   }
+  if (target.isBalanced || after.header?.member_id !== target.status.header?.member_id) {
+    const text = `${target.endpoint} leads to several members: it is not known which one was defragmented`;
+    const unknown = { id: 0n, name: '', endpoint: target.endpoint, tookMs: member.tookMs };
+    if (error !== undefined || target.selectedBy === 'member')
+      throw new MemberFailure({ ...unknown, result: 'failed' }, error ?? new ClientError('rpc', text));
+    onProgress({ kind: 'warning', text: `Warning: ${text}; name each member in --endpoints, or use --cluster` });
+    return { ...unknown, result: 'done' };
+  }
   if (error !== undefined) {
     // No other operation makes the file smaller.
     if (after.dbSize >= target.status.dbSize) throw failure('failed', interrupted(error));

@@ -2,23 +2,35 @@ import { assert } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { Member } from '../../wire/index.ts';
 import {
+  areFromSeveral,
   connectTo,
+  findRemoteMembers,
   isAnswering,
   isDenied,
+  isProxy,
+  majorityOf,
   type MemberDirectory,
   memberName,
   readStatus,
   requestFailure,
+  sampleStatus,
+  sharedUrls,
   surveyMembers,
+  unlistedEndpoints,
   votersOf,
 } from '../cluster/index.ts';
+import type { OperationError } from '../errors.ts';
 import { acquireLock, requireLock } from './acquire.ts';
 import { type DefragDependencies, MIN_REQUEST_MS, requestBounds, requestTimeoutMs } from './dependencies.ts';
 import { waitForHealthyCluster } from './gate.ts';
 import { isLeader } from './leader.ts';
 import type { DefragLock } from './lock.ts';
-import { type DefragMember, freeBytes, memberLabel } from './report.ts';
+import { type DefragMember, ELSEWHERE, freeBytes, memberLabel } from './report.ts';
+import { elsewhereError, type Scope, votersElsewhere } from './scope.ts';
 import { MemberFailure, type Target } from './target.ts';
+
+/** Enough to notice a balancer that picks the member at random. */
+const BALANCER_SAMPLES = 6;
 
 type Waiting = Pick<DefragMember, 'id' | 'name' | 'endpoint'>;
 
@@ -28,6 +40,8 @@ export interface Queue {
   readonly waiting: readonly Waiting[];
   /** Members whose server refuses to defragment. */
   readonly learners: readonly Waiting[];
+  /** Members that have to be defragmented from other hosts, and the error that says how. */
+  readonly elsewhere?: { readonly members: readonly Waiting[]; error(): OperationError };
   /** Takes the lock for the next member. Returns undefined if none is needed or possible. Throws like `next`. */
   lock(): Promise<DefragLock | undefined>;
   /**
@@ -39,10 +53,16 @@ export interface Queue {
 }
 
 /** All voting members: followers first, of these the one with the most free space; the leader last. */
-export function clusterQueue(deps: DefragDependencies, directory: MemberDirectory): Queue {
-  let waiting = votersOf(directory);
-  const hasPeers = waiting.length > 1;
+export function clusterQueue(deps: DefragDependencies, directory: Scope): Queue {
+  const elsewhere = votersElsewhere(directory);
+  let waiting = votersOf(directory).filter((member) => !elsewhere.includes(member));
+  const hasPeers = votersOf(directory).length > 1;
+  const remote = (directory.remote?.states ?? []).filter(({ member }) => !member.isLearner);
+  const findRemote = async () => remote.map(({ member }) => member);
   return {
+    ...(elsewhere.length > 0 && {
+      elsewhere: { members: elsewhere.map(waitingMember), error: () => elsewhereError(directory, elsewhere) },
+    }),
     get waiting() {
       return waiting.map(waitingMember);
     },
@@ -59,7 +79,8 @@ export function clusterQueue(deps: DefragDependencies, directory: MemberDirector
         );
       assert(first !== undefined, 'a member is waiting');
       waiting = waiting.filter((member) => member !== first.member);
-      return { ...first, name: first.member.name, hasPeers, others: voters.filter((voter) => voter !== first) };
+      const others = voters.filter((voter) => voter !== first);
+      return { ...first, name: first.member.name, hasPeers, others, findRemote, selectedBy: 'member' };
     },
   };
 }
@@ -75,8 +96,11 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
     const startMs = performance.now();
     try {
       const client = await connectTo(deps.access, endpoint);
-      const status = await readStatus(client, requestBounds(deps));
-      return { endpoint, client, status, directory: await knownMembers(deps, client) };
+      const [status, directory] = await Promise.all([
+        readStatus(client, requestBounds(deps)),
+        knownMembers(deps, client),
+      ]);
+      return { endpoint, client, status, directory };
     } catch (failure) {
       const error = requestFailure(failure);
       if (error.kind === 'construction' && isDenied(error)) throw error;
@@ -85,14 +109,18 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
       throw new MemberFailure({ id: 0n, name: '', endpoint, result: 'failed', tookMs }, error);
     }
   };
+  /** The answer from before the lock, if there was none to wait for. */
+  let asked: Awaited<ReturnType<typeof askNext>> | undefined;
   return {
     get waiting() {
       return waiting.map((endpoint) => ({ id: 0n, name: '', endpoint }));
     },
     learners: [],
     async lock() {
-      const { directory, status } = await askNext();
-      if (votersOf(directory).length === 1) return undefined;
+      const answer = await askNext();
+      const { directory, status } = answer;
+      asked = votersOf(directory).length === 1 ? answer : undefined;
+      if (asked !== undefined) return undefined;
       // The short timeout keeps a dead member from delaying the run. A cluster that is only slow gets the full one.
       let lock = await acquireLock(deps, directory, MIN_REQUEST_MS);
       if (lock instanceof ClientError && status.leader !== 0n)
@@ -102,25 +130,50 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
       return undefined;
     },
     async next() {
-      const { directory, ...answer } = await askNext();
+      const { directory, ...answer } = asked ?? (await askNext());
       waiting.shift();
-      const self = directory.members.find(({ ID }) => ID === answer.status.header?.member_id);
-      const peers = votersOf(directory).filter((member) => member !== self);
-      const limits = { timeoutMs: MIN_REQUEST_MS, signal: deps.signal };
-      const states = await surveyMembers(deps.access, directory, peers, limits);
-      const target = {
-        ...answer,
-        name: self?.name ?? '',
-        hasPeers: peers.length > 0,
-        others: states.filter(isAnswering),
-      };
-      const silent = states.filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
-      if (silent.length > 0) {
-        warn(`no answer from ${silent.join(', ')}, and none from ${memberLabel(target)} until it is done`);
-      }
-      return target;
+      return endpointTarget(deps, directory, answer, warn);
     },
   };
+}
+
+/** Finds out about the other members, and whether the endpoint leads to one member. */
+async function endpointTarget(
+  deps: DefragDependencies,
+  directory: MemberDirectory,
+  answer: Pick<Target, 'endpoint' | 'client' | 'status'>,
+  warn: (text: string) => void,
+): Promise<Target> {
+  const { endpoint, client, status } = answer;
+  const self = directory.members.find(({ ID }) => ID === status.header?.member_id);
+  const peers = isProxy(directory) ? [] : votersOf(directory).filter((member) => member !== self);
+  const mayBeBalancer =
+    isProxy(directory) ||
+    (peers.length > 0 &&
+      (unlistedEndpoints(deps.access, directory).includes(endpoint) || sharedUrls(directory).length > 0));
+  const [states, samples] = await Promise.all([
+    surveyMembers(deps.access, directory, peers, { timeoutMs: MIN_REQUEST_MS, signal: deps.signal }),
+    mayBeBalancer ? sampleStatus(client, BALANCER_SAMPLES, requestBounds(deps)) : [],
+  ]);
+  const target: Target = {
+    ...answer,
+    isBalanced: areFromSeveral([status, ...samples]),
+    name: self?.name ?? '',
+    hasPeers: peers.length > 0,
+    others: states.filter(isAnswering),
+    findRemote: async () => {
+      const remote = self ? await findRemoteMembers(deps, [{ ...answer, member: self }, ...states]) : [];
+      return remote.map(({ member }) => member);
+    },
+    selectedBy: 'endpoint',
+  };
+  const silent = states.filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
+  if (silent.length === 0) return target;
+  // A leader needs a majority, so some of these members are up.
+  if (status.leader !== 0n && target.others.length + 1 < majorityOf(peers.length + 1))
+    warn(`${silent.join(', ')} ${ELSEWHERE}; ${memberLabel(target)} serves no requests until it is done`);
+  else warn(`no answer from ${silent.join(', ')}, and none from ${memberLabel(target)} until it is done`);
+  return target;
 }
 
 /** Asks the member itself, which answers without a quorum. The list is empty if it refuses. */

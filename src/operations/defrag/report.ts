@@ -31,6 +31,8 @@ export interface DefragReport {
   readonly ok: boolean;
 }
 
+export const ELSEWHERE = 'cannot be reached from here';
+
 /** Names a member for people. */
 export const memberLabel = ({ name, endpoint }: Pick<DefragMember, 'name' | 'endpoint'>): string =>
   printable(name || endpoint);

@@ -5,9 +5,9 @@ import { isLeader, type LeaderMove, moveLeadership } from './leader.ts';
 import type { DefragLock } from './lock.ts';
 import { defragmentMember } from './member.ts';
 import type { Queue } from './queue.ts';
-import { type DefragMember, type DefragReport, freeText, memberLabel } from './report.ts';
+import { type DefragMember, type DefragReport, ELSEWHERE, freeText, memberLabel } from './report.ts';
 import { describeTarget, MemberFailure, type Target } from './target.ts';
-import { isSkipped, type Thresholds } from './thresholds.ts';
+import { hasMinFree, isSkipped, type Thresholds } from './thresholds.ts';
 
 export interface DefragOptions {
   readonly thresholds: Thresholds;
@@ -37,11 +37,17 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
       deps.onProgress({ kind, text: `Skipped etcd member[${member.endpoint || 'not started'}]: ${reason}` });
   };
   const take = async (next: Target, lock: DefragLock | undefined): Promise<void> => {
-    const target = next.status.dbSizeInUse === undefined ? { ...next, status: await withSizes(deps, next) } : next;
+    const target = await measured(deps, next, options);
     const member = describeTarget(target);
     const quota = thresholds.maxUsage === undefined ? undefined : await quotaOf(deps, target);
-    if (isSkipped(target.status, quota, thresholds)) return skip(member, freeText(member), 'notice');
+    if (!target.isBalanced && isSkipped(target.status, quota, thresholds))
+      return skip(member, freeText(member), 'notice');
     try {
+      if (target.isBalanced && (hasMinFree(thresholds) || options.movesLeader)) {
+        throw refusal(`${target.endpoint} passes each request to another member`, [
+          'hint: --min-free and --move-leader need the address of one member',
+        ]);
+      }
       leaderMoved = (await prepareLeader(deps, target, options)) ?? leaderMoved;
       deps.signal.throwIfAborted();
       if (lock?.isHeld === false) throw refusal('the lock has expired', ['hint: run the command again']);
@@ -64,12 +70,27 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
         await lock?.release();
       }
     }
+    if (!isDryRun) failure = queue.elsewhere?.error();
   } catch (error) {
     failure = error;
     if (error instanceof MemberFailure) members.push(error.outcome);
   }
   for (const member of queue.waiting) members.push({ ...member, result: 'not_started' });
+  for (const member of queue.elsewhere?.members ?? [])
+    members.push({ ...member, result: isDryRun ? 'left_out' : 'not_started', reason: `it ${ELSEWHERE}` });
   return { report: { members, ...(leaderMoved && { leaderMoved }), isDryRun, ok: failure === undefined }, failure };
+}
+
+/** Adds the free space from the metrics, if the status lacks it and it is needed. */
+async function measured(deps: DefragDependencies, target: Target, options: DefragOptions): Promise<Target> {
+  const hasLimit = hasMinFree(options.thresholds);
+  if (target.status.dbSizeInUse !== undefined || !(hasLimit || options.isDryRun)) return target;
+  const status = await withSizes(deps, target);
+  if (status.dbSizeInUse === undefined && hasLimit) {
+    const text = `Warning: ${memberLabel(target)} tells its free space only in its metrics, which were not found: --min-free does not leave it out`;
+    deps.onProgress({ kind: 'warning', text });
+  }
+  return { ...target, status };
 }
 
 async function prepareLeader(
@@ -77,7 +98,7 @@ async function prepareLeader(
   target: Target,
   { movesLeader, isDryRun }: DefragOptions,
 ): Promise<LeaderMove | undefined> {
-  if (!isLeader(target) || !target.hasPeers) return undefined;
+  if (!isLeader(target) || !target.hasPeers || target.isBalanced) return undefined;
   if (movesLeader) return isDryRun ? undefined : moveLeadership(deps, target);
   const text = `Warning: ${memberLabel(target)} is the leader: no lease is renewed until it is done, unless --move-leader is given`;
   deps.onProgress({ kind: 'notice', text });

@@ -1,15 +1,20 @@
 import type { ClientError } from '../../client/index.ts';
+import type { Member } from '../../wire/index.ts';
 import type { AnsweringMember } from '../cluster/index.ts';
 import { type DefragMember, freeBytes } from './report.ts';
 
 /** One member that can be defragmented: how it is named, the connection to it, and its state. */
-export interface Target extends Pick<AnsweringMember, 'endpoint' | 'client' | 'status'> {
+export interface Target extends Pick<AnsweringMember, 'endpoint' | 'client' | 'status' | 'isBalanced'> {
   /** Empty if the member list could not be had. */
   readonly name: string;
   /** Whether the cluster has other voting members. */
   readonly hasPeers: boolean;
   /** The other voting members that answered. */
   readonly others: readonly AnsweringMember[];
+  /** Returns the voting members that cannot be reached from here, but are not down. */
+  readonly findRemote: () => Promise<readonly Member[]>;
+  /** `member`: it was selected as a member. `endpoint`: whichever member answers there will do. */
+  readonly selectedBy: 'member' | 'endpoint';
 }
 
 /** A member could not be defragmented, or is not known to be back. */
@@ -24,10 +29,8 @@ export class MemberFailure extends Error {
   }
 }
 
-export const describeTarget = ({ name, endpoint, status }: Target): Omit<DefragMember, 'result'> => ({
-  id: status.header?.member_id ?? 0n,
-  name,
-  endpoint,
-  sizeBefore: status.dbSize,
-  free: freeBytes(status),
-});
+/** Behind a balancer, only the endpoint is known. */
+export const describeTarget = ({ name, endpoint, status, isBalanced }: Target): Omit<DefragMember, 'result'> =>
+  isBalanced
+    ? { id: 0n, name: '', endpoint }
+    : { id: status.header?.member_id ?? 0n, name, endpoint, sizeBefore: status.dbSize, free: freeBytes(status) };

@@ -17,6 +17,8 @@ export interface Thresholds {
 
 export const noThresholds: Thresholds = { minFree: { bytes: 0n, percent: 0 }, maxUsage: undefined };
 
+export const hasMinFree = ({ minFree }: Thresholds): boolean => minFree.bytes > 0n || minFree.percent > 0;
+
 /**
  * Whether a member is known to have too little to give back.
  * @param quota of the database in bytes; zero or less if there is none. If it is unknown, the member may be full.

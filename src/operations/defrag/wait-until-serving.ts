@@ -1,5 +1,6 @@
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import { type MemberStatus, readStatus, requestFailure, sleep } from '../cluster/index.ts';
+import { supports } from '../../wire/releases.ts';
+import { type MemberStatus, readLinearizable, readStatus, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds, waitDeadline } from './dependencies.ts';
 import type { Target } from './target.ts';
 
@@ -34,7 +35,11 @@ export async function waitUntilServing(deps: DefragDependencies, target: Target)
 }
 
 /** The leader knows best what is committed. A member that was away does not know yet what it missed. */
-async function committedIndex({ others }: Target, status: MemberStatus, bounds: CallBounds): Promise<bigint> {
+async function committedIndex({ client, others }: Target, status: MemberStatus, bounds: CallBounds): Promise<bigint> {
   const leader = others.find(({ member }) => member.ID === status.leader);
-  return leader === undefined ? status.raftIndex : (await leader.client.maintenance.status(bounds)).raftIndex;
+  if (leader !== undefined) return (await leader.client.maintenance.status(bounds)).raftIndex;
+  // 3.3 does not tell its committed index. A linearizable read waits until the member has applied it.
+  const isFollower = ![0n, status.header?.member_id].includes(status.leader);
+  if (isFollower && !supports(status.version, 'statusAppliedIndex')) await readLinearizable(client, bounds);
+  return status.raftIndex;
 }

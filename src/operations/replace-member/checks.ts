@@ -1,7 +1,10 @@
+import { etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { Member } from '../../wire/index.ts';
-import { followsLeader, type MemberState, memberName, problemText } from '../cluster/index.ts';
+import { supports } from '../../wire/releases.ts';
+import { followsLeader, majorityOf, type MemberState, memberName, problemText } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
+import type { Service } from './service.ts';
 
 const refusal = (text: string, ...details: string[]): OperationError =>
   new OperationError('refused', text, { details });
@@ -12,26 +15,55 @@ const voters = (states: readonly MemberState[]): MemberState[] => states.filter(
 export const urlKey = (url: string): string => url.trim().replace(/\/$/, '').toLowerCase();
 
 /** A member that could not be asked may be running, and must not be removed as one that is down. */
-export function requireKnownStates(states: readonly MemberState[]): void {
-  for (const state of states) {
+export function requireKnownStates({ states, unknown, isUp }: Service): void {
+  const hint = 'hint: name each member in --endpoints, or use member remove and member add';
+  if (unknown.length > 0) {
+    throw refusal(
+      `${unknown.map(memberName).join(', ')} cannot be reached from here, and no metrics tell which members are running`,
+      'the cluster has a quorum',
+      hint,
+    );
+  }
+  for (const state of states.filter((each) => !isUp(each))) {
     if (state.problem === 'denied') throw refusal(problemText(state), 'hint: use a user with the role root');
-    if (state.problem === 'other-member') {
-      throw refusal(problemText(state), 'hint: name each member in --endpoints, or use member remove and member add');
-    }
+    if (state.problem === 'other-member' || state.problem === 'proxy') throw refusal(problemText(state), hint);
   }
 }
 
 /** Every step needs the votes of a majority. */
-export function requireQuorum(states: readonly MemberState[]): void {
+export async function requireQuorum({ states, isUp, hasQuorum }: Service): Promise<void> {
   const all = voters(states);
-  const down = all.filter((state) => !followsLeader(state));
+  const down = all.filter((state) => !isUp(state));
   const votes = all.length - down.length;
-  const needed = Math.floor(all.length / 2) + 1;
+  const needed = majorityOf(all.length);
   if (votes >= needed) return;
+  const count = (state: string): string =>
+    `${votes} of ${all.length} voting members are ${state}, and ${needed} are needed`;
+  if (await hasQuorum())
+    throw refusal(count('known to be in service'), ...down.map(problemText), 'the cluster has a quorum now');
   throw refusal(
-    `${votes} of ${all.length} voting members are in service, and ${needed} are needed`,
+    count('in service'),
     ...down.map(problemText),
-    'hint: start them first; if their disks are gone: etcdctl help recovery',
+    `hint: start them first; if their disks are gone: ${etcdctl`help recovery`}`,
+  );
+}
+
+/** After its removal, nothing could be learned through the old member. */
+export function requireOtherEndpoint({ states, isUp }: Service, old: MemberState): void {
+  const others = voters(states).filter((state) => state !== old && isUp(state));
+  if (others.length === 0 || others.some(followsLeader)) return;
+  throw refusal(
+    `${memberName(old.member)} is the only member that can be reached from here`,
+    `hint: run this command on the host of ${others.map(({ member }) => memberName(member)).join(' or ')}`,
+  );
+}
+
+/** A new voter counts for the quorum at once, so the others must be a majority without it. */
+export function requireRoomForVoter(staying: readonly MemberState[], version: string): void {
+  if (staying.length >= majorityOf(staying.length + 1)) return;
+  throw refusal(
+    `etcd ${printable(version)} has no learners: with a second voting member, the cluster has no quorum until that one runs`,
+    `hint: if that is acceptable, save a snapshot, and begin with: ${etcdctl`member add NAME --peer-urls=URL`}`,
   );
 }
 
@@ -44,7 +76,7 @@ export function requireUnused(name: string, peerURLs: readonly string[], staying
     if (url !== undefined) {
       throw refusal(
         `${url} is already a peer URL of ${memberName(member)}`,
-        'hint: give another URL; if an earlier run has promoted that member, finish with etcdctl member remove',
+        `hint: give another URL; if that member is the new one of an earlier run, finish with: ${etcdctl`member remove OLD_MEMBER`}`,
       );
     }
   }
@@ -56,7 +88,7 @@ export function requireUnused(name: string, peerURLs: readonly string[], staying
 }
 
 /** Finds the reasons for which etcd would refuse the new member only after the old one is removed. */
-export function requireAddable(staying: readonly MemberState[]): void {
+export function requireAddable({ states: staying, isUp }: Service): void {
   const learner = staying.find(({ member }) => member.isLearner);
   if (learner !== undefined) {
     throw refusal(
@@ -64,8 +96,10 @@ export function requireAddable(staying: readonly MemberState[]): void {
       'hint: promote or remove it first; with a higher --max-learners, use member remove and member add --learner',
     );
   }
-  const down = staying.filter((state) => !followsLeader(state));
-  const needsAllVoters = staying.some(({ status }) => status !== undefined && /^3\.[0-6]\./.test(status.version));
+  const down = staying.filter((state) => !isUp(state));
+  const needsAllVoters = staying.some(
+    ({ status }) => status !== undefined && !supports(status.version, 'addWhileDegraded'),
+  );
   if (down.length === 0 || !needsAllVoters) return;
   throw refusal(
     'before 3.7, etcd adds no member while another is out of service',

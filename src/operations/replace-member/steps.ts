@@ -1,8 +1,7 @@
 import { Deadline } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import type { MemberAddResponse, MemberRemoveResponse } from '../../wire/index.ts';
-import { requestFailure, sleep } from '../cluster/index.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
+import { type MetricsDependencies, requestFailure, sleep } from '../cluster/index.ts';
 import type { ReplacementReport, StepReport } from './report.ts';
 
 export type ReplaceEvent =
@@ -11,8 +10,7 @@ export type ReplaceEvent =
   | { readonly kind: 'promoted' | 'removed'; readonly id: bigint; readonly response: MemberRemoveResponse }
   | { readonly kind: 'moved'; readonly from: bigint; readonly to: bigint };
 
-interface ReplaceDependencies {
-  readonly access: ClusterAccess;
+export interface ReplaceDependencies extends MetricsDependencies {
   readonly signal: AbortSignal;
   readonly onProgress: (event: ReplaceEvent) => void;
 }
@@ -26,6 +24,8 @@ export interface Step {
 }
 
 export interface ReplacementPlan {
+  /** Whether the old member is in service. */
+  readonly isRunning: boolean;
   /** The voters in service. The configured endpoint may be the member that is removed first. */
   readonly endpoints: readonly string[];
   readonly steps: readonly Step[];
@@ -42,7 +42,10 @@ export async function replaceMember(
   { isDryRun }: { readonly isDryRun: boolean },
 ): Promise<{ readonly report: ReplacementReport; readonly failure: unknown }> {
   let client: Promise<Client> | undefined;
-  const access = { ...deps.access, client: () => (client ??= deps.access.connect({ endpoints })) };
+  const access = {
+    ...deps.access,
+    client: () => (client ??= deps.access.connect({ endpoints: [...new Set(endpoints)] })),
+  };
   const results: StepReport['result'][] = [];
   let failure: unknown;
   try {

@@ -1,7 +1,7 @@
-import { formatSize } from '../../../base/index.ts';
+import { etcdctl, formatSize } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import { type AlarmResolution, alarmNames, usageText } from '../../../operations/alarms/report.ts';
-import { memberLabel } from '../../../operations/defrag/report.ts';
+import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../operations/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -82,7 +82,11 @@ function compactionText(revision: bigint, { isDryRun }: Options): string {
 function printPlan({ print }: Context, { defrag, alarms }: AlarmResolution, { maxUsage }: Options): void {
   const planned = defrag?.members.filter(({ result }) => result === 'planned') ?? [];
   print.line(`2/3 would defragment ${planned.map(memberLabel).join(', ')}`);
-  print.line(`3/3 would disarm NOSPACE on ${alarmNames(alarms)}, if at most ${maxUsage}% of the quota is used then`);
+  const elsewhere = defrag?.members.filter(({ reason }) => reason === `it ${ELSEWHERE}`) ?? [];
+  if (elsewhere.length > 0)
+    print.line(`3/3 would not disarm NOSPACE: ${elsewhere.map(memberLabel).join(', ')} ${ELSEWHERE}`);
+  else
+    print.line(`3/3 would disarm NOSPACE on ${alarmNames(alarms)}, if at most ${maxUsage}% of the quota is used then`);
   print.line('nothing was done (--dry-run)');
 }
 
@@ -95,13 +99,15 @@ async function explain(
 ): Promise<unknown> {
   if (alarms.length === 0) return failure;
   const error = defrag?.ok === false ? explainFailure(context, { report: defrag, failure }, signal) : failure;
-  const next = `NOSPACE stays on ${alarmNames(alarms)}: run etcdctl alarm resolve again afterwards`;
+  const reason = failure instanceof OperationError ? failure.reason : undefined;
+  const again = reason === 'out-of-reach' ? etcdctl`alarm disarm` : etcdctl`alarm resolve`;
+  const next = `NOSPACE stays on ${alarmNames(alarms)}${reason === 'history-kept' ? '' : `; afterwards run: ${again}`}`;
   if (signal.aborted || !(error instanceof OperationError || error instanceof CliError)) {
     context.note(`  ${next}`);
     return signal.aborted ? new SilentExit(interruptExitCode(signal)) : error;
   }
-  const isFull = error instanceof OperationError && error.reason === 'still-full';
-  const largest = isFull ? await largestPrefixes(context).catch(() => []) : [];
+  const largest =
+    reason === 'still-full' || reason === 'history-kept' ? await largestPrefixes(context).catch(() => []) : [];
   return new CliError(ExitCode.Error, error.message, { details: [...largest, ...error.details, next], cause: error });
 }
 

@@ -1,4 +1,4 @@
-import { formatMs, formatSize, printable } from '../../../base/index.ts';
+import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   type DefragDependencies,
@@ -36,7 +36,8 @@ export function defragDependencies(
     const name = memberLabel(event.member);
     if (event.kind === 'started') {
       let seconds = 0;
-      const show = (): void => line.show(`${name}: defragmenting ${formatSize(sizeBefore)}, ${seconds++}s`);
+      const size = event.member.sizeBefore === undefined ? '' : ` ${formatSize(sizeBefore)}`;
+      const show = (): void => line.show(`${name}: defragmenting${size}, ${seconds++}s`);
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
@@ -77,7 +78,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
   const { endpoint, result, tookMs = 0 } = outcome;
   const name = memberLabel(outcome);
   const waits = context.settings.hasExplicitTimeout ? 'without --command-timeout this waits; ' : '';
-  const hint = `hint: ${waits}etcdctl --endpoints=${endpoint} endpoint health tells when ${name} is back`;
+  const hint = `hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --endpoints=${endpoint}`}`;
   const lines =
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]

@@ -38,13 +38,18 @@ export async function checkEndpoint(
   }
   const startMs = performance.now();
   // A linearizable read of any key succeeds only if the member reaches a quorum.
-  const failure = await failureOf(client.kv.range({ key: keyBytes('health') }, bounds));
+  const read = await client.kv.range({ key: keyBytes('health') }, bounds).catch(asValue);
   const tookNs = BigInt(Math.round((performance.now() - startMs) * 1e6));
   // "Permission denied" also proves a quorum, because the server checks permissions after the linearizable read.
-  if (failure !== undefined && failure.message !== 'etcdserver: permission denied') {
-    return failed(endpoint, failure, tookNs);
-  }
-  return { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds)) };
+  if (read instanceof ClientError && read.message !== 'etcdserver: permission denied')
+    return failed(endpoint, read, tookNs);
+  const finding = { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds)) };
+  if (!finding.health) return finding;
+  if (!(read instanceof ClientError)) return { ...finding, header: read.header ?? finding.header };
+  if (finding.header !== undefined) return finding;
+  // Before 3.5, the list of alarms has no header.
+  const status = await client.maintenance.status(bounds).catch(asValue);
+  return status instanceof ClientError ? finding : { ...finding, header: status.header };
 }
 
 const failed = (endpoint: string, failure: ClientError, tookNs: bigint | undefined): Finding => ({
@@ -57,14 +62,9 @@ const failed = (endpoint: string, failure: ClientError, tookNs: bigint | undefin
   failure,
 });
 
-async function failureOf(call: Promise<unknown>): Promise<ClientError | undefined> {
-  try {
-    await call;
-    return undefined;
-  } catch (error) {
-    if (error instanceof ClientError) return error;
-    throw error;
-  }
+function asValue(error: unknown): ClientError {
+  if (error instanceof ClientError) return error;
+  throw error;
 }
 
 async function alarmsOf(

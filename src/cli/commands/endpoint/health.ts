@@ -1,6 +1,5 @@
 import type { Deadline } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
-import { type MemberDirectory, votersOf } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
@@ -10,7 +9,6 @@ import { ExitCode } from '../../exit-codes.ts';
 import { bool, duration } from '../../flags/index.ts';
 import { clusterFlag } from '../../globals.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
-import { isFrom, missedMembers } from './coverage.ts';
 import { repeatRounds, type Round } from './rounds.ts';
 import { clusterMembers, findTargets } from './targets.ts';
 
@@ -68,14 +66,11 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
 
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
-  const check = async (endpoint: string): Promise<void> => {
-    findings.push(await checkEndpoint(access, clients, endpoint, access.freshBounds()));
-  };
+  const checkOne = (endpoint: string) => checkEndpoint(access, clients, endpoint, access.freshBounds());
+  const check = async (endpoint: string): Promise<void> => void findings.push(await checkOne(endpoint));
   if (options.needsQuorum) {
-    const directory = await clusterMembers(access);
-    const members = votersOf(directory);
-    await Promise.all(members.flatMap(({ clientURLs }) => clientURLs).map(check));
-    return countQuorum({ ...directory, members }, findings);
+    const { checkQuorum } = await import('./quorum.ts');
+    return checkQuorum(access, await clusterMembers(access), checkOne);
   }
   const targets = await findTargets(context, options.wholeCluster, access);
   await Promise.all(targets.endpoints.map(check));
@@ -87,22 +82,6 @@ async function checkAll(context: Context, access: ClusterAccess, clients: Client
     missed,
     isHealthy: isComplete && findings.every(({ error }) => error === ''),
     details: findings.flatMap(({ details }) => details),
-  };
-}
-
-/** One healthy URL is enough for a member, if it is this member that answers there. */
-function countQuorum(directory: MemberDirectory, findings: readonly Finding[]): Round {
-  const voters = directory.members;
-  const healthy = voters.filter((voter) =>
-    findings.some((each) => each.health && isFrom(each, voter, directory)),
-  ).length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  const count = `${healthy} of ${voters.length} voting members healthy, ${needed} needed`;
-  return {
-    findings,
-    missed: missedMembers(directory, findings),
-    isHealthy: healthy >= needed,
-    details: [count, ...findings.flatMap(({ details }) => details)],
   };
 }
 

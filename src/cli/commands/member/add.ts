@@ -1,5 +1,17 @@
+import { ClientError } from '../../../client/index.ts';
+import {
+  createInspector,
+  isDenied,
+  requestFailure,
+  versionWithoutLearners,
+  viewCluster,
+} from '../../../operations/cluster/index.ts';
+import { firstRelease, supports } from '../../../wire/releases.ts';
+import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
+import type { Context } from '../../context.ts';
+import { badArgs, CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
 import { bool } from '../../flags/index.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
@@ -16,6 +28,28 @@ function memberName(args: readonly string[]): string {
   throw badArgs(`too many arguments${hints.join('')}`);
 }
 
+/** Go's etcdctl sends the request all the same, and a voter that is not running yet can cost the quorum. */
+async function requireLearners(context: Context): Promise<void> {
+  const { maintenance } = await context.client();
+  const status = await maintenance.status(context.bounds).catch(requestFailure);
+  // Releases without learners tell every user their version.
+  if (status instanceof ClientError && isDenied(status)) return;
+  if (status instanceof ClientError) throw status;
+  if (supports(status.version, 'onlyPeersWithLearners')) return;
+  const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
+  const version = supports(status.version, 'learners')
+    ? await versionWithoutLearners(deps, (await viewCluster(deps.access)).states)
+    : status.version;
+  if (version === undefined) return;
+  throw new CliError(
+    ExitCode.Error,
+    `etcd ${version} has no learners: all members need ${firstRelease('learners')} or later`,
+    {
+      details: ['hint: without --learner, the new member counts for the quorum at once, also before it is started'],
+    },
+  );
+}
+
 export const command = defineCommand({
   usage: '<memberName> [options]',
   examples: ['etcdctl member add m4 --learner --peer-urls=https://10.0.0.4:2380'],
@@ -29,6 +63,7 @@ export const command = defineCommand({
   }),
   run: async (context, { name, typedUrls, request }) => {
     const { cluster } = await context.client();
-    context.print.memberAdd(await cluster.memberAdd(request, context.bounds), name, typedUrls);
+    if (request.isLearner) await requireLearners(context);
+    context.print.memberAdd(await cluster.memberAdd(request, context.freshBounds()), name, typedUrls);
   },
 });

@@ -1,6 +1,12 @@
-import { messageOf } from '../../../base/index.ts';
+import { etcdctl, messageOf } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { followsLeader, limitToWait, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
+import {
+  createInspector,
+  limitToWait,
+  memberName,
+  problemText,
+  viewCluster,
+} from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../operations/index.ts';
 import {
   planReplacement,
@@ -36,8 +42,10 @@ interface Options {
   readonly isDryRun: boolean;
 }
 
-const RESUME_HINT =
-  'hint: if an earlier run has removed it, continue with etcdctl member add --learner and etcdctl member promote';
+const dependencies = (context: Context) => ({
+  access: clusterAccess(context),
+  inspector: createInspector(context.settings.client),
+});
 
 async function plan(context: Context, options: Options) {
   try {
@@ -47,26 +55,28 @@ async function plan(context: Context, options: Options) {
       memberIdArgument,
       limitToWait(clusterAccess(context), options.waitMs),
     );
-    const view = await viewCluster(clusterAccess(context));
+    const deps = dependencies(context);
+    const view = await viewCluster(deps.access);
     const old = view.states.find(({ member }) => member.ID === id);
     if (old === undefined) throw new CliError(ExitCode.Error, `there is no member ${options.text}`);
-    return { old, replacement: planReplacement(view, old, options) };
+    return { old, replacement: await planReplacement(deps, view, old, options) };
   } catch (error) {
     if (error instanceof OperationError && error.reason === 'name-needed') throw badArgs(error.message);
     if (!(error instanceof CliError)) throw error;
-    throw new CliError(error.exitCode, error.message, { details: [...error.details, RESUME_HINT] });
+    const hint = `hint: if an earlier run has removed it, see whether the new member was added: ${etcdctl`member list`}`;
+    throw new CliError(error.exitCode, error.message, { details: [...error.details, hint] });
   }
 }
 
 async function run(context: Context, options: Options): Promise<void> {
   const { old, replacement } = await plan(context, options);
-  const state = followsLeader(old) ? `${memberName(old.member)} is running` : problemText(old);
+  const state = replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old);
   if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: `${state}. Replace it?` });
   const signal = context.io.interrupts();
   const line = statusLine(context.io);
   const onProgress = (event: ReplaceEvent): void => show(context, line, event);
   const { report, failure } = await replaceMember(
-    { access: clusterAccess(context), signal, onProgress },
+    { ...dependencies(context), signal, onProgress },
     replacement,
     options,
   );
@@ -111,7 +121,8 @@ export const command = defineCommand({
   long: `Replace a member by a new one, which is added as a learner and promoted when it has caught up.
 
 Start the new etcd with the settings that the command prints. A member that is down is removed first;
-one that is running is removed last, when the new member has been promoted.`,
+one that is running is removed last, when the new member has been promoted. Before etcd 3.4, which
+has no learners, the new member is added as a voter.`,
   flags,
   mutatesCluster: ({ isDryRun }) => !isDryRun,
   prints: () => ['line', 'replacement'],

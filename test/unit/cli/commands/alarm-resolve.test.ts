@@ -8,8 +8,8 @@ const run = (cluster: ModelCluster, line: string) =>
 const took = (out: string): string => out.replaceAll(/took \S+/g, 'took 1s');
 
 /** Two members that have used up their quota; half of it is history. */
-function full(): ModelCluster {
-  const cluster = ModelCluster.of(2);
+function full(size = 2): ModelCluster {
+  const cluster = ModelCluster.of(size);
   cluster.quota = 100_000_000n;
   cluster.alarms = [
     { memberID: 1n, alarm: 1 },
@@ -93,16 +93,18 @@ describe('alarm resolve', () => {
     const { code, err } = await run(cluster, 'alarm resolve');
     expect(code).toBe(1);
     expect(err).toMatch(
-      /^Error: the cluster has a CORRUPT alarm[^]*hint: etcdctl endpoint hashkv --cluster shows which/,
+      /^Error: the cluster has a CORRUPT alarm[^]*which member differs: etcdctl endpoint hashkv --cluster/,
     );
   });
 
   it('changes nothing while a member is down', async () => {
-    const cluster = full();
+    const cluster = full(3);
     cluster.member('m2').isDown = true;
     const { code, err } = await run(cluster, 'alarm resolve');
     expect({ code, events: cluster.events }).toEqual({ code: 1, events: [] });
-    expect(err).toMatch(/^Error: .*m2 does not answer[^]*NOSPACE stays on m1, m2: run etcdctl alarm resolve again/);
+    expect(err).toMatch(
+      /^Error: .*m2 does not answer[^]*NOSPACE stays on m1, m2; afterwards run: etcdctl alarm resolve/,
+    );
   });
 
   it('plans with --dry-run', async () => {

@@ -81,6 +81,7 @@ describe('defrag --cluster', () => {
     const cluster = new ModelCluster([
       { id: 1n, urls: ['http://m1:1'] },
       { id: 2n, urls: ['http://m1:1'] },
+      { id: 3n, urls: ['http://m3:1'] },
     ]);
     const { code, err } = await run(cluster, '--cluster --command-timeout=1ms');
     expect({ code, events: cluster.events }).toEqual({ code: 1, events: [] });
@@ -102,7 +103,7 @@ describe('defrag --cluster', () => {
       `Failed to defragment etcd member[http://m2:1]. took 30s. (context deadline exceeded)
   m2 is still defragmenting and cannot serve requests
   not started: m1, m3
-  hint: without --command-timeout this waits; etcdctl --endpoints=http://m2:1 endpoint health tells when m2 is back
+  hint: without --command-timeout this waits; to see when m2 is back: etcdctl endpoint health --endpoints=http://m2:1
 `,
     );
   });

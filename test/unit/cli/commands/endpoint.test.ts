@@ -120,7 +120,10 @@ describe('endpoint health', () => {
     ['an answer', healthy, '', undefined],
     [
       'permission denied, which is an answer too',
-      { ...healthy, kv: { range: new ClientError('rpc', 'etcdserver: permission denied') } },
+      {
+        maintenance: { alarm: {}, status: {} },
+        kv: { range: new ClientError('rpc', 'etcdserver: permission denied') },
+      },
       '',
       undefined,
     ],

@@ -112,7 +112,9 @@ describe('member promote', () => {
     const learner = { ID: 0xd4n, name: 'm4', peerURLs: ['http://d:1'], clientURLs: ['http://d:2'], isLearner: true };
     const client = fakeClient({
       cluster: { memberList: { members: [learner] }, memberPromote: [notReady, {}] },
-      maintenance: { status: [{ header: { revision: 61n, member_id: 0xd4n } }, { header: { revision: 100n } }] },
+      maintenance: {
+        status: [{}, {}, { header: { revision: 61n, member_id: 0xd4n } }, { header: { revision: 100n } }],
+      },
     });
     const run = await runCli(['member', 'promote', 'm4', '--wait=1m'], client, { tty: true });
     expect(run.code).toBe(0);

@@ -2,7 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { type ResolveEvent, resolveAlarms } from '../../../../src/operations/alarms/index.ts';
 import { alarmNames, usageText } from '../../../../src/operations/alarms/report.ts';
 import { newLockAlarmId } from '../../../../src/operations/cluster/index.ts';
-import { denied, errorLines, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import {
+  activePeers,
+  denied,
+  errorLines,
+  finish,
+  SimulatedCluster,
+  STATUS_OF_33,
+} from '../cluster/simulated-cluster.ts';
 
 function start(cluster: SimulatedCluster, options: object = {}, lines: string[] = []) {
   const onProgress = (event: ResolveEvent): void => {
@@ -58,14 +65,59 @@ describe('resolveAlarms', () => {
 
   it('keeps the alarm if the keys need the space', async () => {
     const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
-    expect(await resolve(cluster, { maxUsage: 29 })).toEqual([
-      'compact 45 physically, defragment m2, lead m2, defragment m1',
+    expect(await resolve(cluster, { maxUsage: 29, keep: 0n })).toEqual([
+      'compact 50 physically, defragment m2, lead m2, defragment m1',
       'not ok, found [m2], 1 left',
       'measured m2: 600 B of 1.0 kB used',
-      'revision 45',
+      'revision 50',
       'still-full: the keys themselves need the space: 300 B of 1.0 kB used on m1, m2, more than 29%',
       'hint: delete keys, or raise --quota-backend-bytes on the servers',
     ]);
+  });
+
+  it('points to --keep if it has left history', async () => {
+    const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+    expect((await resolve(cluster, { maxUsage: 29 })).slice(-2)).toEqual([
+      'history-kept: the keys and the history that --keep=5 leaves need the space: 300 B of 1.0 kB used on m1, m2, more than 29%',
+      'hint: give a smaller --keep, or remove all history: etcdctl alarm resolve',
+    ]);
+  });
+
+  it('waits on 3.3 until each member has compacted, and takes the quota from the metrics', async () => {
+    const cluster = new SimulatedCluster(2)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ status: STATUS_OF_33, metrics: 'etcd_server_quota_backend_bytes 1000' });
+    expect(await resolve(cluster)).toEqual([
+      `${'compact 45 physically, '.repeat(3)}defragment m2, lead m2, defragment m1, disarm m2`,
+      'ok, found [m2], 0 left',
+      'measured m2: 600 B of 1.0 kB used',
+      'revision 45',
+      'disarmed m2: 300 B of 1.0 kB used',
+    ]);
+  });
+
+  it('frees the space of the member in reach, and keeps the alarm for the others', async () => {
+    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 1n, alarm: 1 }] }).tunnel();
+    expect(await resolve(cluster)).toEqual([
+      'compact 45 physically, lead m2, defragment m1',
+      'not ok, found [m1], 1 left',
+      'measured m1: 600 B of 1.0 kB used',
+      'revision 45',
+      'out-of-reach: not defragmented: m2, m3 cannot be reached from here',
+      'the cluster has a quorum',
+      'hint: on the host of m2: etcdctl defrag --move-leader --endpoints=far2',
+      'hint: on the host of m3: etcdctl defrag --move-leader --endpoints=far3',
+    ]);
+  });
+
+  it('keeps the alarm while the size of a learner is unknown', async () => {
+    const cluster = new SimulatedCluster(2)
+      .with({ alarms: [{ memberID: 1n, alarm: 1 }] })
+      .set({ isLearner: true, clientURLs: ['far2'] }, 2)
+      .set({ metrics: activePeers({ 2: 1 }) }, 1);
+    const lines = await resolve(cluster);
+    expect(lines).toContain('not ok, found [m1], 1 left');
+    expect(lines).toContain('out-of-reach: the learner m2 cannot be reached from here: its size is unknown');
   });
 
   it('changes nothing in a dry run', async () => {
@@ -91,8 +143,9 @@ describe('resolveAlarms', () => {
       'measured m2: 801 B of 1.0 kB used',
       'full-learner: the learner m4 has 801 B of 1.0 kB used and would raise the alarm again',
       'etcd does not defragment a running learner',
-      'hint: etcdctl member promote 4, or etcdctl member remove 4',
-      'hint: or run etcdctl compaction --latest, stop the learner, run etcdutl defrag on its host, and start it',
+      'hint: promote it: etcdctl member promote 4',
+      'hint: or remove it: etcdctl member remove 4',
+      'hint: or compact, stop it, and run on its host: etcdutl defrag --data-dir=DIR',
     ]);
   });
 
@@ -130,7 +183,7 @@ describe('resolveAlarms', () => {
       'no change',
       'not ok, found [m2], 1 left',
       'unsafe: no member may be defragmented now: the members do not agree on a leader',
-      'hint: etcdctl doctor shows the cause',
+      'hint: to see the cause: etcdctl doctor',
     ]);
   });
 
@@ -152,7 +205,7 @@ describe('resolveAlarms', () => {
       'not ok, found [], 1 left',
       'corrupt: m2 has a CORRUPT alarm: its data differ from those of the others',
       'the alarm was not disarmed: the member would serve these data',
-      'hint: etcdctl member replace 2 --peer-urls=URL replaces it',
+      'hint: to replace it: etcdctl member replace 2 --peer-urls=URL',
     ]);
   });
 
@@ -173,7 +226,8 @@ describe('resolveAlarms', () => {
       'not ok, found [], 1 left',
       'corrupt: the cluster has a CORRUPT alarm: the data of its members differ',
       'the alarm was not disarmed: the member would serve these data',
-      'hint: etcdctl endpoint hashkv --cluster shows which member differs; etcdctl member replace NAME --peer-urls=URL replaces it',
+      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
+      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
     ]);
   });
 

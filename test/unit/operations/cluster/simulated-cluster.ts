@@ -18,6 +18,14 @@ export const timeout = (cause = 'no answer') =>
     obstacle: cause === 'connection refused' ? 'connection' : undefined,
   });
 
+export const STATUS_OF_33 = { version: '3.3.15', raftAppliedIndex: 0n, dbSizeInUse: 0n, dbSizeQuota: 0n };
+
+/** The metrics of a member that is (1) or is not (0) connected to each of these members. */
+export const activePeers = (peers: Readonly<Record<number, 0 | 1>>): string =>
+  Object.entries(peers)
+    .map(([id, value]) => `etcd_network_active_peers{Remote="${id}"} ${value}`)
+    .join('\n');
+
 /** The fields of all requests. */
 interface Request extends AlarmMember {
   ID: bigint;
@@ -60,7 +68,7 @@ class SimulatedMember {
 
 export class SimulatedCluster {
   members: SimulatedMember[] = [];
-  /** Member N listens at `cN`. */
+  /** Member N listens at `cN`. `farN` refuses connections; `by-connection` and `by-request` are balancers. */
   endpoints = ['c1'];
   leader = 1n;
   alarms: AlarmMember[] = [];
@@ -71,6 +79,7 @@ export class SimulatedCluster {
   leaseExpiry: Deadline;
   readonly changes: string[] = [];
   readonly interrupt = new AbortController();
+  #turn = 0;
   readonly #all: SimulatedMember[] = [];
 
   constructor(size = 3) {
@@ -99,6 +108,12 @@ export class SimulatedCluster {
 
   with(changes: Partial<SimulatedCluster>): this {
     return Object.assign(this, changes);
+  }
+
+  /** Only m1 can be reached. Its metrics tell of these peers. */
+  tunnel(peers: Parameters<typeof activePeers>[0] = {}): this {
+    for (const member of this.members) member.clientURLs = [`far${member.ID}`];
+    return this.set({ metrics: activePeers(peers) }, 1);
   }
 
   directory(): MemberDirectory {
@@ -135,6 +150,8 @@ export class SimulatedCluster {
   }
 
   #at(endpoint: string): SimulatedMember {
+    if (endpoint.startsWith('by-')) return this.members[this.#turn++ % this.members.length]!;
+    if (endpoint.startsWith('far')) return Object.assign(new SimulatedMember(0), { state: 'down', metrics: undefined });
     return this.m(Number(endpoint.slice(-1)));
   }
 
@@ -153,7 +170,7 @@ export class SimulatedCluster {
         get:
           (_, method: string) =>
           (...args: unknown[]) =>
-            this.#call(member, method, args),
+            this.#call(endpoints[0] === 'by-request' ? this.#at('by-request') : member, method, args),
       },
     );
     return {

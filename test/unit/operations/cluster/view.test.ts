@@ -3,6 +3,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import {
   compactLatest,
   followsLeader,
+  isAnswering,
   problemText,
   promoteMember,
   sleep,
@@ -94,6 +95,25 @@ describe('viewCluster', () => {
   it('uses the URL at which the member itself answers', async () => {
     const cluster = new SimulatedCluster().set({ clientURLs: ['c1', 'c2'] }, 2);
     expect(await view(cluster)).toEqual(['c1', 'c2', 'c3']);
+  });
+
+  it.each(['by-connection', 'by-request'])('finds each member behind the balancer %s', async (balancer) => {
+    const cluster = new SimulatedCluster().tunnel().with({ endpoints: [balancer] });
+    const { states } = await finish(viewCluster(cluster.dependencies().access));
+    const hashes = states.filter(isAnswering).map(({ client }) => client.maintenance.hashKV({}, {}));
+    expect((await finish(Promise.all(hashes))).map(({ header }) => header?.member_id)).toEqual([1n, 2n, 3n]);
+  });
+
+  it('does not take a gRPC proxy for a member', async () => {
+    const cluster = new SimulatedCluster(1).set({ ID: 0n, name: 'host' });
+    expect(await view(cluster)).toEqual([
+      'proxy: host cannot be asked at c1 (it is a gRPC proxy, which does not list the members of the cluster)',
+    ]);
+  });
+
+  it('does not take the list of a member before 3.5 for that of a quorum', async () => {
+    const cluster = new SimulatedCluster().set({ status: { version: '3.4.23' }, before: { range: () => timeout() } });
+    expect(await finish(viewCluster(cluster.dependencies().access))).toMatchObject({ isConfirmed: false });
   });
 
   it('escapes names', async () => {

@@ -9,7 +9,7 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: the members do not agree on a leader',
-      'hint: etcdctl doctor shows the cause',
+      'hint: to see the cause: etcdctl doctor',
     ]);
   });
 
@@ -19,7 +19,7 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: the members do not agree on a leader',
-      'hint: etcdctl doctor shows the cause',
+      'hint: to see the cause: etcdctl doctor',
     ]);
   });
 
@@ -29,7 +29,7 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: the members do not agree on a leader',
-      'hint: etcdctl doctor shows the cause',
+      'hint: to see the cause: etcdctl doctor',
     ]);
   });
 
@@ -60,7 +60,8 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: c1, the client URL of m3, leads to another member',
-      'hint: correct --advertise-client-urls of m3, or name each member in --endpoints',
+      'm3 is not known to be connected to the cluster',
+      'hint: if it is running, name each member in --endpoints, or run on each host: etcdctl defrag',
     ]);
   });
 
@@ -80,7 +81,8 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: m2 has a CORRUPT alarm: the data of the members differ',
-      'hint: etcdctl endpoint hashkv --cluster shows which member differs; etcdctl member replace replaces it',
+      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
+      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
     ]);
   });
 
@@ -90,7 +92,8 @@ describe('the cluster is not defragmented', () => {
       'no change',
       'not ok, 3 left',
       'unsafe: no member may be defragmented now: the cluster has a CORRUPT alarm: the data of the members differ',
-      'hint: etcdctl endpoint hashkv --cluster shows which member differs; etcdctl member replace replaces it',
+      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
+      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
     ]);
   });
 

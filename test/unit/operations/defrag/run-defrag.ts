@@ -4,6 +4,7 @@ import {
   type DefragOptions,
   defragment,
   endpointQueue,
+  findScope,
   noThresholds,
 } from '../../../../src/operations/defrag/index.ts';
 import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
@@ -11,13 +12,15 @@ import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-
 type Options = Partial<DefragOptions> & { readonly endpoints?: string[]; readonly timeoutMs?: number };
 
 /** Without `endpoints`, defragments the whole cluster. */
-export function start(
+export async function start(
   cluster: SimulatedCluster,
   { endpoints, timeoutMs, ...options }: Options = {},
   events: DefragEvent[] = [],
 ) {
   const deps = { ...cluster.dependencies(), timeoutMs, onProgress: (event: DefragEvent) => events.push(event) };
-  const queue = endpoints ? endpointQueue(deps, endpoints) : clusterQueue(deps, cluster.directory());
+  const queue = endpoints
+    ? endpointQueue(deps, endpoints)
+    : clusterQueue(deps, await findScope(deps, cluster.directory()));
   return defragment(deps, queue, {
     thresholds: noThresholds,
     movesLeader: !endpoints,

@@ -259,7 +259,7 @@ it('reports sizes, times and progress, and pauses only between members', async (
 });
 
 it('names the members that were not started', async () => {
-  const cluster = new SimulatedCluster(2).set({ state: 'down' }, 2);
+  const cluster = new SimulatedCluster().set({ state: 'down' }, 2);
   expect((await finish(start(cluster))).report.members[0]).toEqual({
     id: 1n,
     name: 'm1',

@@ -1,37 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { viewCluster } from '../../../../src/operations/cluster/index.ts';
-import { planReplacement, type ReplaceEvent, replaceMember } from '../../../../src/operations/replace-member/index.ts';
-import {
-  denied,
-  errorLines,
-  finish,
-  inTurn,
-  rpcError,
-  SimulatedCluster,
-  timeout,
-} from '../cluster/simulated-cluster.ts';
-
-async function start(cluster: SimulatedCluster, id: number, { isDryRun = false, name = '', peerURLs = ['p4'] } = {}) {
-  const events: ReplaceEvent[] = [];
-  const deps = { ...cluster.dependencies(), onProgress: (event: ReplaceEvent) => events.push(event) };
-  const view = await viewCluster(deps.access);
-  const plan = planReplacement(view, view.states[id - 1]!, { name, peerURLs, waitMs: 9000 });
-  return { events, ...(await replaceMember(deps, plan, { isDryRun })) };
-}
-
-/** Returns the changes, the steps that were not done and the failure; or the refusal of the plan. */
-const replace = (...args: Parameters<typeof start>) =>
-  finish(start(...args)).then(
-    ({ report, failure }) => [
-      args[0].changes.join(', ') || 'no change',
-      ...report.steps.filter(({ result }) => result !== 'done').map(({ result, command }) => `${result}: ${command}`),
-      ...errorLines(failure),
-    ],
-    errorLines,
-  );
-
-const progress = async (...args: Parameters<typeof start>) =>
-  (await finish(start(...args))).events.map((event) => ('text' in event ? `${event.kind} ${event.text}` : event.kind));
+import { denied, inTurn, rpcError, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
+import { progress, replace } from './run-replace.ts';
 
 describe('replaceMember', () => {
   it('removes a member that is down first, and reuses its URL', async () => {
@@ -87,10 +56,10 @@ describe('replaceMember', () => {
     expect(await replace(cluster, 3, { name: 'm4' })).toEqual([
       'add learner p4, promote m4',
       'failed: etcdctl member remove 3',
-      'refused: 1 of 3 voting members are in service, and 2 are needed',
+      'refused: 1 of 3 voting members are known to be in service, and 2 are needed',
       'm2 does not answer',
       'm4 does not answer',
-      'hint: start them first; if their disks are gone: etcdctl help recovery',
+      'the cluster has a quorum now',
     ]);
   });
 
@@ -153,7 +122,7 @@ describe('planReplacement refuses', () => {
     const cluster = new SimulatedCluster().set({ state: 'down' }, 3);
     expect(await replace(cluster, 3, { peerURLs: ['p9', ' P2/'] })).toEqual([
       'refused: p2 is already a peer URL of m2',
-      'hint: give another URL; if an earlier run has promoted that member, finish with etcdctl member remove',
+      'hint: give another URL; if that member is the new one of an earlier run, finish with: etcdctl member remove OLD_MEMBER',
     ]);
   });
 
@@ -161,7 +130,7 @@ describe('planReplacement refuses', () => {
     const cluster = new SimulatedCluster();
     expect(await replace(cluster, 3, { name: 'm4', peerURLs: ['p3'] })).toEqual([
       'refused: p3 is already a peer URL of m3',
-      'hint: give another URL; if an earlier run has promoted that member, finish with etcdctl member remove',
+      'hint: give another URL; if that member is the new one of an earlier run, finish with: etcdctl member remove OLD_MEMBER',
     ]);
   });
 
@@ -169,7 +138,7 @@ describe('planReplacement refuses', () => {
     const cluster = new SimulatedCluster(4).set({ isLearner: true }, 4);
     expect(await replace(cluster, 3, { name: 'm5' })).toEqual([
       'refused: p4 is already a peer URL of m4',
-      'hint: give another URL; if an earlier run has promoted that member, finish with etcdctl member remove',
+      'hint: give another URL; if that member is the new one of an earlier run, finish with: etcdctl member remove OLD_MEMBER',
     ]);
   });
 
@@ -205,7 +174,8 @@ describe('planReplacement refuses', () => {
     const cluster = new SimulatedCluster(4)
       .set({ isLearner: true }, 4)
       .set({ state: 'down' }, 3)
-      .set({ state: 'cut off' }, 2);
+      .set({ state: 'cut off' }, 2)
+      .set({ before: { range: () => timeout() } });
     expect(await replace(cluster, 3)).toEqual([
       'refused: 1 of 3 voting members are in service, and 2 are needed',
       'm2 has no leader',

@@ -8,6 +8,7 @@ const failure = (message: string, obstacle?: Obstacle): ClientError =>
   new ClientError('rpc', message, { obstacle, explanations: [{ endpoint: 'x', cause: 'a cause' }] });
 const refused = failure('context deadline exceeded', 'connection');
 const down: Stubs = { kv: { range: refused } };
+const hanging: Stubs = { kv: { range: failure('context deadline exceeded') } };
 
 /** Opens one client for each list of endpoints, as long as the command runs. */
 const clients =
@@ -77,24 +78,55 @@ describe('endpoint health --quorum', () => {
   });
 
   it('says how many are missing', async () => {
-    const run = await health({ a: voters('m1', 'm2'), m1: healthyAs(1n), m2: down });
+    const a = { ...voters('m1', 'm2', 'm3'), ...healthyAs(1n) };
+    const run = await health({ a, m1: healthyAs(1n), m2: hanging, m3: hanging });
     expect(run.code).toBe(1);
-    expect(run.err).toContain('Error: unhealthy cluster\n  1 of 2 voting members healthy, 2 needed\n');
+    expect(run.err).toContain('Error: unhealthy cluster\n  1 of 3 voting members healthy, 2 needed\n');
   });
 
   it('counts members, not their addresses, and no learners', async () => {
     const members = [
       { ID: 1n, clientURLs: ['m1', 'm2'] },
-      { clientURLs: ['m3'] },
-      { clientURLs: ['m4'], isLearner: true },
+      { ID: 3n, clientURLs: ['m3'] },
+      { ID: 4n, clientURLs: ['m4'], isLearner: true },
     ];
-    const run = await health({
-      a: { cluster: { memberList: { members } } },
-      m1: healthyAs(1n),
-      m2: healthyAs(1n),
-      m3: down,
-    });
+    const a = { cluster: { memberList: { members } }, ...healthyAs(1n) };
+    const run = await health({ a, m1: healthyAs(1n), m2: healthyAs(1n), m3: hanging });
     expect(run.err).toContain('1 of 2 voting members healthy');
+  });
+
+  it.each<[string, Stubs]>([
+    ['the read', { kv: { range: { header: { member_id: 1n } } }, maintenance: { alarm: {} } }],
+    [
+      'the status, if the read is denied',
+      {
+        kv: { range: failure('etcdserver: permission denied') },
+        maintenance: { alarm: {}, status: { header: { member_id: 1n } } },
+      },
+    ],
+  ])('identifies a member before 3.5 by %s', async (_, m1) => {
+    expect(await health({ a: { ...voters('m1'), ...down }, m1 })).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('takes a read through one tunnel as proof of the quorum', async () => {
+    const run = await health({ a: { ...voters('m1', 'm2', 'm3'), ...healthyAs(1n) }, m1: down, m2: down, m3: down });
+    expect(run).toMatchObject({ code: 0, out: expect.stringMatching(/^a is healthy.*\n$/) });
+    expect(run.err).toBe(
+      ['m2', 'm3'].map((name) => `Warning: member ${name} was not checked: it cannot be reached from here\n`).join(''),
+    );
+  });
+
+  it.each<[string, Stubs, string]>([
+    ['no member', healthyAs(9n), '0 of 3 voting members healthy'],
+    ['a member without a quorum', hanging, '0 of 3 voting members healthy'],
+    [
+      'a member with an alarm',
+      { ...healthy, maintenance: { alarm: { alarms: [{ alarm: 1 }] } } },
+      'has a quorum, and an alarm',
+    ],
+  ])('fails if the tunnel leads to %s', async (_, stubs, text) => {
+    const run = await health({ a: { ...voters('m1', 'm2', 'm3'), ...stubs }, m1: down, m2: down, m3: down });
+    expect(run).toMatchObject({ code: 1, err: expect.stringContaining(text) });
   });
 });
 
@@ -144,7 +176,6 @@ describe('endpoint health with members that it cannot check', () => {
       ['--cluster', 0],
       ['--wait=1ms', 1],
       ['--exit-codes', 1],
-      ['--quorum', 1],
     ])('names them, and with %s exits with %i', async (flag, code) => {
       const stubs = { a: { cluster: { memberList: { members: [first, second] } } }, m1: healthyAs(1n) };
       const run = await runCli(['endpoint', 'health', '--endpoints=a', '--cluster', flag], clients(stubs));

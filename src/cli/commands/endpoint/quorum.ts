@@ -1,0 +1,59 @@
+/** `endpoint health --quorum`. */
+import {
+  majorityOf,
+  type MemberDirectory,
+  memberName,
+  unlistedEndpoints,
+  votersOf,
+} from '../../../operations/cluster/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
+import type { Member } from '../../../wire/index.ts';
+import type { Finding } from './check-endpoint.ts';
+import { isFrom, missedMembers } from './coverage.ts';
+import type { Round } from './rounds.ts';
+
+/**
+ * Counts the voters that are healthy at one of their URLs. If they are too few because the others cannot be reached from
+ * here, one healthy member is enough: its linearizable read proves the quorum.
+ */
+export async function checkQuorum(
+  access: ClusterAccess,
+  { members, ...cluster }: MemberDirectory,
+  check: (endpoint: string) => Promise<Finding>,
+): Promise<Round> {
+  const voters = votersOf({ members });
+  const directory = { ...cluster, members: voters };
+  const needed = majorityOf(voters.length);
+  const findings: Finding[] = []; // in order of completion, as etcdctl prints them
+  const urls = new Set(voters.flatMap(({ clientURLs }) => clientURLs));
+  // Checked at the same time, because URLs that cannot be reached use up all of `--wait`.
+  const configured = Promise.all(unlistedEndpoints(access, { ...cluster, members }).map(check));
+  configured.catch(() => undefined);
+  await Promise.all([...urls].map(async (url) => findings.push(await check(url))));
+  const isHealthy = (voter: Member, among: readonly Finding[]): boolean =>
+    among.some((each) => each.health && isFrom(each, voter, directory));
+  const round = (among: readonly Finding[]): Round => {
+    const healthy = voters.filter((voter) => isHealthy(voter, among)).length;
+    const count = `${healthy} of ${voters.length} voting members healthy, ${needed} needed`;
+    const details = [count, ...among.flatMap((each) => each.details)];
+    return { findings: among, missed: missedMembers(directory, among), isHealthy: healthy >= needed, details };
+  };
+  if (round(findings).isHealthy) return round(findings);
+  const all = [...findings, ...(await configured)];
+  const reached = all.filter(({ failure }) => failure?.obstacle === undefined);
+  const isSick = ({ clientURLs }: Member): boolean =>
+    clientURLs.length === 0 || reached.some(({ endpoint, health }) => !health && clientURLs.includes(endpoint));
+  const unchecked = voters.filter((voter) => !isHealthy(voter, all) && !isSick(voter));
+  const healthy = voters.filter((voter) => isHealthy(voter, all)).length;
+  const isProved = healthy > 0 || all.some((each) => each.health && voters.every(({ ID }) => ID === 0n));
+  if (isProved && healthy + unchecked.length >= needed) {
+    const missed = unchecked.map(
+      (voter) => `member ${memberName(voter)} was not checked: it cannot be reached from here`,
+    );
+    return { findings: reached, missed, isHealthy: true, details: [] };
+  }
+  // An alarm is the same for all members, and is listed only with a quorum. Their addresses are not the cause.
+  if (reached.some(({ hasAlarm }) => hasAlarm) && reached.length < needed)
+    return { findings: reached, missed: [], isHealthy: false, details: ['the cluster has a quorum, and an alarm'] };
+  return round(reached.some(({ endpoint }) => urls.has(endpoint)) ? findings : all);
+}

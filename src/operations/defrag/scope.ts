@@ -1,0 +1,65 @@
+/** Which members can be defragmented from this host, and what to run for the others. */
+import { Deadline, etcdctl } from '../../base/index.ts';
+import type { Member } from '../../wire/index.ts';
+import {
+  findRemoteMembers,
+  isAnswering,
+  type MemberDirectory,
+  type MemberState,
+  memberName,
+  sharedUrls,
+  surveyMembers,
+} from '../cluster/index.ts';
+import { OperationError } from '../errors.ts';
+import { type DefragDependencies, requestTimeoutMs } from './dependencies.ts';
+import { ELSEWHERE } from './report.ts';
+
+/** How long it is relied on that the remote members are up. */
+const VALID_MS = 10_000;
+
+/** The members of a cluster, as this host reaches them. */
+export interface Scope extends MemberDirectory {
+  /** Those that cannot be reached from here, but are not down. They are not asked again. */
+  readonly remote?: { readonly states: readonly MemberState[]; readonly validUntil: Deadline };
+  /** Those that answer only through an address that passes each request to another member. */
+  readonly balanced?: readonly Member[];
+}
+
+export async function findScope(deps: DefragDependencies, directory: MemberDirectory): Promise<Scope> {
+  if (directory.members.length === 1) return directory;
+  const limits = { timeoutMs: requestTimeoutMs(deps), signal: deps.signal };
+  const states = await surveyMembers(deps.access, directory, directory.members, limits);
+  const remote = (await findRemoteMembers(deps, states)).map(({ member }) => member);
+  return {
+    ...directory,
+    remote: { states: states.filter(({ member }) => remote.includes(member)), validUntil: Deadline.after(VALID_MS) },
+    balanced: states.flatMap((state) => (isAnswering(state) && state.isBalanced ? [state.member] : [])),
+  };
+}
+
+/** The members that can be asked from here. */
+export const localMembers = ({ members, remote }: Scope): Member[] =>
+  members.filter((member) => !remote?.states.some((state) => state.member === member));
+
+/** The voters that no Defragment request from here is sure to reach. */
+export function votersElsewhere(scope: Scope): Member[] {
+  const local = localMembers(scope).filter((member) => !scope.balanced?.includes(member));
+  return scope.members.filter((member) => !member.isLearner && !local.includes(member));
+}
+
+/** Says what to run on the hosts of the members that were left out. */
+export function elsewhereError(scope: Scope, members: readonly Member[]): OperationError {
+  const names = members.map(memberName).join(', ');
+  const isBalanced = members.some((member) => scope.balanced?.includes(member));
+  const why = isBalanced ? 'can be reached only through a balancer, which picks the member' : ELSEWHERE;
+  // Any other address that several members advertise is that of a balancer.
+  const isOwn = (url: string): boolean =>
+    !sharedUrls(scope).includes(url) || (!isBalanced && /\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(url));
+  const commands = members.map((member) => {
+    const url = member.clientURLs.find(isOwn) ?? 'ITS_CLIENT_URL';
+    return `hint: on the host of ${memberName(member)}: ${etcdctl`defrag --move-leader --endpoints=${url}`}`;
+  });
+  return new OperationError('out-of-reach', `not defragmented: ${names} ${why}`, {
+    details: ['the cluster has a quorum', ...commands],
+  });
+}

@@ -1,0 +1,101 @@
+/** The steps by which the new member joins: as a learner, or before 3.4 as a voter. */
+import { assert, Deadline, etcdctl, printable } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import type { Member } from '../../wire/index.ts';
+import {
+  findRemoteMembers,
+  limitToWait,
+  problemText,
+  promoteMember,
+  provesQuorum,
+  sleep,
+  viewCluster,
+} from '../cluster/index.ts';
+import { OperationError } from '../errors.ts';
+import type { ReplaceDependencies, Step } from './steps.ts';
+
+const POLL_MS = 1000;
+
+export interface NewMember {
+  /** Empty: the name of the old member, if that is down. */
+  readonly name: string;
+  readonly peerURLs: readonly string[];
+  /** How long to wait until it has started and caught up. */
+  readonly waitMs: number;
+}
+
+/** @param added the new member, if an earlier run has added it */
+export function joinSteps(
+  { name, peerURLs, waitMs }: NewMember,
+  added: Member | undefined,
+  isLearner: boolean,
+): Step[] {
+  let id = added?.ID;
+  const urls = peerURLs.join(',');
+  const role = isLearner ? 'learner' : 'voting member';
+  const add: Step = {
+    title: added
+      ? `keep the ${role} ${printable(name)}, with ${urls}`
+      : `add ${printable(name)} as a ${role}, with ${urls}`,
+    command: () =>
+      added ? etcdctl`member list` : etcdctl`member add ${name} ${{ learner: isLearner }} --peer-urls=${urls}`,
+    run: async ({ access, onProgress }) => {
+      const { cluster } = await access.client();
+      const response = added
+        ? { ...(await cluster.memberList({ linearizable: true }, access.freshBounds())), member: added }
+        : await cluster.memberAdd({ peerURLs: [...peerURLs], isLearner }, access.freshBounds());
+      id = response.member?.ID;
+      onProgress({ kind: 'added', response, name, urls });
+    },
+  };
+  const newId = (): bigint => {
+    assert(id !== undefined, 'the response names the new member');
+    return id;
+  };
+  const title = `wait until ${printable(name)} has started and caught up`;
+  const promote: Step = {
+    title: `${title}, then promote it`,
+    command: () => etcdctl`member promote ${id === undefined ? name : formatId(id)} --wait=10m`,
+    run: async (deps) => {
+      const onProgress = (text: string): void => deps.onProgress({ kind: 'waiting', text });
+      const response = await promoteMember({ ...deps, onProgress }, newId(), waitMs);
+      deps.onProgress({ kind: 'promoted', id: newId(), response });
+    },
+  };
+  const wait: Step = {
+    title,
+    command: () => etcdctl`endpoint health --cluster --wait=10m`,
+    run: (deps) => waitForVoter(deps, newId(), waitMs),
+  };
+  return [add, isLearner ? promote : wait];
+}
+
+/** @throws OperationError `not-ready` */
+async function waitForVoter(deps: ReplaceDependencies, id: bigint, waitMs: number): Promise<void> {
+  const deadline = Deadline.after(waitMs);
+  const limited = { ...deps, access: limitToWait(deps.access, waitMs) };
+  for (;;) {
+    const problem = await problemOf(limited, id);
+    if (problem === undefined) return;
+    if (deadline.remainingMs() <= POLL_MS) {
+      throw new OperationError('not-ready', `the new member is not in service: ${problem}`, {
+        details: [`hint: it counts for the quorum; start it, or remove it: ${etcdctl`member remove ${formatId(id)}`}`],
+      });
+    }
+    deps.onProgress({ kind: 'waiting', text: problem });
+    await sleep(POLL_MS, deps.signal);
+    deps.signal.throwIfAborted();
+  }
+}
+
+async function problemOf(deps: ReplaceDependencies, id: bigint): Promise<string | undefined> {
+  const { states } = await viewCluster(deps.access);
+  const state = states.find(({ member }) => member.ID === id);
+  if (state === undefined) throw new OperationError('not-ready', `${formatId(id)} is no longer a member`);
+  if (state.status === undefined) {
+    const remote = await findRemoteMembers(deps, states);
+    return remote.some(({ member, isConnected }) => member.ID === id && isConnected) ? undefined : problemText(state);
+  }
+  // A linearizable read succeeds only at a member that has applied all that is committed.
+  return (await provesQuorum(deps.access, [state])) ? undefined : `${printable(state.member.name)} has not caught up`;
+}

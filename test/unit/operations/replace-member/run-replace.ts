@@ -1,0 +1,29 @@
+import { viewCluster } from '../../../../src/operations/cluster/index.ts';
+import { planReplacement, type ReplaceEvent, replaceMember } from '../../../../src/operations/replace-member/index.ts';
+import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
+
+export async function start(
+  cluster: SimulatedCluster,
+  id: number,
+  { isDryRun = false, name = '', peerURLs = ['p4'] } = {},
+) {
+  const events: ReplaceEvent[] = [];
+  const deps = { ...cluster.dependencies(), onProgress: (event: ReplaceEvent) => events.push(event) };
+  const view = await viewCluster(deps.access);
+  const plan = await planReplacement(deps, view, view.states[id - 1]!, { name, peerURLs, waitMs: 9000 });
+  return { events, ...(await replaceMember(deps, plan, { isDryRun })) };
+}
+
+/** Returns the changes, the steps that were not done and the failure; or the refusal of the plan. */
+export const replace = (...args: Parameters<typeof start>) =>
+  finish(start(...args)).then(
+    ({ report, failure }) => [
+      args[0].changes.join(', ') || 'no change',
+      ...report.steps.filter(({ result }) => result !== 'done').map(({ result, command }) => `${result}: ${command}`),
+      ...errorLines(failure),
+    ],
+    errorLines,
+  );
+
+export const progress = async (...args: Parameters<typeof start>) =>
+  (await finish(start(...args))).events.map((event) => ('text' in event ? `${event.kind} ${event.text}` : event.kind));
