@@ -59,7 +59,7 @@ export {
   etcdctlAt,
   etcdutl,
   type PrintedConnection,
-  type PrintedFlags,
+  type PrintedFlags, redirectCommands,
   setPrintedConnection,
 } from './printed-command.ts';
 export { shellQuote, shellWord } from './shell-quote.ts';

@@ -57,6 +57,25 @@ export const etcdctlAt =
 
 export const etcdutl: CommandTag = (literals, ...values) => format(['etcdutl'], tokensOf(literals, values));
 
+/**
+ * Rewrites a finished message, such as the client's, for another cluster than the one in effect: its commands get that
+ * cluster's connection, and `reword` changes the text around them.
+ */
+export function redirectCommands(text: string, connection: PrintedFlags, reword: (text: string) => string): string {
+  const program = `${format(inEffect.program ?? ['etcdctl'], [])} `;
+  const words = (flags: PrintedFlags): string[] => flagTokens(flags).map((flag) => ` ${shellWord(flag.text)}`);
+  const redirect = (part: string, index: number): string => {
+    if (index % 2 === 1) return part;
+    if (!part.startsWith(program)) return reword(part);
+    const own = words(inEffect.flags).reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
+    if (OFFLINE.test(own)) return part;
+    const added = words(connection).filter((word) => !own.includes(word.replace(/=.*/s, '=')));
+    return `etcdctl ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;
+  };
+  // A command is in backticks, or follows a colon and ends its line.
+  return text.split(/(`|\n|: (?=(?:env|kubectl|etcdctl) ))/).map(redirect).join('');
+}
+
 const isFlag = ({ text, isOperand }: Token): boolean => !isOperand && text.startsWith('-');
 const nameOf = ({ text }: Token): string => text.replace(/=.*/s, '').replace(/^--discovery-srv.*/, '--endpoints');
 

@@ -1,13 +1,16 @@
+import { etcdutl } from '../base/index.ts';
 import { SPOOL_PREFIX } from '../snapshot/source/spool-prefix.ts';
 
 /**
  * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.
  * Errors are matched by name, so that the storage modules need not be loaded to report an unrelated
  * failure.
+ * @param file the snapshot or data directory that the command read, if that is known
  */
-export function offlineHints(error: unknown): string[] {
+export function offlineHints(error: unknown, file?: string): string[] {
+  const hints = hintsFor(file);
   for (let at = error; at instanceof Error; at = at.cause) {
-    const hint = HINTS[at.name] && (textOf(at, 'hint') ?? HINTS[at.name]?.[keyOf(at)]);
+    const hint = hints[at.name] && (textOf(at, 'hint') ?? hints[at.name]?.[keyOf(at)]);
     if (hint !== undefined) return [`hint: ${hint}`];
   }
   return [];
@@ -23,22 +26,26 @@ function textOf(error: Error, field: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-const anotherCopy =
-  'the file was cut short or damaged after it was written: use another copy of it, or recover its data with `etcdutl salvage`';
+/** Stdin and pipes cannot be read again. */
+export const salvageCommand = (file = '-'): string =>
+  etcdutl`salvage ${/^(-$|\/dev\/|\/proc\/)/.test(file) ? 'FILE' : file} --output=salvaged.db`;
 
-const damagedLog = '`etcdutl inspect DATA-DIR` shows what to do; `etcdutl salvage` recovers the data';
-
-const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+function hintsFor(file: string | undefined): Readonly<Record<string, Readonly<Record<string, string>>>> {
+  const salvage = salvageCommand(file);
+  const damaged = 'the file was cut short or damaged after it was written: use another copy of it';
+  const anotherCopy = `${damaged}, or recover its data: ${salvage}`;
+  const damagedLog = `to see what can be done: ${etcdutl`inspect ${file ?? 'DATA-DIR'}`}`;
+  return {
   SnapshotError: {
     'digest-missing':
-      'the file was cut short, or is a database copied from a data directory, which lacks the last writes in the log: use `etcdutl salvage`, or accept a copied database with --skip-hash-check',
-    'digest-wrong': `${anotherCopy}, or take it as it is with --skip-hash-check`,
+      `the file was cut short, or is a database copied from a data directory, which lacks the last writes in the log: accept a copied database with --skip-hash-check, or recover its data: ${salvage}`,
+    'digest-wrong': `${damaged}, or take it as it is with --skip-hash-check, or recover its data: ${salvage}`,
     exists:
       'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
   },
   BboltError: {
     invalid:
-      'give a file that `etcdctl snapshot save` wrote, or member/snap/db of a data directory; if it is one, recover its data with `etcdutl salvage`',
+      `give a file that snapshot save wrote, or member/snap/db of a data directory; if it is one, recover its data: ${salvage}`,
     'version-mismatch': 'this is a database of bbolt, but of a format that no etcd writes',
     checksum: anotherCopy,
     truncated: anotherCopy,
@@ -58,3 +65,4 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
   },
 };
+}

@@ -1,3 +1,4 @@
+import { etcdutl } from '../base/index.ts';
 import { openTokenProvider } from '../auth/index.ts';
 import type { LogSink } from '../base/index.ts';
 import { Metrics } from '../metrics/index.ts';
@@ -174,10 +175,11 @@ function startNode(options: MemberOptions, limits: Limits, log: LogSink, origin:
   const { hardState } = storage.initialState();
   const { applied } = state;
   if (applied.index > storage.lastIndex()) {
+    const { dataDir = '', walDir } = typeof options.storage === 'object' ? options.storage : {};
     throw new MemberStartError(
       `the database is as of entry ${applied.index}, but the log ends at ${storage.lastIndex()}: they do not belong ` +
         `together. Put back the one that is wrong; to continue the database without this log, move the log away. ` +
-        `See etcdutl inspect and etcdutl salvage`,
+        `To see what can be done: ${etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`}`,
     );
   }
   // Applied entries are committed, even if the HardState with that commit index was not written before a crash.

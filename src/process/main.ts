@@ -1,14 +1,6 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
-import {
-  type FileSystem,
-  inputLimits,
-  type LogEvent,
-  type LogSink,
-  messageOf,
-  readLimitedFile,
-  systemClock,
-} from '../base/index.ts';
+import { etcdutl, type FileSystem, inputLimits, type LogEvent, type LogSink, messageOf, readLimitedFile, systemClock } from '../base/index.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
@@ -49,7 +41,7 @@ export async function main(args: readonly string[], disk?: FileSystem): Promise<
   try {
     server = await startServer(settings, log, disk);
   } catch (error) {
-    log(failureOf(error));
+    log(failureOf(error, settings));
     return exit(1);
   }
   const whenSignalled = signalled();
@@ -66,12 +58,12 @@ export async function main(args: readonly string[], disk?: FileSystem): Promise<
 }
 
 /** Returns the log event for a failed start, with etcd's message. */
-function failureOf(error: unknown): LogEvent {
+function failureOf(error: unknown, { dataDir, walDir }: { readonly dataDir: string; readonly walDir?: string }): LogEvent {
   const fields = { error: messageOf(error) };
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };
   const isDamage = error instanceof Error && ['BboltError', 'WalError'].includes(error.name);
-  const hint = '`etcdutl inspect DATA-DIR` shows what to do; `etcdutl salvage` recovers the data';
+  const hint = `to see what can be done: ${etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`}`;
   return { level: 'fatal', message: 'discovery failed', fields: isDamage ? { ...fields, hint } : fields };
 }
 

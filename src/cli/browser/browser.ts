@@ -11,7 +11,8 @@ import { MembersView } from './views/members.ts';
 
 const FRAME_MS = 30;
 const PING_MS = 1000;
-const MAX_FOOTER_ROWS = 3;
+/** A command with three certificate paths takes four rows of 80 columns. */
+const MAX_FOOTER_ROWS = 5;
 const ALIASES: Readonly<Record<string, string>> = {
   right: 'return',
   l: 'return',

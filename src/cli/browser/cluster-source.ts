@@ -32,7 +32,6 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
-    commandLine: (command) => ['etcdctl', ...(stored ? [`--context=${stored.name}`] : []), ...command.split(' ')],
     async *list(prefix, depth, signal) {
       try {
         const read = await readerOf(prefix, signal);

@@ -1,14 +1,24 @@
-import { printable, shellQuote, utf8DecodeStrict } from '../../base/index.ts';
-import { idOf, type Source } from './source.ts';
+import { etcdctl, etcdutl, utf8Decode } from '../../base/index.ts';
+import type { Source } from './source.ts';
 
-/** Formats a command on a key or prefix so that it can be pasted into bash or zsh. */
-export function commandOn(source: Source, command: string, key: Uint8Array, flags: readonly string[] = []): string {
-  const start = [...source.commandLine(command), ...flags].map(shellQuote);
-  return [...start, ...(idOf(key).startsWith('-') ? ['--'] : []), keyArgument(key)].join(' ');
-}
-
-function keyArgument(key: Uint8Array): string {
-  const text = utf8DecodeStrict(key);
-  if (text !== undefined && printable(text) === text) return shellQuote(text);
-  return `$'${idOf(key).replaceAll(/[^\w./:-]/g, (byte) => `\\x${Buffer.from(byte, 'latin1').toString('hex')}`)}'`;
+/** The commands that print what a screen shows, for a cluster and for a file. */
+export function commandsOn({ file, delimiter: bytes }: Source, key: Uint8Array) {
+  const text = utf8Decode(bytes);
+  const delimiter = text === '/' ? undefined : text;
+  if (file === undefined) {
+    return {
+      ls: etcdctl`ls ${{ delimiter }} ${key}`,
+      du: etcdctl`du ${{ delimiter }} ${key}`,
+      all: etcdctl`ls -r ${key}`,
+      get: etcdctl`get --decode ${key}`,
+      history: etcdctl`history --diff ${key}`,
+    };
+  }
+  return {
+    ls: etcdutl`snapshot ls ${file} ${{ delimiter }} ${key}`,
+    du: etcdutl`snapshot du ${file} ${{ delimiter }} ${key}`,
+    all: etcdutl`snapshot ls ${file} -r ${key}`,
+    get: etcdutl`snapshot get ${file} --decode ${key}`,
+    history: etcdutl`snapshot history ${file} --diff ${key}`,
+  };
 }

@@ -17,7 +17,7 @@ export function snapshotSource(database: Database, path: string, delimiter: Uint
   return {
     name: path,
     delimiter,
-    commandLine: (command) => ['etcdutl', 'snapshot', command, path],
+    file: path,
     list,
     async sizes(prefix, signal) {
       const sizes = new Map<string, number>();

@@ -8,8 +8,8 @@ import type { Event, KeyValue } from '../../wire/index.ts';
 export interface Source {
   readonly name: string;
   readonly delimiter: Uint8Array;
-  /** Returns the beginning of the command line that runs `command` on this source. */
-  commandLine(command: string): readonly string[];
+  /** The path of the snapshot; undefined for a cluster. */
+  readonly file?: string;
   /** @param depth 1 for the next level, with counts; Infinity for all keys */
   list(prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<ListEntry>;
   /** Returns the bytes of each entry of a level, by `idOf` its name. */

@@ -9,7 +9,7 @@ import { bool, type FlagValues, int64, string, uint } from '../flags/index.ts';
 import { spoolOptions } from '../spooled-output.ts';
 import { only } from './arguments.ts';
 import { checkDestinationFlags, destinationConfig, destinationFlags } from './make-mirror/destination.ts';
-import { explainSide, inDestinationFlags } from './make-mirror/sides.ts';
+import { destinationWording, explainSide } from './make-mirror/sides.ts';
 import { Tally } from './make-mirror/tally.ts';
 import { keyBytes } from './ranges.ts';
 import { writingAccess } from './writing-access.ts';
@@ -33,10 +33,11 @@ interface Options extends MirrorOptions {
 
 async function run(context: Context, options: Options): Promise<void> {
   const config = await destinationConfig(context.io, options.destination, options.flags);
+  const reword = destinationWording(config);
   const progress = new Tally(context);
   const dependencies = {
     source: writingAccess(context),
-    destination: writingAccess(context, config, inDestinationFlags),
+    destination: writingAccess(context, config, reword),
     files: nodeFiles,
     tryLock: (path: string) => tryLockFile(path, 'exclusive'),
     spool: spoolOptions(context.io),
@@ -48,7 +49,7 @@ async function run(context: Context, options: Options): Promise<void> {
     await runMirror(dependencies, options);
     progress.finish();
   } catch (error) {
-    throw error instanceof SideError ? explainSide(error) : error;
+    throw error instanceof SideError ? explainSide(error, reword) : error;
   } finally {
     progress.stop();
   }

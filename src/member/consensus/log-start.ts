@@ -1,3 +1,4 @@
+import { etcdutl } from '../../base/index.ts';
 import type { LogPosition } from '../../backend/index.ts';
 import { EMPTY_SNAPSHOT, readLog, type SnapshotMark, WalError } from '../../wal/index.ts';
 import { EntryType } from '../../wire/disk.ts';
@@ -23,13 +24,13 @@ export function startOfLog(place: LogPlace, marks: readonly SnapshotMark[], read
   if (newest.index <= position.index || hasImage(newest.index)) return newest;
   const start = marks.findLast(({ index }) => index <= position.index) ?? EMPTY_SNAPSHOT;
   const problem = problemOf(place, marks, start, position);
-  const { database, walDir } = place.paths;
+  const { dataDir, database, walDir } = place.paths;
   if (problem !== undefined) {
     throw new MemberStartError(
       `the database '${database}' is as of entry ${position.index}, older than the snapshot at ${newest.index}, and the ` +
         `log in '${walDir}' cannot bring it up to date: ${problem}. Put the right database back, or start with an empty ` +
-        `data directory: a member of a cluster is removed and added again, a single one is restored from a snapshot ` +
-        `(etcdutl snapshot restore). Without a snapshot, see etcdutl inspect and etcdutl salvage`,
+        `data directory: a member of a cluster is removed and added again, a single one is restored from a snapshot. ` +
+        `To see what can be recovered: ${etcdutl`inspect ${dataDir} --wal-dir=${walDir}`}`,
     );
   }
   const fields = { path: database, 'consistent-index': position.index, 'snapshot-index': newest.index };

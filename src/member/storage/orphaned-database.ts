@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { etcdutl } from '../../base/index.ts';
 import type { Backend } from '../../backend/index.ts';
 import type { FileSystem, LogSink } from '../../base/index.ts';
 import type { DataDirPaths } from '../../schema/index.ts';
@@ -25,8 +26,8 @@ export function refuseSeveralInitialMembers({ initialMembers }: Bootstrap, { dat
   if (initialMembers.length <= 1) return;
   throw new MemberStartError(
     `there is a database ('${database}'), but no log in '${walDir}'. Name the directory of its log in --wal-dir, or, if ` +
-      `the log is lost, make each member of the new cluster from one copy of the database: etcdutl snapshot restore ` +
-      `<copy> --skip-hash-check --name <name> --initial-cluster <members> --data-dir <new directory>`,
+      `the log is lost, make each member of the new cluster from one copy of the database: ` +
+      etcdutl`snapshot restore COPY --skip-hash-check --name=NAME --initial-cluster=MEMBERS --initial-advertise-peer-urls=URL --data-dir=NEW-DIR`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { Checker, type Database, type Problems, runSteps } from '../../bbolt/index.ts';
+import { BboltError, Checker, type Database, type Problems, runSteps } from '../../bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 
 /**
@@ -15,6 +15,6 @@ export function integrityError({ count, messages }: Problems): SnapshotError {
   const more = count > messages.length ? [`and ${count - messages.length} more`] : [];
   const lines = [`snapshot file integrity check failed. ${count} errors found.`, ...messages, ...more];
   return new SnapshotError('invalid', lines.join('\n'), {
-    hint: 'use another copy of the file, or recover its data with `etcdutl salvage`',
+    cause: new BboltError('corrupt', messages[0] ?? ''),
   });
 }

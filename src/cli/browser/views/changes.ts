@@ -1,6 +1,5 @@
-import { printable } from '../../../base/index.ts';
+import { etcdctl, printable } from '../../../base/index.ts';
 import type { Activity, Change } from '../activity.ts';
-import { commandOn } from '../command-line.ts';
 import { type Line, span } from '../line.ts';
 import { idOf } from '../source.ts';
 import type { Size } from '../terminal.ts';
@@ -32,7 +31,7 @@ export class ChangesView extends View {
   }
 
   command(): string {
-    return commandOn(this.host.source, 'watch', this.#prefix, ['--prefix']);
+    return etcdctl`watch --prefix ${this.#prefix}`;
   }
 
   lines({ width, height }: Size): Line[] {

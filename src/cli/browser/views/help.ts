@@ -1,3 +1,4 @@
+import { etcdctl, etcdutl } from '../../../base/index.ts';
 import { span } from '../line.ts';
 import { TextView } from '../view.ts';
 
@@ -22,7 +23,7 @@ export class HelpView extends TextView {
   readonly hints = 'The browser never changes anything.';
 
   command(): string {
-    return 'etcdctl browse --help';
+    return this.host.source.file === undefined ? etcdctl`help browse` : etcdutl`help snapshot browse`;
   }
 
   protected async fetch(): Promise<void> {

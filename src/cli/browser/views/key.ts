@@ -2,7 +2,7 @@ import { formatSize, printable } from '../../../base/index.ts';
 import { type Decoder, decoderFor } from '../../../kubernetes/index.ts';
 import type { Event, KeyValue } from '../../../wire/index.ts';
 import { type Change, signOf } from '../activity.ts';
-import { commandOn } from '../command-line.ts';
+import { commandsOn } from '../command-line.ts';
 import { type Line, span, type Style } from '../line.ts';
 import { isSecret } from '../secrets.ts';
 import { idOf } from '../source.ts';
@@ -46,7 +46,7 @@ export class ValueView extends KeyView {
   readonly hints = 'H history  x secret  / find';
 
   command(): string {
-    return commandOn(this.host.source, 'get', this.key, ['--decode']);
+    return commandsOn(this.host.source, this.key).get;
   }
 
   override onKey(key: string): void {
@@ -86,7 +86,7 @@ export class HistoryView extends KeyView {
   readonly hints = 'x secret  / find';
 
   command(): string {
-    return commandOn(this.host.source, 'history', this.key, ['--diff']);
+    return commandsOn(this.host.source, this.key).history;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
-import { equalBytes, formatSize, printable, shellQuote, utf8Decode } from '../../../base/index.ts';
+import { equalBytes, formatSize, printable, shellWord, utf8Decode } from '../../../base/index.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { Change } from '../activity.ts';
-import { commandOn } from '../command-line.ts';
+import { commandsOn } from '../command-line.ts';
 import { fit, type Line, span } from '../line.ts';
 import { idOf } from '../source.ts';
 import type { Size } from '../terminal.ts';
@@ -34,15 +34,9 @@ export class LevelView extends View {
   }
 
   command(): string {
-    const { source } = this.host;
-    if (this.#search) return `${commandOn(source, 'ls', this.prefix, ['-r'])} | grep -iFe ${shellQuote(this.#search)}`;
-    const delimiter = utf8Decode(source.delimiter);
-    return commandOn(
-      source,
-      this.#showsSizes ? 'du' : 'ls',
-      this.prefix,
-      delimiter === '/' ? [] : [`--delimiter=${delimiter}`],
-    );
+    const { all, du, ls } = commandsOn(this.host.source, this.prefix);
+    if (this.#search) return `${all} | grep -iFe ${shellWord(this.#search)}`;
+    return this.#showsSizes ? du : ls;
   }
 
   /** Searches and sizes read the whole prefix, so they are only repeated on request. */

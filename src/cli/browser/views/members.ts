@@ -1,4 +1,4 @@
-import { formatSize, shellQuote } from '../../../base/index.ts';
+import { formatSize, etcdctl } from '../../../base/index.ts';
 import { memberName, problemText } from '../../../operations/cluster/index.ts';
 import { type DoctorReport, hasPassed } from '../../../operations/doctor/report.ts';
 import { remarksOf } from '../../printers/doctor-rows.ts';
@@ -29,8 +29,7 @@ export class MembersView extends TextView {
   }
 
   command(): string {
-    const commands = ['endpoint status --cluster -w table', 'doctor'];
-    return commands.map((command) => this.host.source.commandLine(command).map(shellQuote).join(' ')).join('; ');
+    return `${etcdctl`endpoint status --cluster -w table`}; ${etcdctl`doctor`}`;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-import { Deadline, quote } from '../../../base/index.ts';
+import { Deadline, etcdctl, etcdctlAt, quote } from '../../../base/index.ts';
 import { ClientError, type Client } from '../../../client/index.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
@@ -17,10 +17,14 @@ const cleanupDeadline = (): { readonly deadline: Deadline } => ({ deadline: Dead
  * @param advice the command that the error message suggests for deleting the keys
  * @throws {CliError} exit code 3
  */
-export async function requireNoKeys(context: Context, client: Client, prefix: string, advice: string): Promise<void> {
+export async function requireNoKeys(context: Context, client: Client, prefix: string, mark = ''): Promise<void> {
   const { kvs } = await client.kv.range({ ...prefixRange(prefix), limit: 1n, keys_only: true }, context.bounds);
   if (kvs.length > 0) {
-    throw new CliError(ExitCode.InvalidInput, `prefix ${quote(prefix)} has keys. Delete with ${advice} first`);
+    // The message is that of Go's etcdctl, whose command has no connection.
+    const [bare, whole] = [etcdctlAt({})`del --prefix ${prefix}`, etcdctl`del --prefix ${prefix}`];
+    throw new CliError(ExitCode.InvalidInput, `prefix ${quote(prefix)} has keys. Delete with ${mark}${bare}${mark} first`, {
+      details: whole === bare ? [] : [`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
+    });
   }
 }
 

@@ -23,7 +23,7 @@ const megabyte = 1024 * 1024;
 async function run(context: Context, { model, flags }: Options): Promise<number> {
   const interrupted = context.io.interrupts();
   const client = await context.client();
-  await requireNoKeys(context, client, flags.prefix, `etcdctl del --prefix ${flags.prefix}`);
+  await requireNoKeys(context, client, flags.prefix);
   const before = await memory(context, 'before');
   if (before === undefined) throw new SilentExit(ExitCode.Error);
   context.print.outcome(

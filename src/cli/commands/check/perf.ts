@@ -19,7 +19,7 @@ const forMs = 60_000;
 async function run(context: Context, { model, flags }: Options): Promise<number> {
   const interrupted = context.io.interrupts();
   const client = await context.client();
-  await requireNoKeys(context, client, flags.prefix, `'etcdctl del --prefix ${flags.prefix}'`);
+  await requireNoKeys(context, client, flags.prefix, "'");
   const plan = {
     prefix: keyBytes(flags.prefix),
     keyBytes: 256,

@@ -1,8 +1,8 @@
-import { etcdutl } from '../../../base/index.ts';
 import type { Past } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
+import { salvageCommand } from '../../offline-hints.ts';
 import { storedRange, withKeys } from '../snapshot/key-space.ts';
 import type { Options } from './options.ts';
 
@@ -14,7 +14,7 @@ export async function withSnapshotPast<T>(
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
   const { eachRecord, liveKeys, revisionBounds, verifySnapshot } = await import('../../../snapshot/index.ts');
-  const salvage = etcdutl`salvage ${from} --output=salvaged.db`;
+  const salvage = salvageCommand(from);
   return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
     // A key that damage hides would be deleted from the cluster.
     const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });

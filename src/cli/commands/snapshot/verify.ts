@@ -1,9 +1,10 @@
-import { formatSize, nodeFiles, shellQuote } from '../../../base/index.ts';
+import { etcdutl, formatSize, nodeFiles } from '../../../base/index.ts';
 import type { Verification } from '../../../snapshot/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
+import { salvageCommand } from '../../offline-hints.ts';
 import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -25,7 +26,7 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
   context.print.snapshotVerify(result);
   if (nodeFiles.stat(options.path)?.kind === 'directory') {
     context.note(
-      `Only the database was checked, not the write-ahead log or the .snap files. To check all: etcdutl inspect ${shellQuote(options.path)}`,
+      `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${options.path}`}`,
     );
   }
   if (!result.isSound) throw damaged(options.path, result);
@@ -37,7 +38,7 @@ function damaged(path: string, { digest, problemCount }: Verification): CliError
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),
   ];
   return new CliError(ExitCode.Error, `${path} is damaged: ${what.join(', ')}`, {
-    details: ['hint: use another copy, or recover its data with `etcdutl salvage`'],
+    details: [`hint: use another copy, or recover its data: ${salvageCommand(path)}`],
   });
 }
 

@@ -22,7 +22,7 @@ export async function defragDataDir({ io }: Context, { dataDir, timeout }: Defra
       await defragment({ dataDir, lockTimeoutMs: lockTimeoutMs(timeout), log: consoleLog(io.stderr), signal });
     } catch (error) {
       const reason = messageOf(error);
-      const details = offlineHints(error);
+      const details = offlineHints(error, dataDir);
       throw new CliError(ExitCode.Error, `Failed to defragment etcd data[${dataDir}] (${reason})`, {
         details,
         cause: error,
