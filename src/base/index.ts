@@ -59,7 +59,8 @@ export {
   etcdctlAt,
   etcdutl,
   type PrintedConnection,
-  type PrintedFlags, redirectCommands,
+  type PrintedFlags,
+  redirectCommands,
   setPrintedConnection,
 } from './printed-command.ts';
 export { shellQuote, shellWord } from './shell-quote.ts';

@@ -73,7 +73,10 @@ export function redirectCommands(text: string, connection: PrintedFlags, reword:
     return `etcdctl ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;
   };
   // A command is in backticks, or follows a colon and ends its line.
-  return text.split(/(`|\n|: (?=(?:env|kubectl|etcdctl) ))/).map(redirect).join('');
+  return text
+    .split(/(`|\n|: (?=(?:env|kubectl|etcdctl) ))/)
+    .map(redirect)
+    .join('');
 }
 
 const isFlag = ({ text, isOperand }: Token): boolean => !isOperand && text.startsWith('-');

@@ -36,33 +36,31 @@ function hintsFor(file: string | undefined): Readonly<Record<string, Readonly<Re
   const anotherCopy = `${damaged}, or recover its data: ${salvage}`;
   const damagedLog = `to see what can be done: ${etcdutl`inspect ${file ?? 'DATA-DIR'}`}`;
   return {
-  SnapshotError: {
-    'digest-missing':
-      `the file was cut short, or is a database copied from a data directory, which lacks the last writes in the log: accept a copied database with --skip-hash-check, or recover its data: ${salvage}`,
-    'digest-wrong': `${damaged}, or take it as it is with --skip-hash-check, or recover its data: ${salvage}`,
-    exists:
-      'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
-  },
-  BboltError: {
-    invalid:
-      `give a file that snapshot save wrote, or member/snap/db of a data directory; if it is one, recover its data: ${salvage}`,
-    'version-mismatch': 'this is a database of bbolt, but of a format that no etcd writes',
-    checksum: anotherCopy,
-    truncated: anotherCopy,
-    corrupt: anotherCopy,
-  },
-  WalError: {
-    torn: 'the member was stopped while it wrote: start etcd on the directory once, which repairs its log',
-    corrupt: damagedLog,
-    gap: damagedLog,
-    'metadata-conflict': damagedLog,
-    'snapshot-missing': damagedLog,
-    'snapshot-mismatch': damagedLog,
-  },
-  FileError: {
-    EWOULDBLOCK: "stop that process, or wait longer with etcdutl's --timeout; of a member that runs, take a snapshot",
-    ENOSPC: 'free disk space, or choose another directory',
-    'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
-  },
-};
+    SnapshotError: {
+      'digest-missing': `the file was cut short, or is a database copied from a data directory, which lacks the last writes in the log: accept a copied database with --skip-hash-check, or recover its data: ${salvage}`,
+      'digest-wrong': `${damaged}, or take it as it is with --skip-hash-check, or recover its data: ${salvage}`,
+      exists:
+        'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
+    },
+    BboltError: {
+      invalid: `give a file that snapshot save wrote, or member/snap/db of a data directory; if it is one, recover its data: ${salvage}`,
+      'version-mismatch': 'this is a database of bbolt, but of a format that no etcd writes',
+      checksum: anotherCopy,
+      truncated: anotherCopy,
+      corrupt: anotherCopy,
+    },
+    WalError: {
+      torn: 'the member was stopped while it wrote: start etcd on the directory once, which repairs its log',
+      corrupt: damagedLog,
+      gap: damagedLog,
+      'metadata-conflict': damagedLog,
+      'snapshot-missing': damagedLog,
+      'snapshot-mismatch': damagedLog,
+    },
+    FileError: {
+      EWOULDBLOCK: "stop that process, or wait longer with etcdutl's --timeout; of a member that runs, take a snapshot",
+      ENOSPC: 'free disk space, or choose another directory',
+      'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
+    },
+  };
 }

@@ -1,6 +1,15 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
-import { etcdutl, type FileSystem, inputLimits, type LogEvent, type LogSink, messageOf, readLimitedFile, systemClock } from '../base/index.ts';
+import {
+  etcdutl,
+  type FileSystem,
+  inputLimits,
+  type LogEvent,
+  type LogSink,
+  messageOf,
+  readLimitedFile,
+  systemClock,
+} from '../base/index.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
@@ -58,7 +67,10 @@ export async function main(args: readonly string[], disk?: FileSystem): Promise<
 }
 
 /** Returns the log event for a failed start, with etcd's message. */
-function failureOf(error: unknown, { dataDir, walDir }: { readonly dataDir: string; readonly walDir?: string }): LogEvent {
+function failureOf(
+  error: unknown,
+  { dataDir, walDir }: { readonly dataDir: string; readonly walDir?: string },
+): LogEvent {
   const fields = { error: messageOf(error) };
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };

@@ -78,7 +78,7 @@ describe.each([
     const text = await screen.type(ENTER, String.raw`a\x1b[2Jb\rc\u009b`);
     expect(screen.output).not.toContain('\x1b]');
     expect(screen.output, 'no colours').not.toMatch(/\[\d+m/);
-    const argument = /--decode (.*)/.exec(text)![1];
+    const argument = /--decode (\S*)/.exec(text)![1];
     expect(execFileSync('bash', ['-c', `printf %s ${argument}`], { encoding: 'utf8' })).toBe('/odd/\x1b]0;title\x07');
   });
 

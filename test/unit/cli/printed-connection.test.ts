@@ -85,10 +85,13 @@ describe('a printed command', () => {
 
   it("of make-mirror's destination goes to the destination", async () => {
     const source = fakeClient();
-    const { err } = await runCli(['make-mirror', '127.0.0.1:2', '--dest-cacert=b', '--endpoints=127.0.0.1:1', '--cacert=a'], (config) => {
-      if (config.endpoints[0] === '127.0.0.1:1') return source;
-      throw new ClientError('rpc', 'full', { explanations: [{ cause: 'x', hint: etcdctl`alarm resolve` }] });
-    });
+    const { err } = await runCli(
+      ['make-mirror', '127.0.0.1:2', '--dest-cacert=b', '--endpoints=127.0.0.1:1', '--cacert=a'],
+      (config) => {
+        if (config.endpoints[0] === '127.0.0.1:1') return source;
+        throw new ClientError('rpc', 'full', { explanations: [{ cause: 'x', hint: etcdctl`alarm resolve` }] });
+      },
+    );
     expect(printedCommands(err)).toEqual(['etcdctl alarm resolve --endpoints=127.0.0.1:2 --cacert=b']);
   });
 });

@@ -161,7 +161,9 @@ describe('a database that is missing', () => {
     files.remove(DB);
     expect(files.list(WAL)[0]).not.toContain('0000000000000000-');
     const before = everything(files);
-    expect(await failure(onDisk(files))).toMatch(/MemberStartError: .*cannot bring it up to date.*etcdutl inspect \/data /);
+    expect(await failure(onDisk(files))).toMatch(
+      /MemberStartError: .*cannot bring it up to date.*etcdutl inspect \/data /,
+    );
     expect(everything(files)).toEqual(before);
   });
 

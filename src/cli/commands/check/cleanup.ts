@@ -22,9 +22,13 @@ export async function requireNoKeys(context: Context, client: Client, prefix: st
   if (kvs.length > 0) {
     // The message is that of Go's etcdctl, whose command has no connection.
     const [bare, whole] = [etcdctlAt({})`del --prefix ${prefix}`, etcdctl`del --prefix ${prefix}`];
-    throw new CliError(ExitCode.InvalidInput, `prefix ${quote(prefix)} has keys. Delete with ${mark}${bare}${mark} first`, {
-      details: whole === bare ? [] : [`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
-    });
+    throw new CliError(
+      ExitCode.InvalidInput,
+      `prefix ${quote(prefix)} has keys. Delete with ${mark}${bare}${mark} first`,
+      {
+        details: whole === bare ? [] : [`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
+      },
+    );
   }
 }
 

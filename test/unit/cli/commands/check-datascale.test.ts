@@ -135,7 +135,9 @@ describe('check datascale', () => {
     const client = fakeClient({ kv: { range: { kvs: [{ key: bytes('x') }] } } });
     expect(await check([], client)).toMatchObject({
       code: 3,
-      err: expect.stringMatching(`^Error: prefix "${prefix}" has keys. Delete with etcdctl del --prefix ${prefix} first\n  hint: .*: etcdctl del --prefix ${prefix} --endpoints=127.0.0.1:\\d+\n$`),
+      err: expect.stringMatching(
+        `^Error: prefix "${prefix}" has keys. Delete with etcdctl del --prefix ${prefix} first\n  hint: .*: etcdctl del --prefix ${prefix} --endpoints=127.0.0.1:\\d+\n$`,
+      ),
     });
   });
 });
