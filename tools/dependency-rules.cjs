@@ -68,6 +68,7 @@ const otherEntries = [
 
 /** The packages that the source may use, and where. They are the `dependencies` of package.json. */
 const packagesOf = {
+  '@bufbuild/protobuf': ['wire'],
   commander: ['cli'],
   chalk: ['cli'],
   'log-update': ['cli/browser'],

@@ -1,8 +1,6 @@
 /**
  * CRC-32C (Castagnoli, reflected polynomial 0x82f63b78), the checksum of etcd's WAL records, .snap files and store
- * hashes. Processes sixteen bytes per step with sixteen tables, at about 2 GB/s on Node. A WebAssembly build is not
- * faster, but has to copy every input and starts asynchronously; a native addon cannot be part of a single-file
- * executable. For a long sequence in many pieces, Crc32cStream is faster.
+ * hashes. Processes sixteen bytes per step with sixteen tables, at about 2 GB/s on Node.
  */
 const POLYNOMIAL = 0x82f63b78;
 const SLICES = 16;
@@ -70,6 +68,22 @@ export function crc32cRange(bytes: Uint8Array, start: number, end: number, seed 
   }
   for (; i < end; i++) crc = (TABLE[(crc ^ (bytes[i] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
   return ~crc >>> 0;
+}
+
+/** The CRC-32C of a byte sequence that arrives in pieces. */
+export class Crc32cStream {
+  /** The checksum so far. */
+  value: number;
+
+  /** @param seed the checksum of all previous bytes, as for `crc32c` */
+  constructor(seed = 0) {
+    this.value = seed;
+  }
+
+  /** Adds `bytes[start, end)` to the checksum. */
+  update(bytes: Uint8Array, start = 0, end: number = bytes.length): void {
+    this.value = crc32cRange(bytes, start, end, this.value);
+  }
 }
 
 /** Processes all complete 16-byte steps as 32-bit words, which is about a quarter faster than single bytes. */

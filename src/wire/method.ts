@@ -1,4 +1,4 @@
-import type { BinaryWriter } from './binary-writer.ts';
+import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 
 /** A message to send. Omitted fields have their zero value, at any depth. */
 export type Init<T> = T extends Uint8Array | bigint | number | string | boolean | undefined

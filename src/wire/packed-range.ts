@@ -1,5 +1,5 @@
 /** Ranges without an object for each key: a range can have millions. */
-import { BinaryReader } from './binary-reader.ts';
+import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { ResponseHeader } from './gen/rpc/header.ts';
 import type { KeyValue } from './index.ts';
 import { KeyValueReader } from './key-value-reader.ts';
@@ -91,7 +91,8 @@ function decode(message: Uint8Array): PackedRange {
       kvs.add(fieldStart, start, reader.pos);
     } else if (tag === HEADER_TAG) range.header = ResponseHeader.decode(reader, reader.uint32());
     else if (tag === MORE_TAG) range.more = reader.bool();
-    else if (tag === COUNT_TAG) range.count = reader.int64();
+    else if (tag === COUNT_TAG) range.count = BigInt(reader.int64());
+    // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- skip throws for an unknown wire type
     else reader.skip(tag & 7, tag >>> 3);
   }
   return range;

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Metafile, type OutputFile, transform } from 'esbuild';
-import { AS_SCRIPT, bundle, external, FOR_NODE } from './bundle.ts';
+import { AS_SCRIPT, bundle, external, FOR_NODE, replace } from './bundle.ts';
 
 /** The files that `etcdctl get` and `etcdutl version` import lazily. test/integration/start-up.test.ts checks them. */
 const SHORT_COMMANDS = {
@@ -18,13 +18,15 @@ const SHORT_COMMANDS = {
   etcdutl: ['src/cli/commands/version.ts', 'src/cli/printers/index.ts', 'src/cli/printers/simple/index.ts'],
 };
 
+const protobuf = replace(/^@bufbuild\/protobuf\/wire$/, 'require-protobuf.cts');
+
 export async function buildCommandLines(dist: string): Promise<void> {
   for (const [tool, lazyImports] of Object.entries(SHORT_COMMANDS)) {
     const entryPoint = `src/cli/${tool}.ts`;
     const { metafile, outputFiles } = await bundle({
       outdir: dist,
       // The server is much larger than the client, and only `sandbox` needs it. The path is relative to bin/.
-      plugins: [external(/embed\/sandbox\/index\.ts$/, '../dist/sandbox.cjs')],
+      plugins: [external(/embed\/sandbox\/index\.ts$/, '../dist/sandbox.cjs'), protobuf],
       entryPoints: { [tool]: entryPoint },
       format: 'esm',
       splitting: true,

@@ -23,7 +23,7 @@ for (const target of named.length > 0 ? named : TARGETS) {
   const { form, glibcVersion } = buildStandalone({ target, directory });
   if (target === 'linux-x64' && glibcVersion === undefined) {
     throw new Error(
-      'the linux-x64 release has to run in an empty root: build it on linux-x64 with glibc 2.34 or later',
+      'the linux-x64 release has to run in an empty root: build it on linux-x64 with gcc and glibc 2.34 or later',
     );
   }
   await writeContents(directory, glibcVersion);

@@ -4,8 +4,9 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { root } from '../project.ts';
 import { addLoader } from './loader/add-loader.ts';
+import { compileStart } from './loader/compile-start.ts';
 import { interpreterOf, readElf } from './loader/elf.ts';
-import { librariesFor, UnfitLibrary } from './loader/libraries.ts';
+import { librariesFor, UnfitMachine } from './loader/libraries.ts';
 import { bunFor, hostTarget, type Target } from './targets.ts';
 
 /** The names of the executable, which are hard links to one file. */
@@ -49,15 +50,15 @@ export function buildStandalone({ target, directory, bytecode = false }: Standal
   }
 }
 
-/** Adds this machine's glibc to the file and returns its version. Warns if there is no suitable one. */
+/** Adds this machine's glibc to the file and returns its version. Warns if it has no suitable one, or no C compiler. */
 function bundleGlibc(path: string): string | undefined {
   const executable = readElf(readFileSync(path), path);
   try {
     const { version, files } = librariesFor(executable, interpreterOf(executable)?.path ?? '');
-    overwrite(path, addLoader(executable, files));
+    overwrite(path, addLoader(executable, files, compileStart()));
     return version;
   } catch (error) {
-    if (!(error instanceof UnfitLibrary)) throw error;
+    if (!(error instanceof UnfitMachine)) throw error;
     console.warn(`The executable will need the system's glibc, because ${error.message}`);
     return undefined;
   }

@@ -4,7 +4,6 @@
 import { dirname, resolve } from 'node:path';
 import process from 'node:process';
 import { build, type BunPlugin } from 'bun';
-import { foldModule } from '../../src/base/crc32c-kernel.ts';
 import { root, version } from '../project.ts';
 
 const [outfile = '', target = '', executablePath = '', form] = process.argv.slice(2);
@@ -60,7 +59,6 @@ const result = await build({
   bytecode: isBytecode,
   define: {
     __VERSION__: JSON.stringify(version),
-    __FOLD_MODULE__: JSON.stringify(Buffer.from(foldModule()).toString('base64')),
     // The path of the second entry point inside the file.
     __CHECK_THREAD__: JSON.stringify('/$bunfs/root/src/cli/commands/check/thread.js'),
   },

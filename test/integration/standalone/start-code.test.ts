@@ -1,43 +1,19 @@
-/** The machine code that is kept is that of its source. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import process from 'node:process';
-import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
-import { startCode } from '../../../tools/standalone/loader/add-loader.ts';
+import { afterEach, expect, it, vi } from 'vitest';
+import { compileStart } from '../../../tools/standalone/loader/compile-start.ts';
+import { UnfitMachine } from '../../../tools/standalone/loader/libraries.ts';
 
-const tools = fileURLToPath(new URL('../../../tools/standalone/loader/', import.meta.url));
-const kept = readFileSync(`${tools}start.hex`, 'latin1');
-const major = /^gcc (\d+)/.exec(kept)?.[1];
+afterEach(() => void vi.unstubAllEnvs());
 
-const why = whyNot();
-if (why !== undefined)
-  console.log(`*** SKIPPED: the standalone file's first code is compiled and compared: ${why} ***`);
-
-it('fits in a page', () => {
-  expect(startCode().length).toBeGreaterThan(500);
-  expect(startCode().length).toBeLessThanOrEqual(4096);
+it('start.c compiles to the same code each time, within a page', ({ skip }) => {
+  skip(process.platform !== 'linux' || process.arch !== 'x64', 'the loader is for linux-x64');
+  const code = compileStart();
+  expect(code.length).toBeGreaterThan(500);
+  expect(code.length).toBeLessThanOrEqual(4096);
+  expect(compileStart()).toEqual(code);
 });
 
-it.skipIf(why !== undefined)('is what gcc makes of start.c', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'start-code-'));
-  const output = join(directory, 'start.hex');
-  const { status, stderr } = spawnSync(process.execPath, ['--import=tsx', `${tools}compile-start.ts`, output], {
-    encoding: 'utf8',
-  });
-  expect([status, stderr]).toEqual([0, '']);
-  const compiled = readFileSync(output, 'latin1');
-  rmSync(directory, { recursive: true });
-  expect(compiled.split('\n').slice(1)).toEqual(kept.split('\n').slice(1));
+it('a machine without gcc is unfit for the loader, which the build only warns of', () => {
+  vi.stubEnv('PATH', '/nonexistent');
+  expect(compileStart).toThrow(UnfitMachine);
 });
-
-function whyNot(): string | undefined {
-  if (process.platform !== 'linux' || process.arch !== 'x64') return 'this is not linux-x64';
-  const { stdout, error } = spawnSync('gcc', ['-dumpversion'], { encoding: 'utf8' });
-  if (error !== undefined) return `there is no gcc: ${error.message}`;
-  return stdout.split('.')[0]?.trim() === major
-    ? undefined
-    : `it was compiled by gcc ${major}, and here is ${stdout.trim()}`;
-}

@@ -1,6 +1,6 @@
 import { assert, integer, nat, property, uint8Array } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { crc32c, crc32cRange } from '../../../src/base/crc32c.ts';
+import { Crc32cStream, crc32c, crc32cRange } from '../../../src/base/crc32c.ts';
 
 /** The definition, a bit at a time. */
 function bitwise(bytes: Uint8Array, seed = 0): number {
@@ -52,4 +52,12 @@ describe('crc32c', () => {
   ])('refuses the range %i..%i of 32 bytes', (start, end) => {
     expect(() => crc32cRange(ascending, start, end)).toThrow(RangeError);
   });
+});
+
+it('Crc32cStream gives the checksum of all its pieces', () => {
+  const bytes = Buffer.from('..123456789..');
+  const stream = new Crc32cStream(crc32c(Buffer.from('12')));
+  stream.update(bytes, 4, 7);
+  stream.update(bytes.subarray(7, 11));
+  expect(stream.value).toBe(0xe3069283);
 });

@@ -188,7 +188,7 @@ describe('verifying a snapshot', () => {
     [
       'an alarm',
       { alarm: { '\u000a': new Uint8Array(0) } },
-      'bucket alarm, key "\\n": cannot be decoded: a message that ends within a field',
+      'bucket alarm, key "\\n": cannot be decoded: premature EOF',
     ],
     [
       'a flag',
@@ -203,7 +203,7 @@ describe('verifying a snapshot', () => {
     [
       'a role',
       { authRoles: { root: Buffer.concat([lengthField(1, text('root')), lengthField(2, text('x'))]) } },
-      'bucket authRoles, key "root": cannot be decoded: a message that ends within a field',
+      'bucket authRoles, key "root": cannot be decoded: premature EOF',
     ],
     ['a member', { members: { ab: text('{"id":172}') } }, 'bucket members, key "ab": is of another member, ac'],
     [

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { RUNTIME_VARIABLES } from '../../../src/standalone/variables.ts';
-import { addLoader, startCode } from '../../../tools/standalone/loader/add-loader.ts';
+import { addLoader as addLoaderWith } from '../../../tools/standalone/loader/add-loader.ts';
 import { interpreterOf, readElf, type Elf } from '../../../tools/standalone/loader/elf.ts';
+import type { Library } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/standalone/made-up-elf.ts';
 
 const PAGE = 4096;
+const START_CODE = Buffer.from('start code');
+const addLoader = (executable: Elf, files: Library[]): Buffer => addLoaderWith(executable, files, START_CODE);
 const opening = Buffer.from('b8010100000f05'.repeat(3), 'hex');
 /** The headers are in what is loaded, as those of every linked program. */
 const program = (interpreter?: string, address = 0x20_0000): Elf => {
@@ -33,7 +35,7 @@ describe('a program that carries its libraries', () => {
     return whole.bytes.subarray(offset + address - start);
   };
   const textAt = (address: number): string => at(address).toString('latin1', 0, at(address).indexOf(0));
-  const words = Array.from({ length: 7 + 1 + 9 }, (_, index) =>
+  const words = Array.from({ length: 4 + 1 + 9 }, (_, index) =>
     Number(whole.bytes.readBigUInt64LE((settings?.offset ?? 0) + index * 8)),
   );
 
@@ -42,7 +44,7 @@ describe('a program that carries its libraries', () => {
     expect([code?.flags, settings?.flags]).toEqual([5, 4]);
     expect((settings?.address ?? 0) - (code?.address ?? 0)).toBe(PAGE);
     const { offset = 0 } = code ?? {};
-    expect(whole.bytes.subarray(offset, offset + startCode().length)).toEqual(startCode());
+    expect(whole.bytes.subarray(offset, offset + START_CODE.length)).toEqual(START_CODE);
   });
 
   it('knows its old beginning, its old headers and its loader', () => {
@@ -51,16 +53,8 @@ describe('a program that carries its libraries', () => {
     expect(loader).toBe(interpreterOf(before)?.address);
   });
 
-  it('has the variables for the runtime', () => {
-    const lists = words.slice(4, 7).map((address) => at(address).toString('latin1', 0, at(address).indexOf('\0\0')));
-    const [client, server, smallStack] = lists.map((list) =>
-      Object.fromEntries(list.split('\0').map((text) => text.split('='))),
-    );
-    expect({ client, server, smallStack }).toEqual(RUNTIME_VARIABLES);
-  });
-
   it('has every library under its name, the loader first', () => {
-    const [count, ...table] = words.slice(7);
+    const [count, ...table] = words.slice(4);
     expect(count).toBe(3);
     const files = [0, 1, 2].map((index) => {
       const [name = 0, bytes = 0, size = 0] = table.slice(index * 3);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readElf } from '../../../tools/standalone/loader/elf.ts';
 import { withHook } from '../../../tools/standalone/loader/hooks.ts';
-import { UnfitLibrary } from '../../../tools/standalone/loader/libraries.ts';
+import { UnfitMachine } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN } from '../../integration/standalone/made-up-elf.ts';
 
 const HOOK = 0x0800_0020;
@@ -52,7 +52,7 @@ describe('a library is unfit', () => {
     ['where something else happens before the call', `${MOV}e8000000000f05`],
     ['where the code ends before the call', `${MOV}89f2`],
   ])('%s', (_which, code) => {
-    expect(() => hooked(code)).toThrow(UnfitLibrary);
+    expect(() => hooked(code)).toThrow(UnfitMachine);
     expect(() => hooked(code)).toThrow(/^libx\.so has (no openat|an openat of another form)/);
   });
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readElf } from '../../../tools/standalone/loader/elf.ts';
-import { librariesFor, UnfitLibrary } from '../../../tools/standalone/loader/libraries.ts';
+import { librariesFor, UnfitMachine } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/standalone/made-up-elf.ts';
 
 let directory: string;
@@ -67,12 +67,12 @@ describe('the libraries of a program', () => {
     ],
   ])('cannot be carried when %s', (_why, make, message) => {
     make();
-    expect(() => found('libc.so.6')).toThrow(UnfitLibrary);
+    expect(() => found('libc.so.6')).toThrow(UnfitMachine);
     expect(() => found('libc.so.6')).toThrow(message);
   });
 
   it('are not glibc for a program that does without', () => {
     library('ld.so');
-    expect(() => found()).toThrow(UnfitLibrary);
+    expect(() => found()).toThrow(UnfitMachine);
   });
 });

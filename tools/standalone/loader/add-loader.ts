@@ -2,8 +2,6 @@
  * Puts this machine's C library into a standalone file for linux-x64, so that it runs on systems without one. Adds
  * two segments after those of Bun: the entry code (start.c), and its settings with the libraries.
  */
-import { readFileSync } from 'node:fs';
-import { RUNTIME_VARIABLES } from '../../../src/standalone/variables.ts';
 import { addressOf, type Elf, freeAddress, interpreterOf, PAGE, PF_R, PF_X, withSegments } from './elf.ts';
 import { withHook } from './hooks.ts';
 import type { Library } from './libraries.ts';
@@ -11,21 +9,14 @@ import type { Library } from './libraries.ts';
 /** These must equal the values in start.c. */
 const HOOK_OFFSET = 32;
 const MAX_FILES = 16;
-const MAX_VARIABLES = 8;
-
-/** The machine code of start.c. */
-export function startCode(): Buffer {
-  const hex = readFileSync(new URL('start.hex', import.meta.url), 'latin1');
-  const [, ...lines] = hex.split('\n');
-  return Buffer.from(lines.join(''), 'hex');
-}
 
 /**
  * @param libraries the dynamic linker first
+ * @param startCode the machine code of start.c
  * @returns the executable with the loader and the libraries in it
  * @throws Error if the executable or a library has an unknown form
  */
-export function addLoader(executable: Elf, libraries: readonly Library[]): Buffer {
+export function addLoader(executable: Elf, libraries: readonly Library[], startCode: Buffer): Buffer {
   const linker = interpreterOf(executable);
   if (linker === undefined) throw new Error('the executable names no dynamic linker');
   if (libraries.length > MAX_FILES) throw new Error(`at most ${MAX_FILES} libraries fit, not ${libraries.length}`);
@@ -39,16 +30,12 @@ export function addLoader(executable: Elf, libraries: readonly Library[]): Buffe
     end += bytes.length;
     return end - bytes.length;
   };
-  const { client, server, smallStack } = RUNTIME_VARIABLES;
-  if ([client, server].some((list) => Object.keys({ ...list, ...smallStack }).length > MAX_VARIABLES))
-    throw new Error(`start.c adds at most ${MAX_VARIABLES} variables`);
   // The fields of `struct settings` in start.c.
   const fields = [
     executable.entry,
     addressOf(executable, executable.headersOffset),
     executable.headers.length,
     linker.address,
-    ...[client, server, smallStack].map((list) => append(encodeVariables(list))),
     libraries.length,
     ...libraries.flatMap(({ name, elf }, index) => {
       const bytes = index === 0 ? withHook(elf, code + HOOK_OFFSET, name) : elf.bytes;
@@ -57,13 +44,8 @@ export function addLoader(executable: Elf, libraries: readonly Library[]): Buffe
   ];
   for (const [index, value] of fields.entries()) settings.writeBigUInt64LE(BigInt(value), index * 8);
   const segments = [
-    { flags: PF_R | PF_X, address: code, bytes: startCode() },
+    { flags: PF_R | PF_X, address: code, bytes: startCode },
     { flags: PF_R, address: code + PAGE, bytes: Buffer.concat(data) },
   ];
   return withSegments(executable, segments, code);
-}
-
-function encodeVariables(variables: Readonly<Record<string, string>>): Buffer {
-  const strings = Object.entries(variables).map(([name, value]) => `${name}=${value}\0`);
-  return Buffer.from(`${strings.join('')}\0`);
 }

@@ -3,7 +3,7 @@
  * has no path, so the linker could not open the bundled libraries otherwise.
  */
 import { PF_X, PT_LOAD, type Elf } from './elf.ts';
-import { UnfitLibrary } from './libraries.ts';
+import { UnfitMachine } from './libraries.ts';
 
 /** `mov $SYS_openat,%eax` */
 const MOV_OPENAT = Buffer.from([0xb8, 0x01, 0x01, 0x00, 0x00]);
@@ -16,7 +16,7 @@ const MAX_DISTANCE = 32;
 /**
  * Replaces each `mov $SYS_openat,%eax ... syscall` with `mov $hook,%eax ... call *%rax`, which has the same length.
  * @param hook address of a function with the calling convention of a system call
- * @throws UnfitLibrary if there is no openat, or one in another form
+ * @throws UnfitMachine if there is no openat, or one in another form
  */
 export function withHook(elf: Elf, hook: number, name: string): Buffer {
   if (hook >= 2 ** 31) throw new Error(`0x${hook.toString(16)} is too far up to be called`);
@@ -28,12 +28,12 @@ export function withHook(elf: Elf, hook: number, name: string): Buffer {
       if (!code.subarray(at, at + MAX_DISTANCE).includes(SYSCALL)) continue;
       const call = afterMoves(code, at + MOV_OPENAT.length);
       if (!SYSCALL.equals(code.subarray(call, call + SYSCALL.length)))
-        throw new UnfitLibrary(`${name} has an openat of another form at 0x${(offset + at).toString(16)}`);
+        throw new UnfitMachine(`${name} has an openat of another form at 0x${(offset + at).toString(16)}`);
       code.writeInt32LE(hook, at + 1);
       CALL_RAX.copy(code, call);
     }
   }
-  if (bytes.equals(elf.bytes)) throw new UnfitLibrary(`${name} has no openat of a known form`);
+  if (bytes.equals(elf.bytes)) throw new UnfitMachine(`${name} has no openat of a known form`);
   return bytes;
 }
 

@@ -14,9 +14,9 @@ export interface Glibc {
   readonly files: readonly Library[];
 }
 
-/** This machine has no suitable C library. */
-export class UnfitLibrary extends Error {
-  override readonly name = 'UnfitLibrary';
+/** This machine has no suitable C library or compiler. */
+export class UnfitMachine extends Error {
+  override readonly name = 'UnfitMachine';
 }
 
 const C_LIBRARY = 'libc.so.6';
@@ -29,10 +29,10 @@ const OLDEST_GLIBC = [2, 34] as const;
 
 /**
  * @param loaderPath the loader of the executable
- * @throws UnfitLibrary if a library is missing or not of glibc
+ * @throws UnfitMachine if a library is missing or not of glibc
  */
 export function librariesFor(executable: Elf, loaderPath: string, directories = DIRECTORIES): Glibc {
-  if (!existsSync(loaderPath)) throw new UnfitLibrary(`this machine has no ${loaderPath}`);
+  if (!existsSync(loaderPath)) throw new UnfitMachine(`this machine has no ${loaderPath}`);
   const loaderName = basename(loaderPath);
   const beside = [dirname(realpathSync(loaderPath)), ...directories];
   const found = new Map([[loaderName, readElf(readFileSync(loaderPath), loaderPath)]]);
@@ -40,7 +40,7 @@ export function librariesFor(executable: Elf, loaderPath: string, directories = 
   for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
     if (found.has(name)) continue;
     const path = beside.map((directory) => `${directory}/${name}`).find((path) => existsSync(path));
-    if (path === undefined) throw new UnfitLibrary(`this machine has no ${name} beside ${loaderPath}`);
+    if (path === undefined) throw new UnfitMachine(`this machine has no ${name} beside ${loaderPath}`);
     const library = readElf(readFileSync(path), path);
     found.set(name, library);
     waiting.push(...neededBy(library));
@@ -52,9 +52,9 @@ export function librariesFor(executable: Elf, loaderPath: string, directories = 
 function versionOf(library: Elf | undefined): string {
   const text = library?.bytes.toString('latin1');
   const [, major, minor] = /GNU C Library .{0,60} release version (\d+)\.(\d+)/.exec(text ?? '') ?? [];
-  if (major === undefined) throw new UnfitLibrary('the C library of this machine is not glibc');
+  if (major === undefined) throw new UnfitMachine('the C library of this machine is not glibc');
   if (Number(major) !== OLDEST_GLIBC[0] || Number(minor) < OLDEST_GLIBC[1]) {
-    throw new UnfitLibrary(
+    throw new UnfitMachine(
       `glibc ${major}.${minor} of this machine is too old: it takes one from ${OLDEST_GLIBC.join('.')} on`,
     );
   }

@@ -2,8 +2,8 @@
  * The entry point of the standalone executable for linux-x64. It starts the system's dynamic linker, as the kernel
  * would, or the bundled one on a system without glibc: see docs/internals/standalone.md.
  *
- * compile-start.ts compiles it to start.hex, so that a build needs no C compiler. It cannot use a library, writable data
- * or SSE registers (the hook must preserve them), and must fit in one page.
+ * compile-start.ts compiles it during the build. It cannot use a library, writable data or SSE registers (the hook must
+ * preserve them), and must fit in one page.
  */
 #include <elf.h>
 #include <errno.h>
@@ -24,7 +24,7 @@ enum {
   PAGE = 4096,
   HEAD = 2 * PAGE, /* how much of a dynamic linker is read before it is mapped */
   MAX_FILES = 16,
-  MAX_VARIABLES = 8, /* even, to keep the stack aligned */
+  MAX_VARIABLES = 2, /* even, to keep the stack aligned */
   MIN_STACK = 512 << 10,
   SMALL_STACK = 1 << 20,
 };
@@ -33,8 +33,6 @@ enum {
 extern const struct settings {
   word entry, headers, header_count; /* of Bun */
   const char *linker_path;
-  /* Each is a series of NAME=VALUE strings that ends with an empty one. */
-  const char *client_variables, *server_variables, *small_stack_variables;
   word file_count;
   struct file {
     const char *name, *bytes;
@@ -46,7 +44,7 @@ extern const struct settings {
 asm(".section .text.first, \"ax\"\n"
     "  xor %ebp, %ebp\n"
     "  mov %rsp, %rdi\n"
-    "  sub $64, %rsp\n" /* room for MAX_VARIABLES */
+    "  sub $16, %rsp\n" /* room for MAX_VARIABLES */
     "  call begin\n"
     "  xor %edx, %edx\n" /* no exit handler */
     "  jmp *%rax\n"
@@ -104,10 +102,9 @@ static const char *base_name(const char *path) {
   return name;
 }
 
-/* Whether the bytes contain `part`. With a `fold` of 0x20, capital letters match small ones. */
-static int contains(const char *bytes, long size, const char *part, char fold) {
+static int contains(const char *bytes, long size, const char *part) {
   for (long start = 0; start < size; start++)
-    for (long at = 0; start + at < size && (bytes[start + at] | fold) == part[at]; at++)
+    for (long at = 0; start + at < size && bytes[start + at] == part[at]; at++)
       if (!part[at + 1]) return 1;
   return 0;
 }
@@ -146,9 +143,9 @@ long open_library(long directory, const char *path, long flags, long mode) {
 /* Reads the start of the file. Other programs at the linker's path, such as musl's or NixOS's, name no glibc version. */
 static int is_glibc_linker(long file, Elf64_Ehdr *head) {
   long size = call6(SYS_pread64, file, head, HEAD, 0, 0, 0);
-  return size == HEAD && contains((char *)head, SELFMAG, ELFMAG, 0) && head->e_type == ET_DYN &&
+  return size == HEAD && contains((char *)head, SELFMAG, ELFMAG) && head->e_type == ET_DYN &&
          head->e_machine == EM_X86_64 && head->e_phentsize == sizeof(Elf64_Phdr) && head->e_phoff < HEAD &&
-         head->e_phoff + head->e_phnum * sizeof(Elf64_Phdr) <= HEAD && contains((char *)head, HEAD, "GLIBC_", 0);
+         head->e_phoff + head->e_phnum * sizeof(Elf64_Phdr) <= HEAD && contains((char *)head, HEAD, "GLIBC_");
 }
 
 static long open_linker(Elf64_Ehdr *head) {
@@ -211,27 +208,6 @@ static int has_small_stack(void) {
   return call3(SYS_setrlimit, RLIMIT_STACK, &limit, 0) != 0 || limit.rlim_cur < SMALL_STACK;
 }
 
-/* Whether it is etcd or etcdutl. Only selects the variables: src/standalone/tool-name.ts selects the tool. */
-static int runs_long(const char *name) {
-  long size = length(name);
-  return size >= 4 && contains(name, 4, "etcd", 0) && !contains(name, size, "ctl", 0x20) &&
-         !contains(name, size, "cli", 0x20);
-}
-
-static int is_set(const word *environment, const word *end, const char *variable) {
-  for (; environment < end; environment++)
-    for (const char *a = (const char *)*environment, *b = variable; *a == *b; a++, b++)
-      if (*a == '=') return 1;
-  return 0;
-}
-
-/* Appends the variables that the user has not set. Returns the new end of the environment. */
-static word *add_variables(const word *environment, word *end, const char *variables) {
-  for (; *variables; variables += length(variables) + 1)
-    if (!is_set(environment, end, variables)) *end++ = (word)variables;
-  return end;
-}
-
 /*
  * `from` is the stack as the kernel left it: argc, argv, the environment and the auxiliary vector. Moves them down to
  * make room for our variables, and returns the entry point of the dynamic linker.
@@ -246,11 +222,13 @@ word begin(word *from) {
     fail("etcdctl: cannot start: glibc's dynamic linker cannot be mapped: there is too little memory (ulimit -v), or "
          "files in memory may not be executed\n");
 
-  int is_long = from[0] > 0 && runs_long(base_name((const char *)from[1]));
   word *to = from - MAX_VARIABLES, *environment = to + 1 + from[0] + 1;
   while (to < environment || *from) *to++ = *from++;
-  to = add_variables(environment, to, is_long ? settings.server_variables : settings.client_variables);
-  if (has_small_stack()) to = add_variables(environment, to, settings.small_stack_variables);
+  if (has_small_stack()) {
+    /* Bun's default reserve leaves nothing of 512 KiB for JavaScript. */
+    *to++ = (word) "BUN_JSC_softReservedZoneSize=32768";
+    *to++ = (word) "BUN_JSC_reservedZoneSize=16384";
+  }
   *to++ = *from++;
   for (;; from += 2) {
     word type = from[0], value = from[1];

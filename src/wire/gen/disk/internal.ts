@@ -5,8 +5,8 @@
 // source: disk/internal.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import {
   AuthDisableRequest,
   AuthEnableRequest,
@@ -114,7 +114,7 @@ function createBaseRequestHeader(): RequestHeader {
 }
 
 export const RequestHeader: MessageFns<RequestHeader> = {
-  encode(message: RequestHeader, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RequestHeader, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");
@@ -201,7 +201,7 @@ function createBaseInternalAuthenticateRequest(): InternalAuthenticateRequest {
 }
 
 export const InternalAuthenticateRequest: MessageFns<InternalAuthenticateRequest> = {
-  encode(message: InternalAuthenticateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: InternalAuthenticateRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -280,7 +280,7 @@ function createBaseMemberAttributes(): MemberAttributes {
 }
 
 export const MemberAttributes: MessageFns<MemberAttributes> = {
-  encode(message: MemberAttributes, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberAttributes, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -347,7 +347,7 @@ function createBaseClusterVersionSetRequest(): ClusterVersionSetRequest {
 }
 
 export const ClusterVersionSetRequest: MessageFns<ClusterVersionSetRequest> = {
-  encode(message: ClusterVersionSetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ClusterVersionSetRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ver !== "") {
       writer.uint32(10).string(message.ver);
     }
@@ -402,7 +402,7 @@ function createBaseClusterMemberAttrSetRequest(): ClusterMemberAttrSetRequest {
 }
 
 export const ClusterMemberAttrSetRequest: MessageFns<ClusterMemberAttrSetRequest> = {
-  encode(message: ClusterMemberAttrSetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ClusterMemberAttrSetRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.member_ID !== 0n) {
       if (BigInt.asUintN(64, message.member_ID) !== message.member_ID) {
         throw new globalThis.Error("value provided for field message.member_ID of type uint64 too large");
@@ -474,7 +474,7 @@ function createBaseDowngradeInfoSetRequest(): DowngradeInfoSetRequest {
 }
 
 export const DowngradeInfoSetRequest: MessageFns<DowngradeInfoSetRequest> = {
-  encode(message: DowngradeInfoSetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DowngradeInfoSetRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.enabled !== false) {
       writer.uint32(8).bool(message.enabled);
     }
@@ -574,7 +574,7 @@ function createBaseInternalRaftRequest(): InternalRaftRequest {
 }
 
 export const InternalRaftRequest: MessageFns<InternalRaftRequest> = {
-  encode(message: InternalRaftRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: InternalRaftRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       RequestHeader.encode(message.header, writer.uint32(802).fork()).join();
     }

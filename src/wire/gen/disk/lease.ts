@@ -5,8 +5,8 @@
 // source: disk/lease.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "leasepb";
 
@@ -26,7 +26,7 @@ function createBaseLease(): Lease {
 }
 
 export const Lease: MessageFns<Lease> = {
-  encode(message: Lease, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Lease, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");

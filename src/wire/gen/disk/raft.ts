@@ -5,8 +5,8 @@
 // source: disk/raft.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "raftpb";
 
@@ -106,7 +106,7 @@ function createBaseEntry(): Entry {
 }
 
 export const Entry: MessageFns<Entry> = {
-  encode(message: Entry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Entry, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.type !== undefined) {
       writer.uint32(8).int32(message.type);
     }
@@ -203,7 +203,7 @@ function createBaseHardState(): HardState {
 }
 
 export const HardState: MessageFns<HardState> = {
-  encode(message: HardState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HardState, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.term !== undefined) {
       if (BigInt.asUintN(64, message.term) !== message.term) {
         throw new globalThis.Error("value provided for field message.term of type uint64 too large");
@@ -291,7 +291,7 @@ function createBaseConfState(): ConfState {
 }
 
 export const ConfState: MessageFns<ConfState> = {
-  encode(message: ConfState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ConfState, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     for (const v of message.voters) {
       if (BigInt.asUintN(64, v!) !== v!) {
         throw new globalThis.Error("value provided for field v! of type uint64 too large");
@@ -446,7 +446,7 @@ function createBaseSnapshotMetadata(): SnapshotMetadata {
 }
 
 export const SnapshotMetadata: MessageFns<SnapshotMetadata> = {
-  encode(message: SnapshotMetadata, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: SnapshotMetadata, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.conf_state !== undefined) {
       ConfState.encode(message.conf_state, writer.uint32(10).fork()).join();
     }
@@ -533,7 +533,7 @@ function createBaseSnapshot(): Snapshot {
 }
 
 export const Snapshot: MessageFns<Snapshot> = {
-  encode(message: Snapshot, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Snapshot, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.data !== undefined) {
       writer.uint32(10).bytes(message.data);
     }
@@ -602,7 +602,7 @@ function createBaseConfChange(): ConfChange {
 }
 
 export const ConfChange: MessageFns<ConfChange> = {
-  encode(message: ConfChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ConfChange, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.id !== undefined) {
       if (BigInt.asUintN(64, message.id) !== message.id) {
         throw new globalThis.Error("value provided for field message.id of type uint64 too large");
@@ -713,7 +713,7 @@ function createBaseMessage(): Message {
 }
 
 export const Message: MessageFns<Message> = {
-  encode(message: Message, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Message, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.type !== undefined) {
       writer.uint32(8).uint32(message.type);
     }

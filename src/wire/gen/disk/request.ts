@@ -5,8 +5,8 @@
 // source: disk/request.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "etcdserverpb";
 
@@ -43,7 +43,7 @@ function createBaseDowngradeVersionTestRequest(): DowngradeVersionTestRequest {
 }
 
 export const DowngradeVersionTestRequest: MessageFns<DowngradeVersionTestRequest> = {
-  encode(message: DowngradeVersionTestRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DowngradeVersionTestRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ver !== "") {
       writer.uint32(10).string(message.ver);
     }
@@ -98,7 +98,7 @@ function createBaseRequestVersion(): RequestVersion {
 }
 
 export const RequestVersion: MessageFns<RequestVersion> = {
-  encode(message: RequestVersion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RequestVersion, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.downgrade_version_test !== undefined) {
       DowngradeVersionTestRequest.encode(message.downgrade_version_test, writer.uint32(79202).fork()).join();
     }
@@ -156,7 +156,7 @@ function createBaseStoreRequest(): StoreRequest {
 }
 
 export const StoreRequest: MessageFns<StoreRequest> = {
-  encode(message: StoreRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: StoreRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== undefined) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");

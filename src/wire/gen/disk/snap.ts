@@ -5,8 +5,8 @@
 // source: disk/snap.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "snappb";
 
@@ -24,7 +24,7 @@ function createBaseSnapshotFile(): SnapshotFile {
 }
 
 export const SnapshotFile: MessageFns<SnapshotFile> = {
-  encode(message: SnapshotFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: SnapshotFile, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.crc !== undefined) {
       writer.uint32(8).uint32(message.crc);
     }

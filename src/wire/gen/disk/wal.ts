@@ -5,8 +5,8 @@
 // source: disk/wal.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ConfState } from "./raft.ts";
 
 export const protobufPackage = "walpb";
@@ -43,7 +43,7 @@ function createBaseRecord(): Record {
 }
 
 export const Record: MessageFns<Record> = {
-  encode(message: Record, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Record, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.type !== undefined) {
       writer.uint32(8).int32(message.type);
     }
@@ -122,7 +122,7 @@ function createBaseSnapshot(): Snapshot {
 }
 
 export const Snapshot: MessageFns<Snapshot> = {
-  encode(message: Snapshot, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Snapshot, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.index !== undefined) {
       if (BigInt.asUintN(64, message.index) !== message.index) {
         throw new globalThis.Error("value provided for field message.index of type uint64 too large");
@@ -209,7 +209,7 @@ function createBaseMetadata(): Metadata {
 }
 
 export const Metadata: MessageFns<Metadata> = {
-  encode(message: Metadata, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Metadata, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.node_id !== undefined) {
       if (BigInt.asUintN(64, message.node_id) !== message.node_id) {
         throw new globalThis.Error("value provided for field message.node_id of type uint64 too large");

@@ -5,8 +5,8 @@
 // source: peer/lease_http.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -30,7 +30,7 @@ function createBaseLeaseInternalRequest(): LeaseInternalRequest {
 }
 
 export const LeaseInternalRequest: MessageFns<LeaseInternalRequest> = {
-  encode(message: LeaseInternalRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseInternalRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.lease_time_to_live_request.length !== 0) {
       writer.uint32(10).bytes(message.lease_time_to_live_request);
     }
@@ -85,7 +85,7 @@ function createBaseLeaseInternalResponse(): LeaseInternalResponse {
 }
 
 export const LeaseInternalResponse: MessageFns<LeaseInternalResponse> = {
-  encode(message: LeaseInternalResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseInternalResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.lease_time_to_live_response.length !== 0) {
       writer.uint32(10).bytes(message.lease_time_to_live_response);
     }

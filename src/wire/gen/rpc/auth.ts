@@ -5,8 +5,8 @@
 // source: rpc/auth.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { Permission, UserAddOptions } from "./authpb.ts";
 import { ResponseHeader } from "./header.ts";
 
@@ -172,7 +172,7 @@ function createBaseAuthEnableRequest(): AuthEnableRequest {
 }
 
 export const AuthEnableRequest: MessageFns<AuthEnableRequest> = {
-  encode(_: AuthEnableRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: AuthEnableRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -215,7 +215,7 @@ function createBaseAuthDisableRequest(): AuthDisableRequest {
 }
 
 export const AuthDisableRequest: MessageFns<AuthDisableRequest> = {
-  encode(_: AuthDisableRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: AuthDisableRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -258,7 +258,7 @@ function createBaseAuthStatusRequest(): AuthStatusRequest {
 }
 
 export const AuthStatusRequest: MessageFns<AuthStatusRequest> = {
-  encode(_: AuthStatusRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: AuthStatusRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -301,7 +301,7 @@ function createBaseAuthenticateRequest(): AuthenticateRequest {
 }
 
 export const AuthenticateRequest: MessageFns<AuthenticateRequest> = {
-  encode(message: AuthenticateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthenticateRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -368,7 +368,7 @@ function createBaseAuthUserAddRequest(): AuthUserAddRequest {
 }
 
 export const AuthUserAddRequest: MessageFns<AuthUserAddRequest> = {
-  encode(message: AuthUserAddRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserAddRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -461,7 +461,7 @@ function createBaseAuthUserGetRequest(): AuthUserGetRequest {
 }
 
 export const AuthUserGetRequest: MessageFns<AuthUserGetRequest> = {
-  encode(message: AuthUserGetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserGetRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -516,7 +516,7 @@ function createBaseAuthUserDeleteRequest(): AuthUserDeleteRequest {
 }
 
 export const AuthUserDeleteRequest: MessageFns<AuthUserDeleteRequest> = {
-  encode(message: AuthUserDeleteRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserDeleteRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -571,7 +571,7 @@ function createBaseAuthUserChangePasswordRequest(): AuthUserChangePasswordReques
 }
 
 export const AuthUserChangePasswordRequest: MessageFns<AuthUserChangePasswordRequest> = {
-  encode(message: AuthUserChangePasswordRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserChangePasswordRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -650,7 +650,7 @@ function createBaseAuthUserGrantRoleRequest(): AuthUserGrantRoleRequest {
 }
 
 export const AuthUserGrantRoleRequest: MessageFns<AuthUserGrantRoleRequest> = {
-  encode(message: AuthUserGrantRoleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserGrantRoleRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.user !== "") {
       writer.uint32(10).string(message.user);
     }
@@ -717,7 +717,7 @@ function createBaseAuthUserRevokeRoleRequest(): AuthUserRevokeRoleRequest {
 }
 
 export const AuthUserRevokeRoleRequest: MessageFns<AuthUserRevokeRoleRequest> = {
-  encode(message: AuthUserRevokeRoleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserRevokeRoleRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -784,7 +784,7 @@ function createBaseAuthRoleAddRequest(): AuthRoleAddRequest {
 }
 
 export const AuthRoleAddRequest: MessageFns<AuthRoleAddRequest> = {
-  encode(message: AuthRoleAddRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleAddRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -839,7 +839,7 @@ function createBaseAuthRoleGetRequest(): AuthRoleGetRequest {
 }
 
 export const AuthRoleGetRequest: MessageFns<AuthRoleGetRequest> = {
-  encode(message: AuthRoleGetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleGetRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.role !== "") {
       writer.uint32(10).string(message.role);
     }
@@ -894,7 +894,7 @@ function createBaseAuthUserListRequest(): AuthUserListRequest {
 }
 
 export const AuthUserListRequest: MessageFns<AuthUserListRequest> = {
-  encode(_: AuthUserListRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: AuthUserListRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -937,7 +937,7 @@ function createBaseAuthRoleListRequest(): AuthRoleListRequest {
 }
 
 export const AuthRoleListRequest: MessageFns<AuthRoleListRequest> = {
-  encode(_: AuthRoleListRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: AuthRoleListRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -980,7 +980,7 @@ function createBaseAuthRoleDeleteRequest(): AuthRoleDeleteRequest {
 }
 
 export const AuthRoleDeleteRequest: MessageFns<AuthRoleDeleteRequest> = {
-  encode(message: AuthRoleDeleteRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleDeleteRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.role !== "") {
       writer.uint32(10).string(message.role);
     }
@@ -1035,7 +1035,7 @@ function createBaseAuthRoleGrantPermissionRequest(): AuthRoleGrantPermissionRequ
 }
 
 export const AuthRoleGrantPermissionRequest: MessageFns<AuthRoleGrantPermissionRequest> = {
-  encode(message: AuthRoleGrantPermissionRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleGrantPermissionRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -1104,7 +1104,7 @@ function createBaseAuthRoleRevokePermissionRequest(): AuthRoleRevokePermissionRe
 }
 
 export const AuthRoleRevokePermissionRequest: MessageFns<AuthRoleRevokePermissionRequest> = {
-  encode(message: AuthRoleRevokePermissionRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleRevokePermissionRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.role !== "") {
       writer.uint32(10).string(message.role);
     }
@@ -1183,7 +1183,7 @@ function createBaseAuthEnableResponse(): AuthEnableResponse {
 }
 
 export const AuthEnableResponse: MessageFns<AuthEnableResponse> = {
-  encode(message: AuthEnableResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthEnableResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1240,7 +1240,7 @@ function createBaseAuthDisableResponse(): AuthDisableResponse {
 }
 
 export const AuthDisableResponse: MessageFns<AuthDisableResponse> = {
-  encode(message: AuthDisableResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthDisableResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1297,7 +1297,7 @@ function createBaseAuthStatusResponse(): AuthStatusResponse {
 }
 
 export const AuthStatusResponse: MessageFns<AuthStatusResponse> = {
-  encode(message: AuthStatusResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthStatusResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1383,7 +1383,7 @@ function createBaseAuthenticateResponse(): AuthenticateResponse {
 }
 
 export const AuthenticateResponse: MessageFns<AuthenticateResponse> = {
-  encode(message: AuthenticateResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthenticateResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1452,7 +1452,7 @@ function createBaseAuthUserAddResponse(): AuthUserAddResponse {
 }
 
 export const AuthUserAddResponse: MessageFns<AuthUserAddResponse> = {
-  encode(message: AuthUserAddResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserAddResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1509,7 +1509,7 @@ function createBaseAuthUserGetResponse(): AuthUserGetResponse {
 }
 
 export const AuthUserGetResponse: MessageFns<AuthUserGetResponse> = {
-  encode(message: AuthUserGetResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserGetResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1578,7 +1578,7 @@ function createBaseAuthUserDeleteResponse(): AuthUserDeleteResponse {
 }
 
 export const AuthUserDeleteResponse: MessageFns<AuthUserDeleteResponse> = {
-  encode(message: AuthUserDeleteResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserDeleteResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1635,7 +1635,7 @@ function createBaseAuthUserChangePasswordResponse(): AuthUserChangePasswordRespo
 }
 
 export const AuthUserChangePasswordResponse: MessageFns<AuthUserChangePasswordResponse> = {
-  encode(message: AuthUserChangePasswordResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserChangePasswordResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1692,7 +1692,7 @@ function createBaseAuthUserGrantRoleResponse(): AuthUserGrantRoleResponse {
 }
 
 export const AuthUserGrantRoleResponse: MessageFns<AuthUserGrantRoleResponse> = {
-  encode(message: AuthUserGrantRoleResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserGrantRoleResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1749,7 +1749,7 @@ function createBaseAuthUserRevokeRoleResponse(): AuthUserRevokeRoleResponse {
 }
 
 export const AuthUserRevokeRoleResponse: MessageFns<AuthUserRevokeRoleResponse> = {
-  encode(message: AuthUserRevokeRoleResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserRevokeRoleResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1806,7 +1806,7 @@ function createBaseAuthRoleAddResponse(): AuthRoleAddResponse {
 }
 
 export const AuthRoleAddResponse: MessageFns<AuthRoleAddResponse> = {
-  encode(message: AuthRoleAddResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleAddResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1863,7 +1863,7 @@ function createBaseAuthRoleGetResponse(): AuthRoleGetResponse {
 }
 
 export const AuthRoleGetResponse: MessageFns<AuthRoleGetResponse> = {
-  encode(message: AuthRoleGetResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleGetResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1932,7 +1932,7 @@ function createBaseAuthRoleListResponse(): AuthRoleListResponse {
 }
 
 export const AuthRoleListResponse: MessageFns<AuthRoleListResponse> = {
-  encode(message: AuthRoleListResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleListResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -2001,7 +2001,7 @@ function createBaseAuthUserListResponse(): AuthUserListResponse {
 }
 
 export const AuthUserListResponse: MessageFns<AuthUserListResponse> = {
-  encode(message: AuthUserListResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthUserListResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -2070,7 +2070,7 @@ function createBaseAuthRoleDeleteResponse(): AuthRoleDeleteResponse {
 }
 
 export const AuthRoleDeleteResponse: MessageFns<AuthRoleDeleteResponse> = {
-  encode(message: AuthRoleDeleteResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleDeleteResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -2127,7 +2127,7 @@ function createBaseAuthRoleGrantPermissionResponse(): AuthRoleGrantPermissionRes
 }
 
 export const AuthRoleGrantPermissionResponse: MessageFns<AuthRoleGrantPermissionResponse> = {
-  encode(message: AuthRoleGrantPermissionResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleGrantPermissionResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -2184,7 +2184,7 @@ function createBaseAuthRoleRevokePermissionResponse(): AuthRoleRevokePermissionR
 }
 
 export const AuthRoleRevokePermissionResponse: MessageFns<AuthRoleRevokePermissionResponse> = {
-  encode(message: AuthRoleRevokePermissionResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AuthRoleRevokePermissionResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

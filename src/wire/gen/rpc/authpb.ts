@@ -5,8 +5,8 @@
 // source: rpc/authpb.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -53,7 +53,7 @@ function createBaseUserAddOptions(): UserAddOptions {
 }
 
 export const UserAddOptions: MessageFns<UserAddOptions> = {
-  encode(message: UserAddOptions, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: UserAddOptions, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.no_password !== false) {
       writer.uint32(8).bool(message.no_password);
     }
@@ -108,7 +108,7 @@ function createBaseUser(): User {
 }
 
 export const User: MessageFns<User> = {
-  encode(message: User, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: User, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }
@@ -201,7 +201,7 @@ function createBasePermission(): Permission {
 }
 
 export const Permission: MessageFns<Permission> = {
-  encode(message: Permission, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Permission, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.permType !== 0) {
       writer.uint32(8).int32(message.permType);
     }
@@ -280,7 +280,7 @@ function createBaseRole(): Role {
 }
 
 export const Role: MessageFns<Role> = {
-  encode(message: Role, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Role, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }

@@ -5,8 +5,8 @@
 // source: rpc/cluster.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 
 export const protobufPackage = "etcdserverpb";
@@ -76,7 +76,7 @@ function createBaseMember(): Member {
 }
 
 export const Member: MessageFns<Member> = {
-  encode(message: Member, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Member, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");
@@ -182,7 +182,7 @@ function createBaseMemberAddRequest(): MemberAddRequest {
 }
 
 export const MemberAddRequest: MessageFns<MemberAddRequest> = {
-  encode(message: MemberAddRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberAddRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     for (const v of message.peerURLs) {
       writer.uint32(10).string(v!);
     }
@@ -249,7 +249,7 @@ function createBaseMemberAddResponse(): MemberAddResponse {
 }
 
 export const MemberAddResponse: MessageFns<MemberAddResponse> = {
-  encode(message: MemberAddResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberAddResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -332,7 +332,7 @@ function createBaseMemberRemoveRequest(): MemberRemoveRequest {
 }
 
 export const MemberRemoveRequest: MessageFns<MemberRemoveRequest> = {
-  encode(message: MemberRemoveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberRemoveRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");
@@ -390,7 +390,7 @@ function createBaseMemberRemoveResponse(): MemberRemoveResponse {
 }
 
 export const MemberRemoveResponse: MessageFns<MemberRemoveResponse> = {
-  encode(message: MemberRemoveResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberRemoveResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -459,7 +459,7 @@ function createBaseMemberUpdateRequest(): MemberUpdateRequest {
 }
 
 export const MemberUpdateRequest: MessageFns<MemberUpdateRequest> = {
-  encode(message: MemberUpdateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberUpdateRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");
@@ -529,7 +529,7 @@ function createBaseMemberUpdateResponse(): MemberUpdateResponse {
 }
 
 export const MemberUpdateResponse: MessageFns<MemberUpdateResponse> = {
-  encode(message: MemberUpdateResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberUpdateResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -598,7 +598,7 @@ function createBaseMemberListRequest(): MemberListRequest {
 }
 
 export const MemberListRequest: MessageFns<MemberListRequest> = {
-  encode(message: MemberListRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberListRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.linearizable !== false) {
       writer.uint32(8).bool(message.linearizable);
     }
@@ -653,7 +653,7 @@ function createBaseMemberListResponse(): MemberListResponse {
 }
 
 export const MemberListResponse: MessageFns<MemberListResponse> = {
-  encode(message: MemberListResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberListResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -722,7 +722,7 @@ function createBaseMemberPromoteRequest(): MemberPromoteRequest {
 }
 
 export const MemberPromoteRequest: MessageFns<MemberPromoteRequest> = {
-  encode(message: MemberPromoteRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberPromoteRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asUintN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type uint64 too large");
@@ -780,7 +780,7 @@ function createBaseMemberPromoteResponse(): MemberPromoteResponse {
 }
 
 export const MemberPromoteResponse: MessageFns<MemberPromoteResponse> = {
-  encode(message: MemberPromoteResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MemberPromoteResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

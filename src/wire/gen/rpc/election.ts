@@ -5,8 +5,8 @@
 // source: rpc/election.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 import { KeyValue } from "./mvcc.ts";
 
@@ -67,7 +67,7 @@ function createBaseLeaderKey(): LeaderKey {
 }
 
 export const LeaderKey: MessageFns<LeaderKey> = {
-  encode(message: LeaderKey, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaderKey, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }
@@ -164,7 +164,7 @@ function createBaseCampaignRequest(): CampaignRequest {
 }
 
 export const CampaignRequest: MessageFns<CampaignRequest> = {
-  encode(message: CampaignRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CampaignRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }
@@ -246,7 +246,7 @@ function createBaseCampaignResponse(): CampaignResponse {
 }
 
 export const CampaignResponse: MessageFns<CampaignResponse> = {
-  encode(message: CampaignResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CampaignResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -317,7 +317,7 @@ function createBaseProclaimRequest(): ProclaimRequest {
 }
 
 export const ProclaimRequest: MessageFns<ProclaimRequest> = {
-  encode(message: ProclaimRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ProclaimRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.leader !== undefined) {
       LeaderKey.encode(message.leader, writer.uint32(10).fork()).join();
     }
@@ -386,7 +386,7 @@ function createBaseProclaimResponse(): ProclaimResponse {
 }
 
 export const ProclaimResponse: MessageFns<ProclaimResponse> = {
-  encode(message: ProclaimResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ProclaimResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -443,7 +443,7 @@ function createBaseLeaderRequest(): LeaderRequest {
 }
 
 export const LeaderRequest: MessageFns<LeaderRequest> = {
-  encode(message: LeaderRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaderRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }
@@ -498,7 +498,7 @@ function createBaseLeaderResponse(): LeaderResponse {
 }
 
 export const LeaderResponse: MessageFns<LeaderResponse> = {
-  encode(message: LeaderResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaderResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -567,7 +567,7 @@ function createBaseResignRequest(): ResignRequest {
 }
 
 export const ResignRequest: MessageFns<ResignRequest> = {
-  encode(message: ResignRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ResignRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.leader !== undefined) {
       LeaderKey.encode(message.leader, writer.uint32(10).fork()).join();
     }
@@ -624,7 +624,7 @@ function createBaseResignResponse(): ResignResponse {
 }
 
 export const ResignResponse: MessageFns<ResignResponse> = {
-  encode(message: ResignResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ResignResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

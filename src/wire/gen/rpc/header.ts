@@ -5,8 +5,8 @@
 // source: rpc/header.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "etcdserverpb";
 
@@ -26,7 +26,7 @@ function createBaseResponseHeader(): ResponseHeader {
 }
 
 export const ResponseHeader: MessageFns<ResponseHeader> = {
-  encode(message: ResponseHeader, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ResponseHeader, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.cluster_id !== 0n) {
       if (BigInt.asUintN(64, message.cluster_id) !== message.cluster_id) {
         throw new globalThis.Error("value provided for field message.cluster_id of type uint64 too large");

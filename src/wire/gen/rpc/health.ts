@@ -5,8 +5,8 @@
 // source: rpc/health.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 export const protobufPackage = "grpc.health.v1";
 
@@ -44,7 +44,7 @@ function createBaseHealthCheckRequest(): HealthCheckRequest {
 }
 
 export const HealthCheckRequest: MessageFns<HealthCheckRequest> = {
-  encode(message: HealthCheckRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HealthCheckRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.service !== "") {
       writer.uint32(10).string(message.service);
     }
@@ -99,7 +99,7 @@ function createBaseHealthCheckResponse(): HealthCheckResponse {
 }
 
 export const HealthCheckResponse: MessageFns<HealthCheckResponse> = {
-  encode(message: HealthCheckResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HealthCheckResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.status !== 0) {
       writer.uint32(8).int32(message.status);
     }

@@ -5,8 +5,8 @@
 // source: rpc/kv.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 import { KeyValue } from "./mvcc.ts";
 
@@ -182,7 +182,7 @@ function createBaseRangeRequest(): RangeRequest {
 }
 
 export const RangeRequest: MessageFns<RangeRequest> = {
-  encode(message: RangeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RangeRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -407,7 +407,7 @@ function createBaseRangeResponse(): RangeResponse {
 }
 
 export const RangeResponse: MessageFns<RangeResponse> = {
-  encode(message: RangeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RangeResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -503,7 +503,7 @@ function createBaseRangeStreamResponse(): RangeStreamResponse {
 }
 
 export const RangeStreamResponse: MessageFns<RangeStreamResponse> = {
-  encode(message: RangeStreamResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RangeStreamResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.range_response !== undefined) {
       RangeResponse.encode(message.range_response, writer.uint32(10).fork()).join();
     }
@@ -567,7 +567,7 @@ function createBasePutRequest(): PutRequest {
 }
 
 export const PutRequest: MessageFns<PutRequest> = {
-  encode(message: PutRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: PutRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -685,7 +685,7 @@ function createBasePutResponse(): PutResponse {
 }
 
 export const PutResponse: MessageFns<PutResponse> = {
-  encode(message: PutResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: PutResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -756,7 +756,7 @@ function createBaseDeleteRangeRequest(): DeleteRangeRequest {
 }
 
 export const DeleteRangeRequest: MessageFns<DeleteRangeRequest> = {
-  encode(message: DeleteRangeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DeleteRangeRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -835,7 +835,7 @@ function createBaseDeleteRangeResponse(): DeleteRangeResponse {
 }
 
 export const DeleteRangeResponse: MessageFns<DeleteRangeResponse> = {
-  encode(message: DeleteRangeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DeleteRangeResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -919,7 +919,7 @@ function createBaseRequestOp(): RequestOp {
 }
 
 export const RequestOp: MessageFns<RequestOp> = {
-  encode(message: RequestOp, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RequestOp, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.request_range !== undefined) {
       RangeRequest.encode(message.request_range, writer.uint32(10).fork()).join();
     }
@@ -1023,7 +1023,7 @@ function createBaseResponseOp(): ResponseOp {
 }
 
 export const ResponseOp: MessageFns<ResponseOp> = {
-  encode(message: ResponseOp, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ResponseOp, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.response_range !== undefined) {
       RangeResponse.encode(message.response_range, writer.uint32(10).fork()).join();
     }
@@ -1133,7 +1133,7 @@ function createBaseCompare(): Compare {
 }
 
 export const Compare: MessageFns<Compare> = {
-  encode(message: Compare, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Compare, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.result !== 0) {
       writer.uint32(8).int32(message.result);
     }
@@ -1300,7 +1300,7 @@ function createBaseTxnRequest(): TxnRequest {
 }
 
 export const TxnRequest: MessageFns<TxnRequest> = {
-  encode(message: TxnRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: TxnRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     for (const v of message.compare) {
       Compare.encode(v!, writer.uint32(10).fork()).join();
     }
@@ -1379,7 +1379,7 @@ function createBaseTxnResponse(): TxnResponse {
 }
 
 export const TxnResponse: MessageFns<TxnResponse> = {
-  encode(message: TxnResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: TxnResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1460,7 +1460,7 @@ function createBaseCompactionRequest(): CompactionRequest {
 }
 
 export const CompactionRequest: MessageFns<CompactionRequest> = {
-  encode(message: CompactionRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CompactionRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.revision !== 0n) {
       if (BigInt.asIntN(64, message.revision) !== message.revision) {
         throw new globalThis.Error("value provided for field message.revision of type int64 too large");
@@ -1530,7 +1530,7 @@ function createBaseCompactionResponse(): CompactionResponse {
 }
 
 export const CompactionResponse: MessageFns<CompactionResponse> = {
-  encode(message: CompactionResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CompactionResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

@@ -5,8 +5,8 @@
 // source: rpc/lease.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 
 export const protobufPackage = "etcdserverpb";
@@ -88,7 +88,7 @@ function createBaseLeaseGrantRequest(): LeaseGrantRequest {
 }
 
 export const LeaseGrantRequest: MessageFns<LeaseGrantRequest> = {
-  encode(message: LeaseGrantRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseGrantRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.TTL !== 0n) {
       if (BigInt.asIntN(64, message.TTL) !== message.TTL) {
         throw new globalThis.Error("value provided for field message.TTL of type int64 too large");
@@ -161,7 +161,7 @@ function createBaseLeaseGrantResponse(): LeaseGrantResponse {
 }
 
 export const LeaseGrantResponse: MessageFns<LeaseGrantResponse> = {
-  encode(message: LeaseGrantResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseGrantResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -260,7 +260,7 @@ function createBaseLeaseRevokeRequest(): LeaseRevokeRequest {
 }
 
 export const LeaseRevokeRequest: MessageFns<LeaseRevokeRequest> = {
-  encode(message: LeaseRevokeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseRevokeRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");
@@ -318,7 +318,7 @@ function createBaseLeaseRevokeResponse(): LeaseRevokeResponse {
 }
 
 export const LeaseRevokeResponse: MessageFns<LeaseRevokeResponse> = {
-  encode(message: LeaseRevokeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseRevokeResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -375,7 +375,7 @@ function createBaseLeaseCheckpoint(): LeaseCheckpoint {
 }
 
 export const LeaseCheckpoint: MessageFns<LeaseCheckpoint> = {
-  encode(message: LeaseCheckpoint, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseCheckpoint, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");
@@ -450,7 +450,7 @@ function createBaseLeaseCheckpointRequest(): LeaseCheckpointRequest {
 }
 
 export const LeaseCheckpointRequest: MessageFns<LeaseCheckpointRequest> = {
-  encode(message: LeaseCheckpointRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseCheckpointRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     for (const v of message.checkpoints) {
       LeaseCheckpoint.encode(v!, writer.uint32(10).fork()).join();
     }
@@ -505,7 +505,7 @@ function createBaseLeaseCheckpointResponse(): LeaseCheckpointResponse {
 }
 
 export const LeaseCheckpointResponse: MessageFns<LeaseCheckpointResponse> = {
-  encode(message: LeaseCheckpointResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseCheckpointResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -562,7 +562,7 @@ function createBaseLeaseKeepAliveRequest(): LeaseKeepAliveRequest {
 }
 
 export const LeaseKeepAliveRequest: MessageFns<LeaseKeepAliveRequest> = {
-  encode(message: LeaseKeepAliveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseKeepAliveRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");
@@ -620,7 +620,7 @@ function createBaseLeaseKeepAliveResponse(): LeaseKeepAliveResponse {
 }
 
 export const LeaseKeepAliveResponse: MessageFns<LeaseKeepAliveResponse> = {
-  encode(message: LeaseKeepAliveResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseKeepAliveResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -707,7 +707,7 @@ function createBaseLeaseTimeToLiveRequest(): LeaseTimeToLiveRequest {
 }
 
 export const LeaseTimeToLiveRequest: MessageFns<LeaseTimeToLiveRequest> = {
-  encode(message: LeaseTimeToLiveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseTimeToLiveRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");
@@ -777,7 +777,7 @@ function createBaseLeaseTimeToLiveResponse(): LeaseTimeToLiveResponse {
 }
 
 export const LeaseTimeToLiveResponse: MessageFns<LeaseTimeToLiveResponse> = {
-  encode(message: LeaseTimeToLiveResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseTimeToLiveResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -893,7 +893,7 @@ function createBaseLeaseLeasesRequest(): LeaseLeasesRequest {
 }
 
 export const LeaseLeasesRequest: MessageFns<LeaseLeasesRequest> = {
-  encode(_: LeaseLeasesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: LeaseLeasesRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -936,7 +936,7 @@ function createBaseLeaseStatus(): LeaseStatus {
 }
 
 export const LeaseStatus: MessageFns<LeaseStatus> = {
-  encode(message: LeaseStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseStatus, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.ID !== 0n) {
       if (BigInt.asIntN(64, message.ID) !== message.ID) {
         throw new globalThis.Error("value provided for field message.ID of type int64 too large");
@@ -994,7 +994,7 @@ function createBaseLeaseLeasesResponse(): LeaseLeasesResponse {
 }
 
 export const LeaseLeasesResponse: MessageFns<LeaseLeasesResponse> = {
-  encode(message: LeaseLeasesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LeaseLeasesResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

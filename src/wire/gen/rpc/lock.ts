@@ -5,8 +5,8 @@
 // source: rpc/lock.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -40,7 +40,7 @@ function createBaseLockRequest(): LockRequest {
 }
 
 export const LockRequest: MessageFns<LockRequest> = {
-  encode(message: LockRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LockRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.name.length !== 0) {
       writer.uint32(10).bytes(message.name);
     }
@@ -110,7 +110,7 @@ function createBaseLockResponse(): LockResponse {
 }
 
 export const LockResponse: MessageFns<LockResponse> = {
-  encode(message: LockResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: LockResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -179,7 +179,7 @@ function createBaseUnlockRequest(): UnlockRequest {
 }
 
 export const UnlockRequest: MessageFns<UnlockRequest> = {
-  encode(message: UnlockRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: UnlockRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -234,7 +234,7 @@ function createBaseUnlockResponse(): UnlockResponse {
 }
 
 export const UnlockResponse: MessageFns<UnlockResponse> = {
-  encode(message: UnlockResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: UnlockResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

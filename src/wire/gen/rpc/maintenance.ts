@@ -5,8 +5,8 @@
 // source: rpc/maintenance.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -147,7 +147,7 @@ function createBaseDefragmentRequest(): DefragmentRequest {
 }
 
 export const DefragmentRequest: MessageFns<DefragmentRequest> = {
-  encode(_: DefragmentRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: DefragmentRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -190,7 +190,7 @@ function createBaseDefragmentResponse(): DefragmentResponse {
 }
 
 export const DefragmentResponse: MessageFns<DefragmentResponse> = {
-  encode(message: DefragmentResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DefragmentResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -247,7 +247,7 @@ function createBaseMoveLeaderRequest(): MoveLeaderRequest {
 }
 
 export const MoveLeaderRequest: MessageFns<MoveLeaderRequest> = {
-  encode(message: MoveLeaderRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MoveLeaderRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.targetID !== 0n) {
       if (BigInt.asUintN(64, message.targetID) !== message.targetID) {
         throw new globalThis.Error("value provided for field message.targetID of type uint64 too large");
@@ -305,7 +305,7 @@ function createBaseMoveLeaderResponse(): MoveLeaderResponse {
 }
 
 export const MoveLeaderResponse: MessageFns<MoveLeaderResponse> = {
-  encode(message: MoveLeaderResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: MoveLeaderResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -362,7 +362,7 @@ function createBaseAlarmRequest(): AlarmRequest {
 }
 
 export const AlarmRequest: MessageFns<AlarmRequest> = {
-  encode(message: AlarmRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AlarmRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.action !== 0) {
       writer.uint32(8).int32(message.action);
     }
@@ -444,7 +444,7 @@ function createBaseAlarmMember(): AlarmMember {
 }
 
 export const AlarmMember: MessageFns<AlarmMember> = {
-  encode(message: AlarmMember, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AlarmMember, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.memberID !== 0n) {
       if (BigInt.asUintN(64, message.memberID) !== message.memberID) {
         throw new globalThis.Error("value provided for field message.memberID of type uint64 too large");
@@ -514,7 +514,7 @@ function createBaseAlarmResponse(): AlarmResponse {
 }
 
 export const AlarmResponse: MessageFns<AlarmResponse> = {
-  encode(message: AlarmResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: AlarmResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -583,7 +583,7 @@ function createBaseDowngradeRequest(): DowngradeRequest {
 }
 
 export const DowngradeRequest: MessageFns<DowngradeRequest> = {
-  encode(message: DowngradeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DowngradeRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.action !== 0) {
       writer.uint32(8).int32(message.action);
     }
@@ -650,7 +650,7 @@ function createBaseDowngradeResponse(): DowngradeResponse {
 }
 
 export const DowngradeResponse: MessageFns<DowngradeResponse> = {
-  encode(message: DowngradeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DowngradeResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -719,7 +719,7 @@ function createBaseHashRequest(): HashRequest {
 }
 
 export const HashRequest: MessageFns<HashRequest> = {
-  encode(_: HashRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: HashRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -762,7 +762,7 @@ function createBaseHashResponse(): HashResponse {
 }
 
 export const HashResponse: MessageFns<HashResponse> = {
-  encode(message: HashResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HashResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -831,7 +831,7 @@ function createBaseHashKVRequest(): HashKVRequest {
 }
 
 export const HashKVRequest: MessageFns<HashKVRequest> = {
-  encode(message: HashKVRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HashKVRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.revision !== 0n) {
       if (BigInt.asIntN(64, message.revision) !== message.revision) {
         throw new globalThis.Error("value provided for field message.revision of type int64 too large");
@@ -889,7 +889,7 @@ function createBaseHashKVResponse(): HashKVResponse {
 }
 
 export const HashKVResponse: MessageFns<HashKVResponse> = {
-  encode(message: HashKVResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: HashKVResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -992,7 +992,7 @@ function createBaseSnapshotRequest(): SnapshotRequest {
 }
 
 export const SnapshotRequest: MessageFns<SnapshotRequest> = {
-  encode(_: SnapshotRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: SnapshotRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -1035,7 +1035,7 @@ function createBaseSnapshotResponse(): SnapshotResponse {
 }
 
 export const SnapshotResponse: MessageFns<SnapshotResponse> = {
-  encode(message: SnapshotResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: SnapshotResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
@@ -1133,7 +1133,7 @@ function createBaseStatusRequest(): StatusRequest {
 }
 
 export const StatusRequest: MessageFns<StatusRequest> = {
-  encode(_: StatusRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: StatusRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -1176,7 +1176,7 @@ function createBaseDowngradeInfo(): DowngradeInfo {
 }
 
 export const DowngradeInfo: MessageFns<DowngradeInfo> = {
-  encode(message: DowngradeInfo, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DowngradeInfo, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.enabled !== false) {
       writer.uint32(8).bool(message.enabled);
     }
@@ -1257,7 +1257,7 @@ function createBaseStatusResponse(): StatusResponse {
 }
 
 export const StatusResponse: MessageFns<StatusResponse> = {
-  encode(message: StatusResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: StatusResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }

@@ -5,8 +5,8 @@
 // source: rpc/mvcc.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -52,7 +52,7 @@ function createBaseKeyValue(): KeyValue {
 }
 
 export const KeyValue: MessageFns<KeyValue> = {
-  encode(message: KeyValue, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: KeyValue, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -183,7 +183,7 @@ function createBaseEvent(): Event {
 }
 
 export const Event: MessageFns<Event> = {
-  encode(message: Event, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: Event, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.type !== 0) {
       writer.uint32(8).int32(message.type);
     }

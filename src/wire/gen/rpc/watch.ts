@@ -5,8 +5,8 @@
 // source: rpc/watch.proto
 
 /* eslint-disable */
-import { BinaryReader } from "../../binary-reader.ts";
-import { BinaryWriter } from "../../binary-writer.ts";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { rawTextBytes } from "../../../base/index.ts";
 import { ResponseHeader } from "./header.ts";
 import { Event } from "./mvcc.ts";
 
@@ -68,7 +68,7 @@ function createBaseWatchRequest(): WatchRequest {
 }
 
 export const WatchRequest: MessageFns<WatchRequest> = {
-  encode(message: WatchRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: WatchRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.create_request !== undefined) {
       WatchCreateRequest.encode(message.create_request, writer.uint32(10).fork()).join();
     }
@@ -162,7 +162,7 @@ function createBaseWatchCreateRequest(): WatchCreateRequest {
 }
 
 export const WatchCreateRequest: MessageFns<WatchCreateRequest> = {
-  encode(message: WatchCreateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: WatchCreateRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.key.length !== 0) {
       writer.uint32(10).bytes(message.key);
     }
@@ -323,7 +323,7 @@ function createBaseWatchCancelRequest(): WatchCancelRequest {
 }
 
 export const WatchCancelRequest: MessageFns<WatchCancelRequest> = {
-  encode(message: WatchCancelRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: WatchCancelRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.watch_id !== 0n) {
       if (BigInt.asIntN(64, message.watch_id) !== message.watch_id) {
         throw new globalThis.Error("value provided for field message.watch_id of type int64 too large");
@@ -381,7 +381,7 @@ function createBaseWatchProgressRequest(): WatchProgressRequest {
 }
 
 export const WatchProgressRequest: MessageFns<WatchProgressRequest> = {
-  encode(_: WatchProgressRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(_: WatchProgressRequest, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     return writer;
   },
 
@@ -433,7 +433,7 @@ function createBaseWatchResponse(): WatchResponse {
 }
 
 export const WatchResponse: MessageFns<WatchResponse> = {
-  encode(message: WatchResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: WatchResponse, writer: BinaryWriter = new BinaryWriter(rawTextBytes)): BinaryWriter {
     if (message.header !== undefined) {
       ResponseHeader.encode(message.header, writer.uint32(10).fork()).join();
     }
