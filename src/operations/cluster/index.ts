@@ -13,7 +13,7 @@ export { versionWithoutLearners } from './learners.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
 export { findMetrics, type FoundMetrics, type MetricsDependencies, type MissingMetrics } from './member-metrics.ts';
 export { isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
-export { observePeers, PEER_TIMEOUT_MS, peersIn, type Witness } from './peers.ts';
+export { observePeers, peersIn, type Witness } from './peers.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';

@@ -1,5 +1,4 @@
 /** A member that cannot be reached from here may be healthy. The metrics of another member tell whether it is connected. */
-import { Deadline } from '../../base/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import { type FoundMetrics, type MetricsDependencies, readMetricsOf } from './member-metrics.ts';
 import { sleep } from './sleep.ts';
@@ -11,11 +10,13 @@ export interface Witness {
   readonly metrics: FoundMetrics;
 }
 
-/** etcd drops the connection to a silent peer after 5 seconds. */
-export const PEER_TIMEOUT_MS = 5300;
+/** etcd sends a link heartbeat this often on each stream. There are two streams to each peer. */
+const LINK_HEARTBEAT_MS = 5000 / 3;
+const STREAMS = 2;
+/** A heartbeat may be this late. */
+const JITTER_MS = 250;
+const OBSERVATION_MS = 5300;
 const POLL_MS = 400;
-/** In 3.3, each peer has two streams, which carry three link heartbeats each within the timeout. */
-const LINK_HEARTBEAT_BYTES = 2 * 3 * 28;
 
 interface Traffic {
   /** Empty in 3.3. */
@@ -26,15 +27,13 @@ interface Traffic {
 }
 
 /**
- * Finds out whether a member is connected to each of some peers. Between followers that takes `PEER_TIMEOUT_MS`.
- * @param noticedBy from when on the witness has noticed a peer that was silent at the start of the operation
+ * Finds out whether a member hears from each of some peers. Between followers that takes five seconds.
  * @returns by ID; a peer is absent if the metrics do not tell
  */
 export async function observePeers(
   { access, inspector }: MetricsDependencies,
   witness: Witness,
   ids: readonly bigint[],
-  noticedBy: Deadline = Deadline.after(PEER_TIMEOUT_MS),
 ): Promise<ReadonlyMap<bigint, boolean>> {
   const verdicts = new Map<bigint, boolean>();
   const read = (): Promise<Traffic | undefined> =>
@@ -43,23 +42,22 @@ export async function observePeers(
   if (first === undefined || first.active.size + first.received.size === 0) return verdicts;
   // An embedded member counts no bytes, and knows the state of its peers without delay.
   if (first.received.size === 0) return new Map(ids.map((id) => [id, first.active.get(id) === 1]));
-  const end = Deadline.after(PEER_TIMEOUT_MS);
+  const startMs = performance.now();
+  const history = [first];
   const { signal } = access.freshBounds();
-  for (let isLast = false; !isLast && verdicts.size < ids.length; ) {
-    await sleep(Math.min(POLL_MS, end.remainingMs()), signal);
-    if (signal?.aborted) break;
-    isLast = end.hasPassed;
-    const now = await read();
+  for (let elapsedMs = 0; elapsedMs < OBSERVATION_MS && verdicts.size < ids.length; ) {
+    await sleep(Math.min(POLL_MS, OBSERVATION_MS - elapsedMs + 1), signal);
+    elapsedMs = performance.now() - startMs;
+    const now = signal?.aborted ? undefined : await read();
     if (now === undefined) break;
-    const growth = (counter: 'received' | 'sent', id: bigint): number =>
-      (now[counter].get(id) ?? 0) - (first[counter].get(id) ?? 0);
+    history.push(now);
+    const isLast = elapsedMs >= OBSERVATION_MS;
     const judge = (id: bigint): boolean | undefined => {
-      if (growth('received', id) > 0) return true;
+      if (growth(history, 'received', id) > 0) return true;
       if (now.active.size > 0 && now.active.get(id) !== 1) return false;
+      if (!isLast) return undefined;
       // Only the leader and its followers exchange messages.
-      if (witness.leader === witness.id || witness.leader === id) return isLast ? false : undefined;
-      if (now.active.size > 0) return isLast || noticedBy.hasPassed ? true : undefined;
-      return isLast ? judgeByLinkHeartbeats(id, [...now.sent.keys()], growth) : undefined;
+      return witness.leader === witness.id || witness.leader === id ? false : judgeFollower(id, history, elapsedMs);
     };
     for (const id of ids.filter((each) => !verdicts.has(each))) {
       const verdict = judge(id);
@@ -69,17 +67,28 @@ export async function observePeers(
   return verdicts;
 }
 
-/** A stream to a frozen or unplugged peer still accepts writes. Only its missing link heartbeats show its state. */
-function judgeByLinkHeartbeats(
-  id: bigint,
-  peers: readonly bigint[],
-  growth: (counter: 'received' | 'sent', id: bigint) => number,
-): boolean | undefined {
-  const attached = peers.filter((peer) => growth('sent', peer) > 0);
-  if (!attached.includes(id)) return false;
-  if (growth('received', 0n) >= attached.length * LINK_HEARTBEAT_BYTES) return true;
-  return attached.filter((peer) => growth('received', peer) === 0).length === 1 ? false : undefined;
+const growth = (history: readonly Traffic[], counter: 'received' | 'sent', id: bigint): number =>
+  (history.at(-1)?.[counter].get(id) ?? 0) - (history[0]?.[counter].get(id) ?? 0);
+
+/**
+ * The streams to a frozen or unplugged follower accept writes, and from 3.5 on it stays active. Only the number of
+ * link heartbeats shows its state, and those of all peers are counted together.
+ */
+function judgeFollower(id: bigint, history: readonly Traffic[], elapsedMs: number): boolean | undefined {
+  const sent = growth(history, 'sent', id);
+  if (sent <= 0) return history.at(-1)?.active.get(id) === 1;
+  // The size of a heartbeat depends on the release. What was sent to this peer consists of nothing else.
+  const step = history.map((_, at) => growth(history.slice(0, at + 1), 'sent', id)).reduce(greatestCommonDivisor);
+  const periods = elapsedMs / LINK_HEARTBEAT_MS;
+  const size = step / Math.max(1, Math.round((STREAMS * periods * step) / sent));
+  const heard = growth(history, 'received', 0n) / size / STREAMS;
+  const attached = [...(history.at(-1)?.sent.keys() ?? [])].filter((peer) => growth(history, 'sent', peer) > 0);
+  const leastOfAll = attached.length * Math.floor((elapsedMs - JITTER_MS) / LINK_HEARTBEAT_MS);
+  if (heard >= leastOfAll || heard > (attached.length - 1) * Math.ceil(periods)) return true;
+  return attached.filter((peer) => growth(history, 'received', peer) === 0).length === 1 ? false : undefined;
 }
+
+const greatestCommonDivisor = (a: number, b: number): number => (b === 0 ? a : greatestCommonDivisor(b, a % b));
 
 /** The peers that a member has had since its start. Before 3.6, removed members stay among them. */
 export function peersIn(samples: readonly Sample[]): { readonly ids: readonly bigint[]; readonly isCurrent: boolean } {

@@ -1,4 +1,4 @@
-import { Deadline, messageOf } from '../../base/index.ts';
+import { messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { ServedCertificate } from '../../client/inspect/index.ts';
 import type { HashKVResponse, Member, ResponseHeader } from '../../wire/index.ts';
@@ -14,7 +14,6 @@ import {
   type MemberDirectory,
   type MemberState,
   type MemberStatus,
-  PEER_TIMEOUT_MS,
   readLinearizable,
   readStatus,
   requestFailure,
@@ -60,7 +59,6 @@ export interface Facts {
 
 export function collectFacts(deps: DoctorDependencies, directory: MemberDirectory): Facts {
   const { access, inspector } = deps;
-  const noticedBy = Deadline.after(PEER_TIMEOUT_MS);
   const survey = once(() => surveyMembers(access, directory));
   const answering = async (): Promise<AnsweringMember[]> => (await survey()).filter(isAnswering);
   const metrics = once(async () => metricsOfEach(deps, await answering()));
@@ -68,7 +66,7 @@ export function collectFacts(deps: DoctorDependencies, directory: MemberDirector
   return {
     now: new Date(),
     members: directory.members,
-    states: once(async () => withConnections(deps, await survey(), metrics, noticedBy)),
+    states: once(async () => withConnections(deps, await survey(), metrics)),
     reads: once(async () =>
       askEach(answeringVoters(await survey()).filter(followsLeader), ({ client }) =>
         readLinearizable(client, access.freshBounds()),

@@ -1,5 +1,4 @@
 /** Tells a member that is down from one that only cannot be reached from here, as through one tunnel or on k0s. */
-import type { Deadline } from '../../base/index.ts';
 import {
   type AnsweringMember,
   type FoundMetrics,
@@ -33,12 +32,11 @@ export function isRouteIndirect(states: readonly MemberState[]): boolean {
   return answering.length > 0 && !answering.some(isDirect);
 }
 
-/** @param noticedBy see `observePeers` */
+/** Adds to each member that could not be asked whether another one hears from it. */
 export async function withConnections(
   deps: DoctorDependencies,
   states: readonly MemberState[],
   metrics: () => Promise<readonly MemberMetrics[]>,
-  noticedBy: Deadline,
 ): Promise<readonly KnownMember[]> {
   const missing = states.filter((state) => mayBeOutOfReach(state, deps.access.endpoints));
   if (missing.length === 0) return states;
@@ -49,7 +47,7 @@ export async function withConnections(
   if (best === undefined) return states;
   const witness = { id: best.member.ID, leader: best.status.leader, metrics: best.metrics };
   const ids = missing.map(({ member }) => member.ID);
-  const verdicts = await observePeers(deps, witness, ids, noticedBy);
+  const verdicts = await observePeers(deps, witness, ids);
   return states.map((state) => {
     const isUp = verdicts.get(state.member.ID);
     return isUp === undefined ? state : { ...state, connection: { witness: memberName(best.member), isUp } };
