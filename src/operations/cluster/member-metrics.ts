@@ -72,7 +72,8 @@ export async function findMetrics(
       isRuledOut: false,
     };
   const error = messageOf(failures.get(endpoint));
-  return { error, isRuledOut: !error.includes('no answer in time') };
+  // A gRPC proxy answers with status 500 if the member whose metrics it passes on is down.
+  return { error, isRuledOut: !/no answer in time|status 500/.test(error) };
 }
 
 /**

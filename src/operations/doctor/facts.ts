@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { ServedCertificate } from '../../client/inspect/index.ts';
-import type { HashKVResponse, Member, ResponseHeader } from '../../wire/index.ts';
+import type { HashKVResponse, Member } from '../../wire/index.ts';
 import {
   type AnsweringMember,
   connectTo,
@@ -22,6 +22,7 @@ import {
   withAlarms,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { findHiddenPeers, type HiddenPeer } from './proxy.ts';
 import { type KnownMember, type MemberMetrics, withConnections } from './reach.ts';
 import type { Finding } from './report.ts';
 
@@ -40,6 +41,10 @@ export type Answer<Value> = { readonly member: Member } & (
 export interface Facts {
   readonly now: Date;
   readonly members: readonly Member[];
+  /** Then `members` has only those that have answered. */
+  readonly isBehindProxy: boolean;
+  /** Behind a proxy, the other members; undefined if nobody names them. */
+  hiddenPeers(): Promise<readonly HiddenPeer[] | undefined>;
   states(): Promise<readonly KnownMember[]>;
   /** A linearizable read at each voter that has a leader. One that succeeds proves the quorum. */
   reads(): Promise<readonly Answer<unknown>[]>;
@@ -57,15 +62,23 @@ export interface Facts {
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
 }
 
-export function collectFacts(deps: DoctorDependencies, directory: MemberDirectory): Facts {
+/** @param proxied the states of the members, if they were found behind a proxy */
+export function collectFacts(
+  deps: DoctorDependencies,
+  directory: MemberDirectory,
+  proxied?: readonly MemberState[],
+): Facts {
   const { access, inspector } = deps;
-  const survey = once(() => surveyMembers(access, directory));
+  const survey = once(async (): Promise<readonly MemberState[]> => proxied ?? surveyMembers(access, directory));
   const answering = async (): Promise<AnsweringMember[]> => (await survey()).filter(isAnswering);
   const metrics = once(async () => metricsOfEach(deps, await answering()));
-  const fromMember = memberAsker();
   return {
     now: new Date(),
     members: directory.members,
+    isBehindProxy: proxied !== undefined,
+    hiddenPeers: once(async () =>
+      proxied === undefined ? [] : findHiddenPeers(deps, directory.members, await metrics()),
+    ),
     states: once(async () => withConnections(deps, await survey(), metrics)),
     reads: once(async () =>
       askEach(answeringVoters(await survey()).filter(followsLeader), ({ client }) =>
@@ -73,7 +86,9 @@ export function collectFacts(deps: DoctorDependencies, directory: MemberDirector
       ),
     ),
     endpointProblems: async () => {
-      const asked = unlistedEndpoints(access, directory).map((each) => endpointProblem(access, directory, each));
+      const asked = unlistedEndpoints(access, directory).map((each) =>
+        endpointProblem(access, directory, each, proxied === undefined),
+      );
       return (await Promise.all(asked)).flat();
     },
     metrics,
@@ -82,11 +97,9 @@ export function collectFacts(deps: DoctorDependencies, directory: MemberDirector
     ),
     certificate: (url, use) => inspector.certificate(url, use, access.requestTimeoutMs),
     files: () => inspector.certificateFiles(),
-    statusOf: ({ member, client }) => fromMember(member, () => readStatus(client, access.freshBounds())),
+    statusOf: ({ client }) => readStatus(client, access.freshBounds()),
     hashes: async (revision) =>
-      askEach(await answering(), ({ member, client }) =>
-        fromMember(member, () => client.maintenance.hashKV({ revision }, access.freshBounds())),
-      ),
+      askEach(await answering(), ({ client }) => client.maintenance.hashKV({ revision }, access.freshBounds())),
   };
 }
 
@@ -102,33 +115,11 @@ function metricsOfEach(deps: DoctorDependencies, states: readonly AnsweringMembe
   );
 }
 
-const MAX_ATTEMPTS = 20;
-
-/** A proxy may send each request to another member. Returns a function that repeats it, in turn, until the right one answers. */
-function memberAsker() {
-  let queue: Promise<unknown> = Promise.resolve();
-  return async <Response extends { readonly header?: ResponseHeader | undefined }>(
-    { ID }: Member,
-    ask: () => Promise<Response>,
-  ): Promise<Response> => {
-    const first = await ask();
-    if (first.header?.member_id === ID) return first;
-    const repeated = queue.then(async () => {
-      for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
-        const response = await ask();
-        if (response.header?.member_id === ID) return response;
-      }
-      throw new Error('other members answer at its address');
-    });
-    queue = repeated.catch(() => undefined);
-    return repeated;
-  };
-}
-
 async function endpointProblem(
   access: ClusterAccess,
   { clusterId, members }: MemberDirectory,
   endpoint: string,
+  isListed: boolean,
 ): Promise<Finding[]> {
   const status = await connectTo(access, endpoint)
     .then(({ maintenance }) => maintenance.status(access.freshBounds()))
@@ -139,7 +130,7 @@ async function endpointProblem(
     return isDenied(status) ? [] : [{ ...common, code: 'endpoint-unreachable', text }];
   }
   const { cluster_id = 0n, member_id } = status.header ?? {};
-  if (cluster_id === clusterId && members.some(({ ID }) => ID === member_id)) return [];
+  if (cluster_id === clusterId && (!isListed || members.some(({ ID }) => ID === member_id))) return [];
   return [
     { ...common, code: 'endpoint-not-a-member', text: `the endpoint ${endpoint} is not a member of this cluster` },
   ];

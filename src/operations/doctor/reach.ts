@@ -8,6 +8,7 @@ import {
   type MemberState,
   type MissingMetrics,
   observePeers,
+  type Witness,
 } from '../cluster/index.ts';
 import type { DoctorDependencies } from './facts.ts';
 
@@ -40,18 +41,24 @@ export async function withConnections(
 ): Promise<readonly KnownMember[]> {
   const missing = states.filter((state) => mayBeOutOfReach(state, deps.access.endpoints));
   if (missing.length === 0) return states;
-  const witnesses = (await metrics()).flatMap((each) =>
-    followsLeader(each.state) && each.metrics.error === undefined ? { ...each.state, metrics: each.metrics } : [],
-  );
-  const best = witnesses.find(({ member, status }) => member.ID === status.leader) ?? witnesses[0];
-  if (best === undefined) return states;
-  const witness = { id: best.member.ID, leader: best.status.leader, metrics: best.metrics };
+  const witness = bestWitness(await metrics());
+  if (witness === undefined) return states;
   const ids = missing.map(({ member }) => member.ID);
   const verdicts = await observePeers(deps, witness, ids);
   return states.map((state) => {
     const isUp = verdicts.get(state.member.ID);
-    return isUp === undefined ? state : { ...state, connection: { witness: memberName(best.member), isUp } };
+    return isUp === undefined ? state : { ...state, connection: { witness: witness.name, isUp } };
   });
+}
+
+/** The leader, if its metrics can be read; else any member that follows it. */
+export function bestWitness(all: readonly MemberMetrics[]): (Witness & { readonly name: string }) | undefined {
+  const witnesses = all.flatMap(({ state, metrics }) =>
+    followsLeader(state) && metrics.error === undefined
+      ? { id: state.member.ID, name: memberName(state.member), leader: state.status.leader, metrics }
+      : [],
+  );
+  return witnesses.find(({ id, leader }) => id === leader) ?? witnesses[0];
 }
 
 const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');

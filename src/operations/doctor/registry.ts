@@ -12,28 +12,31 @@ import { checkTransport } from './checks/transport.ts';
 import { checkVersions } from './checks/versions.ts';
 import type { Facts } from './facts.ts';
 import { notChecked, type Observation } from './finding.ts';
+import { noMemberList } from './proxy.ts';
 import type { CheckName, CheckResult } from './report.ts';
 
 interface Entry {
   readonly run: Check;
   /** Whether the result is incomplete if a member could not be asked. The other checks decide that themselves. */
   readonly needsEveryMember?: true;
+  /** Whether it reads the URLs or the roles in the list of the members, which a gRPC proxy hides. */
+  readonly needsList?: true;
 }
 
 const registry: Readonly<Record<CheckName, Entry>> = {
   members: { run: checkMembers },
   leader: { run: checkLeader },
-  certificates: { run: checkCertificates },
+  certificates: { run: checkCertificates, needsList: true },
   alarms: { run: checkAlarms },
   quota: { run: checkQuota, needsEveryMember: true },
   space: { run: checkSpace, needsEveryMember: true },
   versions: { run: checkVersions, needsEveryMember: true },
-  learners: { run: checkLearners },
+  learners: { run: checkLearners, needsList: true },
   lag: { run: checkLag, needsEveryMember: true },
   disk: { run: checkDisk, needsEveryMember: true },
   network: { run: checkNetwork, needsEveryMember: true },
   files: { run: checkFiles, needsEveryMember: true },
-  transport: { run: checkTransport },
+  transport: { run: checkTransport, needsList: true },
   hash: { run: checkHash },
 };
 
@@ -58,6 +61,10 @@ export async function examine(facts: Facts, check: CheckName): Promise<CheckResu
   };
 }
 
-async function observe(facts: Facts, { run, needsEveryMember }: Entry): Promise<Observation[]> {
-  return [...(await run(facts)), ...(needsEveryMember ? (await facts.states()).flatMap(notChecked) : [])];
+async function observe(facts: Facts, { run, needsEveryMember, needsList }: Entry): Promise<Observation[]> {
+  const observed = [...(await run(facts))];
+  if (needsEveryMember) observed.push(...(await facts.states()).flatMap(notChecked));
+  if (!facts.isBehindProxy) return observed;
+  if (needsList) return [...observed.filter(({ level }) => level !== 'ok'), noMemberList];
+  return needsEveryMember && (await facts.hiddenPeers())?.length !== 0 ? [...observed, noMemberList] : observed;
 }

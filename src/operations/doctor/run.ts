@@ -1,7 +1,15 @@
 import { etcdctl, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { connectToAny, hasNoLeader, isDenied, type MemberDirectory, requestFailure } from '../cluster/index.ts';
-import { collectFacts, type DoctorDependencies } from './facts.ts';
+import {
+  connectToAny,
+  hasNoLeader,
+  isDenied,
+  isProxy,
+  type MemberDirectory,
+  requestFailure,
+} from '../cluster/index.ts';
+import { collectFacts, type DoctorDependencies, type Facts } from './facts.ts';
+import { surveyBehindProxy } from './proxy.ts';
 import { examine } from './registry.ts';
 import {
   type CheckName,
@@ -31,13 +39,17 @@ export const optionalChecks: readonly OptionalCheckName[] = checkNames.filter(
 /** @throws ClientError if no endpoint returns the list of members */
 export async function runDoctor(deps: DoctorDependencies, options: DoctorOptions = {}): Promise<DoctorReport> {
   const startMs = performance.now();
-  const directory = await knownMembers(deps).catch(requestFailure);
-  if (directory instanceof ClientError) {
-    if (!hasNoLeader(directory)) throw directory;
-    return report(options, startMs, (check) => withoutLogin(directory, check));
-  }
-  const facts = collectFacts(deps, directory);
-  return report(options, startMs, (check) => examine(facts, check));
+  const facts = await factsOf(deps).catch(requestFailure);
+  if (!(facts instanceof ClientError)) return report(options, startMs, (check) => examine(facts, check));
+  if (!hasNoLeader(facts)) throw facts;
+  return report(options, startMs, (check) => withoutLogin(facts, check));
+}
+
+async function factsOf(deps: DoctorDependencies): Promise<Facts> {
+  const listed = await knownMembers(deps);
+  if (!isProxy(listed)) return collectFacts(deps, listed);
+  const { directory, states } = await surveyBehindProxy(deps.access);
+  return collectFacts(deps, directory, states);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import type { Member } from '../../../wire/index.ts';
 import { FORMER_MEMBER_FIX, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus } from '../../cluster/index.ts';
+import type { Facts } from '../facts.ts';
 import { measured, memberName, notCheckedInReach } from '../finding.ts';
 import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
@@ -14,7 +14,7 @@ export const checkAlarms: Check = async (facts) => {
   const alarms = new Map(
     statuses.flatMap((status) => status.alarms ?? []).map((each) => [`${each.id} ${each.alarm}`, each]),
   );
-  const findings = [...alarms.values()].map((alarm) => findingOf(alarm, facts.members));
+  const findings = [...alarms.values()].map((alarm) => findingOf(alarm, facts));
   const known = statuses.filter((status) => status.alarms !== undefined);
   if (known.some(({ leader }) => leader !== 0n)) return findings.length > 0 ? findings : [measured({ alarms: 0 })];
   // A member without a leader may have missed an alarm that the others know.
@@ -24,7 +24,7 @@ export const checkAlarms: Check = async (facts) => {
   return [...findings, ...unlisted, ...unasked];
 };
 
-function findingOf({ id, alarm }: Alarm, members: readonly Member[]): Finding {
+function findingOf({ id, alarm }: Alarm, { members, isBehindProxy }: Facts): Finding {
   const member = members.find(({ ID }) => ID === id);
   const other = isLockAlarm(id) ? LOCK_ALARM_NAME : formatId(id);
   const common = {
@@ -38,7 +38,7 @@ function findingOf({ id, alarm }: Alarm, members: readonly Member[]): Finding {
   }
   if (alarm !== 'CORRUPT')
     return { ...common, code: 'alarm-other', text: `alarm ${alarm}: writes may be refused`, fix: etcdctl`alarm list` };
-  if (id !== 0n && member === undefined) {
+  if (id !== 0n && member === undefined && !isBehindProxy) {
     const text = 'alarm CORRUPT of a former member: writes are refused';
     return { ...common, code: 'alarm-corrupt', text, fix: FORMER_MEMBER_FIX };
   }

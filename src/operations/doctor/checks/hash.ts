@@ -2,6 +2,7 @@ import type { HashKVResponse, Member } from '../../../wire/index.ts';
 import { followsLeader, sleep } from '../../cluster/index.ts';
 import { type Answer, answeringVoters, type Facts } from '../facts.ts';
 import { measured, memberName, notChecked, type Observation } from '../finding.ts';
+import { noMemberList } from '../proxy.ts';
 import type { Finding } from '../report.ts';
 import { compareRevisions, DIFFERENT_DATA_FIX, revisionOf } from '../revisions.ts';
 import type { Check } from './check.ts';
@@ -20,7 +21,8 @@ interface Hash {
 /** Compares the data of the members at the latest revision that all of them have. */
 export const checkHash: Check = async (facts) => {
   const behind = await compareRevisions(facts);
-  const unasked = (await facts.states()).flatMap(notChecked).map(notCompared);
+  const hidden = (await facts.hiddenPeers())?.length === 0 ? [] : [noMemberList];
+  const unasked = [...(await facts.states()).flatMap(notChecked), ...hidden].map(notCompared);
   for (let attempt = 1; ; attempt++) {
     // For the revision of its last compaction, a member answers from a cache with the older range, until it restarts.
     const { hashes, missing } = await readHashes(facts, attempt % 2 === 0);

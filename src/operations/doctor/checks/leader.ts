@@ -19,7 +19,7 @@ export const checkLeader: Check = async (facts) => {
   const leaderless = voting.filter(({ status, problem }) => status?.leader === 0n || problem === 'no-leader');
   const unchecked = voting.filter((state) => !leaderless.includes(state)).flatMap(notCheckedInReach);
   // Only a member's own answer shows that there is no leader.
-  if (leaders.size === 0) return leaderless.length === 0 ? unchecked : [noLeader(voting)];
+  if (leaders.size === 0) return leaderless.length === 0 ? unchecked : [noLeader(voting, facts)];
   const [reads, metrics] = await Promise.all([facts.reads(), facts.metrics()]);
   const findings: Observation[] = [...leaderless.map(cutOff), ...reads.flatMap(failedRead), ...unchecked];
   if (leaders.size > 1) {
@@ -79,14 +79,14 @@ function failedRead({ member, error }: Answer<unknown>): Finding[] {
   ];
 }
 
-function noLeader(voters: readonly MemberState[]): Finding {
+function noLeader(voters: readonly MemberState[], { isBehindProxy }: Facts): Finding {
   const answering = voters.filter(({ problem }) => [undefined, 'no-leader', 'denied'].includes(problem)).length;
   const needed = Math.floor(voters.length / 2) + 1;
   const common = { level: 'fail', code: 'no-leader', values: { answering, needed } } as const;
-  if (answering < needed && isRouteIndirect(voters)) {
+  if (isBehindProxy || (answering < needed && isRouteIndirect(voters))) {
     const names = answeringVoters(voters).map(({ member }) => memberName(member));
     return {
-      ...common,
+      ...(isBehindProxy ? { level: common.level, code: common.code } : common),
       text: `there is no leader at ${names.join(', ')}; the other members cannot be asked from here, and may have one`,
       fix: 'run this on their hosts',
     };

@@ -2,6 +2,7 @@ import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { followsLeader, isAnswering } from '../../cluster/index.ts';
 import { measured, memberName, METRICS_FIX, notChecked, type Observation, REACH_FIX } from '../finding.ts';
+import { type HiddenPeer, noMemberList, PROXY_FIX } from '../proxy.ts';
 import { isOutOfReach, isRouteIndirect, type KnownMember } from '../reach.ts';
 import type { Finding, FindingCode } from '../report.ts';
 import type { Check } from './check.ts';
@@ -9,6 +10,10 @@ import type { Check } from './check.ts';
 /** Whether all voting members answer, or are connected to one that does. */
 export const checkMembers: Check = async (facts) => {
   const [states, problems] = await Promise.all([facts.states(), facts.endpointProblems()]);
+  if (facts.isBehindProxy) {
+    const known = states.flatMap((state) => voterFindings(state, { hasQuorum: false, isIndirect: true }));
+    return [...known, ...((await facts.hiddenPeers()) ?? []).flatMap(peerFindings), ...problems, noMemberList];
+  }
   const voters = states.filter(({ member }) => !member.isLearner);
   const hasQuorum =
     voters.filter(followsLeader).length > voters.length / 2 ||
@@ -64,6 +69,15 @@ function voterFindings(state: KnownMember, { hasQuorum, isIndirect }: Situation)
   if (problem === 'other-member')
     return fail('wrong-member', text, 'correct its --advertise-client-urls, or name each member in --endpoints');
   return fail('member-unreachable', text, orReplace('start etcd there'));
+}
+
+function peerFindings({ id, isUp, isMember }: HiddenPeer): Finding[] {
+  if (isUp) return [];
+  const common = { member: formatId(id), fix: PROXY_FIX, values: { id: formatId(id) } };
+  if (isUp === false && isMember)
+    return [{ ...common, level: 'fail', code: 'member-down', text: 'another member has no connection to it' }];
+  const text = 'does not answer through the proxy, and is not known to be connected: it may be down, or was removed';
+  return [{ ...common, level: 'unknown', code: 'member-unreachable', text }];
 }
 
 /** An even number tolerates no more failures than one member less. */

@@ -92,7 +92,9 @@ async function leaderApplied(facts: Facts): Promise<bigint | undefined> {
   if (leader !== undefined) return leader.status.raftAppliedIndex;
   // A follower knows how far a leader that is out of reach has committed the log.
   const followers = voters.filter(({ status }) =>
-    states.some((state) => state.member.ID === status.leader && isOutOfReach(state)),
+    facts.isBehindProxy
+      ? status.leader !== 0n
+      : states.some((state) => state.member.ID === status.leader && isOutOfReach(state)),
   );
   return followers.map(({ status }) => status.raftIndex).toSorted((a, b) => Number(b - a))[0];
 }

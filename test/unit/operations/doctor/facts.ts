@@ -62,6 +62,8 @@ export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], 
   return {
     now,
     members,
+    isBehindProxy: false,
+    hiddenPeers: async () => [],
     states: async () => states,
     metrics: async () => states.filter(isAnswering).map((state) => ({ state, metrics: { url: '', samples: [] } })),
     statusesWithAlarms: async () => states.filter(isAnswering).map(({ status }) => status),

@@ -1,0 +1,78 @@
+/** `etcd grpc-proxy` lists itself in place of the members. They are known only from their answers and their metrics. */
+import { formatId } from '../../base/member-ids.ts';
+import type { Member } from '../../wire/index.ts';
+import {
+  connectToAny,
+  type MemberDirectory,
+  type MemberState,
+  observePeers,
+  peersIn,
+  readStatus,
+  sampleStatus,
+  surveyMembers,
+} from '../cluster/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import type { DoctorDependencies } from './facts.ts';
+import type { Observation } from './finding.ts';
+import { bestWitness, type MemberMetrics } from './reach.ts';
+
+/** Enough for a round robin over the largest cluster. */
+const SAMPLES = 14;
+
+export interface ProxiedCluster {
+  /** The members that have answered. Their URLs are unknown, and their IDs stand for their names. */
+  readonly directory: MemberDirectory;
+  readonly states: readonly MemberState[];
+}
+
+/** @throws ClientError if no member answers */
+export async function surveyBehindProxy(access: ClusterAccess): Promise<ProxiedCluster> {
+  const client = await connectToAny(access);
+  const [first, others] = await Promise.all([
+    readStatus(client, access.freshBounds()).catch(() => readStatus(client, access.freshBounds())),
+    sampleStatus(client, SAMPLES, access.freshBounds()),
+  ]);
+  const statuses = new Map([first, ...others].map((status) => [status.header?.member_id ?? 0n, status]));
+  const members = [...statuses]
+    .map(([ID, { isLearner }]): Member => ({ ID, name: formatId(ID), isLearner, clientURLs: [], peerURLs: [] }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const directory = { clusterId: first.header?.cluster_id ?? 0n, members, isConfirmed: false };
+  const clientURLs = access.endpoints.filter((endpoint) => endpoint !== '');
+  const states = await surveyMembers(access, {
+    ...directory,
+    members: members.map((each) => ({ ...each, clientURLs })),
+  });
+  return { directory, states: states.map((state) => ({ ...state, member: { ...state.member, clientURLs: [] } })) };
+}
+
+/** A peer of the members behind a proxy that has not answered itself. */
+export interface HiddenPeer {
+  readonly id: bigint;
+  /** Undefined if the metrics do not tell. */
+  readonly isUp: boolean | undefined;
+  /** Otherwise it may have been removed. */
+  readonly isMember: boolean;
+}
+
+/** Returns undefined without metrics. */
+export async function findHiddenPeers(
+  deps: DoctorDependencies,
+  members: readonly Member[],
+  metrics: readonly MemberMetrics[],
+): Promise<HiddenPeer[] | undefined> {
+  const witness = bestWitness(metrics);
+  if (witness === undefined) return undefined;
+  const { ids, isCurrent } = peersIn(witness.metrics.samples);
+  const hidden = ids.filter((id) => !members.some(({ ID }) => ID === id));
+  const verdicts = await observePeers(deps, witness, hidden);
+  return hidden.map((id) => ({ id, isUp: verdicts.get(id), isMember: isCurrent }));
+}
+
+export const PROXY_FIX = 'name the members themselves in --endpoints';
+
+export const noMemberList: Observation = {
+  level: 'skipped',
+  code: 'no-member-list',
+  text: 'the endpoint is a gRPC proxy, which does not list the members',
+  fix: PROXY_FIX,
+};

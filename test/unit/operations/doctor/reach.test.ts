@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
+import { finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
+import { doctor } from './run-doctor.ts';
+
+const peers = (...active: number[]): string =>
+  active.map((value, at) => `etcd_network_active_peers{Remote="${at + 2}"} ${value}`).join('\n');
+
+/** As in k0s, all members advertise one URL, which leads to m1. */
+const loopbackOnly = (metrics: string | undefined) => new SimulatedCluster().set({ clientURLs: ['c1'], metrics });
+
+async function skips(cluster: SimulatedCluster, options: DoctorOptions): Promise<string[]> {
+  const { results } = await finish(runDoctor(cluster.dependencies(), options));
+  return results.flatMap(({ check, skipped }) => skipped.map(({ code, member }) => `${check} ${code} ${member}`));
+}
+
+describe('members that cannot be reached from here', () => {
+  it('pass if another one is connected to them, also the leader', async () => {
+    expect(await doctor(loopbackOnly(peers(1, 1)).with({ leader: 2n }))).toEqual(['ok']);
+  });
+
+  it('are skipped, but the leader and the alarms are not', async () => {
+    expect(await skips(loopbackOnly(peers(1, 1)), { checks: ['members', 'leader', 'alarms'] })).toEqual([
+      'members out-of-reach m2',
+      'members out-of-reach m3',
+    ]);
+  });
+
+  it('fail with strict', async () => {
+    expect(await doctor(loopbackOnly(peers(1, 1)), { checks: ['members'], isStrict: true })).toEqual(['not ok']);
+  });
+
+  it('do not pass a comparison of the data', async () => {
+    expect(await doctor(loopbackOnly(peers(1, 1)), { checks: ['hash'] })).toContain(
+      'unknown hash-unavailable m2: no hash: cannot be reached from here, but is connected to m1',
+    );
+  });
+
+  it('fail if it has no connection to them, and can be replaced because a read proves the quorum', async () => {
+    expect(await doctor(loopbackOnly(peers(1, 0)), { checks: ['members'] })).toEqual([
+      'not ok',
+      'fail member-down m3: does not answer at c1: another member (m1) answers there; m1 has no connection to it',
+      'start etcd there; if its data is lost: etcdctl member replace 3 --peer-urls=p3',
+      'id 3',
+    ]);
+  });
+
+  it('are unknown without metrics', async () => {
+    expect((await doctor(loopbackOnly(undefined), { checks: ['members'] })).slice(0, 3)).toEqual([
+      'not ok',
+      'unknown member-unreachable m2: does not answer at c1: another member (m1) answers there; it is down, or cannot be reached from here',
+      expect.stringContaining('--metrics-urls'),
+    ]);
+  });
+
+  it('may have a leader when the one in reach has none', async () => {
+    expect(await doctor(loopbackOnly(peers(0, 0)).set({ state: 'cut off' }, 1), { checks: ['leader'] })).toEqual([
+      'not ok',
+      'fail no-leader cluster: there is no leader at m1; the other members cannot be asked from here, and may have one',
+      'run this on their hosts',
+      'answering 1 needed 2',
+    ]);
+  });
+
+  it.each([
+    [
+      'is named in the endpoints',
+      (cluster: SimulatedCluster) => cluster.with({ endpoints: ['c1', 'c3'] }).set({ state: 'down' }, 3),
+    ],
+    [
+      'accepts a request and does not answer',
+      (cluster: SimulatedCluster) => cluster.set({ before: { status: () => timeout() } }, 3),
+    ],
+  ])('do not include a connected member that %s', async (_what, change) => {
+    const cluster = change(new SimulatedCluster().set({ metrics: peers(1, 1) }));
+    expect((await doctor(cluster, { checks: ['members'] }))[1]).toMatch(/^fail member-unreachable m3/);
+  });
+});
+
+describe('etcd 3.3', () => {
+  const old = () => new SimulatedCluster().set({ status: { version: '3.3.15', dbSizeInUse: 0n, dbSizeQuota: 0n } });
+
+  it('has its alarms in the Alarm RPC', async () => {
+    const cluster = old().with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+    expect((await doctor(cluster, { checks: ['alarms'] }))[1]).toMatch(/^fail alarm-nospace m2/);
+  });
+
+  it('has unknown alarms without a quorum', async () => {
+    expect(await doctor(old().set({ state: 'cut off' }), { checks: ['alarms'] })).toEqual([
+      'not ok',
+      'unknown not-checked cluster: not checked: etcd 3.3 lists its alarms only with a quorum',
+    ]);
+  });
+
+  it('has its sizes skipped without metrics', async () => {
+    const cluster = old().set({ metrics: undefined }, 2).set({ metrics: 'etcd_server_quota_backend_bytes 1000' }, 1, 3);
+    expect(await skips(cluster, { checks: ['quota'] })).toEqual(['quota no-metrics m2']);
+  });
+});
