@@ -151,6 +151,11 @@ export interface WatchApi {
   requestProgress(): void;
 }
 
+export interface Connectivity {
+  readonly endpoints: readonly string[];
+  readonly connected: string | undefined;
+}
+
 /** A client of one cluster, with one or more endpoints. */
 export interface Client {
   readonly kv: KvApi;
@@ -161,6 +166,10 @@ export interface Client {
   readonly auth: AuthApi;
   /** The endpoints as configured (or as found by discovery). */
   readonly endpoints: readonly string[];
+  /** The endpoints in use, and the one that is connected, if any. */
+  connectivity(): Connectivity;
+  /** Makes the voting members endpoints too, and forgets former ones. @throws ClientError */
+  syncEndpoints(): Promise<void>;
   /** Calls any unary method. @throws ClientError */
   unary<Res>(method: Method<unknown, Res>, request: unknown, bounds: CallBounds): Promise<Res>;
   /** The current auth token; empty if there is none. */

@@ -1,3 +1,4 @@
+import { GrpcError } from '../grpc/index.ts';
 import type { RangeRequest, RangeStreamResponse } from '../wire/index.ts';
 import type { Init } from '../wire/index.ts';
 import type { CallBounds, Client, KvApi, LeaseApi, MaintenanceApi, WatchApi } from './api.ts';
@@ -45,6 +46,7 @@ function kvApi({ caller, callable, fail, etcd3 }: Parts): KvApi {
     // The etcd3 package has no RangeStream method, so this calls the channel directly.
     const [node, { kv }] = await Promise.all([caller.ready(bounds), import('../wire/services/kv.ts')]);
     const call = caller.open(node, kv.rangeStream, bounds, {});
+    void call.status.then(({ code, details }) => caller.failed(node, new GrpcError(code, details)));
     call.write(request).catch(() => undefined);
     call.end();
     return call;

@@ -3,7 +3,7 @@ import { GrpcError, StatusCode } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Node } from './node.ts';
 import { boundsError, jittered, pause, within } from './pause.ts';
-import { clientClosed, needsOtherCertificate } from './retry.ts';
+import { clientClosed, misconfigured, needsOtherCertificate } from './retry.ts';
 
 /** How long to wait for one endpoint to connect before connecting to the next one in parallel. */
 const HEAD_START_MS = 50;
@@ -14,6 +14,8 @@ const HEAD_START_MS = 50;
 const CERTIFICATE_PATIENCE_MS = 1000;
 const FIRST_WAIT_MS = 25;
 const LONGEST_WAIT_MS = 1000;
+/** After so many seconds without a first connection, a wait without a deadline is reported. */
+const SECONDS_BEFORE_NOTICE = 5;
 
 /** A connection attempt shared by several calls. It is aborted when no call waits for it any more. */
 interface Race {
@@ -27,6 +29,11 @@ export interface BalancerListener {
   /** Every endpoint has failed to connect or to serve requests. The balancer tries all of them again. */
   readonly roundFailed?: () => void;
   readonly connected?: () => void;
+  /**
+   * A wait without a deadline has lasted long, and there has never been a connection. With this callback, such a wait
+   * also ends if every endpoint has a certificate error. After a first connection it goes on: certificates get renewed.
+   */
+  readonly neverConnected?: (() => void) | undefined;
 }
 
 /**
@@ -34,17 +41,44 @@ export interface BalancerListener {
  * slow to connect, the next one is tried in parallel and the first to connect is used.
  */
 export class Balancer {
-  readonly nodes: readonly Node[];
+  readonly #nodes: Node[];
   readonly #listener: BalancerListener;
   #turn: number;
   #race: Race | undefined;
   #isClosed = false;
+  #hasConnected = false;
 
   /** @param first index of the endpoint to try first */
   constructor(nodes: readonly Node[], first: number, listener: BalancerListener = {}) {
-    this.nodes = nodes;
+    this.#nodes = [...nodes];
     this.#turn = first;
     this.#listener = listener;
+  }
+
+  /** Called when any endpoint has got a connection, also one that a call has opened by itself. */
+  noteConnection(): void {
+    this.#hasConnected = true;
+  }
+
+  get nodes(): readonly Node[] {
+    return this.#nodes;
+  }
+
+  add(node: Node): void {
+    this.#nodes.push(node);
+  }
+
+  /** Calls that are in flight at the endpoint end as after a lost connection. One endpoint has to remain. */
+  remove(node: Node): void {
+    const current = this.next;
+    this.#nodes.splice(this.#nodes.indexOf(node), 1);
+    this.#moveTo(current);
+    node.link.retire();
+  }
+
+  /** The node may have been removed meanwhile. */
+  #moveTo(node: Node): void {
+    this.#turn = Math.max(this.#nodes.indexOf(node), 0);
   }
 
   /** The current endpoint, connected or not. */
@@ -75,7 +109,7 @@ export class Balancer {
   /** Waits within the bounds, but only about one second if every endpoint fails with a certificate error. */
   async #waitFor(winner: Promise<Node>, bounds: CallBounds): Promise<Node> {
     const { deadline } = bounds;
-    if (deadline?.isFinite !== true) return within(winner, bounds);
+    if (deadline?.isFinite !== true) return this.#waitWithoutDeadline(winner, bounds);
     for (;;) {
       const next = Deadline.after(CERTIFICATE_PATIENCE_MS);
       try {
@@ -85,6 +119,21 @@ export class Balancer {
         if (isOver || this.nodes.every(({ failure }) => needsOtherCertificate(failure))) throw error;
       }
     }
+  }
+
+  async #waitWithoutDeadline(winner: Promise<Node>, bounds: CallBounds): Promise<Node> {
+    const { neverConnected } = this.#listener;
+    for (let seconds = 1; neverConnected !== undefined && !this.#hasConnected; seconds++) {
+      const next = Deadline.after(CERTIFICATE_PATIENCE_MS);
+      try {
+        return await within(winner, { ...bounds, deadline: next });
+      } catch (error) {
+        if (!next.hasPassed || boundsError(bounds) !== undefined) throw error;
+        if (this.nodes.every(({ failure }) => needsOtherCertificate(failure))) throw misconfigured();
+        if (seconds === SECONDS_BEFORE_NOTICE) neverConnected();
+      }
+    }
+    return within(winner, bounds);
   }
 
   /** Records the failure and, if this is the current endpoint, moves to the next one. */
@@ -97,7 +146,7 @@ export class Balancer {
 
   /** Gives up the connection of `node`, and continues with `replacement`. */
   replace(node: Node, replacement: Node): void {
-    this.#turn = this.nodes.indexOf(replacement);
+    this.#moveTo(replacement);
     node.link.retire();
   }
 
@@ -189,7 +238,7 @@ export class Balancer {
     for (const loser of losers) loser.drop();
     winner.failure = undefined;
     this.#listener.connected?.();
-    this.#turn = this.nodes.indexOf(winner);
+    this.#moveTo(winner);
     return winner;
   }
 

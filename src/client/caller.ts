@@ -4,11 +4,12 @@ import type { CallBounds } from './api.ts';
 import type { Balancer } from './balancer.ts';
 import type { Node } from './node.ts';
 import { jittered, pause } from './pause.ts';
+import { hasReason } from './reasons.ts';
 import {
   Attempts,
   clientClosed,
   isEndpointFault,
-  isOldAuthRevision,
+  isLearnerRefusal,
   isRepeatable,
   isStaleToken,
   lacksAgreement,
@@ -28,6 +29,8 @@ const MAX_AUTH_RETRIES = 5;
 const MIN_OVERDUE_MS = 50;
 const MAX_OVERDUE_MS = 1000;
 const MAX_TOKEN_WAIT_MS = 10_000;
+/** During an election no member has a leader, so connections are not replaced for that more often. */
+const LEADERLESS_RECONNECT_MS = 500;
 
 /**
  * Makes calls to the endpoints that the balancer chooses. Adds the auth token and decides after a failure whether,
@@ -40,6 +43,7 @@ export class Caller {
   readonly #probed = new Set<Node>();
   /** The simple token that was in use when a connection was lost, until a server accepts it again. */
   #unconfirmedToken: string | undefined;
+  #nextReconnect = Deadline.after(0);
 
   constructor(balancer: Balancer, token: Token, debug: (text: string) => void) {
     this.#balancer = balancer;
@@ -90,6 +94,7 @@ export class Caller {
         if (deadline?.isFinite !== true && lacksAgreement(error)) this.stalled();
         // Wait briefly after each round over all endpoints.
         if ((attempt + 1) % this.endpointCount === 0) await pause(jittered(ROUND_WAIT_MS), bounds);
+        this.beforeRetry(error);
       }
     }
   }
@@ -135,6 +140,15 @@ export class Caller {
     if (isEndpointFault(error)) this.#balancer.failed(node, error);
   }
 
+  /** A single endpoint may be a balancer: if its member cannot serve, the retry gets a new connection. */
+  beforeRetry(error: GrpcError): void {
+    const node = this.currentNode;
+    if (this.endpointCount > 1 || !node.isConnected) return;
+    if (!isLearnerRefusal(error) && !(lacksAgreement(error) && this.#nextReconnect.hasPassed)) return;
+    this.#nextReconnect = Deadline.after(LEADERLESS_RECONNECT_MS);
+    node.link.retire();
+  }
+
   /** Reports that a long-lived watch or lease renewal makes no progress, so that the user is told why. */
   stalled(): void {
     this.#balancer.stalled();
@@ -157,8 +171,8 @@ export class Caller {
   async renewToken(error: GrpcError, renewals: number, bounds: CallBounds, rejected = this.token): Promise<boolean> {
     const token = this.#token;
     if (!token.isRenewable)
-      return token.value === '' && isOldAuthRevision(error.details) && renewals < MAX_AUTH_RETRIES;
-    const isStale = isStaleToken(error.details) || error.details === 'etcdserver: user name is empty';
+      return token.value === '' && hasReason(error.details, 'old-auth-revision') && renewals < MAX_AUTH_RETRIES;
+    const isStale = isStaleToken(error.details) || hasReason(error.details, 'no-user');
     if (!isStale || renewals >= MAX_AUTH_RETRIES) return false;
     if (token.value === rejected) await token.renew(bounds);
     return true;

@@ -17,8 +17,9 @@ export class DiagnosticContext {
 
   now(): Situation {
     const { user, jwt, tls, variables, tunnel } = this.#config;
+    const endpoints = new Set([...this.#endpoints, ...this.access.nodes.map(({ endpoint }) => endpoint)]);
     return {
-      endpoints: this.#endpoints.map((endpoint) => {
+      endpoints: Array.from(endpoints, (endpoint) => {
         const node = this.access.nodes.find((candidate) => candidate.endpoint === endpoint);
         return { endpoint, failure: node?.failure, isConnected: node?.isConnected ?? false };
       }),

@@ -1,12 +1,15 @@
 /** Connects watches and lease renewals to a client. Loaded with the first of them. */
+import { Deadline } from '../base/index.ts';
 import { GrpcError, StatusCode } from '../grpc/index.ts';
 import type { Init, LeaseKeepAliveResponse, RangeRequest } from '../wire/index.ts';
+import { supports } from '../wire/releases.ts';
 import type { CallBounds, KeepAliveBounds, WatchOptions, WatchSpec, WatchUpdate } from './api.ts';
 import type { Callable, Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
 import { etcd3Streams } from './etcd3-clients.ts';
 import { keepAlive, type KeepAliveStream } from './lease-keepalive.ts';
 import { within } from './pause.ts';
+import { hasReason } from './reasons.ts';
 import { LeaseStream, StreamPool, WatchStream } from './shared-streams/index.ts';
 import { StreamRetryPolicy } from './stream-retry-policy.ts';
 import type { StreamSource } from './stream-source.ts';
@@ -14,6 +17,10 @@ import { Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts
 
 /** With this metadata, the server cancels the stream when its member loses the leader. */
 const NEEDS_LEADER = { hasleader: 'true' };
+
+const VERSION_TIMEOUT_MS = 5000;
+/** How often a member is asked whether it has been upgraded. */
+const VERSION_INTERVAL_MS = 30_000;
 
 export interface StreamSettings {
   /**
@@ -39,6 +46,7 @@ export class LastingStreams {
   readonly #watches: Opener<SingleWatchStream>;
   readonly #leases: Opener<KeepAliveStream>;
   readonly #watchers = new Set<Watcher>();
+  #nextVersionRequest = Deadline.after(0);
 
   constructor(caller: Caller, callable: Callable, fail: Fail, settings: StreamSettings) {
     const { shareStreams } = settings;
@@ -48,7 +56,7 @@ export class LastingStreams {
     const openWatch = (bounds: CallBounds) => etcd3Streams.watch(callable.forStream(bounds, NEEDS_LEADER));
     const openLease = (bounds: CallBounds) => etcd3Streams.keepAlive(callable.forStream(bounds, NEEDS_LEADER));
     this.#watches = shareStreams
-      ? new StreamPool(caller, () => new WatchStream((signal) => openWatch({ signal })))
+      ? new StreamPool(caller, () => new WatchStream((signal) => openWatch({ signal }), (id) => this.#isProgressOrdered(id)))
       : { open: openWatch };
     this.#leases = shareStreams
       ? new StreamPool(caller, () => new LeaseStream((signal) => openLease({ signal })))
@@ -68,8 +76,8 @@ export class LastingStreams {
     const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser };
     const watcher = new Watcher(spec, source, options);
     this.#watchers.add(watcher);
+    const updates = watcher.updates();
     try {
-      const updates = watcher.updates();
       if (options.firstUpdateBy !== undefined) {
         const bounds = { deadline: options.firstUpdateBy };
         const first = await within(updates.next(), bounds).catch(async (error: unknown) => {
@@ -84,11 +92,29 @@ export class LastingStreams {
       }
     } finally {
       this.#watchers.delete(watcher);
+      // Not awaited: after a timeout it still waits for the server, until the caller's signal fires.
+      updates.return(undefined).catch(() => undefined);
     }
   }
 
   requestProgress(): void {
     for (const watcher of this.#watchers) watcher.requestProgress();
+  }
+
+  async #isProgressOrdered(memberId: bigint): Promise<boolean> {
+    if (!this.#nextVersionRequest.hasPassed) return false;
+    try {
+      const { maintenance } = await import('../wire/services/maintenance.ts');
+      const bounds = { deadline: Deadline.after(VERSION_TIMEOUT_MS) };
+      const { header, version } = await this.#caller.unary(maintenance.status, {}, bounds);
+      const isOrdered = supports(version, 'orderedProgress');
+      if (!isOrdered) this.#nextVersionRequest = Deadline.after(VERSION_INTERVAL_MS);
+      // Behind a balancer, another member may have answered.
+      return isOrdered && header?.member_id === memberId;
+    } catch (error) {
+      // Only releases with ordered progress reserve the status for root.
+      return error instanceof GrpcError && hasReason(error.details, 'permission-denied');
+    }
   }
 
   #source<Stream>(opener: Opener<Stream>): StreamSource<Stream> {

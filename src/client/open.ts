@@ -10,6 +10,7 @@ import type { ClientConfig } from './config.ts';
 import { readEndpoints } from './endpoints.ts';
 import { ClientError, type Explanation } from './errors.ts';
 import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
+import type { MemberEndpoints } from './member-endpoints.ts';
 import type { Node } from './node.ts';
 import { nodeMaker } from './node-maker.ts';
 import type { StreamSettings } from './lasting-streams.ts';
@@ -30,6 +31,13 @@ export interface ClientDeps extends StreamSettings {
    */
   readonly onRetry?: (explanations: readonly Explanation[]) => void;
   /**
+   * Called with the reasons when a call without a deadline has waited long for the first connection. With this callback,
+   * such a call fails if every endpoint has a certificate error.
+   */
+  readonly onNeverConnected?: (explanations: readonly Explanation[]) => void;
+  /** Called when a connection has been established or has ended. */
+  readonly onConnectivity?: () => void;
+  /**
    * Creates the connection instead of opening a socket, e.g. to a server in this process. If it returns undefined, a
    * socket is opened.
    */
@@ -46,10 +54,18 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const tls = config.tls && (await (await import('./tls.ts')).readTls(config.tls));
   for (const warning of tls?.warnings ?? []) deps.warn?.(warning);
   const endpoints = readEndpoints(config.endpoints, config.tls !== undefined);
-  const makeNodes = nodeMaker(config, tls?.options ?? {}, deps.connect);
+  const makeNodes = nodeMaker(config, tls?.options ?? {}, {
+    ...(deps.connect && { connect: deps.connect }),
+    onConnectivity() {
+      if (balancer.nodes.some(({ isConnected }) => isConnected)) balancer.noteConnection();
+      deps.onConnectivity?.();
+    },
+  });
   const nodes = await makeNodes(endpoints);
   const situation = new DiagnosticContext(config, endpoints, {
-    nodes,
+    get nodes() {
+      return balancer.nodes;
+    },
     health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config),
     metrics: async (endpoint) => (await import('./explain/index.ts')).fetchPeerMetrics(endpoint, config),
     metadata: () => caller.metadata(),
@@ -57,9 +73,11 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   });
   const notify = deps.onRetry && new WaitingNotice(situation, deps.onRetry);
   const prepared = await config.tunnel?.prepare(nodes.map(({ endpoint }) => endpoint.address));
-  const balancer = new Balancer(nodes, prepared ?? firstOf(nodes, deps.random ?? Math.random), {
+  const { onNeverConnected } = deps;
+  const balancer: Balancer = new Balancer(nodes, prepared ?? firstOf(nodes, deps.random ?? Math.random), {
     roundFailed: () => void notify?.update(),
     connected: () => notify?.reset(),
+    neverConnected: onNeverConnected && (() => void new WaitingNotice(situation, onNeverConnected).update()),
   });
   const token: Token = new Token(config, async (request, bounds) => authenticate(caller, request, bounds));
   const caller: Caller = new Caller(balancer, token, deps.debug ?? (() => undefined));
@@ -89,9 +107,19 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     }
   }
   const callable = new Callable(caller, fail);
+  let members: MemberEndpoints | undefined;
   return {
     ...makeApis(caller, fail, deps),
     unary: (method, request, bounds) => callable.unary(method, request, bounds),
+    connectivity: () => ({
+      endpoints: balancer.nodes.map(({ endpoint }) => endpoint.text),
+      connected: [balancer.next, ...balancer.nodes].find(({ isConnected }) => isConnected)?.endpoint.text,
+    }),
+    async syncEndpoints() {
+      const module = await import('./member-endpoints.ts');
+      members ??= new module.MemberEndpoints(balancer, caller, makeNodes);
+      await members.sync().catch(async (error: unknown) => Promise.reject(await fail(error, {})));
+    },
     authToken: () => token.issued,
     endpoints: config.endpoints,
     close: () => balancer.close(),

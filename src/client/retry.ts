@@ -1,6 +1,7 @@
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import { boundsError } from './pause.ts';
+import { hasReason } from './reasons.ts';
 
 /** The maximum number of attempts of one call that may have reached a server. Failed connections do not count. */
 export const MAX_ATTEMPTS = 100;
@@ -8,6 +9,8 @@ export const MAX_ATTEMPTS = 100;
  * The maximum number of attempts whose stream ended without a response. So many in a row are not caused by a restart.
  */
 const MAX_UNANSWERED = 10;
+/** A single endpoint may be a balancer. It is taken for a learner's own after so many connections have reached one. */
+const MAX_LEARNER_REFUSALS = 3;
 
 /**
  * Reads, and other calls that are safe to repeat. Any other call is retried only if the server certainly did not
@@ -39,46 +42,65 @@ const PACKAGE = '/etcdserverpb.';
  */
 export const isRepeatable = (path: string): boolean => repeatable.has(path.slice(PACKAGE.length));
 
-const LEARNER = 'etcdserver: rpc not supported for learner';
+/** A learner rejects the request without processing it. */
+export const isLearnerRefusal = ({ details }: GrpcError): boolean => hasReason(details, 'learner');
 
-/** Whether the endpoint caused the error, not the request. The next call should then use another endpoint. */
-export const isEndpointFault = ({ code, details, cause }: GrpcError): boolean =>
-  code === StatusCode.Unavailable ||
-  code === StatusCode.DeadlineExceeded ||
-  code === StatusCode.Internal ||
-  cause instanceof TransportFailure ||
-  details === LEARNER;
+/** Whether another attempt may reach a voting member, after so many refusals by a learner. */
+export const mayReachVoter = (refusals: number, endpointCount: number): boolean =>
+  endpointCount > 1 || refusals < MAX_LEARNER_REFUSALS;
 
 /** The server found no leader, or no agreement in time. */
-export const lacksAgreement = ({ details }: GrpcError): boolean =>
-  /^etcdserver: (no leader|request timed out)/.test(details);
+export const lacksAgreement = ({ details }: GrpcError): boolean => hasReason(details, 'no-leader', 'timed-out');
+
+/** There is no connection, or the member cannot serve any such request at the moment. */
+export const isUnavailable = (error: GrpcError): boolean =>
+  !isLearnerRefusal(error) &&
+  (error.code === StatusCode.Unavailable ||
+    lacksAgreement(error) ||
+    hasReason(error.details, 'leader-changed', 'stopped'));
+
+/** Whether the endpoint caused the error, not the request. The next call should then use another endpoint. */
+export const isEndpointFault = (error: GrpcError): boolean =>
+  isUnavailable(error) ||
+  isLearnerRefusal(error) ||
+  error.code === StatusCode.DeadlineExceeded ||
+  error.code === StatusCode.Internal ||
+  error.cause instanceof TransportFailure;
 
 /** The stream was reset, or ended without a status: it is unknown whether the server processed the request. */
 export const isUnanswered = ({ cause }: GrpcError): boolean =>
   cause instanceof TransportFailure && cause.phase === 'stream' && cause.code !== OwnFailureCode.ForeignResponse;
 
 /** The call was cancelled or timed out. If the caller's own bounds still hold, the server or a proxy did that. */
-export const isGivenUp = ({ code }: GrpcError): boolean =>
-  code === StatusCode.Canceled || code === StatusCode.DeadlineExceeded;
+export const isGivenUp = ({ code, details }: GrpcError): boolean =>
+  code === StatusCode.Canceled || code === StatusCode.DeadlineExceeded || hasReason(details, 'given-up');
 
 const CLOSED = 'the client is closed';
+const MISCONFIGURED = 'no endpoint accepts a connection with these settings';
 
 /** The error of calls that begin after the client was closed. No later attempt can succeed. */
 export const clientClosed = (): GrpcError => new GrpcError(StatusCode.Canceled, CLOSED, { unprocessed: true });
 
 export const isClientClosed = ({ details }: GrpcError): boolean => details === CLOSED;
 
+/** The error of a wait without a deadline that the client ends, because no endpoint can ever be connected with its certificates. */
+export const misconfigured = (): GrpcError => new GrpcError(StatusCode.Unavailable, MISCONFIGURED, { unprocessed: true });
+
+export const isMisconfigured = ({ details }: GrpcError): boolean => details === MISCONFIGURED;
+
 /** The call may have failed because there was no connection, no leader or no response. */
 export const mayBeLost = (error: GrpcError): boolean =>
-  error.code === StatusCode.Unavailable || isGivenUp(error) || isUnanswered(error);
+  isUnavailable(error) || isGivenUp(error) || isUnanswered(error);
+
+/** Whether the request can succeed later as it is. Calls without a deadline of their own wait for that. */
+export const isTemporary = (error: GrpcError): boolean =>
+  mayBeLost(error) || hasReason(error.details, 'overloaded');
 
 /**
  * Whether to retry the call, perhaps at another endpoint: a retry may succeed and cannot apply a change twice. The
  * caller must check its own bounds.
  */
-export function mayRepeat(path: string, error: GrpcError, endpointCount: number): boolean {
-  // A learner rejects the request without processing it. Another endpoint may be a voting member.
-  if (error.details === LEARNER) return endpointCount > 1;
+export function mayRepeat(path: string, error: GrpcError): boolean {
   if (error.unprocessed && error.code === StatusCode.Unavailable) return true;
   return isRepeatable(path) && mayBeLost(error);
 }
@@ -89,6 +111,7 @@ export class Attempts {
   readonly #bounds: CallBounds;
   #answers = 0;
   #unanswered = 0;
+  #learnerRefusals = 0;
 
   constructor(path: string, bounds: CallBounds) {
     this.#path = path;
@@ -100,7 +123,8 @@ export class Attempts {
     if (isUnanswered(error) && !isGivenUp(error)) this.#unanswered += 1;
     if (this.#answers >= MAX_ATTEMPTS || this.#unanswered >= MAX_UNANSWERED) return false;
     if (isGivenUp(error) && boundsError(this.#bounds) !== undefined) return false;
-    return mayRepeat(this.#path, error, endpointCount);
+    if (isLearnerRefusal(error)) return mayReachVoter(++this.#learnerRefusals, endpointCount);
+    return mayRepeat(this.#path, error);
   }
 }
 
@@ -120,15 +144,6 @@ export function needsOtherCertificate(failure: unknown): boolean {
 
 /**
  * Whether the error says that the token is invalid and a new one may help: it has expired, or another member issued it
- * and this member does not know it yet. Before 3.6, the Maintenance service returned this error with the prefix `auth:
- * `.
+ * and this member does not know it yet.
  */
-export function isStaleToken(text: string): boolean {
-  return /(etcdserver|auth): invalid auth token$/.test(text) || isOldAuthRevision(text);
-}
-
-/**
- * Users or roles changed while the request was being sent. The server did not process it, so even a call without a
- * token can be retried.
- */
-export const isOldAuthRevision = (text: string): boolean => text.endsWith('etcdserver: revision of auth store is old');
+export const isStaleToken = (text: string): boolean => hasReason(text, 'invalid-token', 'old-auth-revision');

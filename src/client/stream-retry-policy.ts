@@ -2,7 +2,7 @@ import { GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import { boundsError, jittered, pause } from './pause.ts';
-import { clientClosed, isGivenUp, isUnanswered, mayBeLost } from './retry.ts';
+import { clientClosed, isLearnerRefusal, isTemporary, isUnavailable, mayBeLost, mayReachVoter } from './retry.ts';
 
 const FIRST_WAIT_MS = 2;
 const LONGEST_WAIT_MS = 100;
@@ -13,25 +13,28 @@ const MAX_UNEXPECTED_FAILURES = 10;
  */
 const FAILURES_BEFORE_NOTICE = 50;
 
+type PolicyCaller = Pick<Caller, 'renewToken' | 'isClosed' | 'stalled' | 'endpointCount' | 'beforeRetry'>;
+
 /**
  * Decides whether to open a new stream after one has ended, for watches, lease renewals and streamed reads. Like
  * clientv3, retries unless the server has rejected the request itself.
  */
 export class StreamRetryPolicy {
-  readonly #caller: Pick<Caller, 'renewToken' | 'isClosed' | 'stalled'>;
+  readonly #caller: PolicyCaller;
   readonly #isLasting: boolean;
   #hasWorked = false;
   #token: string | undefined;
   #renewals = 0;
   #failures = 0;
   #unexpectedFailures = 0;
+  #learnerRefusals = 0;
   #waitMs = FIRST_WAIT_MS;
 
   /**
    * @param isLasting true for watches and lease renewals, which retry as long as they can; false for reads, which give
    * up after MAX_UNEXPECTED_FAILURES
    */
-  constructor(caller: Pick<Caller, 'renewToken' | 'isClosed' | 'stalled'>, isLasting: boolean) {
+  constructor(caller: PolicyCaller, isLasting: boolean) {
     this.#caller = caller;
     this.#isLasting = isLasting;
   }
@@ -73,6 +76,7 @@ export class StreamRetryPolicy {
     this.#failures += 1;
     if (this.#failures === FAILURES_BEFORE_NOTICE) this.#caller.stalled();
     await pause(jittered(this.#waitMs), bounds);
+    if (error !== undefined) this.#caller.beforeRetry(error);
     this.#waitMs = Math.min(2 * this.#waitMs, LONGEST_WAIT_MS);
   }
 
@@ -90,12 +94,13 @@ export class StreamRetryPolicy {
 
   /** Whether the connection, a proxy or this member caused the error, and not the request. */
   #isPassing(error: GrpcError): boolean {
-    if (error.code === StatusCode.Unavailable) return true;
+    if (isUnavailable(error)) return true;
+    if (isLearnerRefusal(error) && !this.#hasWorked && !mayReachVoter(++this.#learnerRefusals, this.#caller.endpointCount)) return false;
     // The request worked before, so a response that is not gRPC (a web page, a 404) now comes from a proxy whose
     // backends are down.
     const isProxy = this.#hasWorked && error.cause instanceof TransportFailure;
     const isInternal = this.#isLasting && error.code === StatusCode.Internal;
-    if (!isInternal && !isProxy && !isGivenUp(error) && !isUnanswered(error)) return false;
+    if (!isInternal && !isProxy && !isTemporary(error) && !isLearnerRefusal(error)) return false;
     this.#unexpectedFailures += 1;
     return this.#isLasting || this.#unexpectedFailures <= MAX_UNEXPECTED_FAILURES;
   }

@@ -114,5 +114,6 @@ export class Connector {
   #remember(failure: TransportFailure | undefined, hasFailedToConnect: boolean): void {
     this.#lastFailure = failure;
     this.#hasFailedToConnect = hasFailedToConnect;
+    this.#options.onConnectivity?.();
   }
 }

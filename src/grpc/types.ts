@@ -87,6 +87,8 @@ export interface ChannelOptions {
    * a socket is opened.
    */
   readonly connect?: (address: Address) => ClientSocket | undefined;
+  /** Called when a connection has been established or has ended. */
+  readonly onConnectivity?: (() => void) | undefined;
 }
 
 /** Metadata by name. Names are in lower case; values of names that end in `-bin` are bytes. */

@@ -1,7 +1,7 @@
 import type { Codec } from './codec.ts';
-import type { Change, Draft, Entry, Key, KeyRange, PutOptions, Transaction, TransactionResult } from './data.ts';
-import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock } from './handles.ts';
-import type { CallOptions, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
+import type { Change, Draft, Entry, Key, KeyRange, Progress, PutOptions, Reading, Transaction, TransactionResult } from './data.ts';
+import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
+import type { CallOptions, ConnectionState, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
 import type { Rpc } from './rpc-api.ts';
 
 /**
@@ -21,6 +21,8 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    * they are read in pages, however many there are; `timeoutMs` limits each page.
    */
   list(keys: KeyRange, options?: ListOptions): AsyncIterableIterator<Entry<Value>>;
+  /** Like `list`, with all entries at once and their revision, after which a watch can continue. */
+  read(keys: KeyRange, options?: ListOptions): Promise<Reading<Value>>;
   /** Like `list`, without transferring the values. */
   keys(keys: KeyRange, options?: ListOptions): AsyncIterableIterator<string>;
   /** The number of keys in a range. */
@@ -64,8 +66,13 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    */
   watch(
     keys: KeyRange,
-    options?: WatchOptions & { readonly initial?: false },
+    options?: WatchOptions & { readonly initial?: false; readonly progress?: never },
   ): Promise<AsyncIterableIterator<Change<Value>>>;
+  /** Also yields a `progress` after the entries of `initial`, and whenever the store has advanced without a change here. */
+  watch(
+    keys: KeyRange,
+    options: WatchOptions & { readonly progress: boolean },
+  ): Promise<AsyncIterableIterator<Change<Value> | Progress>>;
   /** These options contradict each other: the call rejects, and its result has no usable type. */
   watch(
     keys: KeyRange,
@@ -78,6 +85,11 @@ export interface Etcd<Value = string> extends AsyncDisposable {
 
   /** Grants a lease and keeps it alive. @param ttlSeconds how long it outlives this process */
   lease(ttlSeconds: number, options?: CallOptions): Promise<GrantedLease>;
+  /**
+   * Writes a key that exists while this process runs: it is on a lease, and is written again after the lease was lost or
+   * the key deleted. Resolves after the first write.
+   */
+  register(key: Key, value: Value, options?: RegistrationOptions): Promise<Registration>;
   /**
    * Waits for a lock, runs `work`, and releases the lock. The lock excludes every other holder of this name, also those
    * of Go's `etcdctl lock`. Work that must not overlap with the next holder's has to stop when `held.signal` fires.
@@ -102,11 +114,13 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /** Yields the result of `leader`, now and whenever it changes. Ends when `signal` fires. */
   observe(name: string, options?: CallOptions): AsyncIterableIterator<Entry | undefined>;
 
+  /** The state of the connection at the moment. */
+  readonly connection: ConnectionState;
   /** etcd's RPCs with their own messages. Namespaces and codecs do not apply. */
   readonly rpc: Rpc;
   /** Streams a snapshot of the database: the content of a file that `etcdutl snapshot restore` reads. */
   snapshot(options?: CallOptions): AsyncIterableIterator<Uint8Array>;
 
-  /** Cancels all calls and closes all connections. Leases are no longer renewed, and end after their TTL. */
+  /** Cancels all calls and closes all connections. Leases are no longer renewed, and end after their TTL; `lost` does not fire for that. */
   close(): Promise<void>;
 }

@@ -8,15 +8,16 @@ import {
   type KeyValue,
   type RangeResponse,
 } from '../wire/index.ts';
-import { CALL, check, checkFields, FUNCTION, LEASE_CHOICE } from './check.ts';
-import type { Draft, Key, KeyRange, LeaseChoice } from './data.ts';
+import { CALL, check, checkFields, FUNCTION } from './check.ts';
+import type { Draft, Expiry, Key, KeyRange } from './data.ts';
 import { EtcdError, invalid, toEtcdError } from './errors.ts';
+import { ExpiringPuts } from './expiring.ts';
 import { contains, type WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
 import { read } from './reads.ts';
 import type { Scope } from './scope.ts';
 import { sendTxn } from './transaction.ts';
-import { leaseFields } from './writes.ts';
+import { checkExpiry, EXPIRY, leaseFields } from './writes.ts';
 
 const FIRST_BACKOFF_MS = 5;
 const MAX_BACKOFF_MS = 1000;
@@ -102,7 +103,7 @@ class Attempt<Value> implements Draft<Value> {
   readonly #reads = new Map<string, { readonly key: Uint8Array; readonly response: Promise<RangeResponse> }>();
   readonly #puts = new Map<
     string,
-    { readonly key: Uint8Array; readonly value: Uint8Array; readonly lease: LeaseChoice }
+    { readonly key: Uint8Array; readonly value: Uint8Array; readonly expiry: Expiry }
   >();
   #deletes: WireRange[] = [];
   #isOver = false;
@@ -123,16 +124,17 @@ class Attempt<Value> implements Draft<Value> {
     return found && this.#scope.decodeExactly(key, found.value);
   }
 
-  put(name: Key, value: Value, options: { readonly lease?: LeaseChoice } = {}): void {
+  put(name: Key, value: Value, options: Expiry = {}): void {
     this.#checkOpen();
-    checkFields('options', options, { lease: LEASE_CHOICE });
+    checkFields('options', options, EXPIRY);
+    checkExpiry(options);
     const key = this.#scope.key(name);
     const encoded = this.#scope.encode(key, value);
-    const kept = this.#isDeleted(key) ? 0n : (this.#puts.get(rawText(key))?.lease ?? 'keep');
+    const kept: Expiry = this.#isDeleted(key) ? {} : (this.#puts.get(rawText(key))?.expiry ?? { lease: 'keep' });
     this.#deletes = this.#deletes.filter((range) => range.range_end !== undefined || !contains(range, key));
     if (this.#isDeleted(key)) throw invalid('etcd cannot put a key in a range that the same transaction deletes');
-    const { lease = 'keep' } = options;
-    this.#puts.set(rawText(key), { key, value: encoded, lease: lease === 'keep' ? kept : lease });
+    const keepsLease = (options.lease ?? 'keep') === 'keep' && options.ttlSeconds === undefined;
+    this.#puts.set(rawText(key), { key, value: encoded, expiry: keepsLease ? kept : { ...options } });
   }
 
   delete(keys: KeyRange): void {
@@ -145,10 +147,12 @@ class Attempt<Value> implements Draft<Value> {
   /** Returns false if another client has changed one of the keys. */
   async commit(): Promise<boolean> {
     this.#isOver = true;
+    const expiring = new ExpiringPuts();
     const puts = await Promise.all(
-      Array.from(this.#puts.values(), async ({ key, value, lease }) => {
+      Array.from(this.#puts.values(), async ({ key, value, expiry: { lease, ttlSeconds } }) => {
         const isNew = (await this.#read(key)).kvs.length === 0;
-        return { request_put: { key, value, ...leaseFields(isNew && lease === 'keep' ? 0n : lease) } };
+        const put = { key, value, ...leaseFields(isNew && lease === 'keep' ? 0n : lease) };
+        return { request_put: expiring.add(put, ttlSeconds) };
       }),
     );
     const reads = await Promise.all(
@@ -158,7 +162,7 @@ class Attempt<Value> implements Draft<Value> {
     const compare = unchanged(reads, putBytes);
     const success = [...puts, ...this.#deletes.map((range) => ({ request_delete_range: range }))];
     return (
-      success.length === 0 || (await sendTxn(this.#scope.connection, { compare, success }, this.#limits())).succeeded
+      success.length === 0 || (await sendTxn(this.#scope.connection, { compare, success }, expiring, this.#limits())).succeeded
     );
   }
 

@@ -1,7 +1,7 @@
-import { Deadline, rawText, sharedSignal } from '../base/index.ts';
+import { childController, Deadline, MAX_TIMER_MS, rawText, sharedSignal } from '../base/index.ts';
 import type { CallBounds, Client } from '../client/index.ts';
-import { EtcdError, toEtcdError } from './errors.ts';
-import type { CallOptions } from './options.ts';
+import { EtcdError, isOutage, reportError, runCallback, toEtcdError } from './errors.ts';
+import type { CallOptions, ConnectionState } from './options.ts';
 import { RetryQueue } from './retry-queue.ts';
 import { isTraced, trace } from './tracing.ts';
 
@@ -19,10 +19,49 @@ export class Connection {
   /** The leases of locks and elections that were released while etcd was unavailable. */
   readonly abandonedLeases = new Set<bigint>();
   readonly #closed = new AbortController();
+  readonly #onState: ((state: ConnectionState) => void) | undefined;
+  #toldState: string;
+  #syncTimer: NodeJS.Timeout | undefined;
 
-  constructor(client: Client, timeoutMs: number) {
+  constructor(client: Client, timeoutMs: number, onState?: (state: ConnectionState) => void) {
     this.client = client;
     this.timeoutMs = timeoutMs;
+    this.#onState = onState;
+    // A sign-in has connected already, which the program is told like any later connection.
+    this.#toldState = JSON.stringify({ ...this.state, isConnected: false, endpoint: undefined });
+    this.checkState();
+  }
+
+  get state(): ConnectionState {
+    const { connected, endpoints } = this.client.connectivity();
+    return { isConnected: connected !== undefined, endpoint: connected, endpoints };
+  }
+
+  /** Tells the program if the state has changed. Deferred, so that its callback does not run inside the transport. */
+  checkState(): void {
+    if (this.#onState === undefined) return;
+    setImmediate(() => {
+      const { state } = this;
+      if (this.closed.aborted || JSON.stringify(state) === this.#toldState) return;
+      this.#toldState = JSON.stringify(state);
+      void runCallback(() => this.#onState?.(state));
+    });
+  }
+
+  /** Follows the member list until the client is closed. The wait does not keep the process running. */
+  async syncEndpoints(intervalMs: number, lastRefusal?: string): Promise<void> {
+    let refusal: string | undefined;
+    try {
+      await this.client.syncEndpoints();
+      this.checkState();
+    } catch (failure) {
+      const error = toEtcdError(failure);
+      refusal = isOutage(error) ? lastRefusal : String(error);
+      if (refusal !== lastRefusal && !this.closed.aborted) reportError(error);
+    }
+    if (this.closed.aborted) return;
+    const next = (): void => void this.syncEndpoints(intervalMs, refusal);
+    this.#syncTimer = setTimeout(next, Math.min(intervalMs, MAX_TIMER_MS)).unref();
   }
 
   get closed(): AbortSignal {
@@ -59,7 +98,14 @@ export class Connection {
     );
   }
 
+  closeOn(signal: AbortSignal): void {
+    const either = childController(signal, this.closed).signal;
+    if (either.aborted) this.close();
+    else either.addEventListener('abort', () => this.close());
+  }
+
   close(): void {
+    clearTimeout(this.#syncTimer);
     this.client.close();
     this.#closed.abort(new EtcdError('unavailable', 'the client is closed'));
   }

@@ -61,8 +61,8 @@ type Exclusive<Union, Names extends string> = Union extends unknown
 
 /** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
 export type Operation<Value> =
-  | { readonly put: Key; readonly value: Value; readonly lease?: LeaseChoice; readonly previous?: boolean }
-  | { readonly touch: Key; readonly lease?: LeaseChoice }
+  | ({ readonly put: Key; readonly value: Value; readonly previous?: boolean } & Expiry)
+  | ({ readonly touch: Key } & Expiry)
   | { readonly delete: KeyRange; readonly previous?: boolean }
   | ({ readonly get: KeyRange } & Omit<ListOptions, keyof CallOptions>)
   | { readonly transaction: Transaction<Value> };
@@ -91,8 +91,8 @@ export interface TransactionResult<Value> {
 /** The keys as `atomically` sees them: at one revision, with its own writes. */
 export interface Draft<Value> {
   get(key: Key): Promise<Value | undefined>;
-  /** The key keeps its lease unless `lease` is given. */
-  put(key: Key, value: Value, options?: { readonly lease?: LeaseChoice }): void;
+  /** The key keeps its lease unless `lease` or `ttlSeconds` is given. */
+  put(key: Key, value: Value, options?: Expiry): void;
   delete(keys: KeyRange): void;
 }
 
@@ -105,5 +105,17 @@ export type Change<Value = string> =
       readonly previous?: Entry<Value>;
     }
   | { readonly type: 'delete'; readonly key: string; readonly revision: bigint; readonly previous?: Entry<Value> };
+
+/** All changes up to this revision have been delivered. */
+export interface Progress {
+  readonly type: 'progress';
+  readonly revision: bigint;
+}
+
+/** The entries of a range, and the revision of the store at which they were read. */
+export interface Reading<Value = string> {
+  readonly revision: bigint;
+  readonly entries: readonly Entry<Value>[];
+}
 
 export type PutOptions = CallOptions & Expiry;

@@ -1,9 +1,10 @@
 import { rawText } from '../base/index.ts';
-import { Election } from '../client/concurrency/index.ts';
+import { ConcurrencyError, Election } from '../client/concurrency/index.ts';
 import type { KeyValue } from '../wire/index.ts';
 import { CALL, check, checkFields, FUNCTION, STRING } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Entry } from './data.ts';
+import { EtcdError, isOutage, reportError } from './errors.ts';
 import type { Leadership } from './handles.ts';
 import { iterate } from './iterate.ts';
 import type { WireRange } from './keys.ts';
@@ -11,7 +12,7 @@ import type { CallOptions, TurnOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
 import { Replica } from './replica.ts';
 import type { Scope } from './scope.ts';
-import { asRefusal, type Claims, enterQueue, hold, TURN } from './turn.ts';
+import { type Claims, enterQueue, hold, TURN } from './turn.ts';
 
 /** See Etcd.lead. */
 export async function lead<T>(
@@ -38,29 +39,35 @@ export async function lead<T>(
         return options.etcd3 ? [first, await campaign(`election/${name}`)] : [first];
       },
     );
-    const turn = hold(scope, session, elections, options);
-    const { signal, key, revision } = turn;
+    const { lock, lose } = hold(scope, session, elections, options);
+    const { signal, key, revision } = lock;
     try {
       const result = await work({
         signal,
         key,
         revision,
-        proclaim: (value, limits = {}) => proclaim(connection, elections, value, limits),
+        proclaim: (value, limits = {}) => proclaim(connection, elections, value, limits, lose),
       });
       if (!signal.aborted) return result;
     } catch (error) {
-      if (!signal.aborted || !isAbort(error, signal)) throw error;
+      if (!signal.aborted || !followsFromLoss(error)) throw error;
     } finally {
-      await turn.release();
+      await lock.release().catch(reportError);
     }
+    // Another term would end in the same way.
+    const { cause } = signal.reason;
+    if (cause instanceof EtcdError && cause.reason === 'denied') throw cause;
   }
 }
+
+class NotLeaderError extends EtcdError {}
 
 async function proclaim(
   connection: Connection,
   elections: readonly Election[],
   value: string,
   options: CallOptions,
+  lose: () => void,
 ): Promise<void> {
   check('value', value, STRING);
   checkFields('options', options, CALL);
@@ -69,13 +76,25 @@ async function proclaim(
       Promise.all(elections.map((election) => election.proclaim(value, bounds))),
     );
   } catch (error) {
-    throw asRefusal(error);
+    if (!(error instanceof ConcurrencyError)) throw error;
+    // The watch may not have reported it yet.
+    lose();
+    throw new NotLeaderError('refused', error.message);
   }
 }
 
-/** Whether work has failed only because its signal fired: with its reason, or with the AbortError of Node's functions. */
-const isAbort = (error: unknown, { reason }: AbortSignal): boolean =>
-  error === reason || (error instanceof Error && error.name === 'AbortError');
+/** Whether work has failed because of its signal, of `proclaim` or of the outage, and not for a reason of its own. */
+function followsFromLoss(failure: unknown): boolean {
+  const seen = new Set<unknown>();
+  for (let error = failure; isError(error) && !seen.has(error); error = error.cause) {
+    if (error.name === 'AbortError' || error instanceof NotLeaderError || isOutage(error)) return true;
+    seen.add(error);
+  }
+  return false;
+}
+
+/** In Jest, the errors of Node's functions are not instances of the test's Error. */
+const isError = (value: unknown): value is Error => 'name' in Object(value);
 
 function candidatesOf(scope: Scope<string>, name: string): WireRange {
   check('name', name, STRING);

@@ -1,4 +1,4 @@
-import { ClientError, isRepeatable } from '../client/index.ts';
+import { ClientError, hasReason, isRepeatable } from '../client/index.ts';
 import { GrpcError, StatusCode } from '../grpc/index.ts';
 
 /**
@@ -45,6 +45,29 @@ Object.defineProperty(EtcdError, Symbol.hasInstance, {
   },
 });
 
+export const isOutage = (error: unknown): boolean =>
+  error instanceof EtcdError && (error.reason === 'timeout' || error.reason === 'unavailable');
+
+/** Tells the program of a failure that no call waits for. */
+export function reportError(failure: unknown, onError?: (error: Error) => void): void {
+  const error = failure instanceof Error ? failure : new Error(String(failure));
+  try {
+    if (onError === undefined) process.emitWarning(error);
+    else onError(error);
+  } catch (own) {
+    reportError(own);
+  }
+}
+
+/** Runs a callback of the program, which may be async, and reports its failure. */
+export async function runCallback(callback: () => unknown, onError?: (error: Error) => void): Promise<void> {
+  try {
+    await callback();
+  } catch (error) {
+    reportError(error, onError);
+  }
+}
+
 export const invalid = (message: string): EtcdError => new EtcdError('options', message);
 
 /**
@@ -57,18 +80,19 @@ export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string
   // A wait between requests has ended.
   if (error instanceof GrpcError) return new EtcdError(reasonOfStatus(error.code), error.details);
   if (!(error instanceof ClientError)) return error;
-  // The hints of explanations name flags and variables of the command line.
-  const causes = error.explanations.map(({ endpoint, cause }) =>
-    endpoint === undefined ? cause : `${endpoint}: ${cause}`,
-  );
   const cause = error.cause instanceof ClientError ? error.cause.cause : error.cause;
   // Node prints the stacks of all causes, and these show only the inside of the transport.
   for (let inner = cause; inner instanceof Error; inner = inner.cause) inner.stack = String(inner);
   const mayHaveBeenApplied = write !== undefined && !(cause instanceof GrpcError && wasRejected(cause, write));
-  const failure = new EtcdError(reasonOf(error), error.message, [...new Set(causes)], cause, { mayHaveBeenApplied });
+  const failure = new EtcdError(reasonOf(error), error.message, causesOf(error.explanations), cause, { mayHaveBeenApplied });
   Error.captureStackTrace(failure, toEtcdError);
   return failure;
 }
+
+/** The hints of explanations are left out: they name flags and variables of the command line. */
+export const causesOf = (explanations: readonly { readonly endpoint?: string; readonly cause: string }[]): string[] => [
+  ...new Set(explanations.map(({ endpoint, cause }) => (endpoint === undefined ? cause : `${endpoint}: ${cause}`))),
+];
 
 const REJECTIONS: ReadonlySet<number> = new Set([
   StatusCode.InvalidArgument,
@@ -82,16 +106,16 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 
 /** "Database space exceeded" is no proof: etcd applies the write that crosses the quota, and then reports that error. */
 function wasRejected({ code, details, unprocessed }: GrpcError, method: string): boolean {
-  if (REJECTIONS.has(code) || details === 'etcdserver: too many requests') return true;
+  if (REJECTIONS.has(code) || hasReason(details, 'overloaded', 'learner')) return true;
   // An earlier attempt of a repeatable call may have been processed.
   return unprocessed && !isRepeatable(`/etcdserverpb.${method}`);
 }
 
 /** The reason for an error text of the server, if it has one of its own. */
 export function reasonOfText(message: string): EtcdErrorReason | undefined {
-  if (/required revision has been compacted/.test(message)) return 'compacted';
-  if (/database space exceeded/.test(message)) return 'full';
-  if (/permission denied|invalid auth token|authentication failed|user name is empty|auth store is old/.test(message))
+  if (hasReason(message, 'compacted')) return 'compacted';
+  if (hasReason(message, 'no-space')) return 'full';
+  if (hasReason(message, 'permission-denied', 'invalid-token', 'wrong-password', 'no-user', 'old-auth-revision'))
     return 'denied';
   return /message larger than max/.test(message) ? 'refused' : undefined;
 }
@@ -101,6 +125,7 @@ function reasonOf({ kind, code, message, obstacle }: ClientError): EtcdErrorReas
   const known = reasonOfText(message);
   if (known !== undefined) return known;
   if (obstacle !== undefined) return obstacle === 'certificate' ? 'denied' : 'unavailable';
+  if (hasReason(message, 'no-leader', 'leader-changed', 'stopped')) return 'unavailable';
   return /timed out|deadline exceeded/.test(message) ? 'timeout' : reasonOfStatus(code);
 }
 

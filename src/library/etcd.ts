@@ -2,15 +2,17 @@ import type { Etcd } from './api.ts';
 import { atomically } from './atomically.ts';
 import { CALL, check, checkFields, FUNCTION } from './check.ts';
 import { type Codec, text } from './codec.ts';
-import type { Change, Draft, Entry, Key, KeyRange, PutOptions, Transaction, TransactionResult } from './data.ts';
+import type { Change, Draft, Entry, Key, KeyRange, Progress, PutOptions, Reading, Transaction, TransactionResult } from './data.ts';
 import { lead, observe, readLeader } from './elections.ts';
-import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock } from './handles.ts';
+import { reportError } from './errors.ts';
+import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
 import { iterate } from './iterate.ts';
 import { grantLease } from './lease.ts';
 import { openLiveMap } from './live-map.ts';
 import { lock, tryLock } from './locks.ts';
-import type { CallOptions, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
+import type { CallOptions, ConnectionState, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
 import { LIST, rangeRequest, READ, read, readAll, readSnapshot } from './reads.ts';
+import { register } from './registration.ts';
 import type { Rpc } from './rpc-api.ts';
 import { makeRpc } from './rpc.ts';
 import type { Scope } from './scope.ts';
@@ -47,6 +49,16 @@ export class EtcdClient<Value> implements Etcd<Value> {
     const pages = (checked: ListOptions) =>
       readAll(scope.connection, rangeRequest(scope.range(keys), checked), checked);
     return iterate(options, LIST, pages, (kv) => scope.entry(kv));
+  }
+
+  async read(keys: KeyRange, options: ListOptions = {}): Promise<Reading<Value>> {
+    const scope = this.#scope;
+    let revision = 0n;
+    const pages = (checked: ListOptions) =>
+      readAll(scope.connection, rangeRequest(scope.range(keys), checked), checked, (found) => (revision = found));
+    const entries: Entry<Value>[] = [];
+    for await (const entry of iterate(options, LIST, pages, (kv) => scope.entry(kv))) entries.push(entry);
+    return { revision, entries };
   }
 
   keys(keys: KeyRange, options: ListOptions = {}): AsyncIterableIterator<string> {
@@ -95,7 +107,9 @@ export class EtcdClient<Value> implements Etcd<Value> {
     return atomically(this.#scope, work, options);
   }
 
-  watch(keys: KeyRange, options: WatchOptions = {}): Promise<AsyncIterableIterator<Change<Value>>> {
+  watch(keys: KeyRange, options?: WatchOptions): Promise<AsyncIterableIterator<Change<Value>>>;
+  watch(keys: KeyRange, options: WatchOptions & { readonly progress: boolean }): Promise<AsyncIterableIterator<Change<Value> | Progress>>;
+  watch(keys: KeyRange, options: WatchOptions = {}): Promise<AsyncIterableIterator<Change<Value> | Progress>> {
     return watch(this.#scope, keys, options);
   }
 
@@ -107,13 +121,18 @@ export class EtcdClient<Value> implements Etcd<Value> {
     return grantLease(this.#scope.connection, ttlSeconds, options);
   }
 
+  register(key: Key, value: Value, options: RegistrationOptions = {}): Promise<Registration> {
+    return register(this.#scope, key, value, options);
+  }
+
   async withLock<T>(name: string, work: (held: Held) => Promise<T>, options?: TurnOptions): Promise<T> {
     check('work', work, FUNCTION);
     const held = await this.lock(name, options);
     try {
       return await work({ signal: held.signal, key: held.key, revision: held.revision });
     } finally {
-      await held.release();
+      // The work is done, so its result must not be replaced by this error.
+      await held.release().catch(reportError);
     }
   }
 
@@ -139,6 +158,10 @@ export class EtcdClient<Value> implements Etcd<Value> {
 
   observe(name: string, options: CallOptions = {}): AsyncIterableIterator<Entry | undefined> {
     return observe(this.#scope.withValues(text), name, options);
+  }
+
+  get connection(): ConnectionState {
+    return this.#scope.connection.state;
   }
 
   get rpc(): Rpc {

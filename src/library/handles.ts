@@ -5,7 +5,8 @@ import type { CallOptions } from './options.ts';
 export interface Held {
   /**
    * Fires when the place is lost: etcd could not be reached for the whole TTL, or somebody has deleted `key` or revoked
-   * its lease. Another holder may then exist: stop at once.
+   * its lease. It also fires when the key can no longer be watched, with the error as the `cause` of its reason, and when
+   * the client is closed. Another holder may then exist: stop at once.
    */
   readonly signal: AbortSignal;
   /**
@@ -22,7 +23,7 @@ export interface Lease extends AsyncDisposable {
   readonly id: bigint;
   /** Fires as soon as the lease has ended: it was revoked by others, or could not be renewed for its whole TTL. */
   readonly lost: AbortSignal;
-  /** Ends the lease and deletes its keys. If etcd cannot be reached, it ends by itself after its TTL. */
+  /** Ends the lease and deletes its keys. If that fails, the call rejects, and the lease ends by itself after its TTL. */
   revoke(options?: CallOptions): Promise<void>;
 }
 
@@ -31,8 +32,23 @@ export interface GrantedLease extends Lease {
   stopRenewing(): Promise<void>;
 }
 
+export interface Registration extends AsyncDisposable {
+  /** False from when the key is known to be lost until it has been written again, and after `close`. */
+  readonly isRegistered: boolean;
+  /** Deletes the key. If that fails, the call rejects, and the key expires. */
+  close(options?: CallOptions): Promise<void>;
+}
+
+/** `signal` and `timeoutMs` limit only the first write. */
+export interface RegistrationOptions extends CallOptions {
+  /** How long the key outlives this process. Default: 30. */
+  readonly ttlSeconds?: number;
+  /** Called when etcd refuses a later write, which is tried again. Default: `process.emitWarning`. */
+  readonly onError?: (error: Error) => void;
+}
+
 export interface Lock extends Held, AsyncDisposable {
-  /** If etcd cannot be reached, the lock is free after its TTL. */
+  /** If etcd cannot be reached, the lock is free after its TTL. Rejects if etcd refuses. */
   release(): Promise<void>;
 }
 
@@ -47,15 +63,21 @@ export interface LiveMap<Value = string> extends ReadonlyMap<string, Value>, Asy
   readonly revision: bigint;
   /** False from when the watch is known to be interrupted until the range has been loaded again, and after `close`. */
   readonly isCurrent: boolean;
+  /** Resolves when the map has all changes up to a revision, such as that of a write. */
+  waitForRevision(revision: bigint, options?: CallOptions): Promise<void>;
   close(): Promise<void>;
 }
 
 export interface LiveMapOptions<Value> {
   /** Called for each change after the first load, when the map already has the whole revision. */
   readonly onChange?: (change: Change<Value>) => void;
+  /** Add `previous` to each change of a key that the map had. */
+  readonly previous?: boolean;
+  /** Called when `isCurrent` has changed, except by the first load and by `close`. */
+  readonly onCurrent?: (isCurrent: boolean) => void;
   /**
    * Called for a value that cannot be decoded (the map then lacks its key), for a reload that etcd refuses, and for an
-   * error of `onChange`. The map continues. Default: `process.emitWarning`.
+   * error of a callback. The map continues. Default: `process.emitWarning`.
    */
   readonly onError?: (error: Error) => void;
   /** Closes the map. */

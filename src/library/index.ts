@@ -20,14 +20,17 @@ export type {
   Keys,
   LeaseChoice,
   Operation,
+  Progress,
   PutOptions,
+  Reading,
   Transaction,
   TransactionResult,
 } from './data.ts';
-export type { GrantedLease, Held, Leadership, Lease, LiveMap, LiveMapOptions, Lock } from './handles.ts';
+export type { GrantedLease, Held, Leadership, Lease, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
 export { keyBytes, keyRange } from './keys.ts';
 export type {
   CallOptions,
+  ConnectionState,
   ConnectOptions,
   ListOptions,
   Pem,

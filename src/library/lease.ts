@@ -1,9 +1,23 @@
+import { childController } from '../base/index.ts';
 import { openSession } from '../client/concurrency/index.ts';
+import { ClientError, hasReason } from '../client/index.ts';
 import { CALL, check, checkFields, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
-import { EtcdError } from './errors.ts';
+import { isOutage } from './errors.ts';
 import type { GrantedLease } from './handles.ts';
 import type { CallOptions } from './options.ts';
+
+export const isLeaseGone = (error: unknown): boolean =>
+  error instanceof ClientError && hasReason(error.message, 'lease-not-found');
+
+/** Resolves when the lease no longer exists. @throws EtcdError */
+export async function revokeLease(connection: Connection, ID: bigint, options: CallOptions): Promise<void> {
+  await connection.call({ method: 'Lease/LeaseRevoke', isWrite: true }, options, ({ lease }, bounds) =>
+    lease.leaseRevoke({ ID }, bounds).catch((error: unknown) => {
+      if (!isLeaseGone(error)) throw error;
+    }),
+  );
+}
 
 /** See Etcd.lease. */
 export async function grantLease(
@@ -16,21 +30,24 @@ export async function grantLease(
   const session = await connection.call({ method: 'Lease/LeaseGrant', isWrite: true }, options, (client, bounds) =>
     openSession(client, ttlSeconds, bounds),
   );
+  // Closing the client is no loss: the program has chosen to let the lease expire.
+  const renewing = childController(connection.closed, session.lost);
+  renewing.signal.addEventListener('abort', () => void session.orphan());
+  async function stopRenewing(): Promise<void> {
+    renewing.abort();
+    await session.orphan();
+  }
+  let isRevoked = false;
   async function revoke(limits: CallOptions = {}): Promise<void> {
     checkFields('options', limits, CALL);
-    if (session.lost.aborted) return;
+    await stopRenewing();
     try {
-      await connection.call({ method: 'Lease/LeaseRevoke' }, limits, (_, bounds) => session.close(bounds));
+      if (!isRevoked) await revokeLease(connection, session.lease, limits);
+      isRevoked = true;
     } catch (error) {
-      // The lease is no longer renewed, so it expires.
-      if (!(error instanceof EtcdError)) throw error;
+      // The program has been told that the lease has ended. It was revoked only because a new leader may extend it.
+      if (!session.lost.aborted || !isOutage(error)) throw error;
     }
   }
-  return {
-    id: session.lease,
-    lost: session.lost,
-    revoke,
-    stopRenewing: () => session.orphan(),
-    [Symbol.asyncDispose]: () => revoke(),
-  };
+  return { id: session.lease, lost: session.lost, revoke, stopRenewing, [Symbol.asyncDispose]: () => revoke() };
 }

@@ -1,11 +1,18 @@
 import { childController } from '../base/index.ts';
-import { CALL, checkFields, FUNCTION } from './check.ts';
+import { pause } from '../client/index.ts';
+import { BOOLEAN, CALL, check, checkFields, FUNCTION, int64, REVISION } from './check.ts';
 import type { Change, KeyRange } from './data.ts';
-import { invalid } from './errors.ts';
+import { EtcdError, invalid, isOutage, reportError, runCallback } from './errors.ts';
 import type { LiveMap, LiveMapOptions } from './handles.ts';
+import type { WireRange } from './keys.ts';
+import type { CallOptions } from './options.ts';
 import { Replica } from './replica.ts';
 import type { Scope } from './scope.ts';
 import { changeOf, type KeyEvent } from './watch.ts';
+
+/** How long a wait for a revision leaves the watch before it asks the server. The time doubles. */
+const FIRST_CHECK_MS = 100;
+const MAX_CHECK_MS = 1000;
 
 /** See Etcd.liveMap. */
 export async function openLiveMap<Value>(
@@ -13,8 +20,8 @@ export async function openLiveMap<Value>(
   keys: KeyRange,
   options: LiveMapOptions<Value>,
 ): Promise<LiveMap<Value>> {
-  checkFields('options', options, { ...CALL, onChange: FUNCTION, onError: FUNCTION });
-  const map = new ReplicatedMap(scope, new Replica(scope.connection, scope.range(keys)), options);
+  checkFields('options', options, { ...CALL, onChange: FUNCTION, previous: BOOLEAN, onCurrent: FUNCTION, onError: FUNCTION });
+  const map = new ReplicatedMap(scope, scope.range(keys), options);
   await map.load();
   return map;
 }
@@ -24,12 +31,15 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
   readonly #replica: Replica;
   readonly #options: LiveMapOptions<Value>;
   readonly #stop: AbortController;
+  /** Each is aborted by the next batch of changes. */
+  readonly #waits = new Set<AbortController>();
   #revision = 0n;
+  #toldCurrent: boolean | undefined;
 
-  constructor(scope: Scope<Value>, replica: Replica, options: LiveMapOptions<Value>) {
+  constructor(scope: Scope<Value>, range: WireRange, options: LiveMapOptions<Value>) {
     super();
     this.#scope = scope;
-    this.#replica = replica;
+    this.#replica = new Replica(scope.connection, range, () => this.#tellCurrent());
     this.#options = options;
     this.#stop = childController(options.signal, scope.connection.closed);
   }
@@ -45,7 +55,7 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
   /** Resolves after the first load, and follows the changes in the background. */
   async load(): Promise<void> {
     const { signal } = this.#stop;
-    const batches = this.#replica.follow({ ...this.#options, signal }, (error) => this.#report(error));
+    const batches = this.#replica.follow({ ...this.#options, signal }, (error) => reportError(error, this.#options.onError));
     try {
       const first = await batches.next();
       signal.throwIfAborted();
@@ -54,8 +64,39 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
       this.#stop.abort();
       throw error;
     }
+    this.#toldCurrent = true;
     // Deferred, so that `onChange` can use the variable that the caller assigns the map to.
     setImmediate(() => void this.#follow(batches));
+  }
+
+  async waitForRevision(revision: bigint, options: CallOptions = {}): Promise<void> {
+    check('revision', revision, REVISION);
+    checkFields('options', options, CALL);
+    const { deadline } = this.#scope.connection.bounds({ ...this.#options, ...options });
+    for (let checkMs = FIRST_CHECK_MS; this.#revision < int64(revision); ) {
+      options.signal?.throwIfAborted();
+      if (this.#stop.signal.aborted) throw new EtcdError('unavailable', 'the live map is closed');
+      if (deadline.hasPassed) throw new EtcdError('timeout', `the live map is at revision ${this.#revision}, not ${revision}`);
+      const wait = childController(options.signal, this.#stop.signal);
+      this.#waits.add(wait);
+      try {
+        await pause(Math.min(checkMs, deadline.remainingMs()), { signal: wait.signal });
+        checkMs = Math.min(2 * checkMs, MAX_CHECK_MS);
+        await this.#advanceIfEqual({ signal: wait.signal, timeoutMs: deadline.remainingMs() });
+      } catch (error) {
+        if (!wait.signal.aborted && !isOutage(error)) throw error;
+      } finally {
+        this.#waits.delete(wait);
+        wait.abort();
+      }
+    }
+  }
+
+  async #advanceIfEqual(options: CallOptions): Promise<void> {
+    const before = this.#revision;
+    if (!this.isCurrent || before !== this.#replica.revision) return;
+    const revision = await this.#replica.advanceIfEqual(options);
+    if (revision !== undefined && this.#revision === before) this.#revision = revision;
   }
 
   async close(): Promise<void> {
@@ -79,15 +120,27 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
   }
 
   async #follow(batches: AsyncIterable<readonly KeyEvent[]>): Promise<void> {
-    for await (const events of batches) for (const change of this.#apply(events)) void this.#notify(change);
+    try {
+      for await (const events of batches) {
+        for (const change of this.#apply(events)) this.#notify(() => this.#options.onChange?.(change));
+        this.#tellCurrent();
+        for (const wait of this.#waits) wait.abort();
+      }
+    } catch (error) {
+      this.#stop.abort();
+      reportError(error, this.#options.onError);
+    }
   }
 
-  async #notify(change: Change<Value>): Promise<void> {
-    try {
-      if (!this.#stop.signal.aborted) await Promise.resolve(this.#options.onChange?.(change));
-    } catch (error) {
-      this.#report(error);
-    }
+  #tellCurrent(): void {
+    const { isCurrent } = this;
+    if (this.#toldCurrent === undefined || this.#toldCurrent === isCurrent) return;
+    this.#toldCurrent = isCurrent;
+    this.#notify(() => this.#options.onCurrent?.(isCurrent));
+  }
+
+  #notify(callback: () => unknown): void {
+    if (!this.#stop.signal.aborted) void runCallback(callback, this.#options.onError);
   }
 
   #apply(events: readonly KeyEvent[]): Change<Value>[] {
@@ -102,19 +155,16 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
     return changes;
   }
 
-  #decode(event: KeyEvent): Change<Value> {
+  #decode({ prev_kv, ...event }: KeyEvent): Change<Value> {
+    const key = this.#scope.name(event.kv.key);
+    // A value that could not be decoded was reported then, and the map did not have it.
+    const previous = this.#options.previous && prev_kv && this.has(key) && { previous: this.#scope.entry(prev_kv) };
     try {
-      return changeOf(this.#scope, event);
+      return { ...changeOf(this.#scope, { ...event, prev_kv: undefined }), ...previous };
     } catch (error) {
-      this.#report(error);
+      reportError(error, this.#options.onError);
       // Keeping the old value would make the map depend on when it was opened.
-      return { type: 'delete', key: this.#scope.name(event.kv.key), revision: event.kv.mod_revision };
+      return { type: 'delete', key, revision: event.kv.mod_revision, ...previous };
     }
-  }
-
-  #report(failure: unknown): void {
-    const error = failure instanceof Error ? failure : new Error(String(failure));
-    if (this.#options.onError === undefined) process.emitWarning(error);
-    else this.#options.onError(error);
   }
 }

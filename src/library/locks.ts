@@ -28,7 +28,7 @@ export async function lock<Value>(scope: Scope<Value>, name: string, options: Tu
       await waitForDeletion(own.client, key, revision + 1n, signal);
     }
   });
-  return hold(scope, session, claims, options);
+  return hold(scope, session, claims, options).lock;
 }
 
 /** See Etcd.tryLock. */
@@ -49,7 +49,7 @@ export async function tryLock<Value>(
     const { claim } = await claimKey(mutex, own, key, signal);
     return claim && [mutex, claim];
   });
-  if (claims !== undefined) return hold(scope, session, claims, options);
+  if (claims !== undefined) return hold(scope, session, claims, options).lock;
   await release(connection, session, bounds);
   return undefined;
 }

@@ -3,9 +3,24 @@ import type { Codec } from './codec.ts';
 /** PEM text or bytes, or the path of a file. Files are read again for new connections, so they may be renewed. */
 export type Pem = string | Uint8Array;
 
+export interface ConnectionState {
+  /** Whether there is a connection. An idle client opens one only with its next call. */
+  readonly isConnected: boolean;
+  /** The endpoint that is connected. */
+  readonly endpoint: string | undefined;
+  /** All that the client may use. */
+  readonly endpoints: readonly string[];
+}
+
 export interface ConnectOptions<Value = string> {
   /** URLs such as `https://10.0.0.1:2379`. Default: `http://127.0.0.1:2379`. */
   readonly endpoints?: string | readonly string[];
+  /** Pass `process.env` to take the endpoints, certificates and user that are not given here from `ETCDCTL_*`. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  /** Also use the client URLs of the voting members, and read the member list again at this interval. */
+  readonly syncEndpointsMs?: number;
+  /** Called when `etcd.connection` has changed, except by `close`. */
+  readonly onConnection?: (state: ConnectionState) => void;
   /** Who signs in, if the server has authentication enabled. */
   readonly user?: { readonly name: string; readonly password: string };
   /** A token, such as a JWT, instead of `user`. It is not renewed. */

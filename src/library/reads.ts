@@ -83,11 +83,16 @@ export const pagesOf = (connection: Connection, request: PagesRequest, options: 
     request,
   );
 
-/** Yields the result of a request in parts. @throws ClientError, EtcdError */
+/**
+ * Yields the result of a request in parts.
+ * @param onRevision gets the revision at which it is read
+ * @throws ClientError, EtcdError
+ */
 export async function* readAll(
   connection: Connection,
   request: Init<RangeRequest>,
   options: CallOptions,
+  onRevision?: (revision: bigint) => void,
 ): AsyncGenerator<readonly KeyValue[], undefined, undefined> {
   const { limit, ...unlimited } = request;
   let left = Number(limit ?? Number.POSITIVE_INFINITY);
@@ -99,10 +104,13 @@ export async function* readAll(
   ];
   // To sort or filter, etcd reads the whole range, and would do so again for every page.
   if (left <= MAX_UNPAGED_KEYS || request.sort_order !== undefined || filters.some(Boolean)) {
-    yield (await read(connection, request, options)).kvs;
+    const { header, kvs } = await read(connection, request, options);
+    onRevision?.(request.revision ?? header?.revision ?? 0n);
+    yield kvs;
     return;
   }
-  const { pages } = await pagesOf(connection, unlimited, options);
+  const { revision, pages } = await pagesOf(connection, unlimited, options);
+  onRevision?.(revision);
   for await (const kvs of prefetched(firstPages(pages, left))) {
     yield [...kvs].slice(0, left);
     left -= kvs.length;

@@ -1,11 +1,11 @@
 import { childController, equalBytes, rawText } from '../base/index.ts';
-import { pause } from '../client/index.ts';
+import { hasReason, pause } from '../client/index.ts';
 import { Event_EventType, type KeyValue } from '../wire/index.ts';
 import type { Connection } from './connection.ts';
-import { EtcdError, toEtcdError } from './errors.ts';
+import { EtcdError, isOutage, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
-import { pagesOf } from './reads.ts';
+import { pagesOf, read } from './reads.ts';
 import { type KeyEvent, openWatch, putEvent } from './watch.ts';
 
 const FIRST_BACKOFF_MS = 50;
@@ -23,8 +23,10 @@ export class Replica {
   isCurrent = false;
   readonly #connection: Connection;
   readonly #range: WireRange;
+  readonly #onInterrupted: (() => void) | undefined;
 
-  constructor(connection: Connection, range: WireRange) {
+  constructor(connection: Connection, range: WireRange, onInterrupted?: () => void) {
+    this.#onInterrupted = onInterrupted;
     this.#connection = connection;
     this.#range = range;
   }
@@ -47,20 +49,36 @@ export class Replica {
           if (stop.signal.aborted) return;
           const error = toEtcdError(failure);
           if (!(error instanceof EtcdError)) throw error;
-          const isOutage = error.reason === 'timeout' || error.reason === 'unavailable';
-          const isHistoryGone = error.reason === 'compacted' || error.message.includes('future revision');
-          if (this.revision === 0n && !isHistoryGone && !(isOutage && waitsForever)) throw error;
-          if (!isOutage && !isHistoryGone) onRefused(error);
+          const isHistoryGone = error.reason === 'compacted' || hasReason(error.message, 'future-revision');
+          if (this.revision === 0n && !isHistoryGone && !(isOutage(error) && waitsForever)) throw error;
+          if (!isOutage(error) && !isHistoryGone) onRefused(error);
           backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
         } finally {
           this.isCurrent = false;
           round.abort();
+          this.#onInterrupted?.();
         }
         await pause(Math.random() * backoffMs, { signal: stop.signal }).catch(() => undefined);
       }
     } finally {
       stop.abort();
     }
+  }
+
+  /**
+   * Advances the revision to that of the store if the copy equals the range there: no key is newer, and none is missing.
+   * A watch cannot tell this while nothing in the range changes.
+   * @returns the new revision
+   * @throws EtcdError
+   */
+  async advanceIfEqual(options: CallOptions): Promise<bigint | undefined> {
+    const { revision } = this;
+    const request = { ...this.#range, min_mod_revision: revision + 1n, keys_only: true, limit: 1n };
+    const { header, kvs, count } = await read(this.#connection, request, options);
+    const isEqual = this.revision === revision && kvs.length === 0 && count === BigInt(this.stored.size);
+    if (!isEqual || !this.isCurrent || header === undefined || header.revision <= revision) return undefined;
+    this.revision = header.revision;
+    return this.revision;
   }
 
   async *#loadAndWatch(options: CallOptions & { readonly signal: AbortSignal }, interrupt: () => void): Batches {
@@ -83,13 +101,15 @@ export class Replica {
     this.isCurrent = true;
     yield this.#apply(differences, revision);
     for await (const events of batches) {
-      const newer = events.filter(({ kv }) => kv.mod_revision > revision);
+      const newer = events.filter((event): event is KeyEvent => event.type !== 'progress' && event.kv.mod_revision > this.revision);
       yield this.#apply(newer, newer.at(-1)?.kv.mod_revision ?? this.revision);
     }
   }
 
   #apply(events: readonly KeyEvent[], revision: bigint): readonly KeyEvent[] {
-    for (const { type, kv } of events) {
+    for (const event of events) {
+      const { type, kv } = event;
+      event.prev_kv = this.stored.get(rawText(kv.key));
       // Decoded bytes are views, each of which would keep a whole response in memory.
       kv.key = new Uint8Array(kv.key);
       kv.value = new Uint8Array(kv.value);

@@ -1,10 +1,11 @@
 import { sharedSignal } from '../base/index.ts';
-import { type Client, type ClientConfig, openClient } from '../client/index.ts';
-import { ANY, CALL, check, checkFields, CODEC, COUNT, type Rules, STRING, TEXT_OR_BYTES } from './check.ts';
-import { invalid } from './errors.ts';
+import { type Client, type ClientConfig, type ClientDeps, type Explanation, openClient } from '../client/index.ts';
+import { ANY, CALL, check, checkFields, CODEC, COUNT, FUNCTION, type Rules, STRING, TEXT_OR_BYTES } from './check.ts';
+import { causesOf, EtcdError, invalid } from './errors.ts';
 import type { ConnectOptions } from './options.ts';
 import { namesOf, tlsOptionsOf } from './tls.ts';
 import { publish } from './tracing.ts';
+import { withVariables } from './variables.ts';
 
 const KEEP_ALIVE_TIME_MS = 10_000;
 const KEEP_ALIVE_TIMEOUT_MS = 5000;
@@ -14,6 +15,9 @@ const DIAGNOSIS_TIMEOUT_MS = 25;
 const CONNECT: Rules = {
   ...CALL,
   endpoints: ['a string or an array of strings', (value) => [value].flat().every(STRING[1])],
+  env: ['an object', (value) => typeof value === 'object' && value !== null],
+  syncEndpointsMs: COUNT,
+  onConnection: FUNCTION,
   user: ANY,
   token: ['a token without white space', (value) => typeof value === 'string' && /^[!-~]+$/.test(value)],
   tls: ANY,
@@ -26,11 +30,13 @@ export interface Settings {
   readonly config: ClientConfig;
   readonly timeoutMs: number;
   /** @throws ClientError */
-  open(): Promise<Client>;
+  open(hooks: Pick<ClientDeps, 'connect' | 'onConnectivity'>): Promise<Client>;
 }
 
 /** Checks the options of `connect`. @throws EtcdError */
-export function readSettings(options: ConnectOptions<unknown>): Settings {
+export function readSettings(given: ConnectOptions<unknown>): Settings {
+  checkFields('options', given, CONNECT);
+  const options = given.env ? withVariables(given, given.env) : given;
   checkFields('options', options, CONNECT);
   const { endpoints = 'http://127.0.0.1:2379', user, token, timeoutMs = TIMEOUT_MS, signal } = options;
   signal?.throwIfAborted();
@@ -56,9 +62,11 @@ export function readSettings(options: ConnectOptions<unknown>): Settings {
     shareStreams: true,
     diagnosisTimeoutMs: DIAGNOSIS_TIMEOUT_MS,
     debug: (message: string) => publish({ type: 'attempt-failed', message }),
+    onNeverConnected: (explanations: readonly Explanation[]) =>
+      process.emitWarning(new EtcdError('unavailable', 'still waiting for etcd', causesOf(explanations))),
     onRenewal: (lease: bigint) => publish({ type: 'lease-renewed', lease }),
   };
-  return { config, timeoutMs, open: () => openClient(config, deps) };
+  return { config, timeoutMs, open: (hooks) => openClient(config, { ...deps, ...hooks }) };
 }
 
 function checkUser(user: NonNullable<ConnectOptions['user']>): void {

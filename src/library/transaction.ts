@@ -14,7 +14,6 @@ import {
   CALL,
   checkFields,
   LEASE,
-  LEASE_CHOICE,
   int64,
   oneOf,
   REVISION,
@@ -23,10 +22,11 @@ import {
 import type { Connection } from './connection.ts';
 import type { Condition, Operation, Transaction, TransactionResult } from './data.ts';
 import { invalid } from './errors.ts';
+import { appliedPutsOf, ExpiringPuts } from './expiring.ts';
 import type { CallOptions } from './options.ts';
 import { rangeRequest, SELECTION } from './reads.ts';
 import type { Scope } from './scope.ts';
-import { leaseFields, leaseId } from './writes.ts';
+import { checkExpiry, EXPIRY, leaseFields, leaseId } from './writes.ts';
 
 const RESULTS = { '==': Result.EQUAL, '!=': Result.NOT_EQUAL, '<': Result.LESS, '>': Result.GREATER };
 const TARGETS = {
@@ -46,26 +46,28 @@ export async function transact<Value>(
   options: CallOptions,
 ): Promise<TransactionResult<Value>> {
   checkFields('options', options, CALL);
-  const request = txnRequest(scope, transaction);
-  const response = await sendTxn(scope.connection, request, options);
+  const expiring = new ExpiringPuts();
+  const request = txnRequest(scope, transaction, expiring);
+  const response = await sendTxn(scope.connection, request, expiring, options);
   const isApplied = hasWrites(response.succeeded ? request.success : request.failure);
   return resultOf(scope, response, response.header?.revision ?? 0n, isApplied);
 }
 
-export function sendTxn(connection: Connection, request: Init<TxnRequest>, options: CallOptions): Promise<TxnResponse> {
+export function sendTxn(connection: Connection, request: Init<TxnRequest>, expiring: ExpiringPuts, options: CallOptions): Promise<TxnResponse> {
   const isWrite = hasWrites(request.success) || hasWrites(request.failure);
-  return connection.call({ method: 'KV/Txn', isWrite }, options, ({ kv }, bounds) => kv.txn(request, bounds));
+  const send = (limits: CallOptions) => connection.call({ method: 'KV/Txn', isWrite }, limits, ({ kv }, bounds) => kv.txn(request, bounds));
+  return expiring.send(connection, options, send, (response) => appliedPutsOf(request, response));
 }
 
 const hasWrites = (operations: readonly Init<RequestOp>[] = []): boolean =>
   operations.some(({ request_range }) => request_range === undefined);
 
-function txnRequest<Value>(scope: Scope<Value>, transaction: Transaction<Value>): Init<TxnRequest> {
+function txnRequest<Value>(scope: Scope<Value>, transaction: Transaction<Value>, expiring: ExpiringPuts): Init<TxnRequest> {
   checkFields('a transaction', transaction, { if: ARRAY, do: ARRAY, else: ARRAY });
   return {
     compare: Array.from(transaction.if ?? [], (condition) => compareOf(scope, condition)),
-    success: Array.from(transaction.do ?? [], (operation) => requestOf(scope, operation)),
-    failure: Array.from(transaction.else ?? [], (operation) => requestOf(scope, operation)),
+    success: Array.from(transaction.do ?? [], (operation) => requestOf(scope, operation, expiring)),
+    failure: Array.from(transaction.else ?? [], (operation) => requestOf(scope, operation, expiring)),
   };
 }
 
@@ -89,13 +91,15 @@ function compareOf<Value>(scope: Scope<Value>, condition: Condition<Value>): Ini
   throw invalid(`a condition needs exactly one of ${targets.join(', ')}`);
 }
 
-function requestOf<Value>(scope: Scope<Value>, operation: Operation<Value>): Init<RequestOp> {
+function requestOf<Value>(scope: Scope<Value>, operation: Operation<Value>, expiring: ExpiringPuts): Init<RequestOp> {
   if (typeName(operation) !== 'Object') throw invalid(`an operation must be an object (got ${typeName(operation)})`);
   if ('put' in operation) {
-    checkFields('a put', operation, { put: ANY, value: ANY, lease: LEASE_CHOICE, previous: BOOLEAN });
-    const { value, lease, previous = false } = operation;
+    checkFields('a put', operation, { put: ANY, value: ANY, ...EXPIRY, previous: BOOLEAN });
+    checkExpiry(operation);
+    const { value, lease, ttlSeconds, previous = false } = operation;
     const key = scope.key(operation.put);
-    return { request_put: { key, value: scope.encode(key, value), prev_kv: previous, ...leaseFields(lease) } };
+    const put = { key, value: scope.encode(key, value), prev_kv: previous, ...leaseFields(lease) };
+    return { request_put: expiring.add(put, ttlSeconds) };
   }
   if ('get' in operation) {
     checkFields('a get', operation, { get: ANY, ...SELECTION });
@@ -106,14 +110,15 @@ function requestOf<Value>(scope: Scope<Value>, operation: Operation<Value>): Ini
     return { request_delete_range: { ...scope.range(operation.delete), prev_kv: operation.previous ?? false } };
   }
   if ('touch' in operation) {
-    checkFields('a touch', operation, { touch: ANY, lease: LEASE_CHOICE });
-    return {
-      request_put: { key: scope.key(operation.touch), ignore_value: true, ...leaseFields(operation.lease ?? 'keep') },
-    };
+    checkFields('a touch', operation, { touch: ANY, ...EXPIRY });
+    checkExpiry(operation);
+    const { ttlSeconds, lease = ttlSeconds === undefined ? 'keep' : 0n } = operation;
+    const put = { key: scope.key(operation.touch), ignore_value: true, ...leaseFields(lease) };
+    return { request_put: expiring.add(put, ttlSeconds) };
   }
   if (!('transaction' in operation)) throw invalid('an operation needs one of put, get, delete, touch, transaction');
   checkFields('an operation', operation, { transaction: ANY });
-  return { request_txn: txnRequest(scope, operation.transaction) };
+  return { request_txn: txnRequest(scope, operation.transaction, expiring) };
 }
 
 function resultOf<Value>(

@@ -1,12 +1,14 @@
 /** What locks and elections share: waiting in a queue under a lease, and noticing the loss of the place. */
 import { childController, Deadline } from '../base/index.ts';
-import { ConcurrencyError, isExpired, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
-import { type CallBounds, ClientError, pause, within } from '../client/index.ts';
+import { ConcurrencyError, isExpired, mayPass, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
+import { type CallBounds, pause, within } from '../client/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget } from '../wire/index.ts';
 import { BOOLEAN, CALL, type Rules, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
-import { EtcdError, toEtcdError } from './errors.ts';
+import { EtcdError, reasonOfText, toEtcdError } from './errors.ts';
 import type { Lock } from './handles.ts';
 import { keyBytes } from './keys.ts';
+import { isLeaseGone } from './lease.ts';
 import type { TurnOptions } from './options.ts';
 import type { Scope } from './scope.ts';
 
@@ -53,9 +55,6 @@ export async function enterQueue<Result>(
   }
 }
 
-const isLeaseGone = (error: unknown): boolean =>
-  error instanceof ClientError && error.message.includes('requested lease not found');
-
 /** A new etcd leader restarts the TTL of every lease, so after an outage a client would wait behind its own old key. */
 async function revokeAbandoned(connection: Connection, bounds: CallBounds): Promise<void> {
   const { client, abandonedLeases } = connection;
@@ -67,33 +66,87 @@ async function revokeAbandoned(connection: Connection, bounds: CallBounds): Prom
 }
 
 export const asRefusal = (error: unknown): unknown =>
-  error instanceof ConcurrencyError ? new EtcdError('refused', error.message) : error;
+  error instanceof ConcurrencyError ? new EtcdError(reasonOfText(error.message) ?? 'refused', error.message) : error;
 
-/** Watches the claims of a session that is at the head of the queue. The first one is the holder's key. */
-export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claims, { signal }: TurnOptions): Lock {
-  const lost = new AbortController();
-  const over = childController(session.lost, scope.connection.closed);
-  const lose = (): void => lost.abort(new DOMException('the lock or leadership was lost', 'AbortError'));
-  over.signal.addEventListener('abort', lose);
-  if (over.signal.aborted) lose();
-  // If this fails, the lease still tells of the loss.
-  for (const claim of claims) claim.untilGone(over.signal).then(lose, () => undefined);
-  let released: Promise<void> | undefined;
-  const end = (): Promise<void> => {
-    over.signal.removeEventListener('abort', lose);
-    over.abort();
-    return (released ??= release(scope.connection, session, signal ? { signal } : {}));
-  };
-  const [{ key, revision }] = claims;
-  return { signal: lost.signal, key: scope.name(keyBytes(key)), revision, release: end, [Symbol.asyncDispose]: end };
+export interface Turn {
+  readonly lock: Lock;
+  /** Fires the signal, for a holder that has learnt of the loss in another way. */
+  readonly lose: () => void;
 }
 
-/** Revokes the lease, which deletes all claims. If that fails, it expires, or the next `enterQueue` revokes it. */
-export async function release(connection: Connection, session: Session, bounds: CallBounds): Promise<void> {
-  const revoked = session.close(connection.bounds()).catch((error: unknown) => {
-    if (!isLeaseGone(error)) connection.abandonedLeases.add(session.lease);
-  });
+/** Watches the claims of a session that is at the head of the queue. The first one is the holder's key. */
+export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claims, { signal }: TurnOptions): Turn {
+  const { connection } = scope;
+  const lost = new AbortController();
+  const over = childController(session.lost, connection.closed);
+  function lose(cause?: unknown): void {
+    const reason = new DOMException('the lock or leadership was lost', 'AbortError');
+    lost.abort(cause === undefined ? reason : Object.assign(reason, { cause }));
+    over.abort();
+  }
+  const onOver = (): void => lose();
+  over.signal.addEventListener('abort', onOver);
+  if (over.signal.aborted) lose();
+  // A holder whose key nobody watches must stop too: it would not learn of a loss.
+  const onFailure = (error: unknown): void => (over.signal.aborted ? undefined : lose(toEtcdError(asRefusal(error))));
+  const onGone = (): void => (over.signal.aborted ? undefined : lose());
+  for (const claim of claims) claim.untilGone(over.signal).then(onGone, onFailure);
+  untilFoundGone(session, claims, over.signal).then(onGone, onFailure);
+  let released: Promise<void> | undefined;
+  const end = (): Promise<void> => {
+    over.signal.removeEventListener('abort', onOver);
+    over.abort();
+    return (released ??= release(connection, session, signal ? { signal } : {}, claims));
+  };
+  const [{ key, revision }] = claims;
+  const name = scope.name(keyBytes(key));
+  return { lock: { signal: lost.signal, key: name, revision, release: end, [Symbol.asyncDispose]: end }, lose: onGone };
+}
+
+/** Reads the claims once per TTL, for a watch that a proxy keeps from working while the lease is still renewed. */
+async function untilFoundGone({ client, lease, ttlSeconds }: Session, claims: Claims, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    await pause(ttlSeconds * 1000, { signal });
+    for (const claim of claims) {
+      const read = untilAnswered(() => client.kv.range({ key: keyBytes(claim.key) }, { signal }), { signal });
+      const { kvs } = await within(read, { deadline: Deadline.after(ttlSeconds * 1000) });
+      if (kvs[0]?.lease !== lease) return;
+    }
+  }
+}
+
+/**
+ * Revokes the lease, which deletes all claims. In an outage it expires, or the next `enterQueue` revokes it.
+ * @throws EtcdError if etcd refuses both that and the deletion of `claims`
+ */
+export async function release(
+  connection: Connection,
+  session: Session,
+  bounds: CallBounds,
+  claims: readonly Claim[] = [],
+): Promise<void> {
+  let refusal: unknown;
+  async function revoke(): Promise<void> {
+    try {
+      await session.close(connection.bounds()).catch(async (error: unknown) => {
+        if (isLeaseGone(error)) return;
+        if (mayPass(error)) throw error;
+        // Somebody has attached a key to the lease that this user may not delete.
+        for (const { key } of claims) await deleteOwn(connection, keyBytes(key), session.lease);
+      });
+    } catch (error) {
+      if (mayPass(error) || connection.closed.aborted) connection.abandonedLeases.add(session.lease);
+      else refusal = toEtcdError(error);
+    }
+  }
+  const revoked = revoke();
   await within(revoked, bounds)
     .catch(() => within(revoked, { deadline: Deadline.after(CLEANUP_GRACE_MS) }))
     .catch(() => undefined);
+  if (refusal !== undefined) throw refusal;
+}
+
+async function deleteOwn(connection: Connection, key: Uint8Array, lease: bigint): Promise<void> {
+  const compare = [{ key, result: Compare_CompareResult.EQUAL, target: Compare_CompareTarget.LEASE, lease }];
+  await connection.client.kv.txn({ compare, success: [{ request_delete_range: { key } }] }, connection.bounds());
 }

@@ -3,7 +3,7 @@ import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../c
 import { type Event, Event_EventType, type KeyValue, WatchCreateRequest_FilterType as Filter } from '../wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
 import type { Connection } from './connection.ts';
-import type { Change, KeyRange } from './data.ts';
+import type { Change, KeyRange, Progress } from './data.ts';
 import { EtcdError, invalid, reasonOfText, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';
 import { OneByOne } from './one-by-one.ts';
@@ -13,19 +13,20 @@ import type { Scope } from './scope.ts';
 import { publish } from './tracing.ts';
 
 export type KeyEvent = Event & { readonly kv: KeyValue };
-type Events = AsyncGenerator<readonly KeyEvent[], undefined, undefined>;
+/** Events, and revisions up to which all events have been yielded. */
+type Events = AsyncGenerator<readonly KeyEvent[] | readonly [Progress], undefined, undefined>;
 
-const WATCH = { ...CALL, fromRevision: REVISION, initial: BOOLEAN, previous: BOOLEAN, only: oneOf('put', 'delete') };
+const WATCH = { ...CALL, fromRevision: REVISION, initial: BOOLEAN, previous: BOOLEAN, progress: BOOLEAN, only: oneOf('put', 'delete') };
 
 /** See Etcd.watch. */
 export async function watch<Value>(
   scope: Scope<Value>,
   keys: KeyRange,
-  options: WatchOptions,
-): Promise<AsyncIterableIterator<Change<Value>>> {
+  options: WatchOptions & { readonly progress?: boolean },
+): Promise<AsyncIterableIterator<Change<Value> | Progress>> {
   checkFields('options', options, WATCH);
   const { connection } = scope;
-  const { fromRevision, initial, previous = false, only } = options;
+  const { fromRevision, initial, previous = false, progress = false, only } = options;
   if (initial && fromRevision !== undefined) throw invalid('initial and fromRevision cannot be used together');
   if (initial && only === 'delete') throw invalid("initial and only: 'delete' cannot be used together");
   const range = scope.range(keys);
@@ -37,12 +38,13 @@ export async function watch<Value>(
     const events = await openWatch(connection, range, limits, {
       startRevision: existing ? existing.revision + 1n : int64(fromRevision ?? 0n),
       prevKv: previous,
+      progressNotify: progress,
       filters: only === undefined ? [] : [only === 'put' ? Filter.NODELETE : Filter.NOPUT],
       readAt: existing?.header,
     });
-    const changes = new OneByOne(
-      allEvents(existing, events, stop),
-      (event) => changeOf(scope, event),
+    const changes = new OneByOne<KeyEvent | Progress, Change<Value> | Progress>(
+      allEvents(existing, events, progress, stop),
+      (event) => (event.type === 'progress' ? event : changeOf(scope, event)),
       () => stop.abort(),
     );
     // The caller's signal also discards the changes that have been received.
@@ -56,9 +58,10 @@ export async function watch<Value>(
   }
 }
 
-async function* allEvents(existing: Pages | undefined, events: Events, stop: AbortController): Events {
+async function* allEvents(existing: Pages | undefined, events: Events, marksEnd: boolean, stop: AbortController): Events {
   try {
     if (existing) for await (const kvs of prefetched(existing.pages)) yield Array.from(kvs, putEvent);
+    if (existing && marksEnd) yield [{ type: 'progress', revision: existing.revision }];
     yield* events;
   } catch (error) {
     throw toEtcdError(error);
@@ -109,15 +112,24 @@ export function openWatch(
       },
     );
     const updates = source[Symbol.asyncIterator]();
+    // The caller may end the watch without ever reading from it.
+    options.signal.addEventListener('abort', () => void updates.return?.()?.catch(() => undefined));
     const first = await updates.next();
     options.signal.throwIfAborted();
     if (!first.done && first.value.canceled) throw failureOf(first.value);
-    return eventsOf({ [Symbol.asyncIterator]: () => updates });
+    return eventsOf({ [Symbol.asyncIterator]: () => updates }, (spec.startRevision ?? 0n) - 1n);
   });
 }
 
-async function* eventsOf(updates: AsyncIterable<WatchUpdate>): Events {
+/** @param known the revision up to which the caller has all changes */
+async function* eventsOf(updates: AsyncIterable<WatchUpdate>, known: bigint): Events {
+  let revision = known;
   for await (const update of updates) {
+    if (update.isProgressNotify && update.header !== undefined && update.header.revision > revision) {
+      revision = update.header.revision;
+      yield [{ type: 'progress', revision }];
+    }
+    revision = update.events.at(-1)?.kv?.mod_revision ?? revision;
     if (update.events.length > 0) yield update.events.filter((event): event is KeyEvent => event.kv !== undefined);
     if (update.canceled || update.compactRevision > 0n) throw failureOf(update);
   }

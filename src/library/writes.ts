@@ -1,7 +1,8 @@
 import type { Init, PutRequest } from '../wire/index.ts';
-import { BOOLEAN, CALL, checkFields, LEASE_CHOICE, TTL } from './check.ts';
-import type { Entry, Key, KeyRange, LeaseChoice, PutOptions } from './data.ts';
+import { BOOLEAN, CALL, checkFields, LEASE_CHOICE, type Rules, TTL } from './check.ts';
+import type { Entry, Expiry, Key, KeyRange, LeaseChoice, PutOptions } from './data.ts';
 import { invalid } from './errors.ts';
+import { ExpiringPuts } from './expiring.ts';
 import type { CallOptions } from './options.ts';
 import type { Scope } from './scope.ts';
 
@@ -10,12 +11,18 @@ export interface Previous {
 }
 
 const DELETE = { ...CALL, previous: BOOLEAN };
-const PUT = { ...DELETE, lease: LEASE_CHOICE, ttlSeconds: TTL };
+export const EXPIRY: Rules = { lease: LEASE_CHOICE, ttlSeconds: TTL };
+const PUT = { ...DELETE, ...EXPIRY };
 
 export const leaseId = (lease: Exclude<LeaseChoice, 'keep'>): bigint => (typeof lease === 'bigint' ? lease : lease.id);
 
 export const leaseFields = (lease: LeaseChoice = 0n): Init<PutRequest> =>
   lease === 'keep' ? { ignore_lease: true } : { lease: leaseId(lease) };
+
+/** @throws EtcdError */
+export function checkExpiry({ lease, ttlSeconds }: Expiry): void {
+  if (lease !== undefined && ttlSeconds !== undefined) throw invalid('lease and ttlSeconds cannot be used together');
+}
 
 /** See Etcd.put. */
 export async function put<Value>(
@@ -29,21 +36,12 @@ export async function put<Value>(
   const { lease, ttlSeconds, previous = false } = options;
   const key = scope.key(name);
   const request = { key, value: scope.encode(key, value), prev_kv: previous, ...leaseFields(lease) };
-  let limits: CallOptions = options;
-  if (ttlSeconds !== undefined) {
-    if (lease !== undefined) throw invalid('lease and ttlSeconds cannot be used together');
-    const { deadline } = connection.bounds(options);
-    const granted = await connection.call({ method: 'Lease/LeaseGrant' }, options, (client, bounds) =>
-      client.lease.leaseGrant({ TTL: BigInt(Math.ceil(ttlSeconds)) }, bounds),
-    );
-    request.lease = granted.ID;
-    limits = { ...options, timeoutMs: deadline.remainingMs() };
-  }
-  const { header, prev_kv } = await connection.call(
-    { method: 'KV/Put', key, isWrite: true },
-    limits,
-    ({ kv }, bounds) => kv.put(request, bounds),
-  );
+  const send = (limits: CallOptions) =>
+    connection.call({ method: 'KV/Put', key, isWrite: true }, limits, ({ kv }, bounds) => kv.put(request, bounds));
+  checkExpiry(options);
+  const expiring = ttlSeconds === undefined ? undefined : new ExpiringPuts();
+  expiring?.add(request, ttlSeconds);
+  const { header, prev_kv } = await (expiring?.send(connection, options, send, () => [request]) ?? send(options));
   return previous ? prev_kv && scope.entry(prev_kv, true) : (header?.revision ?? 0n);
 }
 

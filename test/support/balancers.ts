@@ -66,8 +66,15 @@ export const grpcOnly = (target: () => string | undefined): Promise<Balancer> =>
     }),
   );
 
+interface ProxyFaults {
+  /** The paths of requests that get no answer. */
+  readonly drops?: RegExp;
+  /** Every error gets the status Unknown, as in `etcd grpc-proxy`. */
+  readonly isRecoding?: boolean;
+}
+
 /** Each request goes to the next member that accepts a connection, as with nginx's `grpc_pass`. */
-export const byRequest: StartBalancer = (urls) => {
+export function byRequest(urls: readonly string[], { drops, isRecoding }: ProxyFaults = {}): Promise<Balancer> {
   let requests = 0;
   const connectNext = async (): Promise<http2.ClientHttp2Session | undefined> => {
     for (let tries = urls.length; tries > 0; tries--) {
@@ -79,23 +86,31 @@ export const byRequest: StartBalancer = (urls) => {
   };
   const server = http2.createServer().on('stream', async (inbound, headers) => {
     inbound.on('error', ignore);
+    if (drops?.test(headers[':path']!)) return;
     const session = await connectNext();
     if (inbound.destroyed) return session?.destroy();
     if (session === undefined) return inbound.respond({ ':status': 502 }, { endStream: true });
     inbound.on('close', () => session.destroy());
-    forwardStream(inbound, session.request(headers));
+    forwardStream(inbound, session.request(headers), isRecoding ? withUnknownStatus : (same) => same);
   });
   return listen(server);
-};
+}
 
-function forwardStream(inbound: http2.ServerHttp2Stream, outbound: http2.ClientHttp2Stream): void {
+export const recodingProxy: StartBalancer = (urls) => byRequest(urls, { isRecoding: true });
+
+type Recode = (headers: http2.IncomingHttpHeaders) => http2.IncomingHttpHeaders;
+
+const withUnknownStatus: Recode = (headers) =>
+  headers['grpc-status'] === '0' ? headers : { ...headers, 'grpc-status': '2' };
+
+function forwardStream(inbound: http2.ServerHttp2Stream, outbound: http2.ClientHttp2Stream, recode: Recode): void {
   let trailers: http2.IncomingHttpHeaders | undefined;
-  outbound.on('error', ignore).on('trailers', (received) => (trailers = received));
+  outbound.on('error', ignore).on('trailers', (received) => (trailers = recode(received)));
   outbound.on('response', (headers) => {
     if (inbound.destroyed) return;
     if ('grpc-status' in headers) {
       trailers = headers;
-      return inbound.respond(headers, { endStream: true });
+      return inbound.respond(recode(headers), { endStream: true });
     }
     inbound.respond(headers, { waitForTrailers: true });
     inbound.on('wantTrailers', () => inbound.sendTrailers(trailers ?? {}));

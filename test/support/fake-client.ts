@@ -96,6 +96,8 @@ export function fakeClient(stubs: Stubs = {}): FakeClient {
     ...services(take),
     endpoints: stubs.endpoints ?? ['127.0.0.1:2379'],
     unary: ({ path }) => Promise.reject(new Error(`unexpected call of ${path}`)),
+    connectivity: () => ({ endpoints: [], connected: undefined }),
+    syncEndpoints: () => Promise.reject(new Error('unexpected call of syncEndpoints')),
     authToken: () => '',
     close: () => {
       closed = true;

@@ -49,12 +49,14 @@ export class Session {
 
   async #renew(expiry: Deadline): Promise<void> {
     const bounds = { signal: this.#stop.signal, expiry };
+    let details = {};
     try {
       for await (const answer of this.client.lease.keepAlive(this.lease, bounds)) void answer;
-    } catch {
+    } catch (cause) {
       // Without renewals the lease will expire, so any error counts as the loss of the lease.
+      details = { cause };
     }
-    if (!this.#stop.signal.aborted) this.#lost.abort(new DOMException('the lease was lost', 'AbortError'));
+    if (!this.#stop.signal.aborted) this.#lost.abort(Object.assign(new DOMException('the lease was lost', 'AbortError'), details));
   }
 }
 

@@ -2,9 +2,16 @@ import { GrpcError } from '../../grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { boundsError, jittered, pause } from '../pause.ts';
-import { isClientClosed, mayBeLost } from '../retry.ts';
+import { isClientClosed, isMisconfigured, isTemporary } from '../retry.ts';
 
 const WAIT_MS = 100;
+
+/** Whether a call failed because of an outage, so that waiting can help. */
+export function mayPass(error: unknown): boolean {
+  if (!(error instanceof ClientError && error.cause instanceof GrpcError)) return false;
+  const { cause } = error;
+  return isTemporary(cause) && !isClientClosed(cause) && !isMisconfigured(cause);
+}
 
 /**
  * Retries a call until a server responds or the bounds end, so that waiting for a lock, or releasing it, survives
@@ -16,9 +23,7 @@ export async function untilAnswered<T>(call: () => Promise<T>, bounds: CallBound
     try {
       return await call();
     } catch (error) {
-      const cause = error instanceof ClientError && error.cause instanceof GrpcError ? error.cause : undefined;
-      const isLost = cause !== undefined && mayBeLost(cause) && !isClientClosed(cause);
-      if (!isLost || boundsError(bounds) !== undefined) throw error;
+      if (!mayPass(error) || boundsError(bounds) !== undefined) throw error;
       await pause(jittered(WAIT_MS), bounds).catch(() => undefined);
     }
   }

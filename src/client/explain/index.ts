@@ -6,7 +6,7 @@ import { etcdctl } from '../../base/index.ts';
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
-import { needsOtherCertificate } from '../retry.ts';
+import { isMisconfigured, needsOtherCertificate } from '../retry.ts';
 import { goMessage } from './message.ts';
 import { explainPeerPort, mentionPeerPort } from './peer-port.ts';
 import { explainServer } from './server.ts';
@@ -44,7 +44,7 @@ export function explainEndpoints(situation: Situation): Explanation[] {
 
 function causesOf(error: GrpcError, bounds: CallBounds, situation: Situation): Explanation[] {
   if (error.code === StatusCode.Canceled && bounds.signal?.aborted) return [];
-  if (error.code === StatusCode.DeadlineExceeded || situation.quorum !== undefined) return explainEndpoints(situation);
+  if (error.code === StatusCode.DeadlineExceeded || isMisconfigured(error) || situation.quorum !== undefined) return explainEndpoints(situation);
   if (error.cause instanceof TransportFailure) return [...explainEndpoints(situation), ...uncertain(error)];
   const cause = explainServer(error, situation);
   return cause === undefined ? [] : [cause];

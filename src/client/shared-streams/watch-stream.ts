@@ -1,6 +1,8 @@
 import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../wire/index.ts';
+import type { DuplexStream } from '../stream-source.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Substream } from './substream.ts';
+import { type IsProgressOrdered, WatchProgress } from './watch-progress.ts';
 
 type Watch = Substream<Init<WatchRequest>, WatchResponse>;
 
@@ -21,6 +23,15 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   readonly #ids = new Map<Watch, bigint>();
   #lastId = 0n;
   #maxCreating = 1;
+  readonly #progress: WatchProgress<Watch>;
+
+  constructor(
+    open: (signal: AbortSignal) => Promise<DuplexStream<Init<WatchRequest>, WatchResponse>>,
+    isProgressOrdered: IsProgressOrdered,
+  ) {
+    super(open);
+    this.#progress = new WatchProgress(isProgressOrdered, () => this.write({ progress_request: {} }));
+  }
 
   send(from: Watch, request: Init<WatchRequest>): void {
     if (request.create_request === undefined) return this.write(request);
@@ -31,6 +42,7 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   override remove(watch: Watch): void {
     super.remove(watch);
     this.#unsent.delete(watch);
+    this.#progress.remove(watch);
     const id = this.#ids.get(watch);
     if (id === undefined) return;
     this.#ids.delete(watch);
@@ -40,8 +52,15 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
 
   protected receive(response: WatchResponse): void {
     if (response.created) this.#receiveCreated(response);
-    else if (response.watch_id === ALL_WATCHES) for (const watch of this.#watches.values()) deliver(watch, response);
+    else if (response.watch_id === ALL_WATCHES) this.#receiveProgress(response);
     else deliver(this.#watches.get(response.watch_id), response);
+  }
+
+  #receiveProgress(response: WatchResponse): void {
+    if (!this.#progress.isAsking) return this.#watches.forEach((watch) => deliver(watch, response));
+    // With its own ID, a watch takes the answer for a notification, after which it may resume.
+    for (const watch of this.#progress.take(response.header?.revision ?? 0n))
+      deliver(watch, { ...response, watch_id: this.#ids.get(watch) ?? ALL_WATCHES });
   }
 
   #receiveCreated(response: WatchResponse): void {
@@ -53,6 +72,7 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
     if (!response.canceled) {
       this.#watches.set(response.watch_id, watch);
       this.#ids.set(watch, response.watch_id);
+      this.#progress.add(watch, response.header);
     }
     if (watch.hasEnded) this.remove(watch);
     else watch.push(response);

@@ -2,6 +2,7 @@ import { GrpcError, StatusCode } from '../../grpc/index.ts';
 import type { Init, RangeRequest, RangeResponse, WatchRequest, WatchResponse } from '../../wire/index.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
+import { hasReason } from '../reasons.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
 import { Fragments } from './fragments.ts';
@@ -150,7 +151,7 @@ export class Watcher {
     const details = reason.replace(/^rpc error: code = \w+ desc = /, '');
     if (isStaleToken(details)) throw new GrpcError(StatusCode.Unauthenticated, details, { unprocessed: true });
     // Older servers report an expired token as a missing permission.
-    if (!this.#source.hasUser || this.#wasDenied || !/permission denied|user name is empty/.test(details))
+    if (!this.#source.hasUser || this.#wasDenied || !hasReason(details, 'permission-denied', 'no-user'))
       return ended(reason);
     this.#wasDenied = true;
     throw new GrpcError(StatusCode.Unauthenticated, 'etcdserver: invalid auth token', { unprocessed: true });

@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Etcd, Held } from '../../../src/library/index.ts';
+import { byConnection, recodingProxy } from '../../support/balancers.ts';
 import { Random } from '../../support/random.ts';
 import { all, eventually, open } from '../../unit/library/support.ts';
 import { servers, Stage } from './stage.ts';
@@ -36,27 +37,43 @@ class Contest {
   }
 }
 
-async function startService(binary: string) {
+/** In the second layout the cluster has a learner, and each client has one address for all members. */
+const LAYOUTS = ['direct', 'behind proxies'] as const;
+type Layout = (typeof LAYOUTS)[number];
+const PROXIES = [byConnection, recodingProxy];
+
+async function throughProxy(client: number, endpoints: readonly string[]): Promise<string> {
+  const proxy = await PROXIES[client]!(endpoints);
+  onTestFinished(() => proxy.close());
+  return proxy.url;
+}
+
+async function startService(binary: string, layout: Layout) {
   const stage = await Stage.open(binary, FLAGS);
   onTestFinished(() => stage.close());
+  if (layout !== 'direct') await stage.addLearner(binary, FLAGS);
   const admin = await open({ endpoints: (await stage.route()).endpoints, user, timeoutMs: 10_000 });
   await admin.rpc.auth.userAdd(user);
   await admin.rpc.auth.roleAdd({ name: 'root' });
   await admin.rpc.auth.userGrantRole({ user: 'root', role: 'root' });
   await admin.rpc.auth.authEnable();
   const routes = [await stage.route(), await stage.route()];
-  const clients = await Promise.all(routes.map(({ endpoints }) => open({ endpoints, user })));
+  const clients = await Promise.all(routes.map(async ({ endpoints }, client) => open({ endpoints: layout === 'direct' ? endpoints : await throughProxy(client, endpoints), user })));
   const contest = new Contest();
   const maps = await Promise.all(
     clients.map((etcd) => etcd.liveMap(range, { onError: (error) => void contest.problems.push(error) })),
   );
-  for (const [index, etcd] of clients.entries()) void contest.join(etcd, index);
+  for (const [index, etcd] of clients.entries()) {
+    void contest.join(etcd, index);
+    await etcd.register(`up/${index}`, '', { ttlSeconds: 3, onError: (error) => void contest.problems.push(error) });
+  }
   return { stage, admin, routes, clients, contest, maps };
 }
 
-async function simulate(binary: string, random: Random): Promise<Contest> {
-  const { stage, admin, routes, clients, contest, maps } = await startService(binary);
-  const links = routes.flatMap((route) => route.links);
+async function simulate(binary: string, layout: Layout, random: Random): Promise<Contest> {
+  const { stage, admin, routes, clients, contest, maps } = await startService(binary, layout);
+  // A proxy of requests answers pings itself, so it has to notice a silent member.
+  const links = routes.slice(0, layout === 'direct' ? 2 : 1).flatMap((route) => route.links);
   async function write(): Promise<void> {
     for (let count = 0; count < 10; count++) {
       const [key, value] = [`map/${random.below(20)}`, random.below(1000)];
@@ -101,17 +118,20 @@ async function simulate(binary: string, random: Random): Promise<Contest> {
       const stored = new Set(await all(admin.list(range), ({ key, value }) => [key, value]));
       for (const map of maps) expect([map.isCurrent, new Set(map)], name).toEqual([true, stored]);
       expect(contest.holder, name).toBeDefined();
+      expect(await admin.count({ prefix: 'up/' }), name).toBe(2n);
     });
     stage.heal();
   }
   return contest;
 }
 
-describe.each(servers)('a service on $name', ({ binary }) => {
+const stages = servers.flatMap((server) => LAYOUTS.map((layout) => ({ ...server, layout })));
+
+describe.each(stages)('a service on $name, $layout', ({ binary, layout }) => {
   it.each(seeds)(
-    'has live maps that equal the store, and one holder at a time (seed %i)',
+    'has live maps that equal the store, one holder at a time, and its registrations (seed %i)',
     async (seed) => {
-      const { problems, terms } = await simulate(binary, new Random(seed));
+      const { problems, terms } = await simulate(binary, layout, new Random(seed));
       expect(problems).toEqual([]);
       expect(terms.length).toBeGreaterThanOrEqual(3);
     },

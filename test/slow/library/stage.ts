@@ -5,6 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { vi } from 'vitest';
 import { findReleases } from '../../support/binaries.ts';
 import { EtcdMember } from '../../support/etcd-member.ts';
 import { Gateway } from '../../support/gateway.ts';
@@ -39,6 +40,7 @@ export class Stage {
   readonly #directory: string;
   readonly #places: readonly Place[];
   readonly #links: Link[];
+  #learner: { readonly member: EtcdMember; readonly clientPort: number } | undefined;
   /** Read at the start, because later the status may need a password. */
   #ids: readonly string[] = [];
 
@@ -80,8 +82,33 @@ export class Stage {
     return [...this.#places.keys()];
   }
 
+  /** Later routes lead to it too, and first. It is not started again after `restore`. */
+  async addLearner(binary: string, moreFlags: readonly string[]): Promise<void> {
+    const [clientPort, peerPort] = await lastingPorts(2);
+    const [clientUrl, peerUrl] = [clientPort, peerPort].map((port) => `http://127.0.0.1:${port}`);
+    const add = () => this.#places[0]!.gateway.call('cluster/member/add', { peerURLs: [peerUrl], isLearner: true });
+    // etcd refuses it in the first seconds of a cluster.
+    await vi.waitFor(add, { timeout: READY_MS, interval: 200 });
+    const voters = this.#places.map(({ member, peers }) => `${member.name}=http://127.0.0.1:${peers.port}`);
+    const flags = [
+      `--listen-client-urls=${clientUrl}`,
+      `--advertise-client-urls=${clientUrl}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=${voters.join(',')},learner=${peerUrl}`,
+      '--initial-cluster-state=existing',
+      ...moreFlags,
+    ];
+    const member = new EtcdMember({ binary, name: 'learner', directory: this.#directory, flags });
+    this.#learner = { member, clientPort: clientPort! };
+    const gateway = new Gateway(`127.0.0.1:${clientPort}`);
+    await vi.waitFor(() => (member.alive || member.start(), this.#status(gateway)), { timeout: READY_MS, interval: 200 });
+    gateway.close();
+  }
+
   async route(): Promise<Route> {
-    const links = await Promise.all(this.#places.map(({ clientPort }) => Link.to(clientPort)));
+    const targets = this.#learner ? [this.#learner, ...this.#places] : this.#places;
+    const links = await Promise.all(targets.map(({ clientPort }) => Link.to(clientPort)));
     this.#links.push(...links);
     return { endpoints: links.map(({ port }) => `http://127.0.0.1:${port}`), links };
   }
@@ -121,6 +148,7 @@ export class Stage {
 
   /** Replaces the data of all members, which must be stopped. The cluster keeps its ID. */
   async restore(snapshot: Uint8Array): Promise<void> {
+    await this.#learner?.member.kill();
     const file = join(this.#directory, 'backup.db');
     await writeFile(file, snapshot);
     const urls = this.#places.map(({ peers }) => `http://127.0.0.1:${peers.port}`);
@@ -158,7 +186,7 @@ export class Stage {
   }
 
   async close(): Promise<void> {
-    await this.kill(this.members);
+    await Promise.all([this.kill(this.members), this.#learner?.member.kill()]);
     for (const link of this.#links) link.close();
     for (const { gateway } of this.#places) gateway.close();
     await rm(this.#directory, { recursive: true, force: true });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { hasReason } from '../../../src/client/reasons.ts';
 import {
+  Attempts,
   isEndpointFault,
-  isOldAuthRevision,
   isRepeatable,
   isStaleToken,
   isTransportError,
@@ -48,8 +49,8 @@ describe('which calls may be made twice', () => {
   const uncertain = new GrpcError(StatusCode.Unavailable, 'lost');
 
   it.each(methods)('%s', (name, { path }) => {
-    expect(mayRepeat(path, unprocessed, 1)).toBe(true);
-    expect(mayRepeat(path, uncertain, 1)).toBe(repeatable.includes(name));
+    expect(mayRepeat(path, unprocessed)).toBe(true);
+    expect(mayRepeat(path, uncertain)).toBe(repeatable.includes(name));
   });
 
   it.each([
@@ -60,7 +61,7 @@ describe('which calls may be made twice', () => {
     [StatusCode.Internal],
     [StatusCode.Unauthenticated],
   ])('none after status %d', (code) => {
-    expect(mayRepeat(kv.range.path, new GrpcError(code, 'x', { unprocessed: true }), 3)).toBe(false);
+    expect(mayRepeat(kv.range.path, new GrpcError(code, 'x', { unprocessed: true }))).toBe(false);
   });
 
   const transport = (code: string): TransportFailure => new TransportFailure('stream', code, 's:1', 'x');
@@ -71,16 +72,28 @@ describe('which calls may be made twice', () => {
     ['without a status', new GrpcError(StatusCode.Unknown, 'x', { cause: transport(OwnFailureCode.NoStatus) }), true],
     ['a web page', new GrpcError(StatusCode.Unknown, 'x', { cause: transport(OwnFailureCode.ForeignResponse) }), false],
   ])('reads, but no writes, when the answer is %s', (_, error, expected) => {
-    expect(mayRepeat(kv.range.path, error, 1)).toBe(expected);
-    expect(mayRepeat(kv.put.path, error, 1)).toBe(false);
-    expect(mayRepeat(kv.txn.path, error, 3)).toBe(false);
+    expect(mayRepeat(kv.range.path, error)).toBe(expected);
+    expect(mayRepeat(kv.put.path, error)).toBe(false);
+    expect(mayRepeat(kv.txn.path, error)).toBe(false);
   });
 
-  it('leaves a learner for another endpoint, where there is one', () => {
-    const learner = new GrpcError(StatusCode.FailedPrecondition, 'etcdserver: rpc not supported for learner');
-    expect(mayRepeat(kv.put.path, learner, 2)).toBe(true);
-    expect(mayRepeat(kv.range.path, learner, 1)).toBe(false);
+  it.each([StatusCode.FailedPrecondition, StatusCode.Unavailable])('leaves a learner that answers with status %d', (code) => {
+    const learner = new GrpcError(code, 'etcdserver: rpc not supported for learner');
+    const decisions = (endpointCount: number) => {
+      const attempts = new Attempts(kv.put.path, {});
+      return [1, 2, 3].map(() => attempts.mayGoOnAfter(learner, endpointCount));
+    };
+    expect(decisions(2)).toEqual([true, true, true]);
+    expect(decisions(1)).toEqual([true, true, false]);
   });
+
+  it.each(['no leader', 'leader changed', 'request timed out', 'server stopped'])(
+    'reads, but no writes, after "%s" with the status Unknown of a proxy',
+    (reason) => {
+      const error = new GrpcError(StatusCode.Unknown, `etcdserver: ${reason}`);
+      expect([mayRepeat(kv.range.path, error), mayRepeat(kv.put.path, error)]).toEqual([true, false]);
+    },
+  );
 });
 
 describe('what a failure is', () => {
@@ -110,6 +123,6 @@ describe('what a failure is', () => {
     ['etcdserver: permission denied', false, false],
     ['', false, false],
   ])('%j', (text, isStale, isOld) => {
-    expect([isStaleToken(text), isOldAuthRevision(text)]).toEqual([isStale, isOld]);
+    expect([isStaleToken(text), hasReason(text, 'old-auth-revision')]).toEqual([isStale, isOld]);
   });
 });

@@ -137,8 +137,9 @@ report('a closed client leaves nothing running', async () => {
   const next = changes.next();
   await client.close();
   expect(await next).toMatchObject({ done: true });
-  await fired(lease.lost);
   await expect(client.get('key')).rejects.toThrow('the client is closed');
+  await lease.stopRenewing();
+  expect(lease.lost.aborted).toBe(false);
 });
 
 it('docs/from-etcd3.md lists them', () => {

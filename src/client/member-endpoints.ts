@@ -1,0 +1,67 @@
+/** Keeps the endpoints of a client in step with the member list. Loaded only for a client that asks for it. */
+import { Deadline } from '../base/index.ts';
+import { cluster } from '../wire/services/cluster.ts';
+import type { Balancer } from './balancer.ts';
+import type { Caller } from './caller.ts';
+import { readEndpoints } from './endpoints.ts';
+import type { MakeNodes } from './node-maker.ts';
+import type { Node } from './node.ts';
+
+const REQUEST_TIMEOUT_MS = 5000;
+
+/**
+ * Adds the client URLs of the voting members, and removes those of former ones. The configured endpoints stay: they may
+ * be the only ones that can be reached from here.
+ */
+export class MemberEndpoints {
+  readonly #balancer: Balancer;
+  readonly #caller: Caller;
+  readonly #makeNodes: MakeNodes;
+  readonly #configured: readonly Node[];
+  /** By URL. */
+  readonly #added = new Map<string, Node>();
+
+  constructor(balancer: Balancer, caller: Caller, makeNodes: MakeNodes) {
+    this.#balancer = balancer;
+    this.#caller = caller;
+    this.#makeNodes = makeNodes;
+    this.#configured = [...balancer.nodes];
+  }
+
+  /** @throws GrpcError */
+  async sync(): Promise<void> {
+    const deadline = Deadline.after(REQUEST_TIMEOUT_MS);
+    const { header, members } = await this.#caller.unary(cluster.memberList, { linearizable: true }, { deadline });
+    // `etcd grpc-proxy` lists itself, without a header.
+    if (!header?.cluster_id) return;
+    const urls = new Set(members.flatMap(({ isLearner, clientURLs }) => (isLearner ? [] : clientURLs)));
+    for (const [url, node] of this.#added) {
+      if (urls.has(url)) continue;
+      this.#added.delete(url);
+      this.#balancer.remove(node);
+    }
+    const unknown = [...urls].filter((url) => !this.#added.has(url));
+    // A URL that cannot be used now is tried again at the next sync.
+    await Promise.allSettled(unknown.map((url) => this.#add(url, header.cluster_id)));
+  }
+
+  async #add(url: string, clusterId: bigint): Promise<void> {
+    const [node] = await this.#makeNodes(readEndpoints([url], false));
+    if (node === undefined || this.#configured.some((known) => isSameAddress(known, node))) return;
+    // The token and the password must not be sent in plaintext unless the program has chosen that.
+    if (!node.endpoint.secure && this.#configured.every(({ endpoint }) => endpoint.secure)) return;
+    try {
+      const options = { deadline: Deadline.after(REQUEST_TIMEOUT_MS), metadata: this.#caller.metadata() };
+      const { header } = await node.link.unary(cluster.memberList, { linearizable: false }, options);
+      // A URL such as 127.0.0.1:2379 may lead to another cluster from here.
+      if (header?.cluster_id !== clusterId || this.#balancer.isClosed) return;
+    } finally {
+      node.drop();
+    }
+    this.#added.set(url, node);
+    this.#balancer.add(node);
+  }
+}
+
+const isSameAddress = (a: Node, b: Node): boolean =>
+  JSON.stringify(a.endpoint.address) === JSON.stringify(b.endpoint.address);

@@ -1,0 +1,167 @@
+import { childController, Deadline } from '../base/index.ts';
+import { mayPass, openSession, type Session, waitForDeletion } from '../client/concurrency/index.ts';
+import { type CallBounds, ClientError, pause } from '../client/index.ts';
+import { CALL, checkFields, FUNCTION, TTL } from './check.ts';
+import type { Connection } from './connection.ts';
+import type { Key } from './data.ts';
+import { reportError, toEtcdError } from './errors.ts';
+import type { Registration, RegistrationOptions } from './handles.ts';
+import { isLeaseGone, revokeLease } from './lease.ts';
+import type { CallOptions } from './options.ts';
+import type { Scope } from './scope.ts';
+import { asRefusal } from './turn.ts';
+
+const TTL_SECONDS = 30;
+const RETRY_MS = 100;
+const RETRY_AFTER_REFUSAL_MS = 2000;
+/** A request that was dropped in an election is answered only after seconds, so each attempt has a limit. */
+const ATTEMPTS_PER_TTL = 3;
+
+/** See Etcd.register. */
+export async function register<Value>(
+  scope: Scope<Value>,
+  name: Key,
+  value: Value,
+  options: RegistrationOptions,
+): Promise<Registration> {
+  checkFields('options', options, { ...CALL, ttlSeconds: TTL, onError: FUNCTION });
+  const key = scope.key(name);
+  const registration = new RenewedKey(scope.connection, key, scope.encode(key, value), options);
+  await registration.open();
+  return registration;
+}
+
+/** A key on a lease, which is written again whenever it is gone. */
+class RenewedKey implements Registration {
+  isRegistered = false;
+  readonly #connection: Connection;
+  readonly #key: Uint8Array;
+  readonly #value: Uint8Array;
+  readonly #options: RegistrationOptions;
+  readonly #stop: AbortController;
+  /** The leases that the key may belong to. One that was lost in an outage may be extended by the next leader. */
+  readonly #leases = new Set<bigint>();
+  #session: Session | undefined;
+
+  constructor(connection: Connection, key: Uint8Array, value: Uint8Array, options: RegistrationOptions) {
+    this.#connection = connection;
+    this.#key = key;
+    this.#value = value;
+    this.#options = options;
+    this.#stop = childController(connection.closed);
+    this.#stop.signal.addEventListener('abort', () => this.#dropSession());
+  }
+
+  /** Resolves after the first write, and keeps the key in the background. */
+  async open(): Promise<void> {
+    const opening = childController(this.#options.signal, this.#stop.signal);
+    const bounds = this.#connection.bounds({ ...this.#options, signal: opening.signal });
+    try {
+      void this.#keep(await this.#writeWhenAvailable(bounds));
+    } catch (error) {
+      const failure = toEtcdError(error, opening.signal, 'KV/Put');
+      // If this fails too, the lease expires.
+      this.close().catch(() => undefined);
+      throw failure;
+    } finally {
+      opening.abort();
+    }
+  }
+
+  async close(options: CallOptions = {}): Promise<void> {
+    checkFields('options', options, CALL);
+    this.#stop.abort();
+    for (const lease of this.#leases) {
+      await revokeLease(this.#connection, lease, options);
+      this.#leases.delete(lease);
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #keep(first: Written): Promise<void> {
+    const { signal } = this.#stop;
+    for (let written: Written | undefined = first; !signal.aborted; ) {
+      try {
+        written ??= await this.#writeWhenAvailable({ signal });
+        await this.#untilGone(written);
+        this.isRegistered = false;
+      } catch (error) {
+        this.isRegistered = false;
+        if (signal.aborted) return;
+        reportError(toEtcdError(asRefusal(error)), this.#options.onError);
+        await pause(RETRY_AFTER_REFUSAL_MS, { signal }).catch(() => undefined);
+      }
+      written = undefined;
+    }
+  }
+
+  /** A key that another process has written stays as it is: two registrations of one key must not compete. */
+  async #untilGone({ session, revision }: Written): Promise<void> {
+    const { client } = this.#connection;
+    const held = childController(session.lost, this.#stop.signal);
+    try {
+      for (let seen = revision; ; ) {
+        await waitForDeletion(client, this.#key, seen + 1n, held.signal);
+        const { header, kvs } = await client.kv.range({ key: this.#key }, this.#attempt({ signal: held.signal }));
+        if (kvs.length === 0) return;
+        seen = header?.revision ?? 0n;
+      }
+    } catch (error) {
+      if (!held.signal.aborted && !mayPass(error)) throw error;
+    } finally {
+      held.abort();
+    }
+  }
+
+  async #writeWhenAvailable(bounds: CallBounds): Promise<Written> {
+    for (;;) {
+      try {
+        return await this.#write(bounds);
+      } catch (error) {
+        if (isLeaseGone(error)) this.#dropSession();
+        else if (!mayPass(error) || isCertificateFailure(error)) throw error;
+        // The error of the request explains more than the end of the bounds.
+        await pause(RETRY_MS, bounds).catch(() => Promise.reject(error));
+      }
+    }
+  }
+
+  async #write(bounds: CallBounds): Promise<Written> {
+    const { client } = this.#connection;
+    if (this.#session?.lost.aborted !== false)
+      this.#session = await openSession(client, this.#ttlSeconds, this.#attempt(bounds));
+    const session = this.#session;
+    if (this.#stop.signal.aborted) this.#dropSession();
+    this.#leases.add(session.lease);
+    const request = { key: this.#key, value: this.#value, lease: session.lease };
+    const { header } = await client.kv.put(request, this.#attempt(bounds));
+    for (const lease of this.#leases) if (lease !== session.lease) this.#leases.delete(lease);
+    this.isRegistered = !this.#stop.signal.aborted;
+    return { session, revision: header?.revision ?? 0n };
+  }
+
+  get #ttlSeconds(): number {
+    return this.#options.ttlSeconds ?? TTL_SECONDS;
+  }
+
+  #attempt({ deadline = Deadline.never, ...bounds }: CallBounds): CallBounds {
+    return { ...bounds, deadline: Deadline.after((this.#ttlSeconds * 1000) / ATTEMPTS_PER_TTL).min(deadline) };
+  }
+
+  #dropSession(): void {
+    this.isRegistered = false;
+    void this.#session?.orphan();
+    this.#session = undefined;
+  }
+}
+
+interface Written {
+  readonly session: Session;
+  readonly revision: bigint;
+}
+
+const isCertificateFailure = (error: unknown): boolean =>
+  error instanceof ClientError && error.obstacle === 'certificate';

@@ -1,0 +1,85 @@
+/** Whatever ends frees what it held. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { connect, type Etcd } from '../../../src/library/index.ts';
+import { OwnCluster } from '../../support/own-cluster.ts';
+
+const ROUNDS = Number(process.env.LIBRARY_ROUNDS ?? 400);
+const WORKERS = 50;
+/** The heap varies by this much, mostly with compiled code. */
+const NOISE_BYTES = 500_000;
+const MAX_BYTES_PER_ROUND = 50;
+
+setFlagsFromString('--expose-gc');
+const collectGarbage: () => void = runInNewContext('gc');
+
+let cluster: OwnCluster;
+let etcd: Etcd;
+/** Outlives all rounds, as the signal of a service does. */
+const { signal } = new AbortController();
+
+beforeAll(async () => {
+  cluster = await OwnCluster.started({ size: 1 });
+  etcd = await connect({ endpoints: cluster.endpoints, timeoutMs: 60_000 });
+  await etcd.put('ready', 'yes');
+  await etcd.lock('taken', { ttlSeconds: 3600 });
+});
+afterAll(async () => {
+  await etcd.close();
+  await cluster.end();
+});
+
+async function aborting(use: (own: AbortSignal) => Promise<unknown>): Promise<void> {
+  const stop = new AbortController();
+  await use(stop.signal);
+  stop.abort();
+}
+
+const WAYS: Record<string, (name: string) => Promise<unknown>> = {
+  'watch, return() before the first read': async () => (await etcd.watch('ready', { signal })).return!(),
+  'watch, return() during a read': async () => {
+    const changes = await etcd.watch('ready', { signal });
+    return Promise.all([changes.next(), changes.return!()]);
+  },
+  'watch, break within initial': async () => {
+    for await (const _ of await etcd.watch('ready', { initial: true, progress: true, signal })) break;
+  },
+  'watch, signal': () => aborting((own) => etcd.watch('ready', { signal: own })),
+  'observe, break': async () => {
+    for await (const _ of etcd.observe('taken', { signal })) break;
+  },
+  'live map, close': async () => (await etcd.liveMap('ready', { signal })).close(),
+  'live map, signal': () => aborting((own) => etcd.liveMap('ready', { signal: own })),
+  'lease, revoke': async () => (await etcd.lease(60, { signal })).revoke(),
+  'lease, stopRenewing': async () => (await etcd.lease(60)).stopRenewing(),
+  'registration, close': async (name) => (await etcd.register(name, '', { signal })).close(),
+  'lock, release': (name) => etcd.withLock(name, async () => undefined, { signal }),
+  'lock, not taken': () => etcd.tryLock('taken', { signal }),
+  'lock, timeout': () => etcd.lock('taken', { signal, timeoutMs: 100 }).catch(() => undefined),
+  'election, lost and won again': async (name) => {
+    let terms = 0;
+    await etcd.lead(name, async ({ key, proclaim }) => terms++ > 0 || etcd.delete(key).then(() => proclaim('')), { signal });
+  },
+};
+
+async function heapAfter(rounds: number, way: (name: string) => Promise<unknown>): Promise<number> {
+  const work = async (name: string) => {
+    for (let round = 0; round < rounds / WORKERS; round++) await way(name);
+  };
+  await Promise.all(Array.from({ length: WORKERS }, (_, worker) => work(`worker-${worker}`)));
+  for (let turn = 0; turn < 2; turn++) {
+    await etcd.get('ready');
+    await sleep(20);
+    collectGarbage();
+  }
+  return process.memoryUsage().heapUsed;
+}
+
+it.each(Object.entries(WAYS))(`the heap is flat after ${ROUNDS} rounds: %s`, { timeout: 600_000 }, async (name, way) => {
+  const before = await heapAfter(Math.max(ROUNDS / 10, 2 * WORKERS), way);
+  const growth = (await heapAfter(ROUNDS, way)) - before;
+  if (process.env.LIBRARY_ROUNDS) process.stdout.write(`${name}: ${Math.round(growth / ROUNDS)} bytes a round\n`);
+  expect(growth).toBeLessThan(NOISE_BYTES + ROUNDS * MAX_BYTES_PER_ROUND);
+});

@@ -1,0 +1,131 @@
+/** No failure goes unreported, and no call resolves without its effect. */
+import { once } from 'node:events';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { keyRange, PermissionType } from '../../../src/library/index.ts';
+import { byConnection, byRequest, recodingProxy } from '../../support/balancers.ts';
+import { eventually, linkTo, open, setUp } from './support.ts';
+
+/** A user who may use the keys under `app/`. */
+async function setUpUser() {
+  const { cluster, etcd: root } = await setUp({ auth: true });
+  const user = { name: 'app', password: 'secret' };
+  const grant = (permType: PermissionType) =>
+    root.rpc.auth.roleGrantPermission({ name: 'app', perm: { permType, ...keyRange({ prefix: 'app/' }) } });
+  await root.rpc.auth.userAdd(user);
+  await root.rpc.auth.roleAdd({ name: 'app' });
+  await root.rpc.auth.userGrantRole({ user: 'app', role: 'app' });
+  await grant(PermissionType.READWRITE);
+  return { cluster, root, grant, etcd: await cluster.connect({ user }) };
+}
+
+const fired = (signal: AbortSignal) => (signal.aborted ? undefined : once(signal, 'abort'));
+
+describe('revoke', () => {
+  it('rejects when etcd refuses, and can be repeated', async () => {
+    const { root, etcd } = await setUpUser();
+    const lease = await etcd.lease(600);
+    await etcd.put('app/1', '', { lease });
+    await root.put('other', '', { lease });
+    await expect(lease.revoke()).rejects.toMatchObject({ reason: 'denied' });
+    await root.delete('other');
+    await lease.revoke();
+    expect(await root.count('app/1')).toBe(0n);
+  });
+
+  it('rejects when etcd cannot be reached', async () => {
+    const { cluster } = await setUp();
+    const { link, endpoints } = await linkTo(cluster);
+    const lease = await (await open({ endpoints })).lease(600);
+    link.silence(() => true);
+    await expect(lease.revoke({ timeoutMs: 100 })).rejects.toMatchObject({ reason: 'timeout' });
+  });
+});
+
+describe('a lock', () => {
+  it('is released although its lease may not be revoked', async () => {
+    const { root, etcd } = await setUpUser();
+    const lock = await etcd.lock('app/job');
+    await root.put('other', '', { lease: (await root.get(lock.key))!.lease });
+    await lock.release();
+    expect(await root.count(lock.key)).toBe(0n);
+  });
+
+  it('tells its holder when its key can no longer be watched', async () => {
+    const { cluster, grant, etcd } = await setUpUser();
+    const lock = await etcd.lock('app/job', { ttlSeconds: 600 });
+    await grant(PermissionType.WRITE);
+    cluster.clients.disconnect();
+    await fired(lock.signal);
+    expect(lock.signal.reason).toMatchObject({ name: 'AbortError', cause: { reason: 'denied' } });
+  });
+
+  it('tells its holder of a deletion that a proxy hides from its watch', async () => {
+    const { cluster, etcd: direct } = await setUp();
+    const proxy = await byRequest(cluster.endpoints, { drops: /Watch$/ });
+    onTestFinished(() => proxy.close());
+    const lock = await (await open({ endpoints: proxy.url })).lock('job', { ttlSeconds: 2 });
+    await direct.delete(lock.key);
+    await fired(lock.signal);
+    expect(lock.signal.aborted).toBe(true);
+  });
+});
+
+it('lead campaigns again when its work fails with the error of proclaim, or with a wrapped abort', async () => {
+  const { etcd } = await setUp();
+  let terms = 0;
+  const result = await etcd.lead('primary', async ({ key, signal, proclaim }) => {
+    if ((terms += 1) === 3) return 'third term';
+    await etcd.delete(key);
+    if (terms === 1) await proclaim('late');
+    await fired(signal);
+    throw new Error('the job was interrupted', { cause: signal.reason });
+  });
+  expect(result).toBe('third term');
+});
+
+it('a wait without a timeout ends at a wrong CA', async () => {
+  const [{ cluster }, { cluster: other }] = [await setUp({ tls: true }), await setUp({ tls: true })];
+  const etcd = await open({ endpoints: cluster.endpoints, tls: other.tls!, timeoutMs: Number.POSITIVE_INFINITY });
+  const waits = [
+    etcd.get('a'),
+    etcd.lock('a'),
+    etcd.lead('a', async () => undefined),
+    etcd.watch('a'),
+    etcd.liveMap('a'),
+    etcd.observe('a').next(),
+    etcd.register('a', ''),
+  ];
+  for (const wait of await Promise.allSettled(waits)) {
+    expect(wait).toMatchObject({ reason: { reason: 'denied', message: expect.stringContaining('certificate') } });
+  }
+});
+
+it('a wait that has never had a connection warns with the cause', async () => {
+  const { cluster } = await setUp({ tls: true });
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const etcd = await open({ endpoints: cluster.endpoints[0]!.replace('https:', 'http:') });
+  etcd.lock('a').catch(() => undefined);
+  await eventually(() => expect(String(warn.mock.lastCall)).toMatch(/still waiting for etcd.*probably wants TLS/));
+});
+
+describe('behind one address', () => {
+  it.each([
+    ['connection', byConnection],
+    ['request', recodingProxy],
+  ])('calls and streams move on from a learner and a member without a leader (by %s)', async (_, balance) => {
+    const { cluster, etcd: direct } = await setUp({ size: 3, electionTimeoutMs: 300, heartbeatMs: 30 });
+    await cluster.moveLeader('m1');
+    const [learner, cutOff] = [await cluster.addLearner(), cluster.member('m3')];
+    cluster.network.partition([cutOff], cluster.members.filter((member) => member !== cutOff));
+    const balancer = await balance([learner.clientUrl!, cutOff.clientUrl!, cluster.member('m1').clientUrl!]);
+    onTestFinished(() => balancer.close());
+    await eventually(async () => {
+      const member = await cluster.connect({ member: cutOff });
+      expect((await member.rpc.maintenance.status()).leader).toBe(0n);
+    });
+    const changes = await (await open({ endpoints: balancer.url })).watch('a');
+    await eventually(() => direct.put('a', 'x', { timeoutMs: 500 }));
+    expect((await changes.next()).value).toMatchObject({ key: 'a' });
+  });
+});
