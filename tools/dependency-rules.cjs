@@ -27,7 +27,21 @@ const mayUse = {
   server: ['metrics', 'grpc', 'member', 'wire'],
   peer: ['metrics', 'member', 'raft', 'schema', 'wire'],
   pki: [],
-  embed: ['auth', 'backend', 'client', 'grpc', 'member', 'mvcc', 'pki', 'raft', 'server', 'snapshot', 'wal', 'wire'],
+  embed: [
+    'auth',
+    'backend',
+    'client',
+    'grpc',
+    'library',
+    'member',
+    'mvcc',
+    'pki',
+    'raft',
+    'server',
+    'snapshot',
+    'wal',
+    'wire',
+  ],
   process: ['auth', 'backend', 'metrics', 'grpc', 'member', 'peer', 'pki', 'schema', 'server', 'wire'],
   standalone: ['cli', 'client', 'grpc', 'process', 'wire'],
   tour: ['embed'],
@@ -59,6 +73,8 @@ const otherEntries = [
   '^src/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
   '^src/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  // A test cluster connects with more than the public options.
+  '^src/library/open\\.ts$',
   // The apply code without the rest of the server.
   '^src/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.

@@ -56,7 +56,14 @@ export class LastingStreams {
     const openWatch = (bounds: CallBounds) => etcd3Streams.watch(callable.forStream(bounds, NEEDS_LEADER));
     const openLease = (bounds: CallBounds) => etcd3Streams.keepAlive(callable.forStream(bounds, NEEDS_LEADER));
     this.#watches = shareStreams
-      ? new StreamPool(caller, () => new WatchStream((signal) => openWatch({ signal }), (id) => this.#isProgressOrdered(id)))
+      ? new StreamPool(
+          caller,
+          () =>
+            new WatchStream(
+              (signal) => openWatch({ signal }),
+              (id) => this.#isProgressOrdered(id),
+            ),
+        )
       : { open: openWatch };
     this.#leases = shareStreams
       ? new StreamPool(caller, () => new LeaseStream((signal) => openLease({ signal })))

@@ -18,7 +18,11 @@ type ProxyOf = (endpoint: Endpoint) => ChannelOptions['proxy'];
  * Returns a function that creates nodes with the settings of a client. It rejects with ClientError when there is no
  * usable endpoint, or the message size limits contradict each other.
  */
-export function nodeMaker(config: ClientConfig, tls: TlsOptions, hooks: Pick<ChannelOptions, 'connect' | 'onConnectivity'>): MakeNodes {
+export function nodeMaker(
+  config: ClientConfig,
+  tls: TlsOptions,
+  hooks: Pick<ChannelOptions, 'connect' | 'onConnectivity'>,
+): MakeNodes {
   return async (endpoints) => {
     const usable = endpoints.filter(isUsable);
     if (usable.length === 0) throw noEndpoints(endpoints);

@@ -84,17 +84,16 @@ export const clientClosed = (): GrpcError => new GrpcError(StatusCode.Canceled, 
 export const isClientClosed = ({ details }: GrpcError): boolean => details === CLOSED;
 
 /** The error of a wait without a deadline that the client ends, because no endpoint can ever be connected with its certificates. */
-export const misconfigured = (): GrpcError => new GrpcError(StatusCode.Unavailable, MISCONFIGURED, { unprocessed: true });
+export const misconfigured = (): GrpcError =>
+  new GrpcError(StatusCode.Unavailable, MISCONFIGURED, { unprocessed: true });
 
 export const isMisconfigured = ({ details }: GrpcError): boolean => details === MISCONFIGURED;
 
 /** The call may have failed because there was no connection, no leader or no response. */
-export const mayBeLost = (error: GrpcError): boolean =>
-  isUnavailable(error) || isGivenUp(error) || isUnanswered(error);
+export const mayBeLost = (error: GrpcError): boolean => isUnavailable(error) || isGivenUp(error) || isUnanswered(error);
 
 /** Whether the request can succeed later as it is. Calls without a deadline of their own wait for that. */
-export const isTemporary = (error: GrpcError): boolean =>
-  mayBeLost(error) || hasReason(error.details, 'overloaded');
+export const isTemporary = (error: GrpcError): boolean => mayBeLost(error) || hasReason(error.details, 'overloaded');
 
 /**
  * Whether to retry the call, perhaps at another endpoint: a retry may succeed and cannot apply a change twice. The

@@ -95,7 +95,12 @@ export class StreamRetryPolicy {
   /** Whether the connection, a proxy or this member caused the error, and not the request. */
   #isPassing(error: GrpcError): boolean {
     if (isUnavailable(error)) return true;
-    if (isLearnerRefusal(error) && !this.#hasWorked && !mayReachVoter(++this.#learnerRefusals, this.#caller.endpointCount)) return false;
+    if (
+      isLearnerRefusal(error) &&
+      !this.#hasWorked &&
+      !mayReachVoter(++this.#learnerRefusals, this.#caller.endpointCount)
+    )
+      return false;
     // The request worked before, so a response that is not gRPC (a web page, a 404) now comes from a proxy whose
     // backends are down.
     const isProxy = this.#hasWorked && error.cause instanceof TransportFailure;

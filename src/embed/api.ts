@@ -1,5 +1,6 @@
 import type { Etcd3, IOptions } from 'etcd3';
 import type { LogEvent } from '../base/log-event.ts';
+import type { Codec, ConnectOptions, Etcd } from '../library/index.ts';
 
 /** The clock of a cluster. */
 export interface ClusterClock {
@@ -56,8 +57,11 @@ export interface Route {
 /** The certificates and the key in PEM that a client needs for a cluster with TLS. */
 export interface ClientTls {
   readonly ca: string;
+  /** The members' own, if they ask for no client certificate and none was generated. */
   readonly cert: string;
   readonly key: string;
+  /** A name in the members' certificate, if it is not valid for their loopback address. */
+  readonly serverName?: string;
 }
 
 export interface ClusterMember extends AsyncDisposable {
@@ -99,9 +103,21 @@ export interface EmbeddedMember extends ClusterMember, StoredKeys {
   readonly tls: ClientTls | undefined;
   readonly credentials: { readonly username: string; readonly password: string } | undefined;
   readonly clock: ClusterClock;
+  readonly connect: ClusterConnect;
   client(options?: ClientOptions): Etcd3;
   /** Returns the latest log events. */
   recentLog(): readonly LogEvent[];
+}
+
+/** The options of `connect` of `etcdctl/client`, except those that say where the cluster is. */
+export type ClusterConnectOptions<Value = string> = Omit<ConnectOptions<Value>, 'endpoints' | 'tls' | 'env'> & {
+  /** Connect only to this member. */
+  readonly member?: MemberName;
+};
+
+export interface ClusterConnect {
+  (options?: ClusterConnectOptions & { readonly values?: undefined }): Promise<Etcd>;
+  <Value>(options: ClusterConnectOptions<Value> & { readonly values: Codec<Value> }): Promise<Etcd<Value>>;
 }
 
 /** etcd3's options, except the addresses and the TLS credentials. */
@@ -122,7 +138,9 @@ export interface Cluster extends StoredKeys, AsyncDisposable {
   readonly clock: ClusterClock;
   readonly network: ClusterNetwork;
   readonly clients: ClusterClients;
-  /** Opens a client for the whole cluster, as root if authentication is enabled. It is closed with the cluster. */
+  /** Opens a client of `etcdctl/client`, as root if authentication is enabled. It is closed with the cluster. */
+  readonly connect: ClusterConnect;
+  /** Like `connect`, with a client of the package etcd3. */
   client(options?: ClientOptions): Etcd3;
   /**
    * Returns the member with this name.

@@ -29,6 +29,12 @@ const hasOnly = (value: unknown, names: Readonly<Record<string, string>>): boole
   value !== null &&
   Object.entries(value).every(([name, part]) => part === undefined || typeof part === names[name]);
 
+const hasPems = (value: unknown, names: readonly string[]): boolean =>
+  typeof value === 'object' &&
+  Object.entries(Object(value)).every(
+    ([name, pem]) => names.includes(name) && (pem === undefined || typeof pem === 'string' || ArrayBuffer.isView(pem)),
+  );
+
 export const LARGEST_SIZE = 9;
 
 const rules: Readonly<Record<keyof ClusterOptions, Rule>> = {
@@ -47,7 +53,14 @@ const rules: Readonly<Record<keyof ClusterOptions, Rule>> = {
     allows: (value) =>
       typeof value === 'string' ? value !== '' : typeof value === 'object' && value !== null && !Array.isArray(value),
   },
-  tls: oneOf(true, false),
+  tls: {
+    takes: 'true, false or { ca, cert, key, client: false | { cert, key } }, each PEM or a path',
+    allows(value) {
+      if (typeof value !== 'object' || value === null) return typeof value === 'boolean';
+      const { client, ...own } = Object(value);
+      return hasPems(own, ['ca', 'cert', 'key']) && (!client || hasPems(client, ['cert', 'key']));
+    },
+  },
   auth: {
     takes: 'true, false or { rootPassword: string }',
     allows: (value) =>
@@ -84,8 +97,11 @@ export function checkOptions(options: ClusterOptions): void {
   for (const [name, value] of Object.entries(options)) {
     const rule = Object.entries(rules).find(([known]) => known === name)?.[1];
     if (rule === undefined) throw new StartError(`there is no option ${name}; the options are ${namesInOrder}`);
-    // The password must not get into an error.
-    const given = name === 'auth' ? '' : `, not ${inspect(value, { breakLength: Number.POSITIVE_INFINITY })}`;
+    // Passwords and keys must not get into an error.
+    const given =
+      name === 'auth' || (name === 'tls' && typeof value === 'object')
+        ? ''
+        : `, not ${inspect(value, { breakLength: Number.POSITIVE_INFINITY })}`;
     if (value !== undefined && !rule.allows(value)) throw new StartError(`${name} is ${rule.takes}${given}`);
   }
 }

@@ -1,6 +1,15 @@
 import type { Etcd3 } from 'etcd3';
 import type { LogEvent } from '../base/index.ts';
-import type { ClientOptions, ClientTls, Cluster, ClusterMember, MemberName } from './api.ts';
+import type { Address } from '../grpc/index.ts';
+import type {
+  ClientOptions,
+  ClientTls,
+  Cluster,
+  ClusterConnect,
+  ClusterConnectOptions,
+  ClusterMember,
+  MemberName,
+} from './api.ts';
 import type { Access } from './client/open-etcd3.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { NamedNetwork } from './cluster-network.ts';
@@ -38,6 +47,7 @@ export class EmbeddedCluster implements Cluster {
   readonly #requests: RootRequests;
   readonly #changes: MemberChanges;
   readonly #opened = new Set<Etcd3>();
+  readonly #ended = new AbortController();
   #stopped: Promise<void> | undefined;
 
   constructor({ environment, nodes: created, tls, openEtcd3, firstKeys }: ClusterParts) {
@@ -84,6 +94,22 @@ export class EmbeddedCluster implements Cluster {
   get leader(): ClusterNode | undefined {
     return this.#leaders.current;
   }
+
+  readonly connect: ClusterConnect = async <Value>({ member, ...options }: ClusterConnectOptions<unknown> = {}) => {
+    const { openEtcd } = await import('../library/open.ts');
+    const nodes = member === undefined ? this.members : [this.#nodes.find(member)];
+    const { tls, credentials } = this;
+    const login = credentials &&
+      !options.token && { user: { name: credentials.username, password: credentials.password } };
+    const urls = endpointsOf(nodes);
+    const closeOn = this.#ended.signal;
+    if (urls.length > 0)
+      return openEtcd<Value>({ ...login, ...options, endpoints: urls, ...(tls && { tls }) }, { closeOn });
+    // Without listeners, the port selects the member.
+    const endpoints = nodes.map((_, at) => `http://in-process.invalid:${at + 1}`);
+    const connect = (address: Address) => nodes[address.kind === 'tcp' ? address.port - 1 : 0]?.openConnection();
+    return openEtcd<Value>({ ...login, ...options, endpoints }, { closeOn, connect });
+  };
 
   client({ member, ...options }: ClientOptions = {}): Etcd3 {
     const nodes = (): readonly ClusterNode[] => (member === undefined ? this.members : [this.#nodes.find(member)]);
@@ -173,6 +199,7 @@ export class EmbeddedCluster implements Cluster {
 
   async #stop(): Promise<void> {
     this.#patience.end();
+    this.#ended.abort();
     for (const client of this.#opened) client.close();
     const nodes = [...this.members, ...this.#changes.joining];
     for (const node of nodes) node.forbidStart('the cluster was stopped');

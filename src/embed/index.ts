@@ -8,6 +8,7 @@
 export type {
   ClientOptions,
   ClientTls,
+  ClusterConnectOptions,
   Cluster,
   ClusterClients,
   ClusterClock,
@@ -22,4 +23,11 @@ export type { Etcd3 } from 'etcd3';
 export { startCluster } from './start-cluster.ts';
 export { type TestHooks, useCluster } from './use-cluster.ts';
 export { startMember } from './start-member.ts';
-export { type ClusterOptions, type CommonOptions, type MemberOptions, StartError, type Storage } from './options.ts';
+export {
+  type ClusterOptions,
+  type CommonOptions,
+  type MemberOptions,
+  StartError,
+  type Storage,
+  type TlsOptions,
+} from './options.ts';

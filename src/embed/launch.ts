@@ -2,11 +2,10 @@ import { MAX_TIMER_MS } from '../base/index.ts';
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
 import type { EtcdPki } from '../pki/index.ts';
-import type { ServerTls } from '../server/index.ts';
-import type { ClientTls } from './api.ts';
 import { electFirst } from './first-election.ts';
 import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
 import { openClusterStorage } from './cluster-storage.ts';
+import { clusterTls } from './cluster-tls.ts';
 import { firstKeys } from './data/first-keys.ts';
 import { type KeyAndValue, putKeys } from './data/key-space.ts';
 import type { Beginning, MemberProcess } from './member-process.ts';
@@ -35,9 +34,9 @@ export interface LaunchDeps {
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
   const settings = settingsOf(options, randomInt(SEEDS));
   const entries = options.data === undefined ? [] : await firstKeys(options.data);
-  const pki = settings.tls ? (deps.pki ?? (await newPki(settings))) : undefined;
+  const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings), {
-    tls: pki && serverTls(pki),
+    tls: tls?.server,
     isSingleMember: deps.isSingleMember ?? false,
   });
   const initialMembers = (): Beginning => ({
@@ -46,8 +45,7 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
   });
   const nodes = Array.from({ length: settings.size }, () => environment.newNode(undefined, initialMembers));
   const { openEtcd3 } = deps;
-  const tls = pki && clientTls(pki);
-  const cluster = new EmbeddedCluster({ environment, nodes, tls, openEtcd3, firstKeys: entries });
+  const cluster = new EmbeddedCluster({ environment, nodes, tls: tls?.client, openEtcd3, firstKeys: entries });
   const deadline = startDeadline(settings.startTimeoutMs);
   try {
     await Promise.race([
@@ -132,8 +130,3 @@ async function newPki({ listen }: Settings): Promise<EtcdPki> {
   const { issueEtcdPki } = await import('../pki/index.ts');
   return issueEtcdPki({ hosts: listen ? [listen.host] : [], nowMs: Date.now() });
 }
-
-/** As in a kubeadm cluster, clients need a certificate from the cluster's CA. */
-const serverTls = ({ ca, server }: EtcdPki): ServerTls => ({ ...server, clientCa: ca.cert });
-
-const clientTls = ({ ca, apiserverEtcdClient }: EtcdPki): ClientTls => ({ ca: ca.cert, ...apiserverEtcdClient });

@@ -65,6 +65,12 @@ export class ClusterNode implements ClusterMember {
     this.#process?.served.disconnect();
   }
 
+  /** Opens a connection within this process. @throws Error if the member is not running */
+  openConnection(): ReturnType<MemberProcess['served']['connect']> {
+    if (this.#process === undefined) throw Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
+    return this.#process.served.connect();
+  }
+
   get channel(): Channel | undefined {
     return this.#process?.channel;
   }

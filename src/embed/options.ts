@@ -6,6 +6,20 @@ import type { LogSink } from '../base/log-event.ts';
  */
 export type Storage = 'memory' | 'disk';
 
+/** Each certificate and key is PEM, or the path of a file. Without `ca`, `cert` and `key` they are generated. */
+export interface TlsOptions {
+  /** The CA of all other certificates. */
+  readonly ca?: string | Uint8Array;
+  /** The members' certificate and key. */
+  readonly cert?: string | Uint8Array;
+  readonly key?: string | Uint8Array;
+  /**
+   * The certificate of the cluster's own clients; every client then needs one of the CA. With `false`, the default for
+   * certificates of your own, the members ask for none.
+   */
+  readonly client?: false | { readonly cert: string | Uint8Array; readonly key: string | Uint8Array };
+}
+
 /** Options for both members and clusters. Durations are in milliseconds, sizes in bytes; defaults are etcd's. */
 export interface CommonOptions {
   /** Default: `memory`. */
@@ -17,9 +31,10 @@ export interface CommonOptions {
   readonly dataDir?: string;
   /**
    * Serve clients over TLS: `true` generates a CA, a server certificate and a client certificate for this cluster.
-   * Clients must present a certificate. Default: false, plaintext.
+   * Clients must present a certificate. An object gives certificates of your own, or turns that off. Default: false,
+   * plaintext.
    */
-  readonly tls?: boolean;
+  readonly tls?: boolean | TlsOptions;
   /**
    * Keys to begin with: an object, the path of a YAML or JSON file that has one, or a snapshot (a path, or bytes).
    * Values that are no text are stored as JSON. Of a snapshot, only the latest values of its keys are used.
@@ -30,7 +45,7 @@ export interface CommonOptions {
   /**
    * Listen on TCP: `true` uses 127.0.0.1 and free ports. An object sets the host and the first member's port, for other
    * processes: the next members use the following ports, and this process runs until the cluster is stopped. With
-   * `false`, only `client()` can reach the cluster. Default: true.
+   * `false`, only `connect()` and `client()` can reach the cluster. Default: true.
    */
   readonly listen?: boolean | { readonly host?: string; readonly port?: number };
   /** With `virtual`, time only advances when `clock.advance` is called. Default: `system`. */

@@ -9,7 +9,6 @@ export interface Settings {
   readonly names: readonly string[];
   readonly storage: Storage;
   readonly dataDir: string | undefined;
-  readonly tls: boolean;
   /** The root password if authentication is enabled; an empty string means that one is generated. */
   readonly rootPassword: string | undefined;
   /** Undefined for no listener. */
@@ -75,7 +74,6 @@ export function settingsOf(options: ClusterOptions, randomSeed: number): Setting
     names: namesOf(options.names, size),
     storage,
     dataDir,
-    tls: options.tls ?? false,
     rootPassword: rootPasswordOf(options.auth ?? false),
     listen: listenOf(options.listen ?? true, size),
     clock: options.clock ?? 'system',

@@ -71,6 +71,10 @@ class LoneMember implements EmbeddedMember {
     return this.#cluster.clock;
   }
 
+  get connect(): EmbeddedMember['connect'] {
+    return this.#cluster.connect;
+  }
+
   client(options?: ClientOptions): ReturnType<EmbeddedMember['client']> {
     return this.#cluster.client(options);
   }

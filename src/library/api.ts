@@ -1,6 +1,26 @@
 import type { Codec } from './codec.ts';
-import type { Change, Draft, Entry, Key, KeyRange, Progress, PutOptions, Reading, Transaction, TransactionResult } from './data.ts';
-import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
+import type {
+  Change,
+  Draft,
+  Entry,
+  Key,
+  KeyRange,
+  Progress,
+  PutOptions,
+  Reading,
+  Transaction,
+  TransactionResult,
+} from './data.ts';
+import type {
+  GrantedLease,
+  Held,
+  Leadership,
+  LiveMap,
+  LiveMapOptions,
+  Lock,
+  Registration,
+  RegistrationOptions,
+} from './handles.ts';
 import type { CallOptions, ConnectionState, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
 import type { Rpc } from './rpc-api.ts';
 

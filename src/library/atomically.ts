@@ -101,10 +101,7 @@ class Attempt<Value> implements Draft<Value> {
   readonly #scope: Scope<Value>;
   readonly #limits: () => CallOptions;
   readonly #reads = new Map<string, { readonly key: Uint8Array; readonly response: Promise<RangeResponse> }>();
-  readonly #puts = new Map<
-    string,
-    { readonly key: Uint8Array; readonly value: Uint8Array; readonly expiry: Expiry }
-  >();
+  readonly #puts = new Map<string, { readonly key: Uint8Array; readonly value: Uint8Array; readonly expiry: Expiry }>();
   #deletes: WireRange[] = [];
   #isOver = false;
 
@@ -162,7 +159,8 @@ class Attempt<Value> implements Draft<Value> {
     const compare = unchanged(reads, putBytes);
     const success = [...puts, ...this.#deletes.map((range) => ({ request_delete_range: range }))];
     return (
-      success.length === 0 || (await sendTxn(this.#scope.connection, { compare, success }, expiring, this.#limits())).succeeded
+      success.length === 0 ||
+      (await sendTxn(this.#scope.connection, { compare, success }, expiring, this.#limits())).succeeded
     );
   }
 

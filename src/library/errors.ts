@@ -84,7 +84,9 @@ export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string
   // Node prints the stacks of all causes, and these show only the inside of the transport.
   for (let inner = cause; inner instanceof Error; inner = inner.cause) inner.stack = String(inner);
   const mayHaveBeenApplied = write !== undefined && !(cause instanceof GrpcError && wasRejected(cause, write));
-  const failure = new EtcdError(reasonOf(error), error.message, causesOf(error.explanations), cause, { mayHaveBeenApplied });
+  const failure = new EtcdError(reasonOf(error), error.message, causesOf(error.explanations), cause, {
+    mayHaveBeenApplied,
+  });
   Error.captureStackTrace(failure, toEtcdError);
   return failure;
 }

@@ -2,10 +2,30 @@ import type { Etcd } from './api.ts';
 import { atomically } from './atomically.ts';
 import { CALL, check, checkFields, FUNCTION } from './check.ts';
 import { type Codec, text } from './codec.ts';
-import type { Change, Draft, Entry, Key, KeyRange, Progress, PutOptions, Reading, Transaction, TransactionResult } from './data.ts';
+import type {
+  Change,
+  Draft,
+  Entry,
+  Key,
+  KeyRange,
+  Progress,
+  PutOptions,
+  Reading,
+  Transaction,
+  TransactionResult,
+} from './data.ts';
 import { lead, observe, readLeader } from './elections.ts';
 import { reportError } from './errors.ts';
-import type { GrantedLease, Held, Leadership, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
+import type {
+  GrantedLease,
+  Held,
+  Leadership,
+  LiveMap,
+  LiveMapOptions,
+  Lock,
+  Registration,
+  RegistrationOptions,
+} from './handles.ts';
 import { iterate } from './iterate.ts';
 import { grantLease } from './lease.ts';
 import { openLiveMap } from './live-map.ts';
@@ -108,7 +128,10 @@ export class EtcdClient<Value> implements Etcd<Value> {
   }
 
   watch(keys: KeyRange, options?: WatchOptions): Promise<AsyncIterableIterator<Change<Value>>>;
-  watch(keys: KeyRange, options: WatchOptions & { readonly progress: boolean }): Promise<AsyncIterableIterator<Change<Value> | Progress>>;
+  watch(
+    keys: KeyRange,
+    options: WatchOptions & { readonly progress: boolean },
+  ): Promise<AsyncIterableIterator<Change<Value> | Progress>>;
   watch(keys: KeyRange, options: WatchOptions = {}): Promise<AsyncIterableIterator<Change<Value> | Progress>> {
     return watch(this.#scope, keys, options);
   }

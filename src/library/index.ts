@@ -26,7 +26,17 @@ export type {
   Transaction,
   TransactionResult,
 } from './data.ts';
-export type { GrantedLease, Held, Leadership, Lease, LiveMap, LiveMapOptions, Lock, Registration, RegistrationOptions } from './handles.ts';
+export type {
+  GrantedLease,
+  Held,
+  Leadership,
+  Lease,
+  LiveMap,
+  LiveMapOptions,
+  Lock,
+  Registration,
+  RegistrationOptions,
+} from './handles.ts';
 export { keyBytes, keyRange } from './keys.ts';
 export type {
   CallOptions,

@@ -20,7 +20,13 @@ export async function openLiveMap<Value>(
   keys: KeyRange,
   options: LiveMapOptions<Value>,
 ): Promise<LiveMap<Value>> {
-  checkFields('options', options, { ...CALL, onChange: FUNCTION, previous: BOOLEAN, onCurrent: FUNCTION, onError: FUNCTION });
+  checkFields('options', options, {
+    ...CALL,
+    onChange: FUNCTION,
+    previous: BOOLEAN,
+    onCurrent: FUNCTION,
+    onError: FUNCTION,
+  });
   const map = new ReplicatedMap(scope, scope.range(keys), options);
   await map.load();
   return map;
@@ -55,7 +61,9 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
   /** Resolves after the first load, and follows the changes in the background. */
   async load(): Promise<void> {
     const { signal } = this.#stop;
-    const batches = this.#replica.follow({ ...this.#options, signal }, (error) => reportError(error, this.#options.onError));
+    const batches = this.#replica.follow({ ...this.#options, signal }, (error) =>
+      reportError(error, this.#options.onError),
+    );
     try {
       const first = await batches.next();
       signal.throwIfAborted();
@@ -76,7 +84,8 @@ class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> 
     for (let checkMs = FIRST_CHECK_MS; this.#revision < int64(revision); ) {
       options.signal?.throwIfAborted();
       if (this.#stop.signal.aborted) throw new EtcdError('unavailable', 'the live map is closed');
-      if (deadline.hasPassed) throw new EtcdError('timeout', `the live map is at revision ${this.#revision}, not ${revision}`);
+      if (deadline.hasPassed)
+        throw new EtcdError('timeout', `the live map is at revision ${this.#revision}, not ${revision}`);
       const wait = childController(options.signal, this.#stop.signal);
       this.#waits.add(wait);
       try {

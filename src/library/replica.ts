@@ -101,7 +101,9 @@ export class Replica {
     this.isCurrent = true;
     yield this.#apply(differences, revision);
     for await (const events of batches) {
-      const newer = events.filter((event): event is KeyEvent => event.type !== 'progress' && event.kv.mod_revision > this.revision);
+      const newer = events.filter(
+        (event): event is KeyEvent => event.type !== 'progress' && event.kv.mod_revision > this.revision,
+      );
       yield this.#apply(newer, newer.at(-1)?.kv.mod_revision ?? this.revision);
     }
   }

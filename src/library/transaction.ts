@@ -7,18 +7,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from '../wire/index.ts';
-import {
-  ANY,
-  ARRAY,
-  BOOLEAN,
-  CALL,
-  checkFields,
-  LEASE,
-  int64,
-  oneOf,
-  REVISION,
-  typeName,
-} from './check.ts';
+import { ANY, ARRAY, BOOLEAN, CALL, checkFields, LEASE, int64, oneOf, REVISION, typeName } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Condition, Operation, Transaction, TransactionResult } from './data.ts';
 import { invalid } from './errors.ts';
@@ -53,16 +42,26 @@ export async function transact<Value>(
   return resultOf(scope, response, response.header?.revision ?? 0n, isApplied);
 }
 
-export function sendTxn(connection: Connection, request: Init<TxnRequest>, expiring: ExpiringPuts, options: CallOptions): Promise<TxnResponse> {
+export function sendTxn(
+  connection: Connection,
+  request: Init<TxnRequest>,
+  expiring: ExpiringPuts,
+  options: CallOptions,
+): Promise<TxnResponse> {
   const isWrite = hasWrites(request.success) || hasWrites(request.failure);
-  const send = (limits: CallOptions) => connection.call({ method: 'KV/Txn', isWrite }, limits, ({ kv }, bounds) => kv.txn(request, bounds));
+  const send = (limits: CallOptions) =>
+    connection.call({ method: 'KV/Txn', isWrite }, limits, ({ kv }, bounds) => kv.txn(request, bounds));
   return expiring.send(connection, options, send, (response) => appliedPutsOf(request, response));
 }
 
 const hasWrites = (operations: readonly Init<RequestOp>[] = []): boolean =>
   operations.some(({ request_range }) => request_range === undefined);
 
-function txnRequest<Value>(scope: Scope<Value>, transaction: Transaction<Value>, expiring: ExpiringPuts): Init<TxnRequest> {
+function txnRequest<Value>(
+  scope: Scope<Value>,
+  transaction: Transaction<Value>,
+  expiring: ExpiringPuts,
+): Init<TxnRequest> {
   checkFields('a transaction', transaction, { if: ARRAY, do: ARRAY, else: ARRAY });
   return {
     compare: Array.from(transaction.if ?? [], (condition) => compareOf(scope, condition)),

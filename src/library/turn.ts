@@ -1,6 +1,13 @@
 /** What locks and elections share: waiting in a queue under a lease, and noticing the loss of the place. */
 import { childController, Deadline } from '../base/index.ts';
-import { ConcurrencyError, isExpired, mayPass, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
+import {
+  ConcurrencyError,
+  isExpired,
+  mayPass,
+  openSession,
+  type Session,
+  untilAnswered,
+} from '../client/concurrency/index.ts';
 import { type CallBounds, pause, within } from '../client/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../wire/index.ts';
 import { BOOLEAN, CALL, type Rules, TTL } from './check.ts';
@@ -104,7 +111,11 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
 }
 
 /** Reads the claims once per TTL, for a watch that a proxy keeps from working while the lease is still renewed. */
-async function untilFoundGone({ client, lease, ttlSeconds }: Session, claims: Claims, signal: AbortSignal): Promise<void> {
+async function untilFoundGone(
+  { client, lease, ttlSeconds }: Session,
+  claims: Claims,
+  signal: AbortSignal,
+): Promise<void> {
   for (;;) {
     await pause(ttlSeconds * 1000, { signal });
     for (const claim of claims) {

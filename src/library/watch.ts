@@ -16,7 +16,14 @@ export type KeyEvent = Event & { readonly kv: KeyValue };
 /** Events, and revisions up to which all events have been yielded. */
 type Events = AsyncGenerator<readonly KeyEvent[] | readonly [Progress], undefined, undefined>;
 
-const WATCH = { ...CALL, fromRevision: REVISION, initial: BOOLEAN, previous: BOOLEAN, progress: BOOLEAN, only: oneOf('put', 'delete') };
+const WATCH = {
+  ...CALL,
+  fromRevision: REVISION,
+  initial: BOOLEAN,
+  previous: BOOLEAN,
+  progress: BOOLEAN,
+  only: oneOf('put', 'delete'),
+};
 
 /** See Etcd.watch. */
 export async function watch<Value>(
@@ -58,7 +65,12 @@ export async function watch<Value>(
   }
 }
 
-async function* allEvents(existing: Pages | undefined, events: Events, marksEnd: boolean, stop: AbortController): Events {
+async function* allEvents(
+  existing: Pages | undefined,
+  events: Events,
+  marksEnd: boolean,
+  stop: AbortController,
+): Events {
   try {
     if (existing) for await (const kvs of prefetched(existing.pages)) yield Array.from(kvs, putEvent);
     if (existing && marksEnd) yield [{ type: 'progress', revision: existing.revision }];

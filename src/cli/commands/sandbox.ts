@@ -1,10 +1,11 @@
 import { tmpdir } from 'node:os';
+import { resolve as resolvePath } from 'node:path';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs, CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { bool, int, string } from '../flags/index.ts';
+import { bool, type FlagValues, int, string } from '../flags/index.ts';
 import type { ChildExit, Io } from '../io.ts';
 
 const flags = {
@@ -12,6 +13,12 @@ const flags = {
   port: int(0, 'port of the first member; the others use the next ones (0: any free ports)'),
   dataDir: string('', 'directory to keep the data in (default: in memory)'),
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
+  clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
+  tlsCa: string('', 'use TLS with certificates of your own: the file of their CA'),
+  tlsCert: string('', "with --tls-ca: the members' certificate"),
+  tlsKey: string('', "with --tls-ca: the members' key"),
+  tlsClientCert: string('', 'with --tls-ca: require client certificates, and set this one in the variables'),
+  tlsClientKey: string('', 'the key of --tls-client-cert'),
   auth: bool(false, 'enable authentication, with a user root'),
 } as const;
 
@@ -107,6 +114,23 @@ function introduction(
   return lines.join('\n');
 }
 
+function tlsOf(
+  given: Omit<FlagValues<typeof flags>, 'size' | 'port' | 'dataDir' | 'auth'>,
+): Pick<SandboxOptions, 'tls' | 'certificates' | 'clientCertAuth'> {
+  const { tls, clientCertAuth, tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey } = given;
+  if (![tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey].some(Boolean)) {
+    if (!clientCertAuth && !tls) throw badArgs('--client-cert-auth=false needs --tls');
+    return { tls, ...(!clientCertAuth && { clientCertAuth }) };
+  }
+  if (!tlsCa || !tlsCert || !tlsKey) throw badArgs('certificates of your own need --tls-ca, --tls-cert and --tls-key');
+  if (!tlsClientCert !== !tlsClientKey) throw badArgs('--tls-client-cert and --tls-client-key go together');
+  if (tlsClientCert && !clientCertAuth) throw badArgs('--tls-client-cert cannot be used with --client-cert-auth=false');
+  // The command may change its directory.
+  const client = tlsClientCert && { client: { cert: resolvePath(tlsClientCert), key: resolvePath(tlsClientKey) } };
+  const own = { ca: resolvePath(tlsCa), cert: resolvePath(tlsCert), key: resolvePath(tlsKey) };
+  return { tls: true, certificates: { ...own, ...client } };
+}
+
 /** @param start tests pass a fake cluster */
 export const sandboxCommand = (start: StartSandbox): AnyCommand =>
   defineCommand({
@@ -118,7 +142,7 @@ All members run in one process, so the cluster is only for tests and experiments
 Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.`,
     flags,
     offline: true,
-    options: ({ size, port, dataDir, tls, auth }, { args, argsBeforeDash }): Options => {
+    options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs('sandbox command takes the command to run behind --, as in: etcdctl sandbox -- npm test');
       }
@@ -126,7 +150,10 @@ Without a command, a terminal gets a shell; elsewhere the cluster runs until SIG
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
         throw badArgs(`--port is 0, or leaves room for ${size} ports up to ${LARGEST_PORT}: not ${port}`);
       }
-      return { cluster: { size, port, dataDir: dataDir || undefined, tls, auth, tmpDir: tmpdir() }, exec: args };
+      return {
+        cluster: { size, port, dataDir: dataDir || undefined, ...tlsOf(tls), auth, tmpDir: tmpdir() },
+        exec: args,
+      };
     },
     run: (context, options) => run(context, options, start),
   });

@@ -56,7 +56,8 @@ export class Session {
       // Without renewals the lease will expire, so any error counts as the loss of the lease.
       details = { cause };
     }
-    if (!this.#stop.signal.aborted) this.#lost.abort(Object.assign(new DOMException('the lease was lost', 'AbortError'), details));
+    if (!this.#stop.signal.aborted)
+      this.#lost.abort(Object.assign(new DOMException('the lease was lost', 'AbortError'), details));
   }
 }
 

@@ -44,7 +44,8 @@ export function explainEndpoints(situation: Situation): Explanation[] {
 
 function causesOf(error: GrpcError, bounds: CallBounds, situation: Situation): Explanation[] {
   if (error.code === StatusCode.Canceled && bounds.signal?.aborted) return [];
-  if (error.code === StatusCode.DeadlineExceeded || isMisconfigured(error) || situation.quorum !== undefined) return explainEndpoints(situation);
+  if (error.code === StatusCode.DeadlineExceeded || isMisconfigured(error) || situation.quorum !== undefined)
+    return explainEndpoints(situation);
   if (error.cause instanceof TransportFailure) return [...explainEndpoints(situation), ...uncertain(error)];
   const cause = explainServer(error, situation);
   return cause === undefined ? [] : [cause];

@@ -29,7 +29,7 @@ function optionsFor({ endpoints, tls, login }: Access, options: Etcd3Options): I
     hosts: [...endpoints],
     ...(tls && {
       // TLS allows no IP address as server name. The certificate is also valid for localhost.
-      grpcOptions: { 'grpc.ssl_target_name_override': 'localhost', ...options.grpcOptions },
+      grpcOptions: { 'grpc.ssl_target_name_override': tls.serverName ?? 'localhost', ...options.grpcOptions },
       credentials: {
         rootCertificate: Buffer.from(tls.ca),
         certChain: Buffer.from(tls.cert),

@@ -13,7 +13,7 @@ import { type EtcdPki, issueEtcdPki, type PkiPaths, readPki, writePki } from '..
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
 import { unmovedMembers } from './kept-members.ts';
-import { type ClientVariables, shellLines, variablesOf } from './variables.ts';
+import { type ClientVariables, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
   readonly size: number;
@@ -24,6 +24,10 @@ export interface SandboxOptions {
    */
   readonly dataDir: string | undefined;
   readonly tls: boolean;
+  /** With `tls`: absolute paths of certificates to use instead of generated ones. */
+  readonly certificates?: TlsPaths & { readonly cert: string; readonly key: string };
+  /** With generated certificates: false lets clients connect without one. */
+  readonly clientCertAuth?: boolean;
   readonly auth: boolean;
   readonly tmpDir: string;
 }
@@ -49,14 +53,15 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
   };
   try {
     makeDirectoriesDurably(files, directory);
-    const pki = options.tls ? await pkiIn(files, join(directory, 'pki')) : undefined;
+    const { certificates, clientCertAuth = true } = options;
+    const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
     const password = options.auth ? passwordIn(files, join(directory, 'root-password')) : undefined;
     const cluster = await launch(
       {
         size: options.size,
         storage: options.dataDir === undefined ? 'memory' : 'disk',
         ...(options.dataDir !== undefined && { dataDir: unmovedMembers(files, options.dataDir, options.size) }),
-        tls: options.tls,
+        tls: options.tls && (certificates ?? (clientCertAuth || { client: false })),
         auth: password === undefined ? false : { rootPassword: password },
         listen: { port: options.port },
         startTimeoutMs: START_TIMEOUT_MS,
@@ -64,7 +69,11 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
       { openEtcd3: noClient, ...(pki && { pki: pki.issued }) },
     );
     const { endpoints } = cluster;
-    const env = variablesOf({ endpoints, tls: pki?.paths, credentials: cluster.credentials });
+    const generated = pki && {
+      ca: pki.paths.ca.cert,
+      ...(clientCertAuth && { client: pki.paths.apiserverEtcdClient }),
+    };
+    const env = variablesOf({ endpoints, tls: certificates ?? generated, credentials: cluster.credentials });
     const envFile = join(directory, 'env');
     writePrivateText(files, envFile, shellLines(env));
     return {

@@ -1,11 +1,15 @@
 import { shellQuote } from '../../base/index.ts';
-import type { PkiPaths } from '../../pki/index.ts';
 
 export type ClientVariables = Readonly<Record<string, string | undefined>>;
 
+export interface TlsPaths {
+  readonly ca: string;
+  readonly client?: { readonly cert: string; readonly key: string };
+}
+
 export interface Connection {
   readonly endpoints: readonly string[];
-  readonly tls: Pick<PkiPaths, 'ca' | 'apiserverEtcdClient'> | undefined;
+  readonly tls: TlsPaths | undefined;
   readonly credentials: { readonly username: string; readonly password: string } | undefined;
 }
 
@@ -17,9 +21,9 @@ export function variablesOf({ endpoints, tls, credentials }: Connection): Client
   return {
     // Without TLS, omit the scheme: etcdctl 3.4 would put it into a header in which a colon is invalid.
     ETCDCTL_ENDPOINTS: endpoints.map((url) => url.replace(/^http:\/\//, '')).join(','),
-    ETCDCTL_CACERT: tls?.ca.cert,
-    ETCDCTL_CERT: tls?.apiserverEtcdClient.cert,
-    ETCDCTL_KEY: tls?.apiserverEtcdClient.key,
+    ETCDCTL_CACERT: tls?.ca,
+    ETCDCTL_CERT: tls?.client?.cert,
+    ETCDCTL_KEY: tls?.client?.key,
     ETCDCTL_USER: credentials && `${credentials.username}:${credentials.password}`,
     ETCDCTL_API: undefined,
     ETCDCTL_CONTEXT: '',

@@ -60,7 +60,9 @@ const WAYS: Record<string, (name: string) => Promise<unknown>> = {
   'lock, timeout': () => etcd.lock('taken', { signal, timeoutMs: 100 }).catch(() => undefined),
   'election, lost and won again': async (name) => {
     let terms = 0;
-    await etcd.lead(name, async ({ key, proclaim }) => terms++ > 0 || etcd.delete(key).then(() => proclaim('')), { signal });
+    await etcd.lead(name, async ({ key, proclaim }) => terms++ > 0 || etcd.delete(key).then(() => proclaim('')), {
+      signal,
+    });
   },
 };
 
@@ -77,9 +79,13 @@ async function heapAfter(rounds: number, way: (name: string) => Promise<unknown>
   return process.memoryUsage().heapUsed;
 }
 
-it.each(Object.entries(WAYS))(`the heap is flat after ${ROUNDS} rounds: %s`, { timeout: 600_000 }, async (name, way) => {
-  const before = await heapAfter(Math.max(ROUNDS / 10, 2 * WORKERS), way);
-  const growth = (await heapAfter(ROUNDS, way)) - before;
-  if (process.env.LIBRARY_ROUNDS) process.stdout.write(`${name}: ${Math.round(growth / ROUNDS)} bytes a round\n`);
-  expect(growth).toBeLessThan(NOISE_BYTES + ROUNDS * MAX_BYTES_PER_ROUND);
-});
+it.each(Object.entries(WAYS))(
+  `the heap is flat after ${ROUNDS} rounds: %s`,
+  { timeout: 600_000 },
+  async (name, way) => {
+    const before = await heapAfter(Math.max(ROUNDS / 10, 2 * WORKERS), way);
+    const growth = (await heapAfter(ROUNDS, way)) - before;
+    if (process.env.LIBRARY_ROUNDS) process.stdout.write(`${name}: ${Math.round(growth / ROUNDS)} bytes a round\n`);
+    expect(growth).toBeLessThan(NOISE_BYTES + ROUNDS * MAX_BYTES_PER_ROUND);
+  },
+);

@@ -58,7 +58,11 @@ async function startService(binary: string, layout: Layout) {
   await admin.rpc.auth.userGrantRole({ user: 'root', role: 'root' });
   await admin.rpc.auth.authEnable();
   const routes = [await stage.route(), await stage.route()];
-  const clients = await Promise.all(routes.map(async ({ endpoints }, client) => open({ endpoints: layout === 'direct' ? endpoints : await throughProxy(client, endpoints), user })));
+  const clients = await Promise.all(
+    routes.map(async ({ endpoints }, client) =>
+      open({ endpoints: layout === 'direct' ? endpoints : await throughProxy(client, endpoints), user }),
+    ),
+  );
   const contest = new Contest();
   const maps = await Promise.all(
     clients.map((etcd) => etcd.liveMap(range, { onError: (error) => void contest.problems.push(error) })),

@@ -102,7 +102,10 @@ export class Stage {
     const member = new EtcdMember({ binary, name: 'learner', directory: this.#directory, flags });
     this.#learner = { member, clientPort: clientPort! };
     const gateway = new Gateway(`127.0.0.1:${clientPort}`);
-    await vi.waitFor(() => (member.alive || member.start(), this.#status(gateway)), { timeout: READY_MS, interval: 200 });
+    await vi.waitFor(() => (member.alive || member.start(), this.#status(gateway)), {
+      timeout: READY_MS,
+      interval: 200,
+    });
     gateway.close();
   }
 

@@ -77,15 +77,18 @@ describe('which calls may be made twice', () => {
     expect(mayRepeat(kv.txn.path, error)).toBe(false);
   });
 
-  it.each([StatusCode.FailedPrecondition, StatusCode.Unavailable])('leaves a learner that answers with status %d', (code) => {
-    const learner = new GrpcError(code, 'etcdserver: rpc not supported for learner');
-    const decisions = (endpointCount: number) => {
-      const attempts = new Attempts(kv.put.path, {});
-      return [1, 2, 3].map(() => attempts.mayGoOnAfter(learner, endpointCount));
-    };
-    expect(decisions(2)).toEqual([true, true, true]);
-    expect(decisions(1)).toEqual([true, true, false]);
-  });
+  it.each([StatusCode.FailedPrecondition, StatusCode.Unavailable])(
+    'leaves a learner that answers with status %d',
+    (code) => {
+      const learner = new GrpcError(code, 'etcdserver: rpc not supported for learner');
+      const decisions = (endpointCount: number) => {
+        const attempts = new Attempts(kv.put.path, {});
+        return [1, 2, 3].map(() => attempts.mayGoOnAfter(learner, endpointCount));
+      };
+      expect(decisions(2)).toEqual([true, true, true]);
+      expect(decisions(1)).toEqual([true, true, false]);
+    },
+  );
 
   it.each(['no leader', 'leader changed', 'request timed out', 'server stopped'])(
     'reads, but no writes, after "%s" with the status Unknown of a proxy',

@@ -13,7 +13,10 @@ async function* play(items: readonly (number | Error)[]): AsyncGenerator<number,
 }
 
 async function read(...streams: readonly (number | Error)[][]) {
-  const recovery = new StreamRetryPolicy({ renewToken: async () => false, isClosed: false, stalled: () => {}, endpointCount: 1, beforeRetry: () => {} }, false);
+  const recovery = new StreamRetryPolicy(
+    { renewToken: async () => false, isClosed: false, stalled: () => {}, endpointCount: 1, beforeRetry: () => {} },
+    false,
+  );
   const open = vi.fn(async () => play(streams[open.mock.calls.length - 1] ?? []));
   const seen: number[] = [];
   let end: unknown;

@@ -21,7 +21,14 @@ const stale = error(StatusCode.Unauthenticated, 'etcdserver: invalid auth token'
 function recoveryOf({ isLasting = true, isClosed = false, renews = false } = {}) {
   const renewToken = vi.fn(async (_: GrpcError, renewals: number) => renews && renewals === 0);
   const stalled = vi.fn();
-  return { recovery: new StreamRetryPolicy({ renewToken, isClosed, stalled, endpointCount: 1, beforeRetry: () => {} }, isLasting), renewToken, stalled };
+  return {
+    recovery: new StreamRetryPolicy(
+      { renewToken, isClosed, stalled, endpointCount: 1, beforeRetry: () => {} },
+      isLasting,
+    ),
+    renewToken,
+    stalled,
+  };
 }
 
 async function after(recovery: StreamRetryPolicy, failure: GrpcError | undefined, bounds = {}): Promise<unknown> {

@@ -14,7 +14,6 @@ describe('options', () => {
       size: 1,
       names: ['m1'],
       storage: 'memory',
-      tls: false,
       rootPassword: undefined,
       listen: { host: '127.0.0.1', port: 0 },
       clock: 'system',
@@ -63,7 +62,7 @@ describe('options', () => {
     [{ size: '3' }, "size is a number of members from 1 to 9, not '3'"],
     [{ quotaBytes: '1GB' }, "quotaBytes is a whole number of bytes (0: 2 GiB; below 0: no limit), not '1GB'"],
     [{ clock: 'fake' }, `clock is 'system' or 'virtual', not 'fake'`],
-    [{ tls: 'yes' }, "tls is true or false, not 'yes'"],
+    [{ tls: 'yes' }, "each PEM or a path, not 'yes'"],
     [{ auth: 'secret' }, /^auth is true, false or \{ rootPassword: string \}$/],
     [{ electionTimeoutMs: Number.NaN }, 'electionTimeoutMs is a number of milliseconds above 0, not NaN'],
     [{ snapshotCount: 0 }, 'snapshotCount is a whole number of log entries, at least 1, not 0'],
@@ -220,7 +219,7 @@ describe('variables', () => {
   it('name certificates and root', () => {
     const variables = variablesOf({
       endpoints: ['https://127.0.0.1:1'],
-      tls: { ca: pair('ca'), apiserverEtcdClient: pair('client') },
+      tls: { ca: pair('ca').cert, client: pair('client') },
       credentials: { username: 'root', password: "it's" },
     });
     expect(variables).toMatchObject({

@@ -133,7 +133,9 @@ describe('ttlSeconds', () => {
     await etcd.transaction({
       do: [
         { put: 'a', value: '', ttlSeconds: 60 },
-        { transaction: { do: [{ touch: 'touched', ttlSeconds: 70 }], else: [{ put: 'c', value: '', ttlSeconds: 80 }] } },
+        {
+          transaction: { do: [{ touch: 'touched', ttlSeconds: 70 }], else: [{ put: 'c', value: '', ttlSeconds: 80 }] },
+        },
       ],
       else: [{ put: 'b', value: '', ttlSeconds: 90 }],
     });

@@ -117,7 +117,10 @@ describe('behind one address', () => {
     const { cluster, etcd: direct } = await setUp({ size: 3, electionTimeoutMs: 300, heartbeatMs: 30 });
     await cluster.moveLeader('m1');
     const [learner, cutOff] = [await cluster.addLearner(), cluster.member('m3')];
-    cluster.network.partition([cutOff], cluster.members.filter((member) => member !== cutOff));
+    cluster.network.partition(
+      [cutOff],
+      cluster.members.filter((member) => member !== cutOff),
+    );
     const balancer = await balance([learner.clientUrl!, cutOff.clientUrl!, cluster.member('m1').clientUrl!]);
     onTestFinished(() => balancer.close());
     await eventually(async () => {

@@ -1,0 +1,95 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type ClusterOptions, startCluster, startMember } from '../../../src/embed/index.ts';
+import { startSandbox } from '../../../src/embed/sandbox/index.ts';
+import { connect, json } from '../../../src/library/index.ts';
+import { issueAuthority, writePair } from '../../support/pki.ts';
+
+async function started(options: ClusterOptions) {
+  const cluster = await startCluster(options);
+  onTestFinished(() => cluster.stop());
+  return cluster;
+}
+
+async function ownCertificates(hosts: readonly string[]) {
+  const directory = mkdtempSync(join(tmpdir(), 'own-tls-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const authority = await issueAuthority('own');
+  const ca = (await writePair(directory, 'ca', authority)).cert;
+  const server = await writePair(directory, 'server', await authority.issue({ commonName: 'server', hosts }));
+  const client = await writePair(directory, 'client', await authority.issue({ commonName: 'client' }));
+  return { ca, ...server, client };
+}
+
+describe('cluster.connect', () => {
+  it.each<ClusterOptions>([
+    { tls: true, auth: true },
+    { listen: false, auth: true, size: 3 },
+  ])('returns a client with the certificates and the user, which is closed with the cluster: %j', async (options) => {
+    const cluster = await started(options);
+    const etcd = await cluster.connect({ values: json<number[]>() });
+    await etcd.put('a', [1]);
+    if (cluster.members.length > 1) await cluster.members.find(({ isLeader }) => !isLeader)!.kill();
+    expect([(await etcd.get('a'))?.value, await cluster.dump()]).toEqual([[1], { a: '[1]' }]);
+    await cluster.stop();
+    await expect(etcd.get('a')).rejects.toThrow('the client is closed');
+  });
+
+  it('exists on a single member too', async () => {
+    await using member = await startMember();
+    expect(await (await member.connect()).put('a', '')).toBe(2n);
+  });
+});
+
+describe('the option tls', () => {
+  const withCaAlone = async ({ endpoints, tls }: Awaited<ReturnType<typeof started>>) => {
+    await using etcd = await connect({ endpoints, tls: { ca: tls!.ca }, timeoutMs: 30_000 });
+    return await etcd.count('a');
+  };
+
+  it('turns client certificates off', async () => {
+    expect(await withCaAlone(await started({ tls: { client: false } }))).toBe(0n);
+  });
+
+  it("takes the caller's certificates, and requires one of clients if theirs is given", async () => {
+    const { client, ...own } = await ownCertificates(['localhost', '127.0.0.1']);
+    expect(await withCaAlone(await started({ tls: { ...own, key: readFileSync(own.key) } }))).toBe(0n);
+    const mutual = await started({ tls: { ...own, client } });
+    await expect(withCaAlone(mutual)).rejects.toMatchObject({ reason: 'denied' });
+    expect(await (await mutual.connect()).count('a')).toBe(0n);
+  });
+
+  it('works with a certificate for another name', async () => {
+    const cluster = await started({ tls: await ownCertificates(['etcd.local']) });
+    expect(await (await cluster.connect()).count('a')).toBe(0n);
+  });
+
+  it('names what is wrong, without the key', async () => {
+    const { client, ...own } = await ownCertificates(['localhost']);
+    await expect(startCluster({ tls: { ...own, key: client.key } })).rejects.toThrow('not the private key of tls.cert');
+    await expect(startCluster({ tls: { cert: own.cert } })).rejects.toThrow('tls.ca is missing');
+    await expect(startCluster({ tls: { keys: 'SECRET' } as never })).rejects.toThrow(/^(?!.*SECRET)tls is/);
+  });
+});
+
+it.each(['generated', 'no client certificate', 'own'])(
+  'connect works with the variables of a sandbox: %s',
+  async (tls) => {
+    const sandbox = await startSandbox({
+      size: 1,
+      port: 0,
+      dataDir: undefined,
+      auth: true,
+      tmpDir: tmpdir(),
+      tls: true,
+      clientCertAuth: tls !== 'no client certificate',
+      ...(tls === 'own' && { certificates: await ownCertificates(['127.0.0.1']) }),
+    });
+    onTestFinished(() => sandbox.stop());
+    expect(sandbox.env['ETCDCTL_CERT'] === undefined).toBe(tls === 'no client certificate');
+    await using etcd = await connect({ env: sandbox.env, timeoutMs: 30_000 });
+    expect(await etcd.put('a', '')).toBe(2n);
+  },
+);
