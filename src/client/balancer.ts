@@ -123,7 +123,8 @@ export class Balancer {
 
   async #waitWithoutDeadline(winner: Promise<Node>, bounds: CallBounds): Promise<Node> {
     const { neverConnected } = this.#listener;
-    for (let seconds = 1; neverConnected !== undefined && !this.#hasConnected; seconds++) {
+    if (neverConnected === undefined) return within(winner, bounds);
+    for (let seconds = 1; !this.#hasConnected; seconds++) {
       const next = Deadline.after(CERTIFICATE_PATIENCE_MS);
       try {
         return await within(winner, { ...bounds, deadline: next });

@@ -12,7 +12,7 @@ import { ClientError, type Explanation } from './errors.ts';
 import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
 import type { MemberEndpoints } from './member-endpoints.ts';
 import type { Node } from './node.ts';
-import { nodeMaker } from './node-maker.ts';
+import { type MakeNodes, nodeMaker } from './node-maker.ts';
 import type { StreamSettings } from './lasting-streams.ts';
 import { within } from './pause.ts';
 import { Token } from './token.ts';
@@ -107,10 +107,24 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     }
   }
   const callable = new Callable(caller, fail);
-  let members: MemberEndpoints | undefined;
   return {
     ...makeApis(caller, fail, deps),
     unary: (method, request, bounds) => callable.unary(method, request, bounds),
+    ...endpointsApi(balancer, caller, makeNodes, fail),
+    authToken: () => token.issued,
+    endpoints: config.endpoints,
+    close: () => balancer.close(),
+  };
+}
+
+function endpointsApi(
+  balancer: Balancer,
+  caller: Caller,
+  makeNodes: MakeNodes,
+  fail: Fail,
+): Pick<Client, 'connectivity' | 'syncEndpoints'> {
+  let members: MemberEndpoints | undefined;
+  return {
     connectivity: () => ({
       endpoints: balancer.nodes.map(({ endpoint }) => endpoint.text),
       connected: [balancer.next, ...balancer.nodes].find(({ isConnected }) => isConnected)?.endpoint.text,
@@ -120,9 +134,6 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
       members ??= new module.MemberEndpoints(balancer, caller, makeNodes);
       await members.sync().catch(async (error: unknown) => Promise.reject(await fail(error, {})));
     },
-    authToken: () => token.issued,
-    endpoints: config.endpoints,
-    close: () => balancer.close(),
   };
 }
 

@@ -59,9 +59,11 @@ export const grpcOnly = (target: () => string | undefined): Promise<Balancer> =>
     createServer((socket) => {
       socket.once('data', (first) => {
         const url = target();
-        if (url === undefined || !first.toString('latin1').startsWith('PRI')) return void socket.destroy();
-        socket.pause().unshift(first);
-        forward(socket, url);
+        if (url === undefined || !first.toString('latin1').startsWith('PRI')) socket.destroy();
+        else {
+          socket.pause().unshift(first);
+          forward(socket, url);
+        }
       });
     }),
   );
@@ -84,7 +86,7 @@ export function byRequest(urls: readonly string[], { drops, isRecoding }: ProxyF
     }
     return undefined;
   };
-  const server = http2.createServer().on('stream', async (inbound, headers) => {
+  const pass = async (inbound: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders): Promise<void> => {
     inbound.on('error', ignore);
     if (drops?.test(headers[':path']!)) return;
     const session = await connectNext();
@@ -92,8 +94,8 @@ export function byRequest(urls: readonly string[], { drops, isRecoding }: ProxyF
     if (session === undefined) return inbound.respond({ ':status': 502 }, { endStream: true });
     inbound.on('close', () => session.destroy());
     forwardStream(inbound, session.request(headers), isRecoding ? withUnknownStatus : (same) => same);
-  });
-  return listen(server);
+  };
+  return listen(http2.createServer().on('stream', (inbound, headers) => void pass(inbound, headers)));
 }
 
 export const recodingProxy: StartBalancer = (urls) => byRequest(urls, { isRecoding: true });

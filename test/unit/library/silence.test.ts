@@ -106,7 +106,7 @@ it('a wait that has never had a connection warns with the cause', async () => {
   onTestFinished(() => warn.mockRestore());
   const etcd = await open({ endpoints: cluster.endpoints[0]!.replace('https:', 'http:') });
   etcd.lock('a').catch(() => undefined);
-  await eventually(() => expect(String(warn.mock.lastCall)).toMatch(/still waiting for etcd.*probably wants TLS/));
+  await eventually(() => expect(String(warn.mock.lastCall?.[0])).toMatch(/still waiting for etcd.*probably wants TLS/));
 });
 
 describe('behind one address', () => {
