@@ -78,7 +78,7 @@ class Run {
   readonly #plan: RollbackPlan;
   readonly #options: ApplyOptions;
   /** The plan's store, whose requests the signal does not cancel. */
-  readonly #store: Store;
+  #store: Store;
   #pending: readonly Change[];
   #vanishedConflicts = 0;
 
@@ -140,7 +140,7 @@ class Run {
     if (!(error instanceof ClientError)) throw error;
     if (error.message.includes('requested lease not found')) return this.#passExpired(error);
     if (error.code === StatusCode.PermissionDenied || error.code === StatusCode.InvalidArgument) throw error;
-    const revision = await findWrite(this.#store, batch, this.revision).catch(requestFailure);
+    const revision = await this.#findWrite(batch).catch(() => 'unknown');
     if (typeof revision !== 'bigint') {
       // A request that has timed out may still be in the log of a member.
       if (revision !== undefined || !isNoSpace(error)) this.uncertain = batch;
@@ -148,6 +148,14 @@ class Run {
     }
     this.#record(batch, revision);
     this.#pending = this.#pending.slice(batch.length);
+  }
+
+  /** If the member has failed, another one has the history. */
+  async #findWrite(batch: readonly Change[]): Promise<bigint | undefined> {
+    const found = await findWrite(this.#store, batch, this.revision).catch(requestFailure);
+    if (!(found instanceof ClientError)) return found;
+    this.#store = { ...this.#store, client: await this.#store.reconnect() };
+    return findWrite(this.#store, batch, this.revision);
   }
 
   async #passConflict(error: ConflictError): Promise<void> {

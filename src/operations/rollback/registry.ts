@@ -43,10 +43,9 @@ export class Registry {
   }
 
   async before(key: string): Promise<StoredObject> {
-    const { client, revision, bounds } = this.#store;
+    const { range, revision } = this.#store;
     const value =
-      this.#listed.get(this.#root + key) ??
-      (await client.kv.range({ key: this.#bytes(key), revision }, bounds())).kvs[0]?.value;
+      this.#listed.get(this.#root + key) ?? (await range({ key: this.#bytes(key), revision })).kvs.at(0)?.value;
     return this.#decode(key, value);
   }
 

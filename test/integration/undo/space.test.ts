@@ -10,7 +10,7 @@ import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
 import { until } from '../../support/until.ts';
 import { connect, members } from './servers.ts';
 
-const KEY_COUNT = 100;
+const KEY_COUNT = 40;
 const VALUE_BYTES = 60_000;
 const all = { key: Buffer.from('/app/'), range_end: Buffer.from('/app0') };
 
@@ -24,7 +24,7 @@ async function fill({ kv, maintenance }: Client): Promise<void> {
 
 describe.each(members)('a rollback that does not fit on %s', (_name, start) => {
   async function accident() {
-    const server = await start(10_000_000);
+    const server = await start(4_000_000);
     const client = await connect(server);
     const cwd = mkdtempSync(join(tmpdir(), 'undo-'));
     onTestFinished(() => (client.close(), rmSync(cwd, { recursive: true }), server.stop()));

@@ -12,6 +12,8 @@ import {
   type RollbackOptions,
   type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
+import { OperationError } from '../../../../src/operations/index.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
 import { ALL, text } from '../history/fake-store.ts';
 import { WatchedStore } from './store.ts';
 
@@ -236,4 +238,44 @@ it('has no revisions to undo after the cluster was restored', async () => {
     revisions: [],
     stop: { error: { reason: 'history-changed' } },
   });
+});
+
+it('goes on without the end of a watch that stalls, and warns', async () => {
+  const store = new WatchedStore().write('a=1', 'a', 'z=1');
+  store.endOfWatch = new OperationError('stalled', 'no answer');
+  expect(await plan(store, undo(3n), { range: { key: key('a'), range_end: key('b') } })).toMatchObject({
+    changes: [{ key: key('a') }],
+    warnings: [expect.stringContaining('not confirmed')],
+  });
+});
+
+it('asks another member for a transaction whose member has failed', async () => {
+  const store = new WatchedStore().write('a=1', 'a');
+  const planned = await plan(store, to(2n));
+  const down = new ClientError('rpc', 'unavailable');
+  const client = fakeClient({ kv: { txn: () => (store.write('a=1'), down), range: down } });
+  expect(await applyRollback({ ...planned, store: { ...planned.store, client } })).toMatchObject({ revisions: [4n] });
+});
+
+it.each([
+  ['fits', 100_000, 100_000, undefined],
+  ['fits into free pages', 880_000, 100_000, undefined],
+  ['needs a defragmentation', 990_000, 100_000, { fitsDefragmented: true }],
+  ['does not fit', 900_000, 900_000, { fitsDefragmented: false }],
+])('checks the quota for a plan that %s', async (_how, dbSize, dbSizeInUse, refusal) => {
+  const names = ['a', 'b', 'c'];
+  const store = new WatchedStore().write(
+    names.map((name) => `${name}=${'v'.repeat(20_000)}`).join(' '),
+    names.join(' '),
+  );
+  const sizes = { dbSize: BigInt(dbSize), dbSizeInUse: BigInt(dbSizeInUse), dbSizeQuota: 950_000n };
+  const access = store.access({ maintenance: { status: { version: '3.7.1', leader: 1n, ...sizes } } });
+  const planned = await planRollback({ access }, { ...defaults, target: to(2n) });
+  const checked = checkRollback({ access, inspector: createInspector(defaultSettings.client) }, planned);
+  expect(
+    await checked.then(
+      () => undefined,
+      (error: unknown) => error,
+    ),
+  ).toEqual(refusal && expect.objectContaining(refusal));
 });

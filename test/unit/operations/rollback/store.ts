@@ -7,6 +7,8 @@ import { FakeStore, text } from '../history/fake-store.ts';
 export class WatchedStore extends FakeStore {
   /** A watch reports that it has caught up without the events after this revision. */
   lastWatched: bigint | undefined;
+  /** Takes the place of that report. */
+  endOfWatch: Error | undefined;
 
   override access(stubs: Stubs = {}): ClusterAccess {
     const watch = (spec: { key: Uint8Array; rangeEnd?: Uint8Array; startRevision?: bigint }) => {
@@ -18,10 +20,7 @@ export class WatchedStore extends FakeStore {
         .filter(({ key }) => text(key) >= text(spec.key) && (end === '\0' || text(key) < end))
         .map((kv) => ({ type: kv.version === 0n ? Event_EventType.DELETE : Event_EventType.PUT, kv }));
       const header = { revision: this.revision };
-      return stream([
-        { header, events },
-        { header, events: [], isProgressNotify: true },
-      ]);
+      return stream([{ header, events }, this.endOfWatch ?? { header, events: [], isProgressNotify: true }]);
     };
     return super.access({ watch: { watch }, ...stubs });
   }

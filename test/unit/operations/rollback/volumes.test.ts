@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { applyRollback, planRollback, type RollbackOptions } from '../../../../src/operations/rollback/index.ts';
 import { ownerKeys } from '../../../../src/operations/rollback/registry.ts';
+import type { Init, RangeRequest } from '../../../../src/wire/index.ts';
 import { denied } from '../../../support/key-store.ts';
 import { ALL, text } from '../history/fake-store.ts';
 import { WatchedStore } from './store.ts';
@@ -124,13 +125,13 @@ const toRevision2 = (store: WatchedStore, more: Partial<RollbackOptions> = {}, a
 /** The access of a user who may not read volumes. */
 async function restricted(store: WatchedStore) {
   const access = store.access();
-  const { kv } = await access.client();
-  const range = kv.range.bind(kv);
-  const client = { ...(await access.client()), kv: Object.create(kv) };
-  Object.defineProperty(client.kv, 'range', {
-    value: (...args: Parameters<typeof range>) =>
-      text(args[0].key).includes('persistentvolumes') ? Promise.reject(denied()) : range(...args),
-  });
+  const whole = await access.client();
+  const guarded =
+    <Response>(read: (request: Init<RangeRequest>) => Promise<Response>) =>
+    (request: Init<RangeRequest>) =>
+      text(request.key).includes('persistentvolumes') ? Promise.reject(denied()) : read(request);
+  const kv = { ...whole.kv, range: guarded(whole.kv.range), packedRange: guarded(whole.kv.packedRange) };
+  const client = { ...whole, kv };
   return { ...access, connect: async () => client };
 }
 
