@@ -94,9 +94,7 @@ export async function openRoute(
   const target = { ...targetOf(connection), namespace: pods.named.namespace, pod };
   const clientsFor: Route['clientsFor'] = async (command, openClient) => {
     if (pods.isPartial && command === 'doctor') {
-      io.stderr.write(
-        `Warning: without the right to list pods only ${pod} can be reached; findings that other members do not answer may be false\n`,
-      );
+      io.stderr.write(`Warning: without the right to list pods only ${pod} can be reached\n`);
     }
     if (surveysMembers.test(command)) await Promise.allSettled(pods.all.map(openBriefly));
     // These print the members, and must show the URLs that are advertised.

@@ -19,7 +19,7 @@ const noLeader = (isProxy = false): Explanation => ({
   cause: 'this member sees no leader: half of the voting members or more are down, or it is cut off from them',
   hint: isProxy
     ? 'name the members themselves in --endpoints (ETCDCTL_ENDPOINTS)'
-    : `try the other members, or start them again; if their disks are gone: ${etcdctl`help recovery`}`,
+    : `try the other members, or start them again; if none has a leader and their disks are gone: ${etcdctl`help recovery`}`,
 });
 
 /** The others may well have a quorum, so this neither denies it nor suggests a recovery. */

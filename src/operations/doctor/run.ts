@@ -1,6 +1,7 @@
 import { etcdctl, messageOf } from '../../base/index.ts';
-import { ClientError } from '../../client/index.ts';
+import { type Client, ClientError } from '../../client/index.ts';
 import {
+  connectTo,
   connectToAny,
   hasNoLeader,
   isDenied,
@@ -8,6 +9,7 @@ import {
   type MemberDirectory,
   requestFailure,
 } from '../cluster/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
 import { collectFacts, type DoctorDependencies, type Facts } from './facts.ts';
 import { surveyBehindProxy } from './proxy.ts';
 import { examine } from './registry.ts';
@@ -93,10 +95,19 @@ async function report(
 
 /** A member returns its own list without a leader, too. */
 async function knownMembers({ access }: DoctorDependencies): Promise<MemberDirectory> {
-  const { cluster } = await connectToAny(access);
+  const { cluster } = await connectToAny(access).catch((error: unknown) => loginElsewhere(access, error));
   const { header, members } = await cluster.memberList({ linearizable: false }, access.freshBounds());
   const sorted = members.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return { clusterId: header?.cluster_id ?? 0n, members: sorted, isConfirmed: false };
+}
+
+/** A balancer may have passed the login to a member that is cut off. Other connections may lead to other members. */
+async function loginElsewhere(access: ClusterAccess, error: unknown): Promise<Client> {
+  if (!hasNoLeader(requestFailure(error))) throw error;
+  const logins = access.endpoints.flatMap((endpoint) =>
+    [1, 2, 3].map((connection) => connectTo(access, endpoint, connection)),
+  );
+  return Promise.any(logins).catch(() => Promise.reject(error));
 }
 
 /** A login needs a leader. Its absence is a finding with a password, as it is without one. */
@@ -107,7 +118,7 @@ function withoutLogin(error: ClientError, check: CheckName): CheckResult {
     level: 'fail',
     code: 'no-leader',
     text: `there is no leader at the endpoints: ${error.summary()}`,
-    fix: `start the other members, or name them in --endpoints; if their disks are gone: ${etcdctl`help recovery`}`,
+    fix: `start the other members, or name them in --endpoints; if none has a leader and their disks are gone: ${etcdctl`help recovery`}`,
   });
 }
 

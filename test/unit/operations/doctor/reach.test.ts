@@ -77,6 +77,14 @@ describe('members that cannot be reached from here', () => {
   });
 });
 
+it('logs in again if a balancer has passed the login to a member that is cut off', async () => {
+  const cluster = new SimulatedCluster().set({ state: 'cut off' }, 3).with({ hasPassword: true });
+  const deps = cluster.dependencies();
+  const access = { ...deps.access, client: () => deps.access.connect({ endpoints: ['c3'] }) };
+  const { results } = await finish(runDoctor({ ...deps, access }, { checks: ['leader'] }));
+  expect(results[0]?.findings).toMatchObject([{ code: 'member-cut-off', member: 'm3' }]);
+});
+
 describe('etcd 3.3', () => {
   const old = () => new SimulatedCluster().set({ status: { version: '3.3.15', dbSizeInUse: 0n, dbSizeQuota: 0n } });
 

@@ -172,7 +172,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['leader', 'quota'] })).toEqual([
       'not ok',
       'fail no-leader cluster: there is no leader at the endpoints: context deadline exceeded: it sees no leader',
-      'start the other members, or name them in --endpoints; if their disks are gone: etcdctl help recovery',
+      'start the other members, or name them in --endpoints; if none has a leader and their disks are gone: etcdctl help recovery',
       'unknown not-checked cluster: not checked: a login needs a leader',
     ]);
   });
@@ -232,6 +232,13 @@ describe('the comparison of the data', () => {
       'unknown hashes-not-comparable cluster: the hashes cover different revisions: m1 0 to 50, m2 0 to 50, m3 9 to 50',
       'run this again; if it stays so, a member has missed a compaction',
     ]);
+  });
+
+  it('compares the latest revision if members have cached the hash of a compaction and one has restarted', async () => {
+    const cluster = new SimulatedCluster().set({ compacted: 9n });
+    for (const member of [cluster.m(1), cluster.m(2)])
+      member.before = { hashKV: ({ revision }) => (member.compacted = revision === 0n ? 9n : 0n) };
+    expect(await doctor(cluster, { checks: ['hash'] })).toEqual(['ok']);
   });
 
   it('waits for a compaction to reach all members', async () => {
