@@ -9,7 +9,11 @@ const reasons = [
     /getting credentials: exec: (executable \S+ not found|fork\/exec)/,
     'install the login plugin that the kubeconfig names, and put it on PATH',
   ],
-  ['login', /interactive mode/, 'the login plugin needs a terminal: run any kubectl command on one first'],
+  [
+    'login',
+    /interactive mode/,
+    'the login plugin needs a terminal as stdin, unless the kubeconfig sets its interactiveMode to IfAvailable',
+  ],
   [
     'login',
     /Unauthorized|must be logged in|provide credentials|getting credentials/,

@@ -72,11 +72,8 @@ export class Kubectl {
   }
 
   /** Makes a change that signals to this process, or to its terminal's process group, do not interrupt. @throws {KubectlError} */
-  async change(args: readonly string[], input = ''): Promise<void> {
-    const child = this.#spawn(args, 'pipe', true);
-    // If kubectl ends without reading, its own message says why.
-    child.stdin?.on('error', () => undefined).end(input);
-    const running = observe(child, () => undefined);
+  async change(...args: readonly string[]): Promise<void> {
+    const running = observe(this.#spawn(args, 'pipe', true), () => undefined);
     const error = await this.#withTimeout(running, running.ended);
     if (error !== undefined) throw error;
   }
@@ -108,13 +105,14 @@ export class Kubectl {
   }
 
   #start(args: readonly string[], onOutput: (chunk: Buffer) => void): Running {
-    // A login plugin may ask on the terminal. Piped input belongs to the command.
-    const child = this.#spawn(args, [this.#io.stdin.isTty ? 'inherit' : 'ignore', 'pipe', 'pipe'], false);
+    const child = this.#spawn(args, 'pipe', false);
     endWithProcess(child);
     return observe(child, onOutput);
   }
 
-  #spawn(args: readonly string[], stdio: StdioOptions, detached: boolean): ChildProcess {
+  #spawn(args: readonly string[], output: 'pipe' | 'ignore', detached: boolean): ChildProcess {
+    // A login plugin may ask on the terminal. Piped input belongs to the command.
+    const stdio: StdioOptions = [this.#io.stdin.isTty ? 'inherit' : 'ignore', output, output];
     // Our variables may hold etcd's password.
     const inherited = Object.entries(this.#io.env).filter(([name]) => !name.startsWith('ETCDCTL_'));
     const env = { ...GO_VARIABLES, ...Object.fromEntries(inherited), ...this.#variables };

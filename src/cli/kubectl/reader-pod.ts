@@ -52,14 +52,12 @@ export async function readFromNode(
     const contents = await Promise.all(paths.map((path) => readFromPod(kubectl, { name, container: CONTAINER }, path)));
     return contents.every((content) => content !== undefined) ? contents : undefined;
   };
+  const overrides = JSON.stringify(manifest(name, node, image, paths));
   return deferSignals(async (signal, interrupted) => {
     const cancel = atExit(() => kubectl.startDetached(...deletion));
     try {
       // A signal does not end this step: a deletion could overtake a creation that is under way.
-      await kubectl.change(
-        ['create', '--validate=false', '-f', '-'],
-        JSON.stringify(manifest(name, node, image, paths)),
-      );
+      await kubectl.change('run', name, `--image=${image}`, '--restart=Never', `--overrides=${overrides}`);
       return await Promise.race([read(signal), interrupted]);
     } finally {
       await remove(kubectl, name, deletion).finally(cancel);
@@ -131,7 +129,7 @@ const notStarted = (name: string, cause: string): Error =>
 async function remove(kubectl: Kubectl, name: string, deletion: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await kubectl.change(deletion);
+      return await kubectl.change(...deletion);
     } catch (error) {
       if (attempt === DELETE_ATTEMPTS) {
         throw routeError(

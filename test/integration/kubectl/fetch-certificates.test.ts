@@ -163,8 +163,16 @@ it.each<[string, string[], Partial<Script>, string, number]>([
   expect([created().length, existsSync(join(home, '.config'))]).toEqual([count, false]);
 });
 
+it('prints how to remove a pod that cannot be deleted', async () => {
+  script({ isDeleteFailing: true });
+  const { code, err } = await etcdctl(add);
+  expect([code, stored()]).toEqual([2, []]);
+  script({});
+  await runPrinted(/remove it: (.*)/.exec(err)?.[1] ?? '', { env });
+});
+
 it.each([
-  ['SIGINT', '"create"', 130],
+  ['SIGINT', '"run"', 130],
   ['SIGTERM', '"pod","etcdctl-certificates-\\w+","-o"', 143],
   ['SIGHUP', '"pod","etcdctl-certificates-\\w+","-o"', 129],
 ] as const)('removes the pod after a repeated %s to the process group', async (signal, call, code) => {

@@ -22,6 +22,8 @@ export interface Script {
   readonly waiting?: string;
   /** How long the creation of a pod takes. */
   readonly createMs?: number;
+  /** Whether deleting a created pod fails. */
+  readonly isDeleteFailing?: boolean;
 }
 
 const home = homedir();
@@ -56,7 +58,7 @@ const imageOf = (pod: string): string | undefined =>
   existsSync(`${home}/running/${pod}`) ? readFileSync(`${home}/running/${pod}`, 'utf8') : undefined;
 
 function create(): void {
-  const text = readFileSync(0, 'utf8');
+  const text = args.find((arg) => arg.startsWith('--overrides='))?.slice('--overrides='.length) ?? '';
   const { metadata, spec } = JSON.parse(text);
   appendFileSync(`${home}/created`, `${text}\n`);
   writeFileSync(`${home}/running/${metadata.name}`, spec.containers[0].image);
@@ -70,9 +72,10 @@ function statusOf(image: string): object {
 }
 
 function output([verb, what = '', name = '']: readonly string[]): string | Buffer {
-  if (verb === 'create') create();
+  if (verb === 'run') create();
+  if (verb === 'delete' && script.isDeleteFailing && imageOf(name)) fail('etcdserver: request timed out');
   if (verb === 'delete') rmSync(`${home}/running/${name}`, { force: true });
-  if (verb === 'create' || verb === 'delete') return '';
+  if (verb === 'run' || verb === 'delete') return '';
   const image = what === 'pod' ? imageOf(name) : undefined;
   if (image !== undefined) return JSON.stringify({ status: statusOf(image) });
   if (verb === 'config') return what === 'current-context' ? 'admin@prod\n' : 'kube-system';
@@ -96,5 +99,5 @@ setTimeout(
     if (args[0] === 'port-forward') forward(args[2]?.slice('pod/'.length) ?? '', args[3]?.slice(1) ?? '');
     else process.stdout.write(output(args));
   },
-  (args[0] === 'create' ? script.createMs : script.loginMs) ?? 0,
+  (args[0] === 'run' ? script.createMs : script.loginMs) ?? 0,
 );
