@@ -13,6 +13,22 @@ export interface EnvironmentReading {
 
 const prefix = 'ETCDCTL_';
 
+/** The variables of the v2 tool, and the flags whose variables replace them. */
+const v2Variables = new Map([
+  ['CA_FILE', 'cacert'],
+  ['CERT_FILE', 'cert'],
+  ['KEY_FILE', 'key'],
+  ['PEERS', 'endpoints'],
+  ['ENDPOINT', 'endpoints'],
+  ['USERNAME', 'user'],
+]);
+
+function unrecognized(variable: string): string {
+  const flag = v2Variables.get(variable.slice(prefix.length));
+  const hint = flag === undefined ? '' : `: it is for the v2 API; in v3: ${variableName(flag)}`;
+  return `unrecognized environment variable ${variable}${hint}`;
+}
+
 /** `insecureSkipTlsVerify` -> `ETCDCTL_INSECURE_SKIP_TLS_VERIFY`. */
 export const variableName = (flag: string): string => prefix + flagName(flag).toUpperCase().replaceAll('-', '_');
 
@@ -45,7 +61,7 @@ export function readEnvironment(
     known ??= new Map(Object.keys(specs).map((flag) => [variableName(flag), flag]));
     const name = known.get(variable);
     const spec = name === undefined ? undefined : specs[name];
-    if (name === undefined || spec === undefined) warnings.push(`unrecognized environment variable ${variable}`);
+    if (name === undefined || spec === undefined) warnings.push(unrecognized(variable));
     else if (text !== '') {
       try {
         const value = spec.parse(text);
@@ -68,5 +84,8 @@ export function readEnvironment(
   }
   return { values, warnings };
 }
+
+/** The release of etcdctl whose output is printed. The printers check the value. */
+export const layoutOf = (env: Readonly<Record<string, string | undefined>>): string => env['ETCDCTL_LAYOUT'] || '3.7';
 
 export const apiTwo = 'ETCDCTL_API=2 is not supported: etcd 3.6 removed the v2 API (unset ETCDCTL_API or set it to 3)';

@@ -76,7 +76,7 @@ export async function main(
     return exitCode;
   } catch (error) {
     notices.release();
-    const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, io.env), file);
+    const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, argv, io.env), file);
     if (showUsage) io.stderr.write((await import('./help.ts')).usageText(path, await path.at(-1)?.load?.()));
     return exitCode;
   } finally {

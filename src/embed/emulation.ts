@@ -1,32 +1,32 @@
+import { type Feature, supports } from '../wire/releases.ts';
+
 /** The minor releases of etcd that a cluster can stand for. */
 export const SERIES = ['3.4', '3.5', '3.6', '3.7'] as const;
 export type Series = (typeof SERIES)[number];
 
-/** Methods by the release that brought them. Older servers answer Unimplemented. */
-const METHODS: readonly (readonly [Series, string])[] = [
-  ['3.5', '/etcdserverpb.Auth/AuthStatus'],
-  ['3.5', '/etcdserverpb.Maintenance/Downgrade'],
-  ['3.7', '/etcdserverpb.KV/RangeStream'],
+/** Methods by their feature. Older servers answer Unimplemented. */
+const METHODS: readonly (readonly [Feature, string])[] = [
+  ['authStatus', '/etcdserverpb.Auth/AuthStatus'],
+  ['downgrade', '/etcdserverpb.Maintenance/Downgrade'],
+  ['rangeStream', '/etcdserverpb.KV/RangeStream'],
 ];
 
-/** Fields of responses by the release that brought them. Without a value they are not sent. */
-const FIELDS: readonly (readonly [Series, string, Readonly<Record<string, unknown>>])[] = [
-  ['3.6', 'maintenance.status', { storageVersion: '', dbSizeQuota: 0n, downgradeInfo: undefined }],
-  ['3.6', 'maintenance.hashKv', { hash_revision: 0n }],
-  ['3.6', 'maintenance.snapshot', { version: '' }],
+/** Fields of responses by their feature. Without a value they are not sent. */
+const FIELDS: readonly (readonly [Feature, string, Readonly<Record<string, unknown>>])[] = [
+  ['statusStorage', 'maintenance.status', { storageVersion: '', dbSizeQuota: 0n, downgradeInfo: undefined }],
+  ['hashRevision', 'maintenance.hashKv', { hash_revision: 0n }],
+  ['snapshotVersion', 'maintenance.snapshot', { version: '' }],
 ];
-
-const isNewer = (a: Series, b: Series): boolean => SERIES.indexOf(a) > SERIES.indexOf(b);
 
 /** Returns the paths of the methods that servers of this release lack. */
 export const methodsAfter = (series: Series): ReadonlySet<string> =>
-  new Set(METHODS.flatMap(([since, path]) => (isNewer(since, series) ? [path] : [])));
+  new Set(METHODS.flatMap(([feature, path]) => (supports(series, feature) ? [] : [path])));
 
 /**
  * Removes from a member's response what servers of this release do not send.
  * @param method such as `maintenance.status`
  */
 export function responseOf(series: Series, method: string, response: unknown): unknown {
-  const later = FIELDS.filter(([since, of]) => of === method && isNewer(since, series));
+  const later = FIELDS.filter(([feature, of]) => of === method && !supports(series, feature));
   return later.length === 0 ? response : Object.assign({}, response, ...later.map(([, , none]) => none));
 }

@@ -27,6 +27,8 @@ const SINCE = {
   downgrade: ['3.5.0'],
   /** Status has `dbSizeQuota`, `storageVersion` and `downgradeInfo`. Before 3.6.6, the default quota is sent as 0. */
   statusStorage: ['3.6.0'],
+  /** The database decides who is a member. Before, it can list former ones: a restore by 3.4 or older leaves them. */
+  membersInDatabase: ['3.6.0'],
   /** HashKV has `hash_revision`. */
   hashRevision: ['3.6.0'],
   /** Snapshot has `version`. */

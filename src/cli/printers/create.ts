@@ -1,4 +1,5 @@
 import { badFeature } from '../errors.ts';
+import { layoutOf } from '../environment.ts';
 import type { Io } from '../io.ts';
 import type { Settings } from '../settings.ts';
 import { styles, wantsColor } from '../colors.ts';
@@ -28,9 +29,10 @@ export async function createPrinter(
   const hasOwnText = isOwn || wanted.some((method) => method.startsWith('decoded') || method === 'endpointColumns');
   const isColouredText = wanted.some((method) => coloured.includes(method));
   const escapes = (format === 'json' || (format === 'simple' && hasOwnText && !isColouredText)) && io.stdout.isTty;
-  const layout = io.env['ETCDCTL_LAYOUT'] || '3.7';
+  const layout = layoutOf(io.env);
   const options: PrinterOptions = {
     isOldLayout: layout !== '3.7',
+    isLayout33: layout === '3.3',
     out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
     err: io.stderr,
     hex: settings.hex,

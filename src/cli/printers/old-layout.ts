@@ -1,4 +1,4 @@
-/** The layouts of etcdctl 3.4 and 3.5, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
+/** The layouts of etcdctl 3.3 to 3.5, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
 import { formatJson, printable, quote } from '../../base/index.ts';
 import type { SnapshotStatus } from '../../snapshot/index.ts';
 import { badFeature } from '../errors.ts';
@@ -6,7 +6,7 @@ import { answered } from './endpoints.ts';
 import type { Printer, PrinterOptions } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows } from './rows.ts';
 import { snapshotRows } from './snapshot-rows.ts';
-import { statusRows } from './status-columns.ts';
+import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
 
 const statusColumns = [
@@ -22,6 +22,8 @@ const statusColumns = [
   'errors',
 ] as const;
 
+const columnsOf33: readonly StatusColumn[] = ['endpoint', 'id', 'version', 'size', 'leader', 'term', 'index'];
+
 /**
  * Returns the methods that replace those of `current`.
  * @throws {CliError} exit code 4 for an unknown layout
@@ -30,11 +32,17 @@ export function oldLayoutPrinter(
   layout: string,
   format: string,
   current: Printer,
-  { out }: PrinterOptions,
+  { out, isLayout33 }: PrinterOptions,
 ): Partial<Printer> {
-  if (layout !== '3.4' && layout !== '3.5')
-    throw badFeature(`ETCDCTL_LAYOUT must be 3.4, 3.5 or 3.7, not ${quote(layout)}`);
+  if (!['3.3', '3.4', '3.5'].includes(layout))
+    throw badFeature(`ETCDCTL_LAYOUT must be 3.3, 3.4, 3.5 or 3.7, not ${quote(layout)}`);
   const showTable = (rows: Rows): void => out.write(asciiTable(rows));
+  const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
+    memberList: (response) => show(firstColumns(isLayout33 ? 5 : 6, memberRows(response))),
+    endpointStatus: (list) => show(statusRows(answered(list), isLayout33 ? columnsOf33 : statusColumns)),
+    endpointHashKv: (list) => show(firstColumns(2, hashKvRows(answered(list)))),
+    snapshotStatus: (status) => show(firstColumns(4, snapshotRows(withAllEntries(status)))),
+  });
   switch (format) {
     case 'simple':
       return {
@@ -45,7 +53,6 @@ export function oldLayoutPrinter(
     case 'table':
       return {
         ...oldColumns(showTable),
-        memberList: (response) => showTable(memberRows(response)),
         endpointHealth: (list) => showTable(healthRows(list)),
       };
     case 'fields':
@@ -63,12 +70,6 @@ export function oldLayoutPrinter(
       return {};
   }
 }
-
-const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
-  endpointStatus: (list) => show(statusRows(answered(list), statusColumns)),
-  endpointHashKv: (list) => show(firstColumns(2, hashKvRows(answered(list)))),
-  snapshotStatus: (status) => show(firstColumns(4, snapshotRows(withAllEntries(status)))),
-});
 
 const withAllEntries = (status: SnapshotStatus): SnapshotStatus => ({ ...status, liveKeys: status.entries });
 

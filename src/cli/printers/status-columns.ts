@@ -1,5 +1,6 @@
 import { formatSize } from '../../base/index.ts';
 import type { StatusResponse } from '../../wire/index.ts';
+import { supports } from '../../wire/releases.ts';
 import type { EndpointStatus } from './endpoints.ts';
 import type { Rows } from './rows.ts';
 import { hex } from './text.ts';
@@ -11,15 +12,24 @@ interface Column {
 
 const memberId = ({ header }: StatusResponse): bigint => header?.member_id ?? 0n;
 
+export const hasSizeInUse = ({ dbSizeInUse, version }: StatusResponse): boolean =>
+  dbSizeInUse !== 0n || supports(version, 'statusSizeInUse');
+
+export const hasQuota = ({ dbSizeQuota, version }: StatusResponse): boolean =>
+  dbSizeQuota !== 0n || supports(version, 'statusStorage');
+
 /** The columns of `endpoint status` in the order of the table, by their names in `--columns`. */
 const columns = {
   id: { title: 'ID', cell: (status) => hex(memberId(status)) },
   version: { title: 'VERSION', cell: (status) => status.version },
   'storage-version': { title: 'STORAGE VERSION', cell: (status) => status.storageVersion },
   size: { title: 'DB SIZE', cell: (status) => formatSize(status.dbSize) },
-  'in-use': { title: 'IN USE', cell: (status) => formatSize(status.dbSizeInUse) },
-  'not-in-use': { title: 'PERCENTAGE NOT IN USE', cell: (status) => `${unusedPercentage(status)}%` },
-  quota: { title: 'QUOTA', cell: (status) => formatSize(status.dbSizeQuota) },
+  'in-use': { title: 'IN USE', cell: (status) => (hasSizeInUse(status) ? formatSize(status.dbSizeInUse) : '') },
+  'not-in-use': {
+    title: 'PERCENTAGE NOT IN USE',
+    cell: (status) => (hasSizeInUse(status) ? `${unusedPercentage(status)}%` : ''),
+  },
+  quota: { title: 'QUOTA', cell: (status) => (hasQuota(status) ? formatSize(status.dbSizeQuota) : '') },
   leader: { title: 'IS LEADER', cell: (status) => String(status.leader === memberId(status)) },
   learner: { title: 'IS LEARNER', cell: (status) => String(status.isLearner) },
   term: { title: 'RAFT TERM', cell: (status) => String(status.raftTerm) },

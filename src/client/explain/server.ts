@@ -1,5 +1,6 @@
 import { etcdctl } from '../../base/index.ts';
 import { type GrpcError, StatusCode } from '../../grpc/index.ts';
+import { type Feature, firstRelease } from '../../wire/releases.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
 
@@ -211,8 +212,19 @@ export const notEtcd: Explanation = {
   hint: 'check --endpoints (ETCDCTL_ENDPOINTS)',
 };
 
+/** The methods that older releases lack. */
+const METHODS: readonly (readonly [string, Feature, string])[] = [
+  ['MemberPromote', 'learners', 'learners need'],
+  ['Downgrade', 'downgrade', 'a downgrade needs'],
+  ['AuthStatus', 'authStatus', 'AuthStatus needs'],
+  ['RangeStream', 'rangeStream', 'get --stream needs'],
+];
+
 function explainCode({ code, details }: GrpcError): Explanation | undefined {
   if (code === StatusCode.Unimplemented && !details.includes('HTTP')) {
+    const [, feature, subject] = METHODS.find(([method]) => details.includes(`unknown method ${method}`)) ?? [];
+    if (feature !== undefined)
+      return { cause: `${subject} etcd ${firstRelease(feature)} or later`, hint: showVersion() };
     return {
       cause: 'the server does not know this call: its etcd is too old for it, or it is not etcd',
       hint: showVersion(),

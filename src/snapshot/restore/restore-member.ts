@@ -42,6 +42,8 @@ export interface RestoredMember {
   readonly members: readonly MemberRecord[];
   /** Names of learners, which the new cluster does not have. */
   readonly learners: readonly string[];
+  /** Whether the snapshot may list members that had left the cluster. */
+  readonly mayHaveFormer?: boolean;
   /** The latest revision in the snapshot, and that of the restored member. */
   readonly revision: bigint;
   readonly revisionNow: bigint;
@@ -79,20 +81,21 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     const old = readRevision(files, staging.target.database);
     const seen = old ?? movedRevision(files, staging.target);
     const identify = (copy: Database, contentHash: Uint8Array, revision: bigint) => {
-      const { voters, learners } = chooseMembers(copy, peers, name);
+      const { voters, learners, mayHaveFormer } = chooseMembers(copy, peers, name);
       const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
       const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
-      return { name, membership, learners, bumpRevision };
+      return { name, membership, learners, mayHaveFormer, bumpRevision };
     };
     const { identity, revision } = await buildDataDir(staging, options, identify, lockDirectory);
     const { movedAside, target } = staging;
     if (owner !== undefined) machine.giveTo(owner, [target.memberDir, target.walDir, ...Object.values(movedAside)]);
-    const { membership, learners, bumpRevision } = identity;
+    const { membership, learners, mayHaveFormer, bumpRevision } = identity;
     return {
       name,
       clusterId: membership.clusterId,
       members: membership.members.toSorted((a, b) => compareText(a.name, b.name)),
       learners,
+      mayHaveFormer,
       revision,
       revisionNow: revision + bumpRevision,
       oldRevision: old?.revision,

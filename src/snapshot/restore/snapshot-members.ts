@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { formatJson, quote } from '../../base/index.ts';
+import { etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../base/index.ts';
 import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../base/peer-urls.ts';
 import type { Database } from '../../bbolt/index.ts';
-import { decodeMemberRecord, type MemberRecord, MEMBERS_BUCKET } from '../../schema/index.ts';
+import { CLUSTER, CLUSTER_BUCKET, decodeMemberRecord, type MemberRecord, MEMBERS_BUCKET } from '../../schema/index.ts';
+import { supports } from '../../wire/releases.ts';
 import { SnapshotError } from '../errors.ts';
 
 /** The members that a restored cluster has, and those of the old one that it lacks. */
@@ -11,6 +12,8 @@ export interface ChosenMembers {
   readonly voters: PeerUrlMap;
   /** Names of learners, which are not restored. */
   readonly learners: readonly string[];
+  /** Whether some of the voters may have left the cluster before the snapshot. The database does not tell which. */
+  readonly mayHaveFormer: boolean;
 }
 
 /**
@@ -27,11 +30,16 @@ export function chooseMembers(database: Database, changes: readonly string[], na
   if (unknown !== undefined) {
     throw new SnapshotError('argument', `--peer cannot leave out ${quote(unknown)}: the snapshot has no such member`);
   }
-  const kept = records.filter((record) => !record.isLearner && record.name !== '' && !changed.has(record.name));
+  const named = records.filter((record) => !record.isLearner && record.name !== '' && !changed.has(record.name));
+  // A restore with another token gives a member a new ID. Before 3.5, it leaves the old record in the database.
+  const kept = [
+    ...new Map(named.map((record) => [formatJson([record.name, record.peerUrls.toSorted()]), record])).values(),
+  ];
   const twice = kept.find((record, i) => kept.findIndex((other) => other.name === record.name) < i);
   if (twice !== undefined) {
+    const known = kept.filter((record) => record.name === twice.name).map(({ peerUrls }) => quote(peerUrls.join(',')));
     throw new SnapshotError('argument', `the snapshot has several members named ${quote(twice.name)}`, {
-      hint: 'restore without --as: with --initial-cluster, --name and --initial-advertise-peer-urls',
+      hint: `some may be former members; give the current one of ${known.join(', ')} on every host: --peer ${shellWord(`${twice.name}=URL`)}`,
     });
   }
   const urls = [...kept.map((record) => [record.name, record.peerUrls] as const), ...changed];
@@ -52,7 +60,13 @@ export function chooseMembers(database: Database, changes: readonly string[], na
       hint: 'change a member with --peer NAME=URL, or leave it out with --peer NAME=',
     });
   }
-  return { voters, learners };
+  const mayHaveFormer = kept.some((record) => record.name !== name) && !hasExactMembers(database);
+  return { voters, learners, mayHaveFormer };
+}
+
+function hasExactMembers(database: Database): boolean {
+  const version = database.bucket(CLUSTER_BUCKET)?.get(utf8Encode(CLUSTER.version));
+  return supports(Buffer.from(version ?? []).toString(), 'membersInDatabase');
 }
 
 /** Splits `name=url`. */
@@ -82,7 +96,7 @@ export function readMembers(database: Database): MemberRecord[] {
 function unknownMember(name: string, voters: PeerUrlMap, learners: readonly string[]): SnapshotError {
   if (learners.includes(name)) {
     return new SnapshotError('argument', `${name} is a learner, and only voting members are restored`, {
-      hint: 'add it anew when the cluster runs: etcdctl member add --learner',
+      hint: `add it anew when the cluster runs: ${etcdctl`member add ${name} --learner --peer-urls=URL`}`,
     });
   }
   const names = [...voters.keys()].join(', ') || 'none with a name';

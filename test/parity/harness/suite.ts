@@ -1,6 +1,6 @@
 /** Turns cases into vitest suites: one per release and topology, a test per case. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { type EtcdRelease, findReleases } from '../../support/binaries.ts';
+import { type EtcdRelease, findReleases, SERIES as KNOWN } from '../../support/binaries.ts';
 import { describeReleases } from '../../support/describe-etcd.ts';
 import { subject } from '../../support/subject.ts';
 import { suites, type SuiteName } from '../cases/index.ts';
@@ -26,7 +26,7 @@ import type { Outcome } from './world.ts';
 const OTHER_SUBJECT = process.env.PARITY_SUBJECT;
 const SUBJECT = OTHER_SUBJECT ?? subject('etcdctl');
 
-/** The releases to compare with, such as `3.5`. */
+/** The releases to compare with, such as `3.5`. 3.3 is compared only if it is named. */
 const SERIES = process.env.PARITY_SERIES?.split(',');
 
 const NOT_WITH_34: readonly SuiteName[] = ['slow checks', 'slow runbooks'];
@@ -34,9 +34,14 @@ const CASE_TIMEOUT_MS = 120_000;
 
 export function parity(name: SuiteName): void {
   const cases: readonly Case[] = suites[name].flat();
-  const releases = findReleases().filter(({ series }) => SERIES?.includes(series) ?? true);
+  const releases = SERIES
+    ? findReleases(
+        process.env,
+        KNOWN.filter((series) => SERIES.includes(series)),
+      )
+    : findReleases();
   describeReleases(releases, `parity of ${name} with`, (release) => {
-    if (release.series === '3.4' && NOT_WITH_34.includes(name)) {
+    if (olderThan(release.series, '3.5') && NOT_WITH_34.includes(name)) {
       it.skip('a minute of load is spent on one release alone', () => undefined);
       return;
     }

@@ -3,6 +3,7 @@
  * that it is compared with. Each difference says what to take away, on which
  * side, so that the rest can still be compared byte for byte.
  */
+import type { Series } from '../../support/binaries.ts';
 import type { Since } from './case.ts';
 import type { View } from './view.ts';
 
@@ -142,6 +143,19 @@ const DIFFERENCES = {
 } as const satisfies Record<string, Difference>;
 
 export type VersionDifference = keyof typeof DIFFERENCES;
+
+/** Beside 3.3 ours runs with ETCDCTL_LAYOUT=3.3, which must remove these. */
+const IN_LAYOUT: readonly VersionDifference[] = [
+  'revision 0 is left out',
+  'sixteen columns of status',
+  'more fields of status',
+  'revision of the hash',
+  'healthy is said on stderr',
+  'defragmentation took',
+];
+
+export const isInLayout = (name: VersionDifference, series: Series): boolean =>
+  series === '3.3' && IN_LAYOUT.includes(name);
 
 export function versionDifference(name: VersionDifference): Difference {
   return DIFFERENCES[name];

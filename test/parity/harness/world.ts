@@ -209,6 +209,11 @@ export class World {
     return {
       PATH: this.#path(tools),
       HOME: this.#home,
+      // etcdctl 3.3 speaks v2 without the first.
+      ...(this.cluster.options.release.series === '3.3' && {
+        ETCDCTL_API: '3',
+        ...(this.#isOurs && { ETCDCTL_LAYOUT: '3.3' }),
+      }),
       TOKEN: this.cluster.gateway.token ?? '',
       ETCD: this.cluster.options.release.etcd,
       CLUSTER: this.cluster.directory,

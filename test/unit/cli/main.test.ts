@@ -180,7 +180,7 @@ describe('finding a command', () => {
       'invalid argument "5" for "--command-timeout" flag: time: missing unit in duration "5"',
     ],
     [['get', 'x', '--prefx'], 'unknown flag: --prefx\n  did you mean --prefix?'],
-    [['--version'], 'unknown flag: --version'],
+    [['--version'], 'unknown flag: --version\n  --version is a flag of the v2 API; in v3: etcdctl version'],
   ])('%j shows the usage on stderr', async (argv, message) => {
     const { code, out, err } = await runCli(argv, undefined);
     expect({ code, out }).toEqual({ code: 1, out: '' });

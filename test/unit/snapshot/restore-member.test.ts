@@ -116,6 +116,21 @@ describe('a member restored by its name', () => {
     expect(files.calls.filter((call) => /^(write|mkdir \/out\/)/.test(call))).toEqual([]);
   });
 
+  it('is restored once if an old restore has left a second record of it', async () => {
+    files.put(SNAPSHOT, snapshotOf({ ...MEMBERS, '6': record(1, 'm1', { id: 6 }) }));
+    expect(namesOf(await restore('m1'))).toEqual(['m1', 'm2', 'm3']);
+  });
+
+  it.each([
+    ['3.3.0', [], true],
+    ['3.5.0', [], true],
+    ['3.6.0', [], false],
+    ['3.3.0', ['m2=', 'm3=https://a:1'], false],
+  ])('of etcd %s with the changes %j may have former members beside it: %s', async (clusterVersion, peers, may) => {
+    files.put(SNAPSHOT, snapshotOf(MEMBERS, { cluster: { clusterVersion } }));
+    expect((await restore('m1', { peers })).mayHaveFormer).toBe(may);
+  });
+
   it('is refused if two have its name, or the snapshot knows no members', async () => {
     files.put(SNAPSHOT, snapshotOf({ ...MEMBERS, '6': record(6, 'm1') }));
     await expect(restore('m2')).rejects.toThrow('the snapshot has several members named "m1"');

@@ -1,5 +1,25 @@
+import { type Client, ClientError } from '../../../client/index.ts';
+import { StatusCode } from '../../../grpc/index.ts';
+import type { AuthStatusResponse } from '../../../wire/index.ts';
 import { defineCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
 import { exactly } from '../arguments.ts';
+
+/** Before 3.5, only the error of a login tells. The revision stays unknown. */
+async function statusByLogin(
+  context: Context,
+  client: Client,
+  unimplemented: ClientError,
+): Promise<AuthStatusResponse> {
+  const { auth } = await import('../../../wire/services/auth.ts');
+  const failure = await client.unary(auth.authenticate, {}, context.bounds).then(
+    () => undefined,
+    (error: unknown) => error,
+  );
+  const message = failure instanceof ClientError ? failure.message : '';
+  if (!/authentication (is not enabled|failed)/.test(message)) throw failure ?? unimplemented;
+  return { header: undefined, enabled: message.includes('failed'), authRevision: 0n };
+}
 
 export const command = defineCommand({
   usage: '',
@@ -9,7 +29,11 @@ export const command = defineCommand({
   prints: () => ['authStatus'],
   options: (_flags, invocation) => exactly(0, invocation, 'auth status command does not accept any arguments'),
   run: async (context) => {
-    const { auth } = await context.client();
-    context.print.authStatus(await auth.authStatus(context.bounds));
+    const client = await context.client();
+    const status = await client.auth.authStatus(context.bounds).catch((error: unknown) => {
+      if (!(error instanceof ClientError) || error.code !== StatusCode.Unimplemented) throw error;
+      return statusByLogin(context, client, error);
+    });
+    context.print.authStatus(status);
   },
 });

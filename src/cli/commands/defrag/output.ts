@@ -10,6 +10,7 @@ import { type DefragResult, memberLabel } from '../../../operations/defrag/repor
 import { OperationError } from '../../../operations/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
+import { layoutOf } from '../../environment.ts';
 import { CliError, SilentExit } from '../../errors.ts';
 import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
 import { statusLine } from '../../status-line.ts';
@@ -41,7 +42,8 @@ export function defragDependencies(
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
-      say(`Finished defragmenting etcd member[${printable(endpoint)}]. took ${formatMs(tookMs)}`);
+      const took = layoutOf(io.env) === '3.3' ? '' : `. took ${formatMs(tookMs)}`;
+      say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
     } else if (io.stderr.isTty) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
   return {
@@ -83,6 +85,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
       : [...cause.lines(), ...summary];
-  context.note(`Failed to defragment etcd member[${endpoint}]. took ${formatMs(tookMs)}. (${cause.message})`);
+  const took = layoutOf(context.io.env) === '3.3' ? '' : `. took ${formatMs(tookMs)}.`;
+  context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
   for (const line of lines) context.note(`  ${line}`);
 }

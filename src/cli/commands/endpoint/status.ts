@@ -1,9 +1,11 @@
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { Member, StatusResponse } from '../../../wire/index.ts';
 import { listMembers } from '../../../operations/cluster/index.ts';
+import { supports } from '../../../wire/releases.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { layoutOf } from '../../environment.ts';
 import { badFeature, SilentExit } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
@@ -27,7 +29,12 @@ interface Options {
 async function run(context: Context, { wholeCluster, columns }: Options): Promise<void> {
   const targets = await findTargets(context, wholeCluster);
   const members = columns.includes('name') ? await membersOf(context) : [];
-  const ask = ({ maintenance }: Client): Promise<StatusResponse> => maintenance.status(context.freshBounds());
+  const wanted = columns.length > 0 ? columns : usualExtras(context);
+  const ask = async (client: Client, endpoint: string): Promise<StatusResponse> => {
+    const response = await client.maintenance.status(context.freshBounds());
+    if (wanted.length === 0 || supports(response.version, 'statusStorage')) return response;
+    return (await import('./complete-status.ts')).completeStatus(context, { client, endpoint, response }, wanted);
+  };
   const list: EndpointStatus[] = [];
   let failed = false;
   for (const { endpoint, answer } of await askEach(context, targets.endpoints, ask)) {
@@ -47,6 +54,13 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
   if (columns.length === 0) context.print.endpointStatus(list);
   else context.print.endpointColumns(list, columns);
   if (failed) throw new SilentExit(ExitCode.Error);
+}
+
+/** Documents show the response as it was sent. The quota alone is not worth a request for the metrics. */
+function usualExtras({ io, settings }: Context): readonly StatusColumn[] {
+  const layout = layoutOf(io.env);
+  if (!['simple', 'table', 'fields'].includes(settings.format) || layout === '3.3') return [];
+  return layout === '3.7' ? ['in-use', 'errors'] : ['errors'];
 }
 
 /** Returns no members if no endpoint lists them in time: the other columns are still worth printing. */

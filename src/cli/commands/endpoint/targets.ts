@@ -74,7 +74,7 @@ export interface Asked<Answer> {
 export async function askEach<Answer>(
   context: Context,
   endpoints: readonly string[],
-  ask: (client: Client) => Promise<Answer>,
+  ask: (client: Client, endpoint: string) => Promise<Answer>,
 ): Promise<Asked<Answer>[]> {
   const access = clusterAccess(context);
   const clients = await Promise.all(endpoints.map((endpoint) => connectTo(access, endpoint).catch(requestFailure)));
@@ -83,7 +83,10 @@ export async function askEach<Answer>(
     if (client instanceof ClientError && (isDenied(client) || clients.length === 1)) throw client;
   }
   return clients.map((client, i) => {
-    const answer = client instanceof ClientError ? Promise.reject(client.wrap(client.message, 'rpc')) : ask(client);
+    const answer =
+      client instanceof ClientError
+        ? Promise.reject(client.wrap(client.message, 'rpc'))
+        : ask(client, endpoints[i] ?? '');
     answer.catch(() => undefined); // reported to who awaits it, perhaps later
     return { endpoint: endpoints[i] ?? '', answer };
   });

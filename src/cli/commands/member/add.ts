@@ -1,18 +1,11 @@
-import { ClientError } from '../../../client/index.ts';
-import {
-  createInspector,
-  isDenied,
-  requestFailure,
-  versionWithoutLearners,
-  viewCluster,
-} from '../../../operations/cluster/index.ts';
-import { firstRelease, supports } from '../../../wire/releases.ts';
+import { createInspector, versionWithoutLearners, viewCluster } from '../../../operations/cluster/index.ts';
+import { supports } from '../../../wire/releases.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { badArgs } from '../../errors.ts';
 import { bool } from '../../flags/index.ts';
+import { tooOldError, versionWithout } from '../server-version.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
 const flags = {
@@ -30,24 +23,15 @@ function memberName(args: readonly string[]): string {
 
 /** Go's etcdctl sends the request all the same, and a voter that is not running yet can cost the quorum. */
 async function requireLearners(context: Context): Promise<void> {
-  const { maintenance } = await context.client();
-  const status = await maintenance.status(context.bounds).catch(requestFailure);
-  // Releases without learners tell every user their version.
-  if (status instanceof ClientError && isDenied(status)) return;
-  if (status instanceof ClientError) throw status;
-  if (supports(status.version, 'onlyPeersWithLearners')) return;
+  const own = await versionWithout(context, 'onlyPeersWithLearners');
+  if (own === undefined) return;
   const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
-  const version = supports(status.version, 'learners')
+  const version = supports(own, 'learners')
     ? await versionWithoutLearners(deps, (await viewCluster(deps.access)).states)
-    : status.version;
+    : own;
   if (version === undefined) return;
-  throw new CliError(
-    ExitCode.Error,
-    `etcd ${version} has no learners: all members need ${firstRelease('learners')} or later`,
-    {
-      details: ['hint: without --learner, the new member counts for the quorum at once, also before it is started'],
-    },
-  );
+  const effect = version === own ? 'add a voting member, which counts for the quorum before it runs' : 'crash';
+  throw tooOldError(version, '--learner', 'learners', effect);
 }
 
 export const command = defineCommand({

@@ -1,5 +1,7 @@
 import { findMember } from './find-member.ts';
 import { defineCommand } from '../../command.ts';
+import { CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
 import { memberIdArgument, only } from '../arguments.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
@@ -9,10 +11,15 @@ export const command = defineCommand({
   flags: { peerUrls: peerUrlsFlag },
   mutatesCluster: true,
   prints: () => ['memberUpdate'],
-  options: (flags, invocation) => ({
-    text: only(invocation, 'member ID is not provided'),
-    peerURLs: peerUrls(flags.peerUrls),
-  }),
+  options: (flags, invocation) => {
+    const [, url = ''] = invocation.args;
+    // The v2 tool takes the URLs as an argument.
+    if (/^http/i.test(url))
+      throw new CliError(ExitCode.BadArgs, 'member ID is not provided', {
+        details: [`did you mean --peer-urls=${url}?`],
+      });
+    return { text: only(invocation, 'member ID is not provided'), peerURLs: peerUrls(flags.peerUrls) };
+  },
   run: async (context, { text, peerURLs }) => {
     const { id: ID } = await findMember(context, text, memberIdArgument);
     const { cluster } = await context.client();

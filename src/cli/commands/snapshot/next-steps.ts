@@ -1,4 +1,4 @@
-import { printable, shellWord } from '../../../base/index.ts';
+import { etcdctl, printable, shellWord } from '../../../base/index.ts';
 import { REVISION_STEP, type RestoredMember } from '../../../snapshot/index.ts';
 
 /** The arguments that have to be the same on every host. */
@@ -32,11 +32,16 @@ export function nextSteps(tool: string, restored: RestoredMember, repeated: Repe
       (member) =>
         `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(hostOf(member.peerUrls[0] ?? ''))}`,
     ),
+    ...(restored.mayHaveFormer
+      ? [
+          'a snapshot before etcd 3.6 can list former members, which would cost the quorum: if one of these is gone, restore again with --peer NAME= on every host',
+        ]
+      : []),
     ...(hosts.size < members.length && repeated.dataDir !== ''
       ? ['members on the same host need their own directories: change --data-dir in these commands']
       : []),
     ...(restored.oldRevision === undefined ? unchecked(repeated, bump) : []),
-    `then start ${start}; etcdctl endpoint health --cluster --wait=2m`,
+    `then start ${start}; ${etcdctl`endpoint health --cluster --wait=2m`}`,
   ];
 }
 

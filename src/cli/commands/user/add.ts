@@ -63,6 +63,12 @@ export const command = defineCommand({
     options(values, only(invocation, 'user add command requires user name as its argument')),
   run: async (context, options) => {
     const password = await passwordText(context, options);
+    if (options.password.from === 'none') {
+      const { tooOldError, versionWithout } = await import('../server-version.ts');
+      const version = await versionWithout(context, 'usersWithoutPassword');
+      if (version !== undefined)
+        throw tooOldError(version, '--no-password', 'usersWithoutPassword', 'let anyone log in with an empty password');
+    }
     const { auth } = await context.client();
     const request = { name: options.name, password, options: { no_password: options.password.from === 'none' } };
     context.print.userAdd(options.name, await auth.userAdd(request, context.bounds));

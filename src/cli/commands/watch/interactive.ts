@@ -1,5 +1,6 @@
 import { inputLimits } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
+import { firstRelease } from '../../../wire/releases.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, invalidInput } from '../../errors.ts';
 import { FlagError, parseFlags } from '../../flags/index.ts';
@@ -48,6 +49,7 @@ function readLine(context: Context, watch: WatchApi, line: string): WatchOrder |
       return undefined;
     case 'progress':
       watch.requestProgress();
+      void warnWithoutProgress(context);
       return undefined;
     case 'watch':
       return readWatch(context, line, words.slice(1));
@@ -55,6 +57,14 @@ function readLine(context: Context, watch: WatchApi, line: string): WatchOrder |
       context.note(`Invalid command ${line} (only support watch)`);
       return undefined;
   }
+}
+
+/** An old server ignores the request. */
+async function warnWithoutProgress(context: Context): Promise<void> {
+  const { versionWithout } = await import('../server-version.ts');
+  const version = await versionWithout(context, 'progressRequest').catch(() => undefined);
+  if (version !== undefined)
+    context.note(`Warning: progress needs etcd ${firstRelease('progressRequest')} or later, not ${version}`);
 }
 
 function readWatch(context: Context, line: string, words: readonly string[]): WatchOrder | undefined {

@@ -3,6 +3,7 @@ import type { EndpointFailure, EndpointStatus } from '../endpoints.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { tookText } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
+import { hasQuota, hasSizeInUse } from '../status-columns.ts';
 import { alarmTypeName } from '../text.ts';
 import { type Page, printPage } from './page.ts';
 
@@ -70,7 +71,7 @@ function writeMember(page: Page, member: Member): void {
   page.quoted('Name', member.name);
   for (const url of member.peerURLs) page.quoted('PeerURL', url);
   for (const url of member.clientURLs) page.quoted('ClientURL', url);
-  page.field('IsLearner', member.isLearner);
+  if (!page.isLayout33) page.field('IsLearner', member.isLearner);
   page.end();
 }
 
@@ -88,16 +89,18 @@ function writeStatus(page: Page, entry: EndpointStatus): void {
   if (!page.isOldLayout) page.quoted('StorageVersion', status.storageVersion);
   page.field('DBSize', status.dbSize);
   if (!page.isOldLayout) {
-    page.field('DBSizeInUse', status.dbSizeInUse);
-    page.field('DBSizeQuota', status.dbSizeQuota);
+    page.field('DBSizeInUse', hasSizeInUse(status) ? status.dbSizeInUse : '');
+    page.field('DBSizeQuota', hasQuota(status) ? status.dbSizeQuota : '');
   }
   page.field('Leader', status.leader);
-  page.field('IsLearner', status.isLearner);
+  if (!page.isLayout33) page.field('IsLearner', status.isLearner);
   page.field('RaftIndex', status.raftIndex);
   // The header already contains the Raft term, but etcdctl 3.7.1 prints it twice.
   page.field('RaftTerm', status.raftTerm);
-  page.field('RaftAppliedIndex', status.raftAppliedIndex);
-  page.field('Errors', `[${status.errors.join(' ')}]`);
+  if (!page.isLayout33) {
+    page.field('RaftAppliedIndex', status.raftAppliedIndex);
+    page.field('Errors', `[${status.errors.join(' ')}]`);
+  }
   page.quoted('Endpoint', endpoint);
   if (!page.isOldLayout) {
     page.quoted('DowngradeTargetVersion', status.downgradeInfo?.targetVersion ?? '');

@@ -7,12 +7,14 @@ import { hex, hex16 } from '../text.ts';
 /** Writes the `"Name" : value` lines of a response. */
 export class Page {
   readonly isOldLayout: boolean;
+  readonly isLayout33: boolean;
   readonly #sink: Sink;
   readonly #isHex: boolean;
 
-  constructor(options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout'>) {
+  constructor(options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout' | 'isLayout33'>) {
     this.#sink = new Sink(options.out);
     this.isOldLayout = options.isOldLayout === true;
+    this.isLayout33 = options.isLayout33 === true;
     this.#isHex = options.hex;
   }
 
@@ -60,7 +62,7 @@ export class Page {
 
 /** Returns a function that prints one response and flushes it. */
 export function printPage(
-  options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout'>,
+  options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout' | 'isLayout33'>,
 ): (write: (page: Page) => void) => void {
   return (write) => {
     const page = new Page(options);

@@ -11,9 +11,10 @@ export function authPrinter(options: PrinterOptions): Pick<Printer, Methods> {
     if (names.length > 0) say(names.join('\n'));
   };
   return {
-    authStatus({ enabled, authRevision }) {
+    authStatus({ header, enabled, authRevision }) {
       say(`Authentication Status: ${enabled}`);
-      say(`AuthRevision: ${authRevision}`);
+      // Without a header, the server has no such RPC and the revision is unknown.
+      if (header !== undefined || authRevision > 0n) say(`AuthRevision: ${authRevision}`);
     },
     userAdd: (user) => say(`User ${user} created`),
     userGet(user, { roles }) {

@@ -33,13 +33,14 @@ export function clusterPrinter(options: PrinterOptions): Pick<Printer, Methods> 
   };
 }
 
-function sayHealth(entry: EndpointHealth, { out, err, paint }: PrinterOptions): void {
+function sayHealth(entry: EndpointHealth, { out, err, paint, isLayout33 }: PrinterOptions): void {
   const { endpoint, error } = entry;
   // The whole line has one colour, so that `is healthy` can be found in terminal output without escape codes in
   // between.
   if (error === '') {
     const line = `${endpoint} is healthy: successfully committed proposal: took = ${tookText(entry)}`;
-    out.write(`${paint?.out.good(line) ?? line}\n`);
+    if (isLayout33) err.write(`${paint?.err.good(line) ?? line}\n`);
+    else out.write(`${paint?.out.good(line) ?? line}\n`);
   } else {
     const line = `${endpoint} is unhealthy: failed to commit proposal: ${error}`;
     err.write(`${paint?.err.bad(line) ?? line}\n`);

@@ -12,8 +12,11 @@ export function authTables(show: Show, isHex: boolean): Pick<Printer, Methods> {
     show({ head: [...Object.keys(names), 'RESULT'], rows: [[...Object.values(names), result]] });
   const rangeEnd = (key: Uint8Array, end: Uint8Array): string => rangeEndText(key, end, isHex);
   return {
-    authStatus: ({ enabled, authRevision }) =>
-      show({ head: ['ENABLED', 'AUTH REVISION'], rows: [[String(enabled), String(authRevision)]] }),
+    authStatus: ({ header, enabled, authRevision }) =>
+      show({
+        head: ['ENABLED', 'AUTH REVISION'],
+        rows: [[String(enabled), header !== undefined || authRevision > 0n ? String(authRevision) : '']],
+      }),
     userAdd: (user) => showResult('created', { USER: user }),
     userGet: (user, { roles }) => show({ head: ['USER', 'ROLES'], rows: [[user, roles.join('\n')]] }),
     userList: ({ users }) => show({ head: ['USER'], rows: users.map((user) => [user]) }),

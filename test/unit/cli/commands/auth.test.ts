@@ -12,7 +12,7 @@ describe('auth', () => {
     ['disable', 'authDisable', 'Authentication Disabled\n'],
     ['status', 'authStatus', 'Authentication Status: false\nAuthRevision: 0\n'],
   ])('%s', async (verb, method, out) => {
-    const client = fakeClient({ auth: { [method]: {} } });
+    const client = fakeClient({ auth: { [method]: { header: {} } } });
     expect(await runCli(['auth', verb], client)).toMatchObject({ code: 0, out, err: '' });
     expect(await runCli(['auth', verb, 'x'], undefined)).toMatchObject({
       code: 128,
@@ -58,7 +58,7 @@ describe('user add: where the password comes from', () => {
     [['u', '--interactive=false'], { stdin: '\nnext line' }, { name: 'u', password: '' }],
     [['u', '--interactive=false'], {}, { name: 'u', password: '' }],
   ])('%j', async (argv, io, request) => {
-    const client = fakeClient({ auth: { userAdd: {} } });
+    const client = fakeClient({ auth: { userAdd: {} }, maintenance: { status: { version: '3.4.0' } } });
     const run = await runCli(['user', 'add', ...argv], client, io);
     expect(run).toMatchObject({ code: 0, out: `User ${request.name} created\n` });
     expect(client.requests('auth.userAdd')).toMatchObject([request]);

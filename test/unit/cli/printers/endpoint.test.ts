@@ -204,7 +204,7 @@ describePrinting('endpointStatus', [
   {
     name: 'an older server, which says less',
     args: [[{ endpoint, status: StatusResponse.fromPartial({ version: '3.4.23', dbSize: 1000n, dbSizeInUse: 999n }) }]],
-    simple: '127.0.0.1:43001, 0, 3.4.23, , 1.0 kB, 999 B, 1%, 0 B, true, false, 0, 0, 0, , , false\n',
+    simple: '127.0.0.1:43001, 0, 3.4.23, , 1.0 kB, 999 B, 1%, , true, false, 0, 0, 0, , , false\n',
     json: '[{"Endpoint":"127.0.0.1:43001","Status":{"version":"3.4.23","dbSize":1000,"dbSizeInUse":999}}]\n',
   },
   {

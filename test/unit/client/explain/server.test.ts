@@ -115,11 +115,8 @@ describe('an answer of the server', () => {
       'grpc: received message larger than max (3 vs. 2)',
       /--max-recv-bytes \(ETCDCTL_MAX_RECV_BYTES\)/,
     ],
-    [
-      StatusCode.Unimplemented,
-      'unknown method RangeStream for service etcdserverpb.KV',
-      /too old for it, or it is not etcd/,
-    ],
+    [StatusCode.Unimplemented, 'unknown method MemberPromote', /learners need etcd 3.4 or later/],
+    [StatusCode.Unimplemented, 'unknown method Other for service etcdserverpb.KV', /too old for it, or it is not etcd/],
     [StatusCode.Unimplemented, 'the answer is not gRPC: HTTP status 404', /a proxy or another server/],
     [StatusCode.Unavailable, 'HTTP status 503', /a proxy or another server/],
   ])('%d %s', (code, details, expected) => {

@@ -1,0 +1,38 @@
+/** Fills the columns of `endpoint status` that the status of an old release lacks. */
+import type { Client } from '../../../client/index.ts';
+import { createInspector, memberStatus, withAlarms, withSizes } from '../../../operations/cluster/index.ts';
+import type { StatusResponse } from '../../../wire/index.ts';
+import { clusterAccess } from '../../cluster-access.ts';
+import type { Context } from '../../context.ts';
+import type { StatusColumn } from '../../printers/status-columns.ts';
+
+/**
+ * A size that stays unknown is 0, which the printers leave empty.
+ * @param wanted the columns that are worth another request
+ */
+export async function completeStatus(
+  context: Context,
+  {
+    client,
+    endpoint,
+    response,
+  }: { readonly client: Client; readonly endpoint: string; readonly response: StatusResponse },
+  wanted: readonly StatusColumn[],
+): Promise<StatusResponse> {
+  const status = memberStatus(response);
+  const lacksSize =
+    (status.dbSizeInUse === undefined && (wanted.includes('in-use') || wanted.includes('not-in-use'))) ||
+    (status.dbSizeQuota === undefined && wanted.includes('quota'));
+  const lacksAlarms = status.alarms === undefined && wanted.includes('errors');
+  const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
+  const [{ dbSizeInUse = 0n, dbSizeQuota = 0n }, { alarms }] = await Promise.all([
+    lacksSize ? withSizes(deps, { endpoint, status }) : status,
+    lacksAlarms ? withAlarms({ client, status }, context.freshBounds()) : status,
+  ]);
+  // These are the texts of later releases.
+  const errors = alarms?.map(({ id, alarm }) => `memberID:${id} alarm:${alarm} `) ?? [
+    status.leader === 0n ? 'etcdserver: no leader' : 'the alarms could not be read',
+  ];
+  const { raftAppliedIndex } = status;
+  return { ...response, raftAppliedIndex, dbSizeInUse, dbSizeQuota, ...(lacksAlarms && { errors }) };
+}
