@@ -4,7 +4,7 @@ import { clusterStore } from '../../operations/objects/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
 import type { Context } from '../context.ts';
 import type { TypedRead } from './values/flags.ts';
-import type { ObjectSource } from './values/objects.ts';
+import type { ObjectSource } from './values/object-source.ts';
 
 /** The cluster as a source of Kubernetes objects, at the revision and with the consistency of `request`. */
 export function clusterSource(

@@ -5,7 +5,7 @@ import type { KeyValue } from '../../../wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import type { ObjectOptions, ObjectSource } from './objects.ts';
+import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
 
 const MAX_LISTED_NAMES = 10;

@@ -1,36 +1,12 @@
-import { printable, type PrintedFlags } from '../../../base/index.ts';
+import { printable } from '../../../base/index.ts';
 import type { EncryptionConfig } from '../../../kubernetes/index.ts';
-import { type ObjectStore, type Selection, selectObjects } from '../../../operations/objects/index.ts';
-import type { ResponseHeader } from '../../../wire/index.ts';
+import { selectObjects } from '../../../operations/objects/index.ts';
 import type { Context } from '../../context.ts';
 import { readEncryptionConfig } from './encryption-config.ts';
-import type { ValueOptions } from './flags.ts';
 import { manifestPrinter } from './manifests.ts';
+import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import { decodingPrinter, type PrintRange } from './print.ts';
 import { isPlain } from './printer.ts';
-
-/** A cluster or a snapshot. */
-export interface ObjectSource {
-  readonly store: ObjectStore;
-  /** The current state of the cluster, if `store` is an earlier revision of it. */
-  readonly current: ObjectStore | undefined;
-  readonly isSnapshot: boolean;
-  /** The command line that reads the same objects again, with these flags for the form of its output. */
-  command(form: PrintedFlags): string;
-  /** The header for what `store` has read. */
-  header(): ResponseHeader | undefined;
-  /** Reads the command's range as a plain `get` does. */
-  readRange(receive: PrintRange): Promise<unknown>;
-}
-
-export interface ObjectOptions {
-  readonly selection: Selection | undefined;
-  readonly values: ValueOptions;
-  readonly limit: bigint;
-  readonly keysOnly: boolean;
-  readonly countOnly: boolean;
-  readonly valueOnly: boolean;
-}
 
 /** Runs a `get` that has --namespace, --kind or --manifest. Returns whether it found keys. */
 export async function printObjects(context: Context, source: ObjectSource, options: ObjectOptions): Promise<boolean> {

@@ -1,0 +1,28 @@
+import type { PrintedFlags } from '../../../base/index.ts';
+import type { ObjectStore, Selection } from '../../../operations/objects/index.ts';
+import type { ResponseHeader } from '../../../wire/index.ts';
+import type { ValueOptions } from './flags.ts';
+import type { PrintRange } from './print.ts';
+
+/** A cluster or a snapshot. */
+export interface ObjectSource {
+  readonly store: ObjectStore;
+  /** The current state of the cluster, if `store` is an earlier revision of it. */
+  readonly current: ObjectStore | undefined;
+  readonly isSnapshot: boolean;
+  /** The command line that reads the same objects again, with these flags for the form of its output. */
+  command(form: PrintedFlags): string;
+  /** The header for what `store` has read. */
+  header(): ResponseHeader | undefined;
+  /** Reads the command's range as a plain `get` does. */
+  readRange(receive: PrintRange): Promise<unknown>;
+}
+
+export interface ObjectOptions {
+  readonly selection: Selection | undefined;
+  readonly values: ValueOptions;
+  readonly limit: bigint;
+  readonly keysOnly: boolean;
+  readonly countOnly: boolean;
+  readonly valueOnly: boolean;
+}
