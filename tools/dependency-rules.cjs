@@ -25,7 +25,7 @@ const mayUse = {
   auth: ['backend', 'schema', 'wire'],
   member: ['auth', 'backend', 'bbolt', 'metrics', 'lease', 'mvcc', 'raft', 'schema', 'wal', 'wire'],
   server: ['metrics', 'grpc', 'member', 'wire'],
-  peer: ['metrics', 'member', 'raft', 'schema', 'wire'],
+  peer: ['grpc', 'metrics', 'member', 'raft', 'schema', 'wire'],
   pki: [],
   embed: [
     'auth',

@@ -2,6 +2,8 @@
 export interface DerElement {
   readonly tag: number;
   readonly content: Buffer;
+  /** With tag and length. */
+  readonly encoded: Buffer;
 }
 
 /**
@@ -18,7 +20,7 @@ export function parseDer(bytes: Buffer, message: string): DerElement[] {
     const length = octets === 0 ? first : bytes.readUIntBE(at + 2, octets);
     const start = at + 2 + octets;
     if (start + length > bytes.length) throw new Error(message);
-    elements.push({ tag, content: bytes.subarray(start, start + length) });
+    elements.push({ tag, content: bytes.subarray(start, start + length), encoded: bytes.subarray(at, start + length) });
     at = start + length;
   }
   return elements;

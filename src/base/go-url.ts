@@ -1,4 +1,4 @@
-import { isIPv4, isIPv6 } from 'node:net';
+import { builtins } from './builtins.ts';
 import { quote } from './go-quote.ts';
 import { TextError } from './text-error.ts';
 
@@ -108,9 +108,9 @@ function parseIpLiteral(host: string): string {
   const zone = inner.indexOf('%25');
   const name =
     zone < 0 ? unescape(inner, 'host') : unescape(inner.slice(0, zone), 'host') + unescape(inner.slice(zone), 'zone');
-  if (isIPv4(name)) throw new TextError('invalid IP-literal');
+  if (builtins.net.isIPv4(name)) throw new TextError('invalid IP-literal');
   const { head: address, tail: zoneName } = cut(name, '%');
-  if (!isIPv6(address) || zoneName === '') {
+  if (!builtins.net.isIPv6(address) || zoneName === '') {
     throw new TextError(`invalid host: ParseAddr(${quote(fromBytes(name))}): unable to parse IP`);
   }
   return `[${name}]${port}`;

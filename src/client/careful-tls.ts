@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { TlsMaterial } from '../grpc/index.ts';
+import { messageOf } from '../base/index.ts';
+import { checkAuthorities, pemBlocks, standardChain, standardKey, type TlsMaterial } from '../grpc/index.ts';
 import type { TlsFiles } from './config.ts';
 import type { Explanation } from './errors.ts';
 import type { ForeignFormat } from './foreign-pem.ts';
@@ -56,7 +57,15 @@ function leaf(pem: Uint8Array, file: string, foreign: ForeignFormat | undefined)
       },
     );
   }
-  return parseCertificate(pem, file, '--cert');
+  try {
+    return new X509Certificate(standardChain(pem));
+  } catch (error) {
+    throw unusable(
+      'x509: malformed certificate',
+      { cause: `a certificate in ${file} is damaged`, hint: 'check --cert' },
+      error,
+    );
+  }
 }
 
 const aboutForeign = ({ name, command }: ForeignFormat, file: string, flag: string): Explanation => ({
@@ -74,14 +83,14 @@ function parseKey(
     ? aboutForeign(foreign, file, '--key')
     : { cause: `${file} holds no private key`, hint: 'check --key' };
   if (kinds.length === 0) throw unusable('tls: failed to find any PEM data in key input', about);
-  if (!kinds.some((kind) => kind.endsWith('PRIVATE KEY'))) {
+  if (!kinds.some((kind) => /(?:^| )PRIVATE KEY$/.test(kind))) {
     const text =
       kinds.length === 1 && kinds[0] === 'CERTIFICATE'
         ? 'tls: found a certificate rather than a key in the PEM for the private key'
         : `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: [${kinds.join(' ')}]`;
     throw unusable(text, about);
   }
-  if (isEncrypted(pem)) {
+  if (isEncrypted(standardKey(pem))) {
     throw unusable('tls: failed to parse private key', {
       cause: `the private key in ${file} is encrypted with a passphrase`,
       hint: 'give --key a decrypted copy (openssl pkey -in KEY -out PLAIN.key, mode 0600)',
@@ -94,7 +103,7 @@ function parseKey(
     });
   }
   try {
-    return createPrivateKey(Buffer.from(pem));
+    return createPrivateKey(standardKey(pem));
   } catch (error) {
     throw unusable('tls: failed to parse private key', { cause: `${file} is damaged`, hint: 'check --key' }, error);
   }
@@ -103,38 +112,32 @@ function parseKey(
 /**
  * Reads the CA file. Like etcd, accepts a file without certificates, but warns: every TLS connection will then fail.
  */
-function readAuthorities(file: string): { ca: Uint8Array; hasSignedAuthorities?: true; warnings: string[] } {
+function readAuthorities(file: string): { ca: Uint8Array; warnings: string[] } {
   const { pem: ca, foreign } = readPem(file, '--cacert');
-  const blocks =
-    Buffer.from(ca)
-      .toString('latin1')
-      .match(/-----BEGIN [^-]+-----[^-]*-----END [^-]+-----/g) ?? [];
-  const found = blocks.map((block) => parseCertificate(Buffer.from(block, 'latin1'), file, '--cacert', foreign));
-  if (found.some((certificate) => !certificate.checkIssued(certificate)))
-    return { ca, hasSignedAuthorities: true, warnings: [] };
-  if (blocks.length > 0) return { ca, warnings: [] };
-  const why = foreign === undefined ? '' : ` (it is ${foreign.name}: ${foreign.command})`;
-  return { ca, warnings: [`${file} (--cacert) holds no certificate${why}: no server will be trusted`] };
-}
-
-function parseCertificate(pem: Uint8Array, file: string, flag: string, foreign?: ForeignFormat): X509Certificate {
+  const blocks = pemBlocks(ca);
   try {
-    return new X509Certificate(pem);
+    checkAuthorities(ca);
   } catch (error) {
-    const isOtherKind = !pemKinds(pem).includes('CERTIFICATE');
+    const isOtherKind = blocks.some(({ label }) => label !== 'CERTIFICATE');
+    const hint = 'check --cacert';
+    if (messageOf(error).startsWith('x509: '))
+      throw unusable(messageOf(error), { cause: `a certificate in ${file} is invalid`, hint }, error);
     const text = isOtherKind ? 'x509: malformed tbs certificate' : 'x509: malformed certificate';
     const cause = isOtherKind
       ? `${file} holds something else than certificates`
       : `a certificate in ${file} is damaged`;
-    throw unusable(text, foreign ? aboutForeign(foreign, file, flag) : { cause, hint: `check ${flag}` }, error);
+    throw unusable(text, foreign ? aboutForeign(foreign, file, '--cacert') : { cause, hint }, error);
   }
+  if (blocks.length > 0) return { ca, warnings: [] };
+  const why = foreign === undefined ? '' : ` (it is ${foreign.name}: ${foreign.command})`;
+  return { ca, warnings: [`${file} (--cacert) holds no certificate${why}: no server will be trusted`] };
 }
 
 const pemKinds = (pem: Uint8Array): string[] =>
   [
     ...Buffer.from(pem)
       .toString('latin1')
-      .matchAll(/-----BEGIN ([^-]+)-----/g),
+      .matchAll(/-----BEGIN (.{1,200}?)-----/g),
   ].map((match) => match[1] ?? '');
 
 function isEncrypted(pem: Uint8Array): boolean {

@@ -19,6 +19,8 @@ export interface ClientConfig {
   readonly jwt?: string;
   /** The environment variables HTTPS_PROXY and NO_PROXY (or in lower case), SSL_CERT_FILE and SSL_CERT_DIR, if set. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** Without a CA file, trust the authorities of `node:tls` beside the system's, as a program on Node.js expects. */
+  readonly trustsRuntime?: boolean;
   /** Where members serve their metrics, if not at their client URLs. */
   readonly metricsUrls?: readonly string[];
   /** Carries all connections, instead of the network and any proxy. */
@@ -35,7 +37,9 @@ export interface ClientTunnel extends Tunnel {
 }
 
 /** The settings that every connection to a member needs, whatever its protocol. */
-export type Reach = { readonly [Name in 'tls' | 'variables' | 'tunnel']?: ClientConfig[Name] | undefined };
+export type Reach = {
+  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel']?: ClientConfig[Name] | undefined;
+};
 
 /** Names of the TLS files, which are read when the client is opened. */
 export interface TlsFiles {

@@ -19,7 +19,7 @@ type Wanted = 'certificate' | 'key' | 'authorities';
  */
 export function readForeignPem(bytes: Buffer, wanted: Wanted): Buffer | ForeignFormat | undefined {
   const text = decode(bytes);
-  const blocks = [...text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs)];
+  const blocks = [...text.matchAll(/-----BEGIN ([^\r\n]{1,200}?)-----((?:(?!-----BEGIN ).)*?)-----END \1-----/gs)];
   if (blocks.length > 0) {
     if (blocks.some(([, kind]) => kind === 'PKCS7')) return pkcs7('pem');
     return Buffer.from(blocks.map(([, kind = '', body = '']) => pemBlock(kind, body)).join(''));

@@ -35,7 +35,9 @@ export function nodeMaker(
         ...common,
         proxy: proxyOf?.(endpoint),
         ...(authority !== undefined && { authority }),
-        ...(secure && { tls: { serverName, systemAuthorities: { file, directories }, ...tls } }),
+        ...(secure && {
+          tls: { serverName, systemAuthorities: { file, directories, withRuntime: config.trustsRuntime }, ...tls },
+        }),
       });
     };
     return usable.map((endpoint) => new Node(endpoint, makeLink));

@@ -5,7 +5,17 @@
  * again.
  */
 export { formatAddress } from './address.ts';
-export { connectTls } from './tls.ts';
+export { identityOf, type PeerIdentity, presentedOn } from './peer-certificates.ts';
+export { connectTls, contextOptions, createContext, type TlsContext, trustedBy } from './tls.ts';
+export {
+  certificatesIn,
+  certificatesPem,
+  checkAuthorities,
+  pemBlocks,
+  standardChain,
+  standardKey,
+} from './x509/pem.ts';
+export { verifyClient } from './x509/verify.ts';
 export { Channel } from './channel.ts';
 export { GrpcError, OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
 export { isReservedName } from './metadata.ts';

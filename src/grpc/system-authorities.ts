@@ -1,5 +1,5 @@
 import { readdirSync, readlinkSync } from 'node:fs';
-import { inputLimits, readLimitedFile } from '../base/index.ts';
+import { builtins, inputLimits, readLimitedFile } from '../base/index.ts';
 import type { AuthorityPaths } from './types.ts';
 
 /** Default locations of CA bundles, in the order in which Go searches them. Only the first one that exists is used. */
@@ -20,8 +20,7 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 /**
  * Reads the system's trusted CA certificates in PEM, from the same places as Go's crypto/x509: a bundle, and the files
  * in some directories.
- * @returns undefined if there are none and no location was given; TLS then uses the CA certificates built into the
- * runtime
+ * @returns undefined if there are none and no location was given
  */
 export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}): Buffer | [] | undefined {
   const certificates = new Set<string>();
@@ -36,6 +35,16 @@ export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}
   }
   if (certificates.size > 0) return Buffer.from([...certificates, ''].join('\n'), 'latin1');
   return file === undefined && directories === undefined ? undefined : [];
+}
+
+/** What `node:tls` trusts by default, in PEM: its built-in certificates and those of NODE_EXTRA_CA_CERTS. */
+export function runtimeAuthorities(): string {
+  // Since Node.js 22.15. It also knows --use-system-ca, and certificates that the program has set.
+  const tls: typeof builtins.tls & { getCACertificates?: () => string[] } = builtins.tls;
+  if (tls.getCACertificates !== undefined) return tls.getCACertificates().join('\n');
+  const path = process.env['NODE_EXTRA_CA_CERTS'];
+  const extra = path ? attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1')) : undefined;
+  return [...tls.rootCertificates, ...(extra?.match(CERTIFICATE) ?? [])].join('\n');
 }
 
 /** The names of all files except links to other files in the same directory, which c_rehash creates. */

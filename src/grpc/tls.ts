@@ -1,70 +1,63 @@
-import type { X509Certificate } from 'node:crypto';
-import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls';
+import type { ConnectionOptions, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls';
 import { builtins } from '../base/index.ts';
 import { isIpAddress } from './address.ts';
-import { readSystemAuthorities } from './system-authorities.ts';
+import { presentedOn } from './peer-certificates.ts';
+import { readSystemAuthorities, runtimeAuthorities } from './system-authorities.ts';
 import type { Address, TlsOptions } from './types.ts';
+import { certificatesIn, standardChain, standardKey } from './x509/pem.ts';
 import { verifyServer } from './x509/verify.ts';
-
-const PEM_BEGIN = '-----BEGIN';
 
 /** BoringSSL does not offer P-521 by default, and then refuses certificates with such a key on TLS 1.2. */
 const BORINGSSL_GROUPS = 'X25519MLKEM768:X25519:P-256:P-384:P-521';
 
 export interface TlsContext {
   readonly secureContext: SecureContext;
-  /** In DER. Undefined stands for the CA certificates that are built into the runtime. */
-  readonly trusted: readonly Buffer[] | undefined;
+  /** In DER. */
+  readonly trusted: readonly Buffer[];
 }
+
+/** The options of the TLS library that clients and servers share, for Node's API and for Bun's. */
+export const contextOptions = ({ cert, key }: Pick<TlsOptions, 'cert' | 'key'>): SecureContextOptions => ({
+  minVersion: 'TLSv1.2',
+  // x509/verify.ts checks the peer. Without this option the library would load its own authorities.
+  ca: [],
+  ...('bun' in process.versions && { ecdhCurve: BORINGSSL_GROUPS }),
+  ...(cert !== undefined && { cert: standardChain(cert) }),
+  ...(key !== undefined && { key: standardKey(key) }),
+});
 
 /**
  * Loads the certificates and the key once for all connections of a channel.
+ * @param more further options of the TLS library
  * @throws Error with OpenSSL's code if they are not valid PEM or the key does not match the certificate
  */
-export function createContext(options: TlsOptions): TlsContext {
-  const { cert, key } = options;
-  const authorities = authoritiesOf(options);
-  const isBun = 'bun' in process.versions;
-  const secureContext = builtins.tls.createSecureContext({
-    minVersion: 'TLSv1.2',
-    // `ca` may contain only an intermediate CA or the server's own certificate. Bun takes 4 ms more with this option.
-    ...((!isBun || options.ca === undefined || options.hasSignedAuthorities === true) && {
-      allowPartialTrustChain: true,
-    }),
-    ...(isBun && { ecdhCurve: BORINGSSL_GROUPS }),
-    ...(authorities === undefined ? {} : { ca: authorities }),
-    ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
-    ...(key === undefined ? {} : { key: Buffer.from(key) }),
-  });
-  return { secureContext, trusted: authorities && certificatesIn(authorities.toString()) };
-}
+export const createContext = (options: TlsOptions, more: SecureContextOptions = {}): TlsContext => ({
+  secureContext: builtins.tls.createSecureContext({ ...contextOptions(options), ...more }),
+  trusted: trustedBy(options),
+});
 
-/**
- * The trusted CA certificates: `ca`, or the system's if it is absent. If undefined, TLS uses those built into the
- * runtime. A bundle without certificates becomes an empty list, because TLS would treat an empty bundle as absent.
- */
-export function authoritiesOf({ ca, systemAuthorities }: TlsOptions): Buffer | [] | undefined {
-  if (ca === undefined) return readSystemAuthorities(systemAuthorities);
-  const pem = Buffer.from(ca);
-  return pem.includes(PEM_BEGIN) ? pem : [];
+/** The trusted certificates in DER: `ca`, or else the system's. The runtime's stand in if the system has none. */
+export function trustedBy({ ca, systemAuthorities, skipVerify }: TlsOptions): Buffer[] {
+  if (skipVerify === true) return [];
+  if (ca !== undefined) return certificatesIn(ca);
+  const system = readSystemAuthorities(systemAuthorities);
+  const runtime = system === undefined || systemAuthorities?.withRuntime === true ? runtimeAuthorities() : '';
+  return certificatesIn(`${system?.toString() ?? ''}${runtime}`);
 }
-
-/** Converts the certificates in PEM text to DER. */
-export const certificatesIn = (pem: string): Buffer[] =>
-  [...pem.matchAll(/-----BEGIN (?:X509 )?CERTIFICATE-----([^-]+)/g)].map(([, text = '']) =>
-    Buffer.from(text, 'base64'),
-  );
 
 /** The name for which the server's certificate must be valid. */
 export const serverNameOf = (address: Address, { serverName }: TlsOptions): string =>
   serverName ?? (address.kind === 'unix' ? 'localhost' : address.host);
+
+/** RFC 6066 allows only DNS names without a final dot in SNI. Empty stands for none. */
+export const sniOf = (host: string): string => (isIpAddress(host) ? '' : host.replace(/\.+$/, ''));
 
 /**
  * Starts a TLS connection, by default for HTTP/2. If the server is not trusted, the socket is destroyed with the reason
  * before other listeners get `secureConnect`. Callers must not write before that event.
  */
 export function connectTls(
-  target: Pick<ConnectionOptions, 'socket' | 'path' | 'host' | 'port' | 'ALPNProtocols'>,
+  target: Pick<ConnectionOptions, 'socket' | 'path' | 'host' | 'port' | 'ALPNProtocols'> & { localAddress?: string },
   address: Address,
   options: TlsOptions,
   { secureContext, trusted }: TlsContext = createContext(options),
@@ -74,32 +67,13 @@ export function connectTls(
     ALPNProtocols: ['h2'],
     ...target,
     secureContext,
-    // RFC 6066 allows only DNS names in SNI.
-    servername: isIpAddress(host) ? '' : host,
-    // verifyServer decides, with the library's verdict as one of its inputs.
+    servername: sniOf(host),
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });
   if (options.skipVerify === true) return socket;
   return socket.prependOnceListener('secureConnect', () => {
-    const libraryError = socket.authorized ? undefined : String(socket.authorizationError);
-    const chain = chainOf(socket.getPeerCertificate(true));
-    // The chain follows the first issuer with a matching name; the server may have sent others.
-    const others = chainOf(socket.getPeerX509Certificate()).filter((der) => !chain.some((known) => known.equals(der)));
-    // Only the library knows its built-in certificates. It appends the one that it has used.
-    const builtIn = socket.authorized ? chain.slice(-1) : [];
-    const error = verifyServer({ host, presented: [...chain, ...others], trusted: trusted ?? builtIn, libraryError });
+    const error = verifyServer({ host, presented: presentedOn(socket), trusted });
     if (error !== undefined) socket.destroy(error);
   });
-}
-
-/** A certificate as TLS libraries return it. The last of a chain is its own issuer or has none. */
-export interface LinkedCertificate extends Partial<Pick<X509Certificate, 'raw'>> {
-  readonly issuerCertificate?: LinkedCertificate | undefined;
-}
-
-export function chainOf(first: LinkedCertificate | undefined): Buffer[] {
-  const chain = new Set<LinkedCertificate>();
-  for (let link = first; link && !chain.has(link); link = link.issuerCertificate) chain.add(link);
-  return [...chain].flatMap(({ raw }) => (raw === undefined ? [] : [raw]));
 }

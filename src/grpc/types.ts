@@ -21,8 +21,6 @@ export type Address =
  */
 export interface TlsOptions {
   readonly ca?: string | Uint8Array;
-  /** `ca` contains certificates that another CA signed: the server's own certificate or an intermediate one. */
-  readonly hasSignedAuthorities?: boolean;
   readonly cert?: string | Uint8Array;
   readonly key?: string | Uint8Array;
   /** Name to verify the server's certificate against and to send as SNI. Default: the host of the address. */
@@ -39,9 +37,11 @@ export interface TlsOptions {
 export interface AuthorityPaths {
   readonly file?: string | undefined;
   readonly directories?: string | undefined;
+  /** Also trust what `node:tls` trusts by default. */
+  readonly withRuntime?: boolean | undefined;
 }
 
-export type TlsMaterial = Pick<TlsOptions, 'ca' | 'hasSignedAuthorities' | 'cert' | 'key'>;
+export type TlsMaterial = Pick<TlsOptions, 'ca' | 'cert' | 'key'>;
 
 export interface TlsRenewal {
   /** True if the files may have changed since they were last read. */

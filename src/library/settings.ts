@@ -53,6 +53,7 @@ export function readSettings(given: ConnectOptions<unknown>): Settings {
     keepAliveTimeoutMs: KEEP_ALIVE_TIMEOUT_MS,
     maxRequestBytes: options.maxRequestBytes ?? 0,
     maxReceiveBytes: options.maxResponseBytes ?? 0,
+    trustsRuntime: true,
     ...(user && { user }),
     ...(token && { jwt: token }),
     ...(options.tls && { tls: { ...namesOf(options.tls), loaded: tlsOptionsOf(options.tls) } }),

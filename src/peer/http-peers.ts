@@ -9,11 +9,12 @@ import { handlePeerRequest } from './handler.ts';
 import { answer } from './host.ts';
 import type { PeerInfo } from './headers.ts';
 import { Peer } from './peer.ts';
-import { Dialer, type PeerTls } from './request.ts';
+import { Dialer } from './request.ts';
+import type { PeerTls } from './tls-agent.ts';
 import { sendSnapshot } from './send-snapshot.ts';
 import { PeerUrls } from './urls.ts';
 
-export type { PeerTls } from './request.ts';
+export type { PeerTls };
 
 export interface HttpPeersOptions {
   readonly clock: Clock;

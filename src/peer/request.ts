@@ -1,28 +1,12 @@
 import { Agent as HttpAgent, type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { request as httpsRequest } from 'node:https';
 import { messageOf } from '../base/index.ts';
 import { dialFailure } from './remote-alert.ts';
 import { PeerError } from './errors.ts';
-
-/** TLS settings for connections to other members. */
-export interface PeerTls {
-  readonly ca: string | Buffer | undefined;
-  readonly cert: string | Buffer | undefined;
-  readonly key: string | Buffer | undefined;
-  /** The name to verify the peer's certificate against. Default: the host of the URL. */
-  readonly serverName?: string | undefined;
-  readonly minVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
-  readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
-  readonly ciphers?: string | undefined;
-  /** Default: true. */
-  readonly verify?: boolean | undefined;
-  /** An additional check of the peer's certificate. Returns the reason to reject it, or undefined to accept it. */
-  readonly refusalOf?: ((certificate: PeerCertificate) => string | undefined) | undefined;
-}
+import { type PeerTls, TlsAgent } from './tls-agent.ts';
 
 export interface DialOptions {
-  /** Called for each request, because the files can be replaced while a member runs. */
+  /** Called for each connection, because the files can be replaced while a member runs. */
   readonly tls: () => PeerTls | undefined;
   /** A connection without any traffic for this long is closed. */
   readonly idleTimeoutMs: number;
@@ -44,7 +28,7 @@ export interface Outgoing {
 export class Dialer {
   readonly #options: DialOptions;
   readonly #http: HttpAgent;
-  readonly #https: HttpsAgent;
+  readonly #https: TlsAgent;
   #isClosed = false;
 
   constructor(options: DialOptions) {
@@ -53,7 +37,7 @@ export class Dialer {
     const { localAddress } = options;
     const common = { keepAlive: true, maxFreeSockets: 4, ...(localAddress !== undefined && { localAddress }) };
     this.#http = new HttpAgent(common);
-    this.#https = new HttpsAgent(common);
+    this.#https = new TlsAgent(common, options.tls, options.idleTimeoutMs);
   }
 
   /** Starts a request. The caller must end it and listen for its errors. */
@@ -65,11 +49,11 @@ export class Dialer {
     if (unix !== null) {
       const isSecure = unix[1] === 'unixs';
       const common = { method, path, headers: { ...headers, Host: 'localhost' }, socketPath: unix[2] ?? '' };
-      return isSecure ? httpsRequest({ ...common, timeout, ...this.#tls() }) : httpRequest({ ...common, timeout });
+      return isSecure ? httpsRequest({ ...common, timeout, agent: this.#https }) : httpRequest({ ...common, timeout });
     }
     const target = new URL(path, url);
     return target.protocol === 'https:'
-      ? httpsRequest(target, { method, headers, timeout, agent: this.#https, ...this.#tls() })
+      ? httpsRequest(target, { method, headers, timeout, agent: this.#https })
       : httpRequest(target, { method, headers, timeout, agent: this.#http });
   }
 
@@ -108,25 +92,6 @@ export class Dialer {
     this.#isClosed = true;
     this.#http.destroy();
     this.#https.destroy();
-  }
-
-  #tls(): object {
-    const tls = this.#options.tls();
-    if (tls === undefined) return {};
-    return {
-      ca: tls.ca,
-      cert: tls.cert,
-      key: tls.key,
-      servername: tls.serverName,
-      minVersion: tls.minVersion ?? 'TLSv1.2',
-      maxVersion: tls.maxVersion,
-      ciphers: tls.ciphers,
-      rejectUnauthorized: tls.verify ?? true,
-      checkServerIdentity: (host: string, certificate: PeerCertificate): Error | undefined => {
-        const refusal = tls.refusalOf?.(certificate);
-        return refusal === undefined ? checkServerIdentity(host, certificate) : new Error(refusal);
-      },
-    };
   }
 }
 

@@ -1,5 +1,5 @@
-import type { PeerCertificate } from 'node:tls';
 import { type LogSink, systemClock } from '../base/index.ts';
+import type { PeerIdentity } from '../grpc/index.ts';
 import type { Metrics } from '../metrics/index.ts';
 import { HttpPeers, type PeerTls } from '../peer/index.ts';
 import { localAddressOf } from './local-address.ts';
@@ -27,7 +27,7 @@ export async function openPeers(settings: ServerSettings, metrics: Metrics, log:
   const maxVersion = tlsVersion(settings.tlsMaxVersion);
   const ciphers = cipherList(settings.cipherSuites);
   // As in etcd, the same names are allowed for incoming and outgoing connections.
-  const allowed = (certificate: PeerCertificate): string | undefined => refusalOf(certificate, peerTls);
+  const allowed = (peer: PeerIdentity): string | undefined => refusalOf(peer, peerTls);
   const { address: localAddress, notes } = localAddressOf(settings);
   for (const note of notes) log(note);
   const network = new HttpPeers({

@@ -1,15 +1,12 @@
-import { createServer, type Server, type Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { type LogSink, messageOf } from '../base/index.ts';
+import { clientOf, type ServerTls, TlsAcceptor } from '../server/index.ts';
 import type { TlsSettings } from './settings.ts';
-import { Alerts } from './tls/alerts.ts';
 import { refusalOf } from './tls/allowed.ts';
 import type { TlsFiles } from './tls/material.ts';
 import type { Verdict } from './tls/revocations.ts';
 import { addressRefusal } from './tls/san.ts';
-
-/** Peers that have not finished the TLS handshake by then are disconnected. */
-const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 export interface PeerTlsOptions {
   readonly files: TlsFiles;
@@ -26,28 +23,15 @@ export interface PeerTlsOptions {
  * @param take receives the accepted connections
  */
 export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => void, log: LogSink): Server {
-  const { settings, files, minVersion, maxVersion, ciphers } = tls;
-  const isAsked = settings.clientCertAuth || settings.trustedCaFile !== '';
-  let material = files.read();
-  const server = createTlsServer({
-    cert: material.cert,
-    key: material.key,
-    ca: material.ca,
-    requestCert: isAsked,
-    rejectUnauthorized: isAsked,
-    minVersion,
-    maxVersion,
-    ciphers,
-    ALPNProtocols: ['http/1.1'],
-    handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-  });
+  let acceptor = new TlsAcceptor(materialOf(tls));
+  const server = createTlsServer({ ...acceptor.options, ALPNProtocols: ['http/1.1'], noDelay: true });
   // Reload the certificate files for each new connection, because they may be replaced while the member runs.
   server.prependListener('connection', () => {
     try {
-      const fresh = files.read();
-      if (fresh.cert === material.cert && fresh.key === material.key && fresh.ca === material.ca) return;
-      material = fresh;
-      server.setSecureContext({ ...fresh, minVersion, maxVersion, ciphers });
+      const fresh = materialOf(tls);
+      if (acceptor.isFor(fresh)) return;
+      acceptor = new TlsAcceptor(fresh);
+      server.setSecureContext(acceptor.options);
     } catch (error) {
       const fields = { error: messageOf(error) };
       log({ level: 'warn', message: 'the TLS files of members cannot be read again', fields });
@@ -57,7 +41,6 @@ export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => vo
     reject(log, socket, error.message);
     socket.destroy();
   });
-  const alerts = new Alerts(server);
   server.on('secureConnection', (socket) => {
     socket.on('error', () => {}); // Errors are handled where the stream is read.
     const end = (refusal: string | undefined): void => {
@@ -66,27 +49,31 @@ export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => vo
       reject(log, socket, refusal);
       socket.destroy();
     };
-    const verdict = judge(socket, tls);
-    if (verdict instanceof Promise) return void verdict.then(end);
-    // If the check needed no DNS lookup, the TLS alert can still be sent before any other data.
-    if (verdict !== undefined) alerts.badCertificate(socket);
-    return end(verdict);
+    const verdict = acceptor.admit(socket) ?? checkAddress(socket, tls.settings);
+    if (verdict instanceof Promise) void verdict.then(end);
+    else end(verdict);
   });
-  return createServer({ noDelay: true }, (raw) => {
-    alerts.watch(raw);
-    server.emit('connection', raw);
-  });
+  return server;
 }
 
-type Verdicts = string | undefined | Promise<string | undefined>;
+function materialOf({ files, settings, revoked, minVersion, maxVersion, ciphers }: PeerTlsOptions): ServerTls {
+  const { cert, key, ca } = files.read();
+  return {
+    cert,
+    key,
+    ...(ca !== undefined && { clientCa: ca }),
+    clientCertificates: settings.clientCertAuth || ca !== undefined ? 'required' : 'none',
+    minVersion,
+    maxVersion,
+    ciphers,
+    refusalOf: (peer) => revoked(peer) ?? refusalOf(peer, settings),
+  };
+}
 
-/** Returns why the certificate is rejected, or undefined if it is accepted. */
-function judge(socket: TLSSocket, { settings, revoked }: PeerTlsOptions): Verdicts {
-  const certificate = socket.getPeerCertificate(true);
-  if (certificate === null || Object.keys(certificate).length === 0) return undefined;
-  const refusal = revoked(certificate) ?? refusalOf(certificate, settings);
-  if (refusal !== undefined || settings.skipSanVerification || socket.remoteAddress === undefined) return refusal;
-  return addressRefusal(certificate, socket.remoteAddress);
+function checkAddress(socket: TLSSocket, settings: TlsSettings): ReturnType<typeof addressRefusal> {
+  const peer = clientOf(socket);
+  if (peer === undefined || settings.skipSanVerification || socket.remoteAddress === undefined) return undefined;
+  return addressRefusal(peer, socket.remoteAddress);
 }
 
 function reject(log: LogSink, socket: Socket, reason: string): void {

@@ -112,7 +112,7 @@ function clientTls(settings: ServerSettings): (() => ServerTls) | undefined {
       minVersion: tlsVersion(settings.tlsMinVersion),
       maxVersion: tlsVersion(settings.tlsMaxVersion),
       ciphers,
-      refusalOf: (certificate) => revoked(certificate) ?? refusalOf(certificate, tls),
+      refusalOf: (client) => revoked(client) ?? refusalOf(client, tls),
     };
   };
 }

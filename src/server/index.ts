@@ -5,6 +5,7 @@
  */
 export { ProtocolListener } from './listen/protocol-listener.ts';
 export { openListener } from './listen/open-listener.ts';
+export { clientOf, TlsAcceptor } from './listen/tls.ts';
 export { serveMember } from './serve-member.ts';
 export type { Listener, Served, ServeOptions, ServerTls } from './types.ts';
 export { rangeOf } from './services/requests.ts';

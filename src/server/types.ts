@@ -1,6 +1,5 @@
 import type { Clock, LogSink } from '../base/index.ts';
-import type { PeerCertificate } from 'node:tls';
-import type { Address, Transport } from '../grpc/index.ts';
+import type { Address, PeerIdentity, Transport } from '../grpc/index.ts';
 import type { Family } from '../metrics/index.ts';
 import type { AccessRules } from './http/access.ts';
 
@@ -19,7 +18,7 @@ export interface Listener {
 export interface ServerTls {
   readonly cert: string | Uint8Array;
   readonly key: string | Uint8Array;
-  /** CA certificates that client certificates are verified with. */
+  /** CA certificates that client certificates are verified with. Default: the system's. */
   readonly clientCa?: string | Uint8Array;
   /** Default: `required` with a `clientCa`, as in etcd, else `none`. `optional` verifies a certificate if sent. */
   readonly clientCertificates?: 'none' | 'optional' | 'required';
@@ -29,7 +28,7 @@ export interface ServerTls {
   /** An OpenSSL cipher list; the platform's default if absent. */
   readonly ciphers?: string | undefined;
   /** Returns why a verified certificate is rejected, or undefined if it is accepted. */
-  readonly refusalOf?: ((certificate: PeerCertificate) => string | undefined) | undefined;
+  readonly refusalOf?: ((client: PeerIdentity) => string | undefined) | undefined;
 }
 
 export interface ServeOptions {

@@ -1,14 +1,12 @@
 import { EventEmitter } from 'node:events';
 import { forwardEvents } from '../grpc/late-socket.ts';
-import type { LinkedCertificate } from '../grpc/tls.ts';
 import type { ClientSocket } from '../grpc/transport.ts';
 
 /** The part of Bun's socket API that this project uses. */
 interface RawSocket {
   readonly localAddress: string;
   readonly alpnProtocol?: string | false | null;
-  /** @param isShort leaves out the issuers' certificates */
-  getPeerCertificate(isShort: boolean): LinkedCertificate;
+  getSession(): Buffer | undefined;
   /** @returns the number of bytes that were written; the others must be written again after `drain` */
   write(bytes: Uint8Array): number;
   terminate(): void;
@@ -18,7 +16,7 @@ interface RawSocket {
 
 interface Handlers {
   open(socket: RawSocket): void;
-  handshake(socket: RawSocket, isGood: boolean, error: Error | null): void;
+  handshake(socket: RawSocket, isGood: boolean): void;
   data(socket: RawSocket, bytes: Buffer): void;
   drain(socket: RawSocket): void;
   end(socket: RawSocket): void;
@@ -27,15 +25,11 @@ interface Handlers {
   connectError(socket: RawSocket, error: Error): void;
 }
 
-export interface RawTarget {
+interface RawTarget {
   readonly hostname?: string;
   readonly port?: number;
   readonly unix?: string;
-  readonly tls?: {
-    readonly serverName: string;
-    readonly ca: Buffer;
-    readonly [option: string]: unknown;
-  };
+  readonly tls?: object;
 }
 
 declare const Bun: { connect(options: RawTarget & { readonly socket: Handlers }): Promise<RawSocket> };
@@ -54,15 +48,15 @@ export class BunSocket extends EventEmitter implements ClientSocket {
   #bytesRead = 0;
   #raw: RawSocket | undefined;
   #other: ClientSocket | undefined;
-  readonly #accepts: (certificate: LinkedCertificate) => boolean;
+  readonly #accepts: (session: Buffer | undefined) => boolean;
   readonly #dialOther: () => ClientSocket;
   #unsent: Uint8Array[] = [];
 
   /**
-   * @param accepts checks a server certificate that Bun accepts
+   * @param accepts checks the server's certificates in the serialized TLS session
    * @param dialOther creates the socket that replaces this one if it cannot connect
    */
-  constructor(target: RawTarget, accepts: (certificate: LinkedCertificate) => boolean, dialOther: () => ClientSocket) {
+  constructor(target: RawTarget, accepts: (session: Buffer | undefined) => boolean, dialOther: () => ClientSocket) {
     super();
     this.encrypted = target.tls !== undefined;
     this.#accepts = accepts;
@@ -118,10 +112,11 @@ export class BunSocket extends EventEmitter implements ClientSocket {
   #handlers(): Handlers {
     return {
       open: (raw) => this.#open(raw),
-      handshake: (raw, isGood, error) => {
+      handshake: (raw, isGood) => {
         if (this.#destroyed || !this.encrypted) return;
-        const isFine = isGood && error === null && raw.alpnProtocol === 'h2';
-        if (isFine && this.#accepts(raw.getPeerCertificate(false))) this.#ready('secureConnect');
+        // Bun's verdict on the certificates is a further argument, and is not used.
+        const isFine = isGood && raw.alpnProtocol === 'h2';
+        if (isFine && this.#accepts(raw.getSession())) this.#ready('secureConnect');
         else this.#fallBack();
       },
       data: (raw, bytes) => {

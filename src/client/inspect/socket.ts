@@ -38,8 +38,15 @@ export async function withSocket<T>(
 }
 
 /** The TLS settings with which gRPC connects to the endpoint. */
-export async function tlsOptionsOf({ serverName }: Endpoint, { tls, variables = {} }: Reach): Promise<TlsOptions> {
-  const systemAuthorities = { file: variables['SSL_CERT_FILE'], directories: variables['SSL_CERT_DIR'] };
+export async function tlsOptionsOf(
+  { serverName }: Endpoint,
+  { tls, variables = {}, trustsRuntime }: Reach,
+): Promise<TlsOptions> {
+  const systemAuthorities = {
+    file: variables['SSL_CERT_FILE'],
+    directories: variables['SSL_CERT_DIR'],
+    withRuntime: trustsRuntime,
+  };
   return { serverName, systemAuthorities, ...(tls && (await readTls(tls)).options) };
 }
 

@@ -7,18 +7,24 @@ const INHIBIT_POLICY_MAPPING = 0x81;
 /**
  * An authority can require a policy that is valid along the whole chain (RFC 5280, section 6.1). Go checks this, and
  * OpenSSL by default does not.
- * @param chain from the server's certificate to the trusted one, whose policies do not count
+ * @param chain from the peer's certificate to the trusted one, whose policies do not count
  */
 export function satisfiesPolicies(chain: readonly Certificate[]): boolean {
   let valid = [ANY_POLICY];
+  let hasPolicies = true;
   // Each counts the certificates that may follow before its restriction applies.
   let [untilRequired, untilNoMapping, untilNoAny] = [Infinity, Infinity, Infinity];
   for (const certificate of chain.slice(0, -1).reverse()) {
     const list = (id: string) => children(extensionOf(certificate, id));
+    const isLeaf = certificate === chain[0];
+    // A certificate with which an authority changes its key is not counted.
+    const step = !isLeaf && certificate.issuer.equals(certificate.subject) ? 0 : 1;
     const own = list(Extension.Policies).map((policy) => hex(children(policy)[0]));
-    const inherited = own.includes(ANY_POLICY) && untilNoAny > 0 ? valid : [];
+    const inherited = own.includes(ANY_POLICY) && (untilNoAny > 0 || step === 0) ? valid : [];
     const named = own.filter((id) => id !== ANY_POLICY && (valid.includes(id) || valid.includes(ANY_POLICY)));
-    const mappings = list(Extension.PolicyMappings).map((mapping) => children(mapping).map(hex));
+    const mappings = isLeaf ? [] : list(Extension.PolicyMappings).map((mapping) => children(mapping).map(hex));
+    hasPolicies &&= own.length > 0;
+    if (hasPolicies && untilNoMapping > 0 && mappings.flat().includes(ANY_POLICY)) return false;
     valid = [...new Set([...inherited, ...named])].flatMap((id) => {
       const mapped = mappings.flatMap(([from, ...to]) => (from === id ? to : []));
       if (mapped.length === 0) return [id];
@@ -29,9 +35,9 @@ export function satisfiesPolicies(chain: readonly Certificate[]): boolean {
         list(Extension.PolicyConstraints).find(({ tag }) => tag === wanted),
         Infinity,
       );
-    untilRequired = Math.min(untilRequired - 1, limit(REQUIRE_EXPLICIT_POLICY));
-    untilNoMapping = Math.min(untilNoMapping - 1, limit(INHIBIT_POLICY_MAPPING));
-    untilNoAny = Math.min(untilNoAny - 1, integer(extensionOf(certificate, Extension.InhibitAnyPolicy), Infinity));
+    untilRequired = Math.min(untilRequired - step, limit(REQUIRE_EXPLICIT_POLICY));
+    untilNoMapping = Math.min(untilNoMapping - step, limit(INHIBIT_POLICY_MAPPING));
+    untilNoAny = Math.min(untilNoAny - step, integer(extensionOf(certificate, Extension.InhibitAnyPolicy), Infinity));
   }
   return untilRequired > 0 || valid.length > 0;
 }

@@ -1,27 +1,27 @@
-/** The rules of Go's crypto/x509 and crypto/tls for each certificate in a server's chain. */
-import { isIpAddress } from '../address.ts';
+/** The rules of Go's crypto/x509 and crypto/tls for each certificate of a chain. */
 import { OwnFailureCode } from '../errors.ts';
 import {
   type Certificate,
   children,
+  EC_KEY,
   Extension,
   extensionOf,
   hex,
   integer,
+  invalid,
   isTrue,
   type Problem,
-  Tag,
 } from './certificate.ts';
+import { checkEncoding, hasKnownNames } from './encoding.ts';
+import { constraintsOf, NAME_KINDS } from './name-constraints.ts';
+import { alternativeNames, isValidFor } from './names.ts';
 
 const PKCS1 = '2a864886f70d0101';
 const X962 = '2a8648ce3d';
 const RSA = `${PKCS1}01`;
 const RSA_PSS = `${PKCS1}0a`;
-const EC = `${X962}0201`;
 const ED25519 = '2b6570';
 
-/** P-224, P-256, P-384 and P-521. */
-const CURVES = ['2b81040021', `${X962}030107`, '2b81040022', '2b81040023'];
 /** SHA-256, SHA-384 and SHA-512, with RSA and with ECDSA; and Ed25519. */
 const SIGNATURES = [
   `${PKCS1}0b`,
@@ -40,37 +40,18 @@ const HASH_BYTES: Readonly<Record<string, number>> = {
   '608648016503040202': 48,
   '608648016503040203': 64,
 };
-/** serverAuth and anyExtendedKeyUsage. */
-const SERVER_USAGES = ['2b06010505070301', '551d2500'];
-const TEXT_NAMES: readonly number[] = [Tag.Email, Tag.DnsName, Tag.Uri];
+const USAGES = { server: '2b06010505070301', client: '2b06010505070302' } as const;
+const ANY_USAGE = '551d2500';
+
+/** Of the peer whose certificate is checked. */
+export type Role = keyof typeof USAGES;
 
 const KEY_CERT_SIGN = 0x04;
 const MIN_RSA_BITS = 1024;
 const MAX_RSA_BITS = 8192;
 
-export function invalid({ x509 }: Certificate, reason: string): Problem {
-  const subject = JSON.stringify((x509.subject ?? '').replaceAll('\n', ', '));
-  return { code: OwnFailureCode.InvalidCertificate, message: `the certificate ${subject} ${reason}` };
-}
-
-/** Applies to every certificate that the server sends, also those that are not needed for the chain. */
-export function checkEncoding(certificate: Certificate): Problem | undefined {
-  const { serial, extensions, keyAlgorithm } = certificate;
-  if (serial.readInt8(0) < 0) return invalid(certificate, 'has a negative serial number');
-  if (new Set(extensions.map(({ id }) => id)).size < extensions.length)
-    return invalid(certificate, 'has a duplicate extension');
-  if (hex(keyAlgorithm[0]) === EC && !CURVES.includes(hex(keyAlgorithm[1])))
-    return invalid(certificate, 'has a key on an unsupported curve: use the named curve P-256, P-384 or P-521');
-  const isNameInvalid = children(extensionOf(certificate, Extension.SubjectAltName)).some(({ tag, content }) =>
-    tag === Tag.IpAddress
-      ? content.length !== 4 && content.length !== 16
-      : TEXT_NAMES.includes(tag) && content.some((byte) => byte > 0x7f),
-  );
-  return isNameInvalid ? invalid(certificate, 'has a malformed subject alternative name') : undefined;
-}
-
 /** Applies to every certificate of the chain, the trusted one included. */
-export function checkUsable(certificate: Certificate): Problem | undefined {
+export function checkUsable(certificate: Certificate, role: Role): Problem | undefined {
   const { validFrom, validTo } = certificate.x509;
   // Negated, so that an invalid date fails.
   if (!(Date.now() <= Date.parse(validTo))) return { code: 'CERT_HAS_EXPIRED', message: 'certificate has expired' };
@@ -79,26 +60,29 @@ export function checkUsable(certificate: Certificate): Problem | undefined {
   if (certificate.extensions.some(({ id, isCritical }) => isCritical && !isSupported(certificate, id)))
     return invalid(certificate, 'has an unsupported critical extension');
   const usages = children(extensionOf(certificate, Extension.ExtendedKeyUsage));
-  if (usages.length > 0 && !usages.some((usage) => SERVER_USAGES.includes(hex(usage))))
-    return { code: 'INVALID_PURPOSE', message: 'unsupported certificate purpose' };
+  if (usages.length > 0 && !usages.some((usage) => [USAGES[role], ANY_USAGE].includes(hex(usage))))
+    return {
+      code: 'INVALID_PURPOSE',
+      message: `unsupported certificate purpose: its extended key usage lacks ${role}Auth`,
+    };
   return checkEncoding(certificate) ?? checkKey(certificate);
 }
 
 function isSupported(certificate: Certificate, id: string): boolean {
-  if (id !== Extension.NameConstraints) return Object.values<string>(Extension).includes(id);
-  const names = children(extensionOf(certificate, id)).flatMap(children).flatMap(children);
-  return names.every(({ tag }) => tag === Tag.IpAddress || TEXT_NAMES.includes(tag));
+  if (id === Extension.SubjectAltName) return hasKnownNames(certificate);
+  if (id === Extension.NameConstraints) return constraintsOf(certificate).every(({ tag }) => NAME_KINDS.has(tag));
+  return Object.values<string>(Extension).includes(id);
 }
 
 function checkKey(certificate: Certificate): Problem | undefined {
   const algorithm = hex(certificate.keyAlgorithm[0]);
-  if (algorithm === EC || algorithm === ED25519) return undefined;
+  if (algorithm === EC_KEY || algorithm === ED25519) return undefined;
   if (algorithm !== RSA) return invalid(certificate, 'has an unsupported key type: use RSA, ECDSA or Ed25519');
   const bits = certificate.x509.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
   return bits >= MIN_RSA_BITS ? undefined : invalid(certificate, `has an RSA key of only ${bits} bits`);
 }
 
-/** Applies to the certificates that the server sends, whose large keys could cost the client much time. */
+/** Applies to the certificates that the peer sends, whose large keys could cost much time. */
 export function checkKeySize(certificate: Certificate): Problem | undefined {
   if (hex(certificate.keyAlgorithm[0]) !== RSA) return undefined;
   const bits = certificate.x509.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
@@ -121,7 +105,7 @@ export function checkSignatureAlgorithm(certificate: Certificate): Problem | und
   return invalid(certificate, 'has unsupported RSA-PSS parameters: use SHA-256 with a salt of 32 bytes');
 }
 
-/** @param intermediates the number of certificates between this one and the server's */
+/** @param intermediates the number of certificates between this one and the peer's */
 export function checkAuthority(
   certificate: Certificate,
   isTrusted: boolean,
@@ -131,8 +115,9 @@ export function checkAuthority(
   // Before version 3, certificates had no extensions.
   if (!isTrue(constraints[0]) && !(isTrusted && certificate.version < 3))
     return invalid(certificate, 'is not a certificate authority: it lacks basicConstraints=CA:TRUE');
-  const keyUsage = extensionOf(certificate, Extension.KeyUsage);
-  if (keyUsage !== undefined && ((keyUsage.content[1] ?? 0) & KEY_CERT_SIGN) === 0)
+  // Go takes a key usage without any of its nine bits for an absent one.
+  const [, first = 0, second = 0] = extensionOf(certificate, Extension.KeyUsage)?.content ?? [];
+  if ((first !== 0 || second >= 0x80) && (first & KEY_CERT_SIGN) === 0)
     return invalid(certificate, 'may not sign certificates: its key usage lacks keyCertSign');
   const maximum = integer(constraints[1], Infinity);
   return intermediates > maximum
@@ -140,19 +125,10 @@ export function checkAuthority(
     : undefined;
 }
 
-/** Only subject alternative names count, and a wildcard must be the whole first label. */
 export function checkHost(certificate: Certificate, host: string): Problem | undefined {
-  const names = children(extensionOf(certificate, Extension.SubjectAltName));
-  if (names.length === 0)
+  if (alternativeNames(certificate).length === 0)
     return { code: OwnFailureCode.OnlyCommonName, message: 'certificate without subject alternative names' };
-  const name = host.toLowerCase().replace(/\.$/, '');
-  const patterns = [host.toLowerCase(), name, name.replace(/^[^.]+(?=\.)/, '*')];
-  const matches = isIpAddress(host)
-    ? certificate.x509.checkIP(host.replace(/%.*/, '')) !== undefined
-    : names.some(
-        ({ tag, content }) => tag === Tag.DnsName && patterns.includes(content.toString('latin1').toLowerCase()),
-      );
-  if (matches) return undefined;
+  if (isValidFor(certificate, host)) return undefined;
   return {
     code: 'ERR_TLS_CERT_ALTNAME_INVALID',
     message: `certificate is valid for ${certificate.x509.subjectAltName}, not ${host}`,

@@ -1,6 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
-import { connect } from 'node:tls';
 import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../base/index.ts';
+import { connectTls } from '../../grpc/index.ts';
 import { addressOf, type Endpoint } from './endpoints.ts';
 import type { GatewayFlags } from './flags.ts';
 
@@ -62,12 +62,15 @@ function refusalOf(endpoint: Discovered, servername: string, ca: Buffer | undefi
   if (endpoint.scheme !== 'https') return Promise.resolve(`"${url}" is insecure`);
   return new Promise((resolve) => {
     const { host, port } = endpoint;
-    const socket = connect({ host, port, servername, ...(ca !== undefined && { ca }), timeout: HANDSHAKE_TIMEOUT_MS });
+    const options = { serverName: servername, ...(ca !== undefined && { ca }) };
+    const socket = connectTls({ host, port, ALPNProtocols: ['h2', 'http/1.1'] }, { kind: 'tcp', host, port }, options);
+    socket.setTimeout(HANDSHAKE_TIMEOUT_MS);
     const end = (refusal: string | undefined): void => {
       socket.destroy();
       resolve(refusal);
     };
-    socket.once('secureConnect', () => end(undefined));
+    // If the endpoint is not trusted, the socket is destroyed and `error` follows.
+    socket.once('secureConnect', () => socket.destroyed || end(undefined));
     socket.once('timeout', () => end(`${url}: the TLS handshake takes too long`));
     socket.on('error', (error) => end(`${url}: ${error.message}`));
   });

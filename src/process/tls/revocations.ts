@@ -1,11 +1,11 @@
-import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
 import { inputLimits, messageOf } from '../../base/index.ts';
+import type { PeerIdentity } from '../../grpc/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { plainSerial, revokedSerials } from './revocation-list.ts';
 import { WatchedFile } from './watched-file.ts';
 
 /** Returns why a certificate is rejected, or undefined if it is accepted. */
-export type Verdict = (certificate: PeerCertificate) => string | undefined;
+export type Verdict = (peer: Pick<PeerIdentity, 'serials'>) => string | undefined;
 
 const allowAll: Verdict = () => undefined;
 
@@ -30,27 +30,13 @@ export function revocations(path: string): Verdict {
   } catch (error) {
     throw new SettingsError(`the certificate revocation list ${path} cannot be read: ${messageOf(error)}`);
   }
-  return (certificate) => {
+  return ({ serials }) => {
     try {
       refresh();
     } catch (error) {
       return `the certificate revocation list cannot be read: ${messageOf(error)}`;
     }
-    const serial = chainOf(certificate)
-      .map(({ serialNumber }) => plainSerial(serialNumber))
-      .find((each) => revoked.has(each));
+    const serial = serials.map(plainSerial).find((each) => revoked.has(each));
     return serial === undefined ? undefined : `transport: certificate serial ${serial.toLowerCase()} revoked`;
   };
-}
-
-/** Returns the certificate and its issuers, as far as the peer sent them. */
-function chainOf(certificate: PeerCertificate): PeerCertificate[] {
-  const chain: PeerCertificate[] = [];
-  let next: Partial<DetailedPeerCertificate> & PeerCertificate = certificate;
-  while (!chain.includes(next)) {
-    chain.push(next);
-    if (next.issuerCertificate === undefined || Object.keys(next.issuerCertificate).length === 0) break;
-    next = next.issuerCertificate;
-  }
-  return chain;
 }

@@ -1,22 +1,5 @@
 import { lookup, reverse } from 'node:dns/promises';
-import type { PeerCertificate } from 'node:tls';
-
-/** The subject alternative names of a certificate. */
-export interface AlternativeNames {
-  readonly addresses: readonly string[];
-  readonly dnsNames: readonly string[];
-}
-
-export function alternativeNames({ subjectaltname = '' }: PeerCertificate): AlternativeNames {
-  const addresses: string[] = [];
-  const dnsNames: string[] = [];
-  for (const entry of subjectaltname.split(', ')) {
-    const [, kind, value = ''] = /^(DNS|IP Address):"?(.*?)"?$/.exec(entry) ?? [];
-    if (kind === 'IP Address') addresses.push(value);
-    if (kind === 'DNS') dnsNames.push(value);
-  }
-  return { addresses, dnsNames };
-}
+import type { PeerIdentity } from '../../grpc/index.ts';
 
 /** The DNS lookups. Tests replace them. */
 export interface Names {
@@ -35,14 +18,14 @@ export const systemNames: Names = {
  * directions, and only then the result is a promise.
  */
 export function addressRefusal(
-  certificate: PeerCertificate,
+  peer: PeerIdentity,
   remoteAddress: string,
   names: Names = systemNames,
 ): string | undefined | Promise<string | undefined> {
-  const { addresses, dnsNames } = alternativeNames(certificate);
+  const { addresses, dnsNames } = peer;
   const remote = remoteAddress.replace(/^::ffff:/, '');
   if (addresses.length === 0 && dnsNames.length === 0) return undefined;
-  if (addresses.includes(remote)) return undefined;
+  if (peer.isValidFor(remote)) return undefined;
   if (dnsNames.length === 0) return `x509: certificate is valid for ${addresses.join(', ')}, not ${remote}`;
   const refusal = `tls: "${remote}" does not match any of DNSNames [${dnsNames.map((name) => `"${name}"`).join(' ')}]`;
   return comesFrom(remote, dnsNames, names).then((isTheirs) => (isTheirs ? undefined : refusal));

@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls';
 import type { PlainRequest } from '../../grpc/server/index.ts';
 import { type Gateway, isGatewayPath } from '../gateway/index.ts';
 import { fromHttp1, fromHttp2 } from '../gateway/carry.ts';
-import { commonNameOf } from '../listen/tls.ts';
+import { clientOf } from '../listen/tls.ts';
 import { isWebSocketRequest, serveWebSocket } from '../websocket/index.ts';
 import { type AccessRules, admit, type Visit } from './access.ts';
 import type { HttpRouter } from './router.ts';
@@ -68,7 +68,7 @@ const visitOf = ({ method = '', headers, socket }: IncomingMessage, target: stri
     host: headers.host ?? '',
     origin: headers.origin ?? '',
     isSecure,
-    gatewayName: isSecure && isGatewayPath(target) ? commonNameOf(socket) : undefined,
+    gatewayName: isSecure && isGatewayPath(target) ? clientOf(socket)?.commonName : undefined,
   };
 };
 

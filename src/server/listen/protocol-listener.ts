@@ -7,7 +7,7 @@ import type { Listener, ServerTls } from '../types.ts';
 import { openListener } from './open-listener.ts';
 import { tellTls } from './first-byte.ts';
 import { type Protocol, sniff } from './sniff.ts';
-import { commonNameOf, hasBadCertificate, refusalOf, tlsOptions } from './tls.ts';
+import { clientOf, TlsAcceptor } from './tls.ts';
 
 /** Takes over a connection after its protocol has been detected. */
 export type Take = (protocol: Protocol, socket: Socket, peer: Peer, serves: Listener['serves']) => void;
@@ -104,18 +104,19 @@ export class ProtocolListener {
 
   #secureServer(material: Material, serves: Listener['serves']): Server {
     const read = typeof material === 'function' ? material : () => material;
-    let current = read();
-    if (current === undefined) throw new Error('a TLS listener needs a certificate');
+    const first = read();
+    if (first === undefined) throw new Error('a TLS listener needs a certificate');
+    let current = new TlsAcceptor(first);
     // Listeners that serve only HTTP offer only HTTP/1.1.
-    const protocols = serves === 'http' || serves === 'metrics' ? { ALPNProtocols: ['http/1.1'] } : {};
-    const server = tls.createServer({ ...tlsOptions(current), ...protocols, noDelay: true });
+    const ALPNProtocols = serves === 'http' || serves === 'metrics' ? ['http/1.1'] : ['h2', 'http/1.1'];
+    const server = tls.createServer({ ...current.options, ALPNProtocols, noDelay: true });
     // Reload the certificate files for each new connection.
     server.prependListener('connection', () => {
       try {
         const fresh = read();
-        if (fresh === undefined || isSame(fresh, current)) return;
-        current = fresh;
-        server.setSecureContext(tlsOptions(fresh));
+        if (fresh === undefined || current.isFor(fresh)) return;
+        current = new TlsAcceptor(fresh);
+        server.setSecureContext(current.options);
       } catch (error) {
         this.#reject({ remoteAddress: 'new connection' }, `the certificate cannot be read again: ${messageOf(error)}`);
       }
@@ -128,15 +129,15 @@ export class ProtocolListener {
     return server;
   }
 
-  #takeSecure(socket: TLSSocket, material: ServerTls | undefined, serves: Listener['serves']): void {
+  #takeSecure(socket: TLSSocket, acceptor: TlsAcceptor, serves: Listener['serves']): void {
     this.#track(socket);
-    const refusal = hasBadCertificate(socket) ? 'bad certificate' : refusalOf(socket, material);
+    const refusal = acceptor.admit(socket);
     if (refusal !== undefined) {
       this.#reject(socket, refusal);
       socket.destroy();
       return;
     }
-    const peer = { address: peerOf(socket), commonName: commonNameOf(socket) };
+    const peer = { address: peerOf(socket), commonName: clientOf(socket)?.commonName };
     if (socket.alpnProtocol === 'h2') this.#hand(['h2', socket, peer, serves]);
     else this.#identify(socket, peer, serves);
   }
@@ -156,9 +157,6 @@ export class ProtocolListener {
     socket.once('close', () => this.#sockets.delete(socket));
   }
 }
-
-const isSame = (a: ServerTls, b: ServerTls | undefined): boolean =>
-  a.cert === b?.cert && a.key === b.key && a.clientCa === b.clientCa;
 
 const peerOf = ({ remoteAddress, remotePort }: Partial<Pick<Socket, 'remoteAddress' | 'remotePort'>>): string =>
   remoteAddress === undefined ? 'unix' : `${remoteAddress}:${remotePort}`;

@@ -1,50 +1,78 @@
-import type { DetailedPeerCertificate, TLSSocket, TlsOptions } from 'node:tls';
+import { constants } from 'node:crypto';
+import type { TLSSocket, TlsOptions } from 'node:tls';
+import { messageOf } from '../../base/index.ts';
+import {
+  certificatesPem,
+  checkAuthorities,
+  contextOptions,
+  identityOf,
+  type PeerIdentity,
+  presentedOn,
+  trustedBy,
+  verifyClient,
+} from '../../grpc/index.ts';
 import type { ServerTls } from '../types.ts';
 
 /** Clients that have not finished the TLS handshake by then are disconnected. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 
-/** @throws Error with OpenSSL's message if the material is invalid */
-export function tlsOptions(material: ServerTls): TlsOptions {
-  const { cert, key, clientCa, clientCertificates, minVersion, maxVersion, ciphers } = material;
-  const wanted = clientCertificates ?? (clientCa === undefined ? 'none' : 'required');
-  if (wanted !== 'none' && clientCa === undefined) {
-    throw new Error('client certificates are asked for, but there is no authority to verify them with');
+const admitted = new WeakMap<TLSSocket, PeerIdentity>();
+
+/** The server's side of TLS for one state of its files: the options of the library, and the check of clients. */
+export class TlsAcceptor {
+  readonly options: TlsOptions;
+  readonly #material: ServerTls;
+  readonly #wanted: NonNullable<ServerTls['clientCertificates']>;
+  readonly #trusted: readonly Buffer[];
+
+  /** @throws Error if the authorities are invalid */
+  constructor(material: ServerTls) {
+    const { clientCa: ca, clientCertificates, minVersion = 'TLSv1.2', maxVersion, ciphers } = material;
+    this.#material = material;
+    this.#wanted = clientCertificates ?? (ca === undefined ? 'none' : 'required');
+    if (ca !== undefined) checkAuthorities(ca);
+    this.#trusted = this.#wanted === 'none' ? [] : trustedBy(ca === undefined ? {} : { ca });
+    this.options = {
+      // Pass the PEM material itself: `tls.createServer` ignores a prepared `secureContext`.
+      ...contextOptions(material),
+      minVersion,
+      ...(maxVersion !== undefined && { maxVersion }),
+      ...(ciphers !== undefined && { ciphers }),
+      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
+      // Only for the names of the authorities, by which a client selects its certificate.
+      ...(ca !== undefined && this.#trusted.length > 0 && { ca: certificatesPem(this.#trusted) }),
+      requestCert: this.#wanted !== 'none',
+      // `admit` decides. A resumed session would lack the intermediates that it needs.
+      rejectUnauthorized: false,
+      ...(this.#wanted !== 'none' && { secureOptions: constants.SSL_OP_NO_TICKET }),
+    };
   }
-  return {
-    // Pass the PEM material itself: `tls.createServer` ignores a prepared `secureContext`.
-    cert: Buffer.from(cert),
-    key: Buffer.from(key),
-    minVersion: minVersion ?? 'TLSv1.2',
-    ...(maxVersion === undefined ? {} : { maxVersion }),
-    ...(ciphers === undefined ? {} : { ciphers }),
-    handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-    ...(clientCa === undefined ? {} : { ca: Buffer.from(clientCa) }),
-    ALPNProtocols: ['h2', 'http/1.1'],
-    requestCert: wanted !== 'none',
-    rejectUnauthorized: wanted === 'required',
-  };
+
+  /** Whether the files are the same as those of this object. */
+  isFor({ cert, key, clientCa }: ServerTls): boolean {
+    return cert === this.#material.cert && key === this.#material.key && clientCa === this.#material.clientCa;
+  }
+
+  /**
+   * Checks a client after the handshake. An invalid certificate is rejected even where certificates are optional.
+   * @returns why the client is rejected, or undefined if it is accepted
+   */
+  admit(socket: TLSSocket): string | undefined {
+    if (this.#wanted === 'none') return undefined;
+    try {
+      const presented = presentedOn(socket);
+      if (presented.length === 0)
+        return this.#wanted === 'required' ? "tls: client didn't provide a certificate" : undefined;
+      const error = verifyClient({ presented, trusted: this.#trusted });
+      if (error !== undefined) return `tls: failed to verify certificate: ${error.message}`;
+      const identity = identityOf(presented);
+      if (identity !== undefined) admitted.set(socket, identity);
+      return identity && this.#material.refusalOf?.(identity);
+    } catch (error) {
+      return `tls: failed to verify certificate: ${messageOf(error)}`;
+    }
+  }
 }
 
-/** Whether the client sent an invalid certificate. It is rejected even where certificates are optional. */
-export function hasBadCertificate(socket: TLSSocket): boolean {
-  return !socket.authorized && Object.keys(certificateOf(socket) ?? {}).length > 0;
-}
-
-/** Returns why a valid client certificate is rejected, or undefined if it is accepted. */
-export function refusalOf(socket: TLSSocket, material: ServerTls | undefined): string | undefined {
-  if (material?.refusalOf === undefined || !socket.authorized) return undefined;
-  const certificate = socket.getPeerCertificate(true);
-  return Object.keys(certificate).length > 0 ? material.refusalOf(certificate) : undefined;
-}
-
-/** Returns the last common name of a verified client certificate, or an empty string if it has none, as etcd does. */
-export function commonNameOf(socket: TLSSocket): string | undefined {
-  const certificate = certificateOf(socket) ?? {};
-  if (!socket.authorized || Object.keys(certificate).length === 0) return undefined;
-  const name: string | string[] = certificate.subject?.CN ?? '';
-  return typeof name === 'object' ? name.at(-1) : name;
-}
-
-const certificateOf = (socket: TLSSocket): Partial<DetailedPeerCertificate> | undefined =>
-  socket.getPeerCertificate(true);
+/** Returns who the verified certificate of a connection is for; undefined if the client sent none. */
+export const clientOf = (socket: TLSSocket): PeerIdentity | undefined => admitted.get(socket);

@@ -1,95 +1,67 @@
-/** Certificate set-ups, each with the verdict of Go's etcdctl 3.7. */
-import { generateKeyPairSync } from 'node:crypto';
+/** Certificate set-ups, each with the verdict of etcd and etcdctl 3.7. */
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import {
   commonName,
   der,
   dns,
-  ecKeys,
   extendedUsage,
   extension,
-  type Fields,
   ip,
   isAuthority,
-  issue,
-  type Issued,
   keyUsage,
   names,
   oid,
   sequence,
 } from '../../support/certificate-builder.ts';
+import { ACCEPTED_CONSTRAINTS, REFUSED_CONSTRAINTS } from './name-constraints.ts';
+import {
+  type Accepted,
+  any,
+  authority,
+  byName,
+  caWith,
+  CERT_SIGN,
+  chained,
+  CLIENT_AUTH,
+  CRITICAL,
+  curve,
+  direct,
+  ed25519,
+  ENCIPHERMENT,
+  expired,
+  future,
+  leaf,
+  leafWith,
+  loopback,
+  mapPolicy,
+  mutual,
+  netscapeType,
+  of,
+  only,
+  pinned,
+  policy,
+  type Refused,
+  requirePolicy,
+  root,
+  rsa,
+  rsaBits,
+  SERVER_AUTH,
+  type SetUp,
+  setUp,
+  SIGNATURE,
+  tls12,
+  UNKNOWN,
+  unknownExtension,
+} from './parts.ts';
 
-export interface SetUp {
-  /** What the server sends, its own certificate first. */
-  readonly sent: readonly Issued[];
-  /** The content of --cacert. */
-  readonly trusted: readonly Issued[];
-  /** The certificates of --cert, which the server then requires. */
-  readonly client?: readonly Issued[];
-  readonly host?: string;
-  readonly tls12?: boolean;
-}
-
-const [SERVER_AUTH, CLIENT_AUTH, ANY_USAGE] = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2', '2.5.29.37.0'];
-const [SIGNATURE, ENCIPHERMENT, CERT_SIGN] = [0x80, 0x30, 0x04];
-const [PERMITTED, EXCLUDED] = [0xa0, 0xa1];
-const expired = { days: [-7, -1] } as const;
-const future = { days: [1, 7] } as const;
-const rsa = { keys: generateKeyPairSync('rsa', { modulusLength: 2048 }) };
-const rsaBits = (modulusLength: number) => ({ keys: generateKeyPairSync('rsa', { modulusLength }) });
-const ed25519 = { keys: generateKeyPairSync('ed25519') };
-const curve = (name: string) => ({ keys: ecKeys(name) });
-const loopback = ip(127, 0, 0, 1);
-const any = extendedUsage(ANY_USAGE);
-const unknownExtension = (isCritical: boolean) => extension('1.2.3.4', der(0x05), isCritical);
-const netscapeType = (bits: number, isCritical: boolean) =>
-  extension('2.16.840.1.113730.1.1', der(0x03, [6, bits]), isCritical);
-const constraint = (kind: number, name: Buffer) => extension('2.5.29.30', sequence(der(kind, sequence(name))), true);
-const policy = (id: string) => extension('2.5.29.32', sequence(sequence(oid(id))));
-const requirePolicy = extension('2.5.29.36', sequence(der(0x80, [0])));
-const mapPolicy = extension('2.5.29.33', sequence(sequence(oid('1.2.3'), oid('1.2.4'))));
-
-type Changes = Partial<Fields>;
-const only = (...extensions: Buffer[]) => ({ extensions });
-const leafWith = (...more: Buffer[]) => only(names(dns('localhost'), loopback), ...more);
-const caWith = (...more: Buffer[]) => only(isAuthority(), ...more);
-const authority = (changes: Changes = {}) => issue({ subject: commonName('root'), ...caWith(), ...changes });
-const leaf = (changes: Changes) => issue({ subject: commonName('etcd'), ...leafWith(), ...changes });
-
-export const root = authority();
-const middle = authority({ subject: commonName('middle'), issuer: root });
-const ofRoot = leaf({ issuer: root });
-const ofMiddle = leaf({ issuer: middle });
-const oldRoot = authority({ ...root, ...expired });
-const oldMiddle = authority({ ...middle, issuer: root, ...expired });
-const weakMiddle = authority({ ...middle, issuer: root, hash: 'sha1' });
-const crossSigned = authority({ ...root, issuer: authority({ subject: commonName('other') }) });
-
-const setUp = (sent: Issued[], trusted: Issued[]): SetUp => ({ sent, trusted });
-const pinned = (certificate: Issued) => setUp([certificate], [certificate]);
-const byName = (base: SetUp): SetUp => ({ ...base, host: 'localhost' });
-const tls12 = (base: SetUp): SetUp => ({ ...base, tls12: true });
-const mutual = (changes: Changes, ...more: Issued[]): SetUp => ({
-  ...direct(),
-  client: [leaf({ issuer: root, ...changes }), ...more],
-});
-
-function direct(inLeaf: Changes = {}, inRoot: Changes = {}): SetUp {
-  const issuer = authority(inRoot);
-  return setUp([leaf({ issuer, ...inLeaf })], [issuer]);
-}
-
-function chained(inLeaf: Changes, inMiddle: Changes, inRoot: Changes = {}): SetUp {
-  const top = authority(inRoot);
-  const issuer = authority({ subject: commonName('middle'), issuer: top, ...inMiddle });
-  return setUp([leaf({ issuer, ...inLeaf }), issuer], [top]);
-}
-
-/** For each build that cannot accept the set-up, a part of its message. docs/certificates.md lists them. */
-type Limits = { readonly node?: string; readonly standalone?: string };
 const KEY_USAGE = { standalone: 'lacks digitalSignature' };
-const CONSTRAINTS = 'has name constraints';
+const NO_AUTHORITY = 'is not a certificate authority';
+const PURPOSE = 'extended key usage';
+const named = caWith(names(loopback));
+const middle = authority({ issuer: root });
 
-export const ACCEPTED: readonly (readonly [name: string, SetUp, Limits?])[] = [
+/** Accepted from servers and from clients. */
+export const ACCEPTED: readonly Accepted[] = [
   ['P-256', direct()],
   ['P-256 by host name on TLS 1.2', byName(tls12(direct()))],
   ['P-384 with SHA-384', direct({ ...curve('P-384'), hash: 'sha384' }, curve('P-384'))],
@@ -108,62 +80,212 @@ export const ACCEPTED: readonly (readonly [name: string, SetUp, Limits?])[] = [
   ['a Netscape type for clients', direct(leafWith(netscapeType(0x80, false)))],
   ['an unknown extension', direct(leafWith(unknownExtension(false)))],
   ['an empty subject', direct({ subject: sequence() })],
-  ['the subject of its authority', direct({ subject: root.subject })],
+  ['the subject of its authority', of(({ top }) => setUp([leaf({ subject: top.subject, issuer: top })], [top]))],
   ['a host name in capitals', byName(direct(only(names(dns('LOCALHOST')))))],
   ['serial number 0, valid for 100 years', direct({ serial: 0, days: [-1, 36_500] })],
   ['a trusted self-signed certificate', pinned(leaf({}))],
-  ['a trusted certificate without its authority', pinned(ofMiddle)],
-  ['an intermediate', chained({}, only(isAuthority(0), keyUsage(CERT_SIGN)), only(isAuthority(1)))],
-  ['a trusted intermediate that is signed with SHA-1', setUp([ofMiddle, weakMiddle], [weakMiddle])],
-  ['an intermediate only in --cacert', setUp([ofMiddle], [root, middle])],
-  ['a chain out of order', setUp([ofMiddle, root, middle], [root])],
-  [
-    'an expired intermediate before the renewed one',
-    setUp([ofMiddle, oldMiddle, middle], [root]),
-    { standalone: 'has expired' },
-  ],
-  ['an expired root before the renewed one', setUp([ofRoot], [oldRoot, root])],
-  ['an expired copy of the root from the server', setUp([ofRoot, oldRoot], [root])],
-  ['two roots with one name', setUp([ofRoot], [authority(), root, authority()])],
-  ['a cross-signed root', setUp([ofRoot, crossSigned], [root])],
   ['a root of version 1, signed with SHA-1', direct({}, { ...only(), hash: 'sha1' })],
-  ['a permitted name', byName(direct({}, caWith(constraint(PERMITTED, dns('localhost')))))],
-  [
-    'a permitted name with anyExtendedKeyUsage',
-    direct(leafWith(any), caWith(constraint(PERMITTED, dns('localhost')))),
-    { node: CONSTRAINTS, standalone: CONSTRAINTS },
-  ],
-  ['a permitted address', direct({}, caWith(constraint(PERMITTED, ip(127, 0, 0, 0, 255, 0, 0, 0))))],
   ['a required policy', chained(leafWith(policy('1.2.3')), caWith(requirePolicy, policy('2.5.29.32.0')))],
   ['a mapped policy', chained(leafWith(policy('1.2.4')), caWith(requirePolicy, policy('1.2.3'), mapPolicy))],
-  ['a client with an intermediate', mutual({ issuer: middle }, middle)],
-  ['a client with Ed25519', mutual(ed25519)],
-  ['a client with P-521 on TLS 1.2', tls12(mutual(curve('P-521')))],
-  ['a client key only for encipherment', mutual({ ...rsa, ...only(keyUsage(ENCIPHERMENT)) })],
+  ['a trusted certificate without its authority', of(({ ofMiddle }) => pinned(ofMiddle))],
+  ['an intermediate', chained({}, only(isAuthority(0), keyUsage(CERT_SIGN)), only(isAuthority(1)))],
+  [
+    'a trusted intermediate that is signed with SHA-1',
+    of(({ ofMiddle, copy }) => setUp([ofMiddle], [copy({ hash: 'sha1' })])),
+  ],
+  ['an intermediate that is trusted and not sent', of(({ ofMiddle, top, middle }) => setUp([ofMiddle], [top, middle]))],
+  ['a chain out of order', of(({ ofMiddle, top, middle }) => setUp([ofMiddle, top, middle], [top]))],
+  [
+    'an expired intermediate before the renewed one',
+    of(({ ofMiddle, copy, middle, top }) => setUp([ofMiddle, copy(expired), middle], [top])),
+  ],
+  [
+    'the same intermediates on TLS 1.2',
+    tls12(of(({ ofMiddle, copy, middle, top }) => setUp([ofMiddle, copy(expired), middle], [top]))),
+  ],
+  [
+    'an intermediate with SHA-1 before the renewed one',
+    of(({ ofMiddle, copy, middle, top }) => setUp([ofMiddle, copy({ hash: 'sha1' }), middle], [top])),
+  ],
+  [
+    'an intermediate with another key before the right one',
+    of(({ ofMiddle, copy, middle, top }) => setUp([ofMiddle, copy(curve('P-256')), middle], [top])),
+  ],
+  [
+    'a cross-signed intermediate, the untrusted copy first',
+    of(({ ofMiddle, copy, middle, other, top }) => setUp([ofMiddle, copy({ issuer: other }), other, middle], [top])),
+  ],
+  [
+    'a renewed intermediate whose old serial number the certificate names',
+    of(({ copy, middle, top }) => {
+      const byIssuer = extension('2.5.29.35', sequence(der(0xa1, der(0xa4, top.subject)), der(0x82, [1])));
+      return setUp([leaf({ issuer: middle, ...leafWith(byIssuer) }), copy({})], [top]);
+    }),
+  ],
+  [
+    'another key identifier than that of the authority',
+    direct(leafWith(extension('2.5.29.35', sequence(der(0x80, [1])))), caWith(extension('2.5.29.14', der(0x04, [2])))),
+  ],
+  [
+    'an expired root before the renewed one',
+    of(({ ofTop, top }) => setUp([ofTop], [authority({ ...top, ...expired }), top])),
+  ],
+  [
+    'an expired copy of the root in the chain',
+    of(({ ofTop, top }) => setUp([ofTop, authority({ ...top, ...expired })], [top])),
+  ],
+  ['two roots with one name', of(({ ofTop, top }) => setUp([ofTop], [authority({ subject: top.subject }), top]))],
+  ['a cross-signed root', of(({ ofTop, top, other }) => setUp([ofTop, authority({ ...top, issuer: other })], [top]))],
+  ['a key usage without bits in the root', direct({}, caWith(extension('2.5.29.15', der(0x03, [0, 0]))))],
+  ['a subject as BMPString', direct({ subject: commonName('\0e\0t', 0x1e) })],
+  [
+    'a new key of an authority, which does not count for policies',
+    of(({ top }) => {
+      const old = authority({ issuer: top, ...caWith(extension('2.5.29.36', sequence(der(0x80, [2])))) });
+      const renewed = authority({ subject: old.subject, issuer: old });
+      return setUp([leaf({ issuer: renewed }), renewed, old], [top]);
+    }),
+  ],
+  ...ACCEPTED_CONSTRAINTS,
 ];
 
-const UNKNOWN = 'signed by an unknown authority';
-const NO_AUTHORITY = 'is not a certificate authority';
-const CRITICAL = 'unsupported critical extension';
-const NOT_FOR_SERVERS = 'not meant for servers';
+/** @param role of the peer that sends the certificates */
+export function refusedFrom(role: 'server' | 'client'): readonly Refused[] {
+  const otherRole = extendedUsage(role === 'server' ? CLIENT_AUTH : SERVER_AUTH);
+  return [
+    [
+      'another root with the same name',
+      of(({ ofTop, top }) => setUp([ofTop, top], [authority({ subject: top.subject })])),
+      UNKNOWN,
+    ],
+    ['the same with anyExtendedKeyUsage', { ...direct(leafWith(any)), trusted: [authority()] }, UNKNOWN],
+    ['a self-signed certificate', setUp([leaf({})], [authority()]), UNKNOWN],
+    ['a missing intermediate', of(({ ofMiddle, top }) => setUp([ofMiddle], [top])), UNKNOWN],
+    [
+      'an issuer name of another string type',
+      of(({ top }) =>
+        setUp(
+          [leaf({ issuer: { ...top, subject: commonName('typed', 0x13) } })],
+          [authority({ ...top, subject: commonName('typed') })],
+        ),
+      ),
+      UNKNOWN,
+    ],
+    [
+      'a self-signed certificate whose earlier copy is trusted',
+      of(({ top }) => setUp([leaf({ ...top, ...named, serial: 2 })], [leaf({ ...top, ...named })])),
+      UNKNOWN,
+    ],
+    [
+      'an intermediate whose only unexpired copy has another root',
+      of(({ ofMiddle, copy, other, top }) => setUp([ofMiddle, copy(expired), copy({ issuer: other })], [top])),
+      'has expired',
+    ],
+    ['an expired certificate', direct(expired), 'has expired'],
+    ['an expired trusted certificate', pinned(leaf(expired)), 'has expired'],
+    ['an expired intermediate', chained({}, expired), 'has expired'],
+    ['an expired root', direct({}, expired), 'has expired'],
+    ['a future certificate', direct(future), 'not valid yet'],
+    ['a future root', direct({}, future), 'not valid yet'],
+    ['a name that is not ASCII', direct(only(names(loopback, dns('bücher')))), 'malformed subject alternative name'],
+    ['a certificate for the other role', direct(leafWith(otherRole)), PURPOSE],
+    ['Server Gated Crypto as the usage', direct(leafWith(extendedUsage('1.3.6.1.4.1.311.10.3.3'))), PURPOSE],
+    ['a root for the other role', direct(leafWith(any), caWith(otherRole)), PURPOSE],
+    ['a root with CA:FALSE', direct({}, only(extension('2.5.29.19', sequence()))), NO_AUTHORITY],
+    ['a root without basic constraints', direct({}, only(keyUsage(CERT_SIGN))), NO_AUTHORITY],
+    ['a root that may not sign', direct({}, caWith(keyUsage(SIGNATURE))), 'lacks keyCertSign'],
+    ['a server certificate as the intermediate', chained(leafWith(any), leafWith(any)), NO_AUTHORITY],
+    ['an intermediate of version 1', chained({}, only()), NO_AUTHORITY],
+    ['a chain longer than the root allows', chained({}, {}, only(isAuthority(0))), 'pathlen'],
+    ['an unknown critical extension in the root', direct({}, caWith(unknownExtension(true))), CRITICAL],
+    ['a critical Netscape type', direct(leafWith(netscapeType(0x40, true))), CRITICAL],
+    [
+      'a duplicate extension',
+      direct(leafWith(unknownExtension(false), unknownExtension(false))),
+      'duplicate extension',
+    ],
+    ['a negative serial number', direct({ serial: -5 }), 'negative serial number', true],
+    [
+      'another policy than the required one',
+      chained(leafWith(policy('1.2.4')), caWith(requirePolicy, policy('1.2.3'))),
+      'lacks a certificate policy',
+      true,
+    ],
+    ['MD5', direct({ hash: 'md5' }, rsa), 'SHA-1 or MD5'],
+    ['SHA-1', direct({ hash: 'sha1' }, rsa), 'SHA-1 or MD5'],
+    ['SHA-1 in the intermediate', chained({}, { hash: 'sha1' }), 'SHA-1 or MD5'],
+    ['SHA-224', direct({ hash: 'sha224' }), 'unsupported signature algorithm'],
+    ['RSA-PSS with a long salt', direct({ saltLength: 64 }, rsa), 'unsupported RSA-PSS parameters'],
+    ['a root with RSA of 768 bits', direct({}, rsaBits(768)), 'only 768 bits', true],
+    ['a root with Ed448', direct({}, { keys: generateKeyPairSync('ed448') }), 'unsupported signature algorithm'],
+    ['an intermediate on secp256k1', chained({}, curve('secp256k1')), 'unsupported curve'],
+    ['an underscore in a PrintableString', direct({ subject: commonName('a_b', 0x13) }), 'invalid for its string type'],
+    [
+      'a subject that is not UTF-8',
+      direct({ subject: sequence(der(0x31, sequence(oid('2.5.4.3'), der(0x16, [0xe9])))) }),
+      'invalid for its string type',
+    ],
+    [
+      'a URI with a final dot',
+      direct(only(names(loopback, der(0x86, 'spiffe://corp.test./a')))),
+      'malformed subject alternative name',
+    ],
+    [
+      'a URI with an invalid port',
+      direct(only(names(loopback, der(0x86, 'https://corp.test:x')))),
+      'malformed subject alternative name',
+    ],
+    [
+      'critical names of an unknown kind only',
+      chained({}, caWith(extension('2.5.29.17', sequence(der(0xa4, commonName('a'))), true))),
+      CRITICAL,
+    ],
+    [
+      'the same policy twice',
+      direct(leafWith(extension('2.5.29.32', sequence(sequence(oid('1.2.3')), sequence(oid('1.2.3')))))),
+      'malformed certificate policy',
+      true,
+    ],
+    [
+      'a mapping to anyPolicy',
+      chained(
+        leafWith(policy('1.2.3')),
+        caWith(policy('1.2.3'), extension('2.5.29.33', sequence(sequence(oid('1.2.3'), oid('2.5.29.32.0'))))),
+      ),
+      'lacks a certificate policy',
+      true,
+    ],
+    [
+      'a malformed extended key usage',
+      direct(leafWith(extension('2.5.29.37', der(0x05)))),
+      'malformed extended key usage',
+    ],
+    [
+      'a malformed key identifier',
+      direct(leafWith(extension('2.5.29.14', der(0x05)))),
+      'malformed subject key identifier',
+    ],
+    [
+      'a revocation list with a relative name',
+      direct(
+        leafWith(
+          extension('2.5.29.31', sequence(sequence(der(0xa0, der(0xa1, sequence(oid('2.5.4.3'), der(0x0c, 'a'))))))),
+        ),
+      ),
+      'malformed CRL distribution point',
+    ],
+    [
+      'a critical key identifier in a certificate that is sent and not needed',
+      of(({ ofTop, top }) => setUp([ofTop, authority(caWith(extension('2.5.29.14', der(0x04, [1]), true)))], [top])),
+      'has a critical subject key identifier',
+      true,
+    ],
+    ...REFUSED_CONSTRAINTS,
+  ];
+}
 
-/** `since37`: the Go version or the build settings of older releases accept it. */
-export const REFUSED: readonly (readonly [name: string, SetUp, message: string, since37?: true])[] = [
-  ['another root with the same name', setUp([ofRoot, root], [authority()]), UNKNOWN],
-  ['the same with anyExtendedKeyUsage', { ...direct(leafWith(any)), trusted: [root] }, UNKNOWN],
-  ['a self-signed certificate', setUp([leaf({})], [root]), UNKNOWN],
-  ['a missing intermediate', setUp([ofMiddle], [root]), UNKNOWN],
-  [
-    'an issuer name of another string type',
-    setUp([leaf({ issuer: { ...root, subject: commonName('root', 0x13) } })], [root]),
-    UNKNOWN,
-  ],
-  ['an expired certificate', direct(expired), 'has expired'],
-  ['an expired trusted certificate', pinned(leaf(expired)), 'has expired'],
-  ['an expired intermediate', chained({}, expired), 'has expired'],
-  ['an expired root', direct({}, expired), 'has expired'],
-  ['a future certificate', direct(future), 'not valid yet'],
-  ['a future root', direct({}, future), 'not valid yet'],
+/** Refused only from servers. */
+export const WRONG_HOSTS: readonly Refused[] = [
   [
     'only a common name',
     byName(direct({ subject: commonName('localhost'), ...only() })),
@@ -176,43 +298,55 @@ export const REFUSED: readonly (readonly [name: string, SetUp, message: string, 
   ],
   ['an address as a DNS name', direct(only(names(dns('127.0.0.1')))), 'is not for 127.0.0.1'],
   ['another name', byName(direct(only(names(dns('etcd.test')), any))), 'it names etcd.test'],
-  ['a name that is not ASCII', direct(only(names(loopback, dns('bücher')))), 'malformed subject alternative name'],
-  ['a certificate for clients', direct(leafWith(extendedUsage(CLIENT_AUTH))), NOT_FOR_SERVERS],
-  ['Server Gated Crypto as the usage', direct(leafWith(extendedUsage('1.3.6.1.4.1.311.10.3.3'))), NOT_FOR_SERVERS],
-  ['a root for clients', direct(leafWith(any), caWith(extendedUsage(CLIENT_AUTH))), NOT_FOR_SERVERS],
-  ['a root with CA:FALSE', direct({}, only(extension('2.5.29.19', sequence()))), NO_AUTHORITY],
-  ['a root without basic constraints', direct({}, only(keyUsage(CERT_SIGN))), NO_AUTHORITY],
-  ['a root that may not sign', direct({}, caWith(keyUsage(SIGNATURE))), 'lacks keyCertSign'],
-  ['a server certificate as the intermediate', chained(leafWith(any), leafWith(any)), NO_AUTHORITY],
-  ['an intermediate of version 1', chained({}, only()), NO_AUTHORITY],
-  ['a chain longer than the root allows', chained({}, {}, only(isAuthority(0))), 'pathlen'],
-  ['a name that is not permitted', direct({}, caWith(constraint(PERMITTED, dns('test')))), CONSTRAINTS],
+  ['a name with a final dot', byName(direct(only(names(dns('localhost.'))))), 'is not for localhost'],
+];
+
+const relabel = (base: SetUp, from: string, to: string): SetUp => ({
+  ...base,
+  rewrite: (pem) => pem.replaceAll(from, to),
+});
+
+/** Rewrites the client's key in another format and with another label. */
+const keyAs = (changes: Parameters<typeof mutual>[0], type: 'pkcs1' | 'pkcs8' | 'sec1', label: string): SetUp => ({
+  ...mutual(changes),
+  rewrite: (pem) =>
+    pem.includes('PRIVATE KEY')
+      ? createPrivateKey(pem)
+          .export({ type, format: 'pem' })
+          .toString()
+          .replaceAll(/(?:\w+ )?PRIVATE KEY/g, (old) => `${/^(?:BEGIN|END) /.exec(old)?.[0] ?? ''}${label}`)
+      : pem,
+});
+
+/** The client's own files, and addresses that only a server's certificate needs. */
+export const ACCEPTED_FILES: readonly Accepted[] = [
+  ['a client with an intermediate', mutual({ issuer: middle }, middle)],
+  ['a client with Ed25519', mutual(ed25519)],
+  ['a client with P-521 on TLS 1.2', tls12(mutual(curve('P-521')))],
+  ['a client key only for encipherment', mutual({ ...rsa, ...only(keyUsage(ENCIPHERMENT)) })],
+  ['a key in PKCS #8 labelled ED25519 PRIVATE KEY', keyAs(ed25519, 'pkcs8', 'ED25519 PRIVATE KEY')],
+  ['a key in SEC 1 labelled Ecdsa P-256 PRIVATE KEY', keyAs({}, 'sec1', 'Ecdsa P-256 PRIVATE KEY')],
+  ['a key in SEC 1 labelled RSA PRIVATE KEY', keyAs({}, 'sec1', 'RSA PRIVATE KEY')],
+  ['a key in PKCS #1 labelled PRIVATE KEY', keyAs(rsa, 'pkcs1', 'PRIVATE KEY')],
+  ['an unencrypted key labelled ENCRYPTED PRIVATE KEY', keyAs({}, 'pkcs8', 'ENCRYPTED PRIVATE KEY')],
+  ['a root labelled TRUSTED CERTIFICATE', relabel(direct(), 'CERTIFICATE', 'TRUSTED CERTIFICATE')],
+  ['a root labelled root-ca', relabel(direct(), 'CERTIFICATE', 'root-ca')],
+  ['headers in the PEM blocks', { ...mutual({}), rewrite: (pem) => pem.replaceAll(/BEGIN .*\n/g, '$&Name: etcd\n\n') }],
+  ['an IPv4 address in the form of IPv6', direct(only(names(ip(...Buffer.alloc(10), 255, 255, 127, 0, 0, 1))))],
+];
+
+/** Refused when the files are read. */
+export const REFUSED_FILES: readonly Refused[] = [
   [
-    'an excluded address',
-    chained(leafWith(any), caWith(constraint(EXCLUDED, ip(127, 0, 0, 0, 255, 0, 0, 0)))),
-    CONSTRAINTS,
+    'a client certificate labelled X509 CERTIFICATE',
+    relabel(mutual({}), 'CERTIFICATE', 'X509 CERTIFICATE'),
+    'failed to find "CERTIFICATE" PEM block',
   ],
+  ['a key labelled KEY', keyAs({}, 'pkcs8', 'KEY'), 'type ending in "PRIVATE KEY"'],
   [
-    'a critical constraint on the subject',
-    direct({}, caWith(constraint(PERMITTED, der(0xa4, ofRoot.subject)))),
-    CRITICAL,
-  ],
-  ['an unknown critical extension in the root', direct({}, caWith(unknownExtension(true))), CRITICAL],
-  ['a critical Netscape type', direct(leafWith(netscapeType(0x40, true))), CRITICAL],
-  ['a duplicate extension', direct(leafWith(unknownExtension(false), unknownExtension(false))), 'duplicate extension'],
-  ['a negative serial number', direct({ serial: -5 }), 'negative serial number', true],
-  [
-    'another policy than the required one',
-    chained(leafWith(policy('1.2.4')), caWith(requirePolicy, policy('1.2.3'))),
-    'lacks a certificate policy',
+    'a root with a negative serial number that is not needed',
+    of(({ ofTop, top }) => setUp([ofTop], [top, authority({ serial: -1 })])),
+    'negative serial number',
     true,
   ],
-  ['MD5', direct({ hash: 'md5' }, rsa), 'SHA-1 or MD5'],
-  ['SHA-1', direct({ hash: 'sha1' }, rsa), 'SHA-1 or MD5'],
-  ['SHA-1 in the intermediate', setUp([ofMiddle, weakMiddle], [root]), 'SHA-1 or MD5'],
-  ['SHA-224', direct({ hash: 'sha224' }), 'unsupported signature algorithm'],
-  ['RSA-PSS with a long salt', direct({ saltLength: 64 }, rsa), 'unsupported RSA-PSS parameters'],
-  ['a root with RSA of 768 bits', direct({}, rsaBits(768)), 'only 768 bits', true],
-  ['a root with Ed448', direct({}, { keys: generateKeyPairSync('ed448') }), 'unsupported signature algorithm'],
-  ['an intermediate on secp256k1', chained({}, curve('secp256k1')), 'unsupported curve'],
 ];

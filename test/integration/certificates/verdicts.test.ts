@@ -9,7 +9,8 @@ import { keyPemOf, pemOf } from '../../support/certificate-builder.ts';
 import { startOneKeyServer } from '../../support/one-key-server.ts';
 import { run } from '../../support/run.ts';
 import { builtFile, onNode } from '../standalone/file.ts';
-import { ACCEPTED, REFUSED, root, type SetUp } from './set-ups.ts';
+import { root, type SetUp } from './parts.ts';
+import { ACCEPTED, ACCEPTED_FILES, REFUSED_FILES, refusedFrom, WRONG_HOSTS } from './set-ups.ts';
 
 const release = findReleases().at(-1);
 if (release === undefined) console.log("*** SKIPPED: Go's verdicts on certificates: there is no real etcdctl ***");
@@ -26,7 +27,7 @@ function save(text: string): string {
   return path;
 }
 
-async function serve({ sent, trusted, client, host = '127.0.0.1', tls12 = false }: SetUp) {
+async function serve({ sent, trusted, client, host = '127.0.0.1', tls12 = false, rewrite = String }: SetUp) {
   const { server, port } = await startOneKeyServer({
     cert: pemOf(sent),
     key: keyPemOf(sent[0]!),
@@ -39,21 +40,21 @@ async function serve({ sent, trusted, client, host = '127.0.0.1', tls12 = false 
     server.prependListener('secureConnection', (socket) => socket.getPeerCertificate().raw ?? socket.destroy());
   const args = [
     `--endpoints=https://${host}:${port}`,
-    `--cacert=${save(pemOf(trusted))}`,
+    `--cacert=${save(rewrite(pemOf(trusted)))}`,
     '--command-timeout=40s',
     '--dial-timeout=40s',
     'get',
     'foo',
   ];
-  if (client) args.push(`--cert=${save(pemOf(client))}`, `--key=${save(keyPemOf(client[0]!))}`);
+  if (client) args.push(`--cert=${save(rewrite(pemOf(client)))}`, `--key=${save(rewrite(keyPemOf(client[0]!)))}`);
   return { server, args };
 }
 
 async function goAccepts(etcdctl: string, setUp: SetUp): Promise<boolean> {
   const { server, args } = await serve(setUp);
   return new Promise<boolean>((resolve, reject) => {
-    const child = execFile(etcdctl, args, { env: {} }, (error, stdout) =>
-      stdout === ANSWER ? resolve(true) : reject(error),
+    const child = execFile(etcdctl, args, { env: {} }, (error, stdout, stderr) =>
+      stdout === ANSWER || /^Error: (?:x509|tls): /m.test(stderr) ? resolve(stdout === ANSWER) : reject(error),
     );
     // Go would retry until its timeout, so the server reports the aborted handshake.
     server.on('tlsClientError', () => {
@@ -76,16 +77,19 @@ async function ourVerdicts(setUp: SetUp): Promise<{ node: string; standalone: st
   return { node, standalone, requests };
 }
 
-it.concurrent.for(ACCEPTED)('accepts %s', async ([, setUp, limits = {}]) => {
+it.concurrent.for([...ACCEPTED, ...ACCEPTED_FILES])('accepts %s', async ([, setUp, limits = {}]) => {
   if (release) expect(await goAccepts(release.etcdctl, setUp)).toBe(true);
   expect(await ourVerdicts(setUp)).toMatchObject({
-    node: expect.stringContaining(limits.node ?? ANSWER),
+    node: expect.stringContaining(ANSWER),
     standalone: expect.stringContaining(limits.standalone ?? ANSWER),
   });
 });
 
-it.concurrent.for(REFUSED)('refuses %s', async ([, setUp, message, since37]) => {
-  if (release && (!since37 || release.series === '3.7')) expect(await goAccepts(release.etcdctl, setUp)).toBe(false);
-  const refusal = expect.stringContaining(message);
-  expect(await ourVerdicts(setUp)).toEqual({ node: refusal, standalone: refusal, requests: 0 });
-});
+it.concurrent.for([...refusedFrom('server'), ...WRONG_HOSTS, ...REFUSED_FILES])(
+  'refuses %s',
+  async ([, setUp, message, since37]) => {
+    if (release && (!since37 || release.series === '3.7')) expect(await goAccepts(release.etcdctl, setUp)).toBe(false);
+    const refusal = expect.stringContaining(message);
+    expect(await ourVerdicts(setUp)).toEqual({ node: refusal, standalone: refusal, requests: 0 });
+  },
+);

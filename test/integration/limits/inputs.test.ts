@@ -6,7 +6,7 @@ import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { keyPemOf, pemOf } from '../../support/certificate-builder.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { serverSubject } from '../../support/subject.ts';
-import { root } from '../certificates/set-ups.ts';
+import { root } from '../certificates/parts.ts';
 import { Place } from '../needs/place.ts';
 
 const [KIB, MIB] = [1024, 1024 * 1024];

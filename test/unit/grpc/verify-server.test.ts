@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { verifyServer } from '../../../src/grpc/x509/verify.ts';
-import { REFUSED, root } from '../../integration/certificates/set-ups.ts';
+import { root } from '../../integration/certificates/parts.ts';
+import { ACCEPTED, refusedFrom, WRONG_HOSTS } from '../../integration/certificates/set-ups.ts';
 import {
   commonName,
   der,
@@ -17,11 +18,19 @@ import {
 const serverFor = (name: Buffer, issuer = root) =>
   issue({ subject: commonName('etcd'), issuer, extensions: [names(name)] });
 
-/** As if the library had only objected to the purpose, so that it hides no mistake of ours. */
-const verify = (presented: Buffer[], host = 'etcd', trusted = [root.der]) =>
-  verifyServer({ host, presented, trusted, libraryError: 'INVALID_PURPOSE' });
+const verify = (presented: Buffer[], host = 'etcd', trusted = [root.der]) => verifyServer({ host, presented, trusted });
 
-it.for(REFUSED)('refuses %s without the help of the library', ([, { sent, trusted, host = '127.0.0.1' }]) => {
+it.for(ACCEPTED)('accepts %s', ([, { sent, trusted, host = '127.0.0.1' }]) => {
+  expect(
+    verify(
+      sent.map(({ der }) => der),
+      host,
+      trusted.map(({ der }) => der),
+    ),
+  ).toBeUndefined();
+});
+
+it.for([...refusedFrom('server'), ...WRONG_HOSTS])('refuses %s', ([, { sent, trusted, host = '127.0.0.1' }]) => {
   expect(
     verify(
       sent.map(({ der }) => der),
@@ -41,6 +50,9 @@ it.each([
   ['*', 'etcd', false],
   ['etcd.test.', 'etcd.test', false],
   ['etcd.test\0.other', 'etcd.test', false],
+  ['etcd.test', 'etcd.test.', true],
+  ['etcd.test', 'etcd.test..', false],
+  ['*.etcd.test', '-a.etcd.test', false],
   ['*.0.0.1', '127.0.0.1', false],
 ])('%j matches %s: %s', (pattern, host, matches) => {
   expect(verify([serverFor(dns(pattern)).der], host) === undefined).toBe(matches);
@@ -72,9 +84,13 @@ it('refuses a server without a certificate', () => {
 
 it('stops searching among authorities that all sign each other', () => {
   const loop = issue({ subject: commonName('loop'), extensions: [isAuthority()] });
-  const copies = Array.from({ length: 6 }, (_, serial) => issue({ ...loop, serial, extensions: [isAuthority()] }).der);
+  const copies = Array.from(
+    { length: 6 },
+    (_, serial) => issue({ ...loop, extensions: [isAuthority(), names(dns(`copy${serial}`))] }).der,
+  );
   const checks = vi.spyOn(X509Certificate.prototype, 'verify');
   onTestFinished(() => checks.mockRestore());
   expect(verify([serverFor(dns('etcd'), loop).der, ...copies])?.message).toContain('unknown authority');
-  expect(checks).toHaveBeenCalledTimes(100);
+  expect(checks).toHaveBeenCalled();
+  expect(checks.mock.calls.length).toBeLessThanOrEqual(100);
 });

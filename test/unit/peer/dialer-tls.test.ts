@@ -2,18 +2,21 @@ import { createServer as createPlainServer } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Dialer, type PeerTls } from '../../../src/peer/request.ts';
+import { Dialer } from '../../../src/peer/request.ts';
+import type { PeerTls } from '../../../src/peer/tls-agent.ts';
 import { issueAuthority } from '../../support/pki.ts';
 
 let server: Server;
 let ca = '';
 let url = '';
+let requests = 0;
 
 beforeAll(async () => {
   const authority = await issueAuthority('peers');
   ca = authority.cert;
   const pair = await authority.issue({ commonName: 'member', hosts: ['127.0.0.1'] });
   server = createServer({ cert: pair.cert, key: pair.key }, (_request, response) => response.end('hello'));
+  server.on('request', () => requests++);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 });
@@ -35,16 +38,18 @@ describe('who dials another member over TLS', () => {
   it('trusts its authority, and the names that are allowed', async () => {
     expect(await ask({})).toBe('hello');
     const seen: unknown[] = [];
-    expect(await ask({ refusalOf: ({ subject }) => void seen.push(subject.CN) })).toBe('hello');
+    expect(await ask({ refusalOf: ({ commonName }) => void seen.push(commonName) })).toBe('hello');
     expect(seen).toEqual(['member']);
   });
 
   it.each<[string, Partial<PeerTls>, string]>([
     ['a name that is not allowed', { refusalOf: () => 'this name is not allowed' }, 'this name is not allowed'],
-    ['another authority', { ca: undefined }, 'unable to verify the first certificate'],
-    ['the name of another host', { serverName: 'elsewhere' }, "does not match certificate's altnames"],
+    ['another authority', { ca: undefined }, 'signed by unknown authority'],
+    ['the name of another host', { serverName: 'elsewhere' }, 'not elsewhere'],
   ])('refuses %s', async (_what, tls, reason) => {
+    const before = requests;
     await expect(ask(tls)).rejects.toThrow(reason);
+    expect(requests).toBe(before);
   });
 });
 

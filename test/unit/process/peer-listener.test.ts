@@ -94,15 +94,10 @@ describe('a listener that asks members for certificates', () => {
 });
 
 describe('a listener that refuses a member', () => {
-  const ALERT = 'ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE';
-
-  it.each<[string, ConnectionOptions, string | undefined]>([
-    ['as its handshake ends', {}, ALERT],
-    ['with TLS_AES_128_GCM_SHA256', { ciphers: 'TLS_AES_128_GCM_SHA256' }, ALERT],
-    ['with TLS_AES_256_GCM_SHA384', { ciphers: 'TLS_AES_256_GCM_SHA384' }, ALERT],
-    ['with TLS_CHACHA20_POLY1305_SHA256', { ciphers: 'TLS_CHACHA20_POLY1305_SHA256' }, ALERT],
-    ['of TLS 1.2 without a word', { maxVersion: 'TLSv1.2' }, undefined],
-  ])('tells it so %s', async (_what, options, code) => {
+  it.each<[string, ConnectionOptions]>([
+    ['TLS 1.3', {}],
+    ['TLS 1.2', { maxVersion: 'TLSv1.2' }],
+  ])('closes the connection without an answer on %s', async (_what, options) => {
     const [port = 0] = await freePorts(1);
     const listeners = await listenForPeers({
       urls: [`https://127.0.0.1:${port}`],
@@ -112,12 +107,16 @@ describe('a listener that refuses a member', () => {
     });
     const pair = await authority.issue({ commonName: 'stranger', hosts: ['127.0.0.1'] });
     const socket = connect({ port, host: '127.0.0.1', ca: authority.cert, ...pair, ...options });
-    const errors: unknown[] = [];
-    socket.on('error', (error) => errors.push('code' in error ? error.code : error));
-    await new Promise((resolve) => socket.on('close', resolve).resume());
+    const received: Buffer[] = [];
+    socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+    await new Promise((resolve) =>
+      socket
+        .on('error', () => {})
+        .on('data', (chunk) => received.push(chunk))
+        .on('close', resolve),
+    );
     await listeners.close();
-    // Who has just hung up may hear of it as a reset, too.
-    expect(errors.filter((each) => each !== 'ECONNRESET')).toEqual(code === undefined ? [] : [code]);
+    expect(received).toEqual([]);
   });
 
   it('lets others in on the same terms', async () => {

@@ -2,7 +2,6 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PeerCertificate } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { configure } from '../../../src/process/configure.ts';
 import { parseCommandLine } from '../../../src/process/flags/command-line.ts';
@@ -42,9 +41,7 @@ function listOf(serials: readonly string[], times = 1): Buffer {
 
 const pem = (list: Buffer): string => `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
 
-const shown = (serialNumber: string, issuer?: object): PeerCertificate =>
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- of a certificate, only these are looked at
-  ({ serialNumber, ...(issuer && { issuerCertificate: issuer }) }) as unknown as PeerCertificate;
+const shown = (...serials: string[]) => ({ serials });
 
 describe('a revocation list', () => {
   it.each(['DER', 'PEM'])('turns the certificates away that it names: %s', (form) => {
@@ -55,7 +52,7 @@ describe('a revocation list', () => {
     expect(verdict(shown('0ABC'))).toBe('transport: certificate serial abc revoked');
     expect(verdict(shown('7F01'))).toBe('transport: certificate serial 7f01 revoked');
     expect(verdict(shown('7F02'))).toBeUndefined();
-    expect(verdict(shown('01', shown('0ABC')))).toBe('transport: certificate serial abc revoked');
+    expect(verdict(shown('01', '0abc'))).toBe('transport: certificate serial abc revoked');
   });
 
   it('is read again when it has changed; all peers are refused while it is unreadable', () => {

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PeerCertificate } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { identityOf, type PeerIdentity } from '../../../src/grpc/index.ts';
 import { SettingsError } from '../../../src/process/index.ts';
 import type { TlsSettings } from '../../../src/process/index.ts';
 import { placeOf } from '../../../src/process/listen.ts';
@@ -10,6 +10,7 @@ import { refusalOf } from '../../../src/process/tls/allowed.ts';
 import { cipherList } from '../../../src/process/tls/cipher-suites.ts';
 import { tlsFiles } from '../../../src/process/tls/material.ts';
 import { addressRefusal } from '../../../src/process/tls/san.ts';
+import { commonName, dns, ip, issue, names, sequence } from '../../support/certificate-builder.ts';
 
 const settings: TlsSettings = {
   certFile: '',
@@ -24,12 +25,15 @@ const settings: TlsSettings = {
   skipSanVerification: false,
   auto: false,
 };
-// A certificate has more fields; these are all that is looked at.
-const certificate = (cn: string, subjectaltname?: string): PeerCertificate =>
-  ({ subject: { CN: cn }, ...(subjectaltname !== undefined && { subjectaltname }) }) as PeerCertificate;
+const IPV6_LOOPBACK = ip(...Buffer.alloc(15), 1);
+
+function certificate(commonNames: string | string[], ...alternative: Buffer[]): PeerIdentity {
+  const subject = sequence(...[commonNames].flat().map((name) => commonName(name).subarray(2)));
+  return identityOf([issue({ subject, extensions: alternative.length > 0 ? [names(...alternative)] : [] }).der])!;
+}
 
 describe('the names that may come in', () => {
-  it.each<[Partial<TlsSettings>, PeerCertificate, string | undefined]>([
+  it.each<[Partial<TlsSettings>, PeerIdentity, string | undefined]>([
     [{}, certificate('any'), undefined],
     [{ allowedCommonNames: ['etcd'] }, certificate('etcd'), undefined],
     [
@@ -37,12 +41,25 @@ describe('the names that may come in', () => {
       certificate('other'),
       'client certificate authentication failed: its common name is not allowed',
     ],
-    [{ allowedHostnames: ['a.example'] }, certificate('x', 'DNS:A.example'), undefined],
-    [{ allowedHostnames: ['a.example'] }, certificate('x', 'DNS:*.example'), undefined],
-    [{ allowedHostnames: ['10.0.0.1'] }, certificate('x', 'IP Address:10.0.0.1'), undefined],
+    [{ allowedCommonNames: ['etcd'] }, certificate(['other', 'etcd']), undefined],
+    [
+      { allowedCommonNames: ['etcd'] },
+      certificate(['etcd', 'other']),
+      'client certificate authentication failed: its common name is not allowed',
+    ],
+    [{ allowedHostnames: ['a.example.'] }, certificate('x', dns('a.example')), undefined],
+    [{ allowedHostnames: ['::1'] }, certificate('x', IPV6_LOOPBACK), undefined],
+    [
+      { allowedHostnames: ['example'] },
+      certificate('x', dns('*.example')),
+      'client certificate authentication failed: it is for no host name that is allowed',
+    ],
+    [{ allowedHostnames: ['a.example'] }, certificate('x', dns('A.example')), undefined],
+    [{ allowedHostnames: ['a.example'] }, certificate('x', dns('*.example')), undefined],
+    [{ allowedHostnames: ['10.0.0.1'] }, certificate('x', ip(10, 0, 0, 1)), undefined],
     [
       { allowedHostnames: ['b.a.example'] },
-      certificate('x', 'DNS:*.example'),
+      certificate('x', dns('*.example')),
       'client certificate authentication failed: it is for no host name that is allowed',
     ],
   ])('%j', (more, shown, refusal) => {
@@ -51,25 +68,27 @@ describe('the names that may come in', () => {
 });
 
 describe('the address that a certificate comes from', () => {
-  const names = {
+  const lookups = {
     reverse: async (address: string) =>
       address === '10.0.0.7' ? ['node7.example.'] : Promise.reject(new Error('none')),
     lookup: async (name: string) => (name === 'node8.example' ? ['10.0.0.8'] : Promise.reject(new Error('none'))),
   };
   it.each([
     [certificate('x'), '10.0.0.1', undefined],
-    [certificate('x', 'IP Address:10.0.0.1'), '::ffff:10.0.0.1', undefined],
-    [certificate('x', 'IP Address:10.0.0.1'), '10.0.0.2', 'x509: certificate is valid for 10.0.0.1, not 10.0.0.2'],
-    [certificate('x', 'DNS:node7.example'), '10.0.0.7', undefined],
-    [certificate('x', 'DNS:*.example, IP Address:10.0.0.1'), '10.0.0.7', undefined],
-    [certificate('x', 'DNS:node8.example'), '10.0.0.8', undefined],
+    [certificate('x', IPV6_LOOPBACK), '::1', undefined],
+    [certificate('x', IPV6_LOOPBACK), '::2', 'x509: certificate is valid for ::1, not ::2'],
+    [certificate('x', ip(10, 0, 0, 1)), '::ffff:10.0.0.1', undefined],
+    [certificate('x', ip(10, 0, 0, 1)), '10.0.0.2', 'x509: certificate is valid for 10.0.0.1, not 10.0.0.2'],
+    [certificate('x', dns('node7.example')), '10.0.0.7', undefined],
+    [certificate('x', dns('*.example'), ip(10, 0, 0, 1)), '10.0.0.7', undefined],
+    [certificate('x', dns('node8.example')), '10.0.0.8', undefined],
     [
-      certificate('x', 'DNS:node8.example'),
+      certificate('x', dns('node8.example')),
       '10.0.0.9',
       'tls: "10.0.0.9" does not match any of DNSNames ["node8.example"]',
     ],
   ])('%# from %s', async (shown, address, refusal) => {
-    expect(await addressRefusal(shown, address, names)).toBe(refusal);
+    expect(await addressRefusal(shown, address, lookups)).toBe(refusal);
   });
 });
 

@@ -251,9 +251,9 @@ describe('TLS', () => {
     ['no certificate at all', {}, /needs a certificate/],
     ['no PEM', { tls: { cert: 'x', key: 'y' } }, /PEM/],
     [
-      'client certificates without an authority',
-      { tls: { cert: '', key: '', clientCertificates: 'required' } },
-      /no authority/,
+      'authorities that are not certificates',
+      { tls: { cert: '', key: '', clientCa: '-----BEGIN A-----\nAAAA\n-----END A-----\n' } },
+      /PEM|asn1/,
     ],
   ])('refuses %s', async (_, options, message) => {
     const listeners = [{ address: loopback, secure: true }];

@@ -1,0 +1,70 @@
+/** PEM files as Go reads them. OpenSSL goes by the label of a block where Go goes by its content, and the reverse. */
+import { parseCertificate, sequenceIn, Tag } from './certificate.ts';
+import { checkEncoding } from './encoding.ts';
+
+export interface PemBlock {
+  readonly label: string;
+  readonly der: Buffer;
+}
+
+export type Pem = string | Uint8Array;
+
+/** Skips text between blocks, and blocks that are damaged. */
+export function pemBlocks(pem: Pem): PemBlock[] {
+  const parts = Buffer.from(pem).toString('latin1').split('-----BEGIN ').slice(1);
+  return parts.flatMap((part) => {
+    const label = part.slice(0, part.indexOf('-----'));
+    const end = part.indexOf(`-----END ${label}-----`);
+    if (end < 0) return [];
+    const lines = part.slice(label.length + '-----'.length, end).split('\n');
+    const data = lines.filter((line) => !line.includes(':'));
+    return [{ label, der: Buffer.from(data.join(''), 'base64') }];
+  });
+}
+
+const format = (label: string, der: Buffer): string =>
+  `-----BEGIN ${label}-----\n${der.toString('base64').replaceAll(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
+
+/** The certificates of a CA file in DER, whatever their labels. */
+export const certificatesIn = (pem: Pem): Buffer[] => pemBlocks(pem).map(({ der }) => der);
+
+/**
+ * Like etcd, refuses a CA file as a whole if one of its blocks is not a valid certificate.
+ * @throws Error that says why
+ */
+export function checkAuthorities(pem: Pem): void {
+  for (const der of certificatesIn(pem)) {
+    const problem = checkEncoding(parseCertificate(der));
+    if (problem !== undefined) throw new Error(`x509: ${problem.message}`);
+  }
+}
+
+export const certificatesPem = (certificates: readonly Buffer[]): Buffer =>
+  Buffer.from(certificates.map((der) => format('CERTIFICATE', der)).join(''));
+
+/** Keeps the blocks of a certificate file that have the label CERTIFICATE. Only these are sent. */
+export const standardChain = (pem: Pem): Buffer =>
+  certificatesPem(pemBlocks(pem).flatMap(({ label, der }) => (label === 'CERTIFICATE' ? [der] : [])));
+
+/** By the tag of the field after the version: PKCS #8, PKCS #1 and SEC 1. */
+const KEY_LABELS: Readonly<Record<number, string>> = {
+  [Tag.Sequence]: 'PRIVATE KEY',
+  [Tag.Integer]: 'RSA PRIVATE KEY',
+  [Tag.OctetString]: 'EC PRIVATE KEY',
+};
+
+/**
+ * Returns the first block whose label ends in PRIVATE KEY, with the label that fits its content. Returns the input if
+ * that is no unencrypted key, so that the TLS library reports why.
+ */
+export function standardKey(pem: Pem): Buffer {
+  const der = pemBlocks(pem).find(({ label }) => /(?:^| )PRIVATE KEY$/.test(label))?.der;
+  try {
+    const [key] = der === undefined ? [] : sequenceIn(der);
+    const [version, next] = key === undefined ? [] : sequenceIn(key.content);
+    const label = version?.tag === Tag.Integer && next !== undefined ? KEY_LABELS[next.tag] : undefined;
+    return Buffer.from(der === undefined || label === undefined ? pem : format(label, der));
+  } catch {
+    return Buffer.from(pem);
+  }
+}
