@@ -43,7 +43,11 @@ function ask(
       rejectUnauthorized: false,
     });
     socket.write('GET /version HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n');
-    socket.on('data', () => (result.isAdmitted = true)).on('session', (ticket) => (result.session = ticket));
+    socket.on('session', (ticket) => (result.session = ticket));
+    socket.on('data', () => {
+      result.isAdmitted = true;
+      socket.destroy();
+    });
     socket.on('error', () => {}).on('close', () => resolve(result));
   });
 }

@@ -57,6 +57,8 @@ import {
 const KEY_USAGE = { standalone: 'lacks digitalSignature' };
 const NO_AUTHORITY = 'is not a certificate authority';
 const PURPOSE = 'extended key usage';
+/** BoringSSL ends the handshake itself, with another message than ours. */
+const MALFORMED = 'TLS';
 const named = caWith(names(loopback));
 const middle = authority({ issuer: root });
 
@@ -255,16 +257,8 @@ export function refusedFrom(role: 'server' | 'client'): readonly Refused[] {
       'lacks a certificate policy',
       true,
     ],
-    [
-      'a malformed extended key usage',
-      direct(leafWith(extension('2.5.29.37', der(0x05)))),
-      'malformed extended key usage',
-    ],
-    [
-      'a malformed key identifier',
-      direct(leafWith(extension('2.5.29.14', der(0x05)))),
-      'malformed subject key identifier',
-    ],
+    ['a malformed extended key usage', direct(leafWith(extension('2.5.29.37', der(0x05)))), MALFORMED],
+    ['a malformed key identifier', direct(leafWith(extension('2.5.29.14', der(0x05)))), MALFORMED],
     [
       'a revocation list with a relative name',
       direct(
