@@ -88,7 +88,7 @@ beforeAll(async () => {
 }, 240_000);
 
 afterAll(async () => {
-  await Promise.all(children.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
+  await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')));
   rmSync(directory, { recursive: true });
 });
 

@@ -1,12 +1,11 @@
 /** Certificate set-ups, each with the verdict of etcd and etcdctl 3.7. */
-import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync } from 'node:crypto';
 import {
   commonName,
   der,
   dns,
   extendedUsage,
   extension,
-  ip,
   isAuthority,
   keyUsage,
   names,
@@ -34,7 +33,6 @@ import {
   leafWith,
   loopback,
   mapPolicy,
-  mutual,
   netscapeType,
   of,
   only,
@@ -42,11 +40,9 @@ import {
   policy,
   type Refused,
   requirePolicy,
-  root,
   rsa,
   rsaBits,
   SERVER_AUTH,
-  type SetUp,
   setUp,
   SIGNATURE,
   tls12,
@@ -60,7 +56,6 @@ const PURPOSE = 'extended key usage';
 /** BoringSSL ends the handshake itself, with another message than ours. */
 const MALFORMED = 'TLS';
 const named = caWith(names(loopback));
-const middle = authority({ issuer: root });
 
 /** Accepted from servers and from clients. */
 export const ACCEPTED: readonly Accepted[] = [
@@ -293,54 +288,4 @@ export const WRONG_HOSTS: readonly Refused[] = [
   ['an address as a DNS name', direct(only(names(dns('127.0.0.1')))), 'is not for 127.0.0.1'],
   ['another name', byName(direct(only(names(dns('etcd.test')), any))), 'it names etcd.test'],
   ['a name with a final dot', byName(direct(only(names(dns('localhost.'))))), 'is not for localhost'],
-];
-
-const relabel = (base: SetUp, from: string, to: string): SetUp => ({
-  ...base,
-  rewrite: (pem) => pem.replaceAll(from, to),
-});
-
-/** Rewrites the client's key in another format and with another label. */
-const keyAs = (changes: Parameters<typeof mutual>[0], type: 'pkcs1' | 'pkcs8' | 'sec1', label: string): SetUp => ({
-  ...mutual(changes),
-  rewrite: (pem) =>
-    pem.includes('PRIVATE KEY')
-      ? createPrivateKey(pem)
-          .export({ type, format: 'pem' })
-          .toString()
-          .replaceAll(/(?:\w+ )?PRIVATE KEY/g, (old) => `${/^(?:BEGIN|END) /.exec(old)?.[0] ?? ''}${label}`)
-      : pem,
-});
-
-/** The client's own files, and addresses that only a server's certificate needs. */
-export const ACCEPTED_FILES: readonly Accepted[] = [
-  ['a client with an intermediate', mutual({ issuer: middle }, middle)],
-  ['a client with Ed25519', mutual(ed25519)],
-  ['a client with P-521 on TLS 1.2', tls12(mutual(curve('P-521')))],
-  ['a client key only for encipherment', mutual({ ...rsa, ...only(keyUsage(ENCIPHERMENT)) })],
-  ['a key in PKCS #8 labelled ED25519 PRIVATE KEY', keyAs(ed25519, 'pkcs8', 'ED25519 PRIVATE KEY')],
-  ['a key in SEC 1 labelled Ecdsa P-256 PRIVATE KEY', keyAs({}, 'sec1', 'Ecdsa P-256 PRIVATE KEY')],
-  ['a key in SEC 1 labelled RSA PRIVATE KEY', keyAs({}, 'sec1', 'RSA PRIVATE KEY')],
-  ['a key in PKCS #1 labelled PRIVATE KEY', keyAs(rsa, 'pkcs1', 'PRIVATE KEY')],
-  ['an unencrypted key labelled ENCRYPTED PRIVATE KEY', keyAs({}, 'pkcs8', 'ENCRYPTED PRIVATE KEY')],
-  ['a root labelled TRUSTED CERTIFICATE', relabel(direct(), 'CERTIFICATE', 'TRUSTED CERTIFICATE')],
-  ['a root labelled root-ca', relabel(direct(), 'CERTIFICATE', 'root-ca')],
-  ['headers in the PEM blocks', { ...mutual({}), rewrite: (pem) => pem.replaceAll(/BEGIN .*\n/g, '$&Name: etcd\n\n') }],
-  ['an IPv4 address in the form of IPv6', direct(only(names(ip(...Buffer.alloc(10), 255, 255, 127, 0, 0, 1))))],
-];
-
-/** Refused when the files are read. */
-export const REFUSED_FILES: readonly Refused[] = [
-  [
-    'a client certificate labelled X509 CERTIFICATE',
-    relabel(mutual({}), 'CERTIFICATE', 'X509 CERTIFICATE'),
-    'failed to find "CERTIFICATE" PEM block',
-  ],
-  ['a key labelled KEY', keyAs({}, 'pkcs8', 'KEY'), 'type ending in "PRIVATE KEY"'],
-  [
-    'a root with a negative serial number that is not needed',
-    of(({ ofTop, top }) => setUp([ofTop], [top, authority({ serial: -1 })])),
-    'negative serial number',
-    true,
-  ],
 ];

@@ -9,8 +9,9 @@ import { keyPemOf, pemOf } from '../../support/certificate-builder.ts';
 import { startOneKeyServer } from '../../support/one-key-server.ts';
 import { run } from '../../support/run.ts';
 import { builtFile, onNode } from '../standalone/file.ts';
+import { ACCEPTED_FILES, REFUSED_FILES } from './files.ts';
 import { root, type SetUp } from './parts.ts';
-import { ACCEPTED, ACCEPTED_FILES, REFUSED_FILES, refusedFrom, WRONG_HOSTS } from './set-ups.ts';
+import { ACCEPTED, refusedFrom, WRONG_HOSTS } from './set-ups.ts';
 
 const release = findReleases().at(-1);
 if (release === undefined) console.log("*** SKIPPED: Go's verdicts on certificates: there is no real etcdctl ***");
