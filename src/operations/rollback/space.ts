@@ -42,13 +42,16 @@ export class NoSpaceError extends OperationError<'no-space'> {
   /** Whether they would fit after a defragmentation, which keeps the history. */
   readonly fitsDefragmented: boolean;
   readonly hasAlarm: boolean;
+  /** Whether this connection is known to reach each member, as a defragmentation must. */
+  readonly reachesAll: boolean;
 
-  constructor(cause: string, { fitsDefragmented = false, hasAlarm = false }) {
+  constructor(cause: string, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
     super('no-space', 'the database has no space for the rollback: nothing was changed', {
       details: [`cause: ${cause}`],
     });
     this.fitsDefragmented = fitsDefragmented;
     this.hasAlarm = hasAlarm;
+    this.reachesAll = reachesAll;
   }
 }
 
@@ -81,7 +84,7 @@ export async function checkSpace(deps: SpaceDependencies, store: Store, changes:
   const largest = changes.reduce((most, change) => Math.max(most, costOf(change)), 0);
   const overhead = Math.min(changes.length, BATCH.keys) * PUT_OVERHEAD_BYTES;
   const batchCost = Math.min(cost, BATCH.keys * largest, Math.max(largest, BATCH.bytes + overhead));
-  const statuses = await readStatuses(deps, store, cost >= SMALL_BYTES);
+  const { statuses, reachesAll } = await readStatuses(deps, store, cost >= SMALL_BYTES);
   let roomBytes = Infinity;
   const full: { readonly status: MemberStatus; readonly text: string; readonly fitsDefragmented: boolean }[] = [];
   for (const status of statuses) {
@@ -98,7 +101,11 @@ export async function checkSpace(deps: SpaceDependencies, store: Store, changes:
   if (first !== undefined) {
     const { alarms = [] } = await withAlarms({ client: store.client, status: first.status }, store.bounds());
     const hasAlarm = alarms.some(({ alarm }) => alarm === 'NOSPACE');
-    throw new NoSpaceError(first.text, { hasAlarm, fitsDefragmented: full.every((each) => each.fitsDefragmented) });
+    throw new NoSpaceError(first.text, {
+      hasAlarm,
+      reachesAll,
+      fitsDefragmented: full.every((each) => each.fitsDefragmented),
+    });
   }
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   const warning = `the quota could not be read: it was not checked that ${formatSize(Math.ceil(stored))} fit into the database`;
@@ -106,15 +113,22 @@ export async function checkSpace(deps: SpaceDependencies, store: Store, changes:
 }
 
 /** Any member raises the alarm, and their sizes differ. Returns those that this user can ask. */
-async function readStatuses(deps: SpaceDependencies, store: Store, isThorough: boolean): Promise<MemberStatus[]> {
+async function readStatuses(
+  deps: SpaceDependencies,
+  store: Store,
+  isThorough: boolean,
+): Promise<{ statuses: MemberStatus[]; reachesAll: boolean }> {
   const status = await readStatus(store.client, store.bounds()).catch(requestFailure);
-  if (status instanceof ClientError) return [];
-  if (!isThorough) return [status];
+  if (status instanceof ClientError) return { statuses: [], reachesAll: false };
+  if (!isThorough) return { statuses: [status], reachesAll: false };
   const view = await viewCluster(deps.access).catch(requestFailure);
   const answering = view instanceof ClientError ? [] : view.states.filter(isAnswering);
   const members = answering.length > 0 ? answering : [{ endpoint: store.client.endpoints[0] ?? '', status }];
   const statuses = await Promise.all(members.map((member) => withSizes(deps, member)));
   // Members have the same quota as a rule, and often only one serves its metrics within reach.
   const quota = statuses.find(({ dbSizeQuota }) => dbSizeQuota !== undefined)?.dbSizeQuota;
-  return statuses.map((each) => ({ ...each, dbSizeQuota: each.dbSizeQuota ?? quota }));
+  return {
+    statuses: statuses.map((each) => ({ ...each, dbSizeQuota: each.dbSizeQuota ?? quota })),
+    reachesAll: !(view instanceof ClientError) && view.states.every((state) => isAnswering(state) && !state.isBalanced),
+  };
 }

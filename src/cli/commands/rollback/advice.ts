@@ -57,22 +57,28 @@ function backupHints(options: Options): string[] {
 }
 
 /** Nothing here compacts before the history is in a file. */
-function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = false }): string[] {
+function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }): string[] {
+  const directly = "as root, with each member's own address in --endpoints";
   if (fitsDefragmented) {
-    const disarm = hasAlarm ? [etcdctl`alarm disarm`] : [];
-    const steps = [etcdctl`defrag --cluster`, ...disarm, rollbackCommand(options)];
-    return [`hint: a defragmentation frees enough, and keeps the history: ${steps.join(' && ')}`];
+    const cause = 'hint: a defragmentation frees enough, and keeps the history';
+    if (!reachesAll) return [`${cause}: run defrag${hasAlarm ? ' and alarm disarm' : ''} ${directly}`];
+    const steps = [etcdctl`defrag --cluster`, ...(hasAlarm ? [etcdctl`alarm disarm`] : []), rollbackCommand(options)];
+    return [`${cause}: ${steps.join(' && ')}`];
   }
   const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
-  const steps = [
-    etcdctl`snapshot save ${file}`,
-    ...(hasAlarm ? [etcdctl`alarm resolve`] : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`]),
-    rollbackCommand(options, { from: options.from || file, dryRun: false }),
-  ];
+  const save = etcdctl`snapshot save ${file}`;
+  const free = hasAlarm
+    ? [etcdctl`alarm resolve`]
+    : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`];
+  const again = rollbackCommand(options, { from: options.from || file, dryRun: false });
   const disarm = hasAlarm ? `, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
+  const raise = `hint: raise --quota-backend-bytes on the members${disarm}`;
+  const cause = 'hint: or save the history, which a compaction removes';
+  if (reachesAll) return [raise, `${cause}, then free its space: ${[save, ...free, again].join(' && ')}`];
   return [
-    `hint: raise --quota-backend-bytes on the members${disarm}`,
-    `hint: or save the history, which a compaction removes, then free its space: ${steps.join(' && ')}`,
+    raise,
+    `${cause}: ${save}`,
+    `hint: then run ${hasAlarm ? 'alarm resolve' : 'compaction and defrag'} ${directly}, and after that: ${again}`,
   ];
 }
 

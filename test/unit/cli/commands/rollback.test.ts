@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
@@ -95,4 +96,22 @@ it('marks keys on live leases in the plan', async () => {
 nothing was changed (--dry-run)
 `,
   );
+});
+
+it('counts the transaction that raised NOSPACE, and advises a snapshot before any compaction', async () => {
+  const store = new WatchedStore().write('a=1 b=1', 'a b');
+  store.maxOps = 1;
+  store.onTxn = ({ success = [] }) => {
+    if (success.length === 0) return;
+    if (store.revision === 3n) store.write('a=1');
+    throw new ClientError('rpc', 'etcdserver: mvcc: database space exceeded');
+  };
+  const { err } = await rollback(store, '--undo-rev=3');
+  expect(printedCommands(err.replaceAll(/history-\w+/g, 'history'))).toEqual([
+    'etcdctl rollback --undo-rev 4 --prefix a',
+    'etcdctl alarm disarm',
+    'etcdctl snapshot save history.db',
+    'etcdctl rollback --undo-rev 3 --from=history.db',
+  ]);
+  expect(err).not.toContain('may have been applied');
 });
