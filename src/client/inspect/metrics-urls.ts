@@ -7,7 +7,7 @@ import { readEndpoints } from '../endpoints.ts';
 export interface MetricsUrls {
   /** What its own flags say, if the route to it tells them. */
   readonly declared: readonly string[];
-  /** Where distributions of Kubernetes serve them, in groups with the most common first. Other servers may listen there. */
+  /** Where distributions of Kubernetes serve them, in groups that are tried in turn. Other servers may listen there. */
   readonly usual: readonly (readonly string[])[];
 }
 
@@ -34,7 +34,9 @@ export function likelyMetricsUrls(clientUrl: string, { endpoints, tls, tunnel }:
   const urls = (scheme: string, port: number): string[] =>
     hosts.map((each) => `${scheme}://${formatAddress({ kind: 'tcp', host: each, port })}`);
   const scheme = own.secure ? 'https' : 'http';
-  return { declared, usual: [urls('http', PLAIN_PORT), HTTP_PORTS.flatMap((port) => urls(scheme, port))] };
+  const groups = [urls('http', PLAIN_PORT), HTTP_PORTS.flatMap((port) => urls(scheme, port))];
+  // A firewall makes each group take the whole timeout. Through kubectl, each port takes a process.
+  return { declared, usual: tunnel === undefined ? [[...new Set(groups.flat())]] : groups };
 }
 
 /** The loopback address of the same family, if the host is an address of this machine. */

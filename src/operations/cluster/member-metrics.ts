@@ -31,8 +31,6 @@ interface Source {
 
 /** Behind a balancer, each connection may lead to another member. */
 const MAX_ATTEMPTS = 12;
-/** A firewall may drop connections to a port that is only guessed. */
-const GUESS_TIMEOUT_MS = 1000;
 
 class ForeignMetricsError extends Error {}
 
@@ -44,13 +42,13 @@ export async function findMetrics(
 ): Promise<FoundMetrics | MissingMetrics> {
   const id = status.header?.member_id ?? 0n;
   const failures = new Map<string, unknown>();
-  const first = (urls: readonly string[], limitMs: number, attempts: number): Promise<FoundMetrics | undefined> =>
+  const first = (urls: readonly string[], attempts: number): Promise<FoundMetrics | undefined> =>
     Promise.any(
       urls
         .filter((url) => !failures.has(url))
         .map(async (url) => {
           try {
-            return { url, samples: await readMetricsOf(inspector, id, url, limitMs, attempts, url === endpoint) };
+            return { url, samples: await readMetricsOf(inspector, id, url, timeoutMs, attempts, url === endpoint) };
           } catch (error) {
             failures.set(url, error);
             throw error;
@@ -59,11 +57,8 @@ export async function findMetrics(
     ).catch(() => undefined);
   const given = inspector.metricsUrls.filter((url) => url !== endpoint);
   const { declared, usual } = await inspector.likelyMetricsUrls(endpoint);
-  let found =
-    (await first(given, timeoutMs, 1)) ??
-    (await first(declared, timeoutMs, 1)) ??
-    (await first([endpoint], timeoutMs, MAX_ATTEMPTS));
-  for (const urls of usual) found ??= await first(urls, Math.min(timeoutMs, GUESS_TIMEOUT_MS), 1);
+  let found = (await first(given, 1)) ?? (await first(declared, 1)) ?? (await first([endpoint], MAX_ATTEMPTS));
+  for (const urls of usual) found ??= await first(urls, 1);
   if (found !== undefined) return found;
   const broken = given.find((url) => !(failures.get(url) instanceof ForeignMetricsError));
   if (broken !== undefined)

@@ -1,7 +1,6 @@
 /** `doctor` on real etcd in each layout: no false alarm while it is healthy, and no false ok once a member has failed. */
 import { describe, it } from 'vitest';
-import { type EtcdRelease, findReleases, SERIES } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
+import { type EtcdRelease, findRelease, findReleases, lastOrEach, SERIES } from '../../support/binaries.ts';
 import { run } from '../../support/run.ts';
 import { subject } from '../../support/subject.ts';
 import { layouts } from './layouts.ts';
@@ -32,34 +31,42 @@ async function doctor({ home, credentials }: Nodes, flags: readonly string[]) {
 const canBeGrpcOnly = ({ series, version }: EtcdRelease): boolean =>
   Number(version.split('.')[2]) >= ({ '3.3': Infinity, '3.4': 25, '3.5': 8, '3.6': 0, '3.7': 0 }[series] ?? 0);
 
-describeReleases(findReleases(process.env, SERIES), 'doctor beside etcd', (release) => {
-  const possible = Object.entries(layouts).filter(([, { isGrpcOnly }]) => !isGrpcOnly || canBeGrpcOnly(release));
-  describe.concurrent.each(possible)('%s', (_name, layout) => {
-    it('passes while it is healthy, and not when a member has failed', { timeout: 240_000 }, async ({
-      expect,
-      onTestFinished,
-      skip,
-    }) => {
-      if (layout.missing !== undefined) skip(layout.missing);
-      const cluster = new Nodes(release);
-      onTestFinished(() => cluster.stop());
-      await cluster.start(layout);
-      const followers = await cluster.followers();
-      const flags = await layout.connect(cluster, followers);
+/** The oldest release and the newest one, or each with `ETCD_EACH=1`. */
+const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();
 
-      const healthy = await doctor(cluster, flags);
-      expect(healthy, healthy.text).toMatchObject({ exitCode: 0, findings: [] });
-      expect([...new Set(healthy.skips.map(({ code }) => code))].sort(), healthy.text).toEqual(layout.skips ?? []);
-      expect(healthy.skips.filter(({ check }) => check === 'leader' || check === 'alarms')).toEqual([]);
+const cases = Object.entries(layouts).flatMap(([name, layout]) =>
+  releases
+    .filter((release) => !layout.isGrpcOnly || canBeGrpcOnly(release))
+    .map((release) => [`${name}, etcd ${release.version}`, layout, release] as const),
+);
 
-      if (layout.hidesFaultsIn === release.series) return;
-      // The second follower is neither the first member nor the one at the end of a tunnel.
-      const victim = cluster.members[followers[1]!]!;
-      await victim[layout.fault ?? 'kill']();
-      const sick = await doctor(cluster, flags);
-      expect(sick.exitCode, sick.text).toBe(1);
-      expect(sick.findings.map(({ code }) => code).join(), sick.text).toMatch(layout.symptom ?? 'member-down');
-      expect(sick.text).not.toMatch(/recovery|no leader|quorum/);
-    });
+if (cases.length === 0) it('checks the layouts', ({ skip }) => skip('needs a real etcd'));
+
+describe.concurrent.each(cases)('%s', (_name, layout, release) => {
+  it('passes while it is healthy, and not when a member has failed', { timeout: 240_000 }, async ({
+    expect,
+    onTestFinished,
+    skip,
+  }) => {
+    if (layout.missing !== undefined) skip(layout.missing);
+    const cluster = new Nodes(release);
+    onTestFinished(() => cluster.stop());
+    await cluster.start(layout);
+    const followers = await cluster.followers();
+    const flags = await layout.connect(cluster, followers);
+
+    const healthy = await doctor(cluster, flags);
+    expect(healthy, healthy.text).toMatchObject({ exitCode: 0, findings: [] });
+    expect([...new Set(healthy.skips.map(({ code }) => code))].sort(), healthy.text).toEqual(layout.skips ?? []);
+    expect(healthy.skips.filter(({ check }) => check === 'leader' || check === 'alarms')).toEqual([]);
+
+    if (layout.hidesFaultsIn === release.series) return;
+    // The second follower is neither the first member nor the one at the end of a tunnel.
+    const victim = cluster.members[followers[1]!]!;
+    await victim[layout.fault ?? 'kill']();
+    const sick = await doctor(cluster, flags);
+    expect(sick.exitCode, sick.text).toBe(1);
+    expect(sick.findings.map(({ code }) => code).join(), sick.text).toMatch(layout.symptom ?? 'member-down');
+    expect(sick.text).not.toMatch(/recovery|no leader|quorum/);
   });
 });
