@@ -87,6 +87,7 @@ const packagesOf = {
   '@bufbuild/protobuf': ['wire'],
   commander: ['cli'],
   chalk: ['cli'],
+  'cross-spawn': ['cli'],
   'log-update': ['cli/browser'],
   'ansi-escapes': ['cli/browser'],
   'string-width': ['cli'],

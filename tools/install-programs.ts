@@ -1,9 +1,9 @@
 // Installs the packages of tools/package.json when they are first needed. They are apart from those of the main
 // package because npm installs all of these to build a git URL, and the programs here are most of the bytes.
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
+import { npm } from './npm.ts';
 
 const directory = fileURLToPath(new URL('.', import.meta.url));
 
@@ -17,12 +17,7 @@ export function installPrograms(): string {
   process.stderr.write('Installing the programs of tools/package.json\n');
   // What npm sets for its scripts names the main package.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
-  // Their output is no output of the program that is run.
-  execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
-    cwd: directory,
-    env,
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
+  npm(['ci', '--no-audit', '--no-fund', '--loglevel=error'], { cwd: directory, env });
   writeFileSync(record, lock);
   return installed;
 }

@@ -1,12 +1,12 @@
 // Runs a program of tools/package.json: npx tsx tools/run.ts PROGRAM ARGUMENTS
-import { spawnSync } from 'node:child_process';
-import { delimiter } from 'node:path';
+import { delimiter, join } from 'node:path';
 import process from 'node:process';
+import spawn from 'cross-spawn';
 import { installPrograms } from './install-programs.ts';
 
 const [program = '', ...args] = process.argv.slice(2);
 // oxlint looks for its type-aware part on PATH.
-const env = { ...process.env, PATH: `${installPrograms()}/.bin${delimiter}${process.env.PATH}` };
-const { status, error } = spawnSync(program, args, { env, stdio: 'inherit' });
+process.env.PATH = `${join(installPrograms(), '.bin')}${delimiter}${process.env.PATH}`;
+const { status, error } = spawn.sync(program, args, { stdio: 'inherit' });
 if (error) throw error;
 process.exit(status ?? 1);

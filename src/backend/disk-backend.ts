@@ -198,13 +198,21 @@ export class DiskBackend implements Backend {
     }
     target.close();
     const unlock = lock(temporary);
-    files.rename(temporary, this.#path);
-    files.syncDirectory(directory);
+    // Windows cannot replace an open file.
     this.#file.close();
+    try {
+      files.rename(temporary, this.#path);
+    } catch (error) {
+      unlock();
+      discardTree(files, temporary);
+      throw error;
+    } finally {
+      this.#file = files.open(this.#path, 'update');
+      this.#updater = Updater.open(this.#file);
+    }
     this.#unlock();
     this.#unlock = unlock;
-    this.#file = files.open(this.#path, 'update');
-    this.#updater = Updater.open(this.#file);
+    files.syncDirectory(directory);
   }
 
   #change(bucket: BucketName, key: Uint8Array, value: Uint8Array | undefined): void {

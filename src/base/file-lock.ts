@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tryLockOnWindows } from './file-lock-windows.ts';
 import { FileError } from './files.ts';
 import { fileError } from './node-files.ts';
 
@@ -8,7 +9,8 @@ import { fileError } from './node-files.ts';
  * The lock that bbolt takes on a database file: flock(2), shared for reading and exclusive for writing. Node cannot
  * call flock. But the lock belongs to the open file and not to a process, so the `flock` utility (util-linux, busybox)
  * takes it on a file descriptor that it inherits from us, and we keep it after the utility exits. Without that utility,
- * /proc/locks on Linux still shows whether another process holds the lock.
+ * /proc/locks on Linux still shows whether another process holds the lock. macOS takes it with a flag of open(2). For
+ * Windows, see file-lock-windows.ts.
  *
  * index.ts does not export this file, because most commands should not load node:child_process.
  */
@@ -56,19 +58,42 @@ export async function lockFile(
 
 /** Like `lockFile`, but tries only once. Returns undefined if another process holds the lock. */
 export function tryLockFile(path: string, kind: LockKind): FileLock | undefined {
+  if (process.platform === 'win32') return tryLockOnWindows(path, kind === 'shared');
+  const fd = process.platform === 'darwin' ? openLocked(path, kind) : openAndLock(path, kind);
+  if (fd === 'busy') return undefined;
+  if (fd === 'unsupported') return { held: false, release: () => undefined };
+  if (isStillThere(fd, path)) return { held: true, release: () => fs.closeSync(fd) };
+  // Another file has replaced this one, for example after a defragmentation. Lock the new file instead.
+  fs.closeSync(fd);
+  return tryLockFile(path, kind);
+}
+
+/** A file descriptor that holds the lock, or why there is none. */
+type Locked = number | 'busy' | 'unsupported';
+
+function openAndLock(path: string, kind: LockKind): Locked {
   const fd = openForLock(path);
   const { status, error } = spawnSync('flock', [kind === 'shared' ? '-s' : '-x', '-n', '3'], {
     stdio: ['pipe', 'pipe', 'pipe', fd], // `ignore` would need /dev/null
   });
-  if (!error && status === 0) {
-    if (isStillThere(fd, path)) return { held: true, release: () => fs.closeSync(fd) };
-    // Another file has replaced this one, for example after a defragmentation. Lock the new file instead.
-    fs.closeSync(fd);
-    return tryLockFile(path, kind);
-  }
+  if (!error && status === 0) return fd;
   const isBusy = !error && status === CONFLICT_STATUS ? true : isLockedByAnother(fd, kind);
   fs.closeSync(fd);
-  return isBusy ? undefined : { held: false, release: () => undefined };
+  return isBusy ? 'busy' : 'unsupported';
+}
+
+/** O_SHLOCK and O_EXLOCK of macOS, which Node does not export. */
+const OPEN_LOCKS = { shared: 0x10, exclusive: 0x20 };
+
+function openLocked(path: string, kind: LockKind): Locked {
+  try {
+    return fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK | OPEN_LOCKS[kind]);
+  } catch (cause) {
+    if (fileError('open', path, cause).code === 'EAGAIN') return 'busy';
+    // Either the file cannot be opened at all, which this reports, or its file system has no locks.
+    fs.closeSync(openForLock(path));
+    return 'unsupported';
+  }
 }
 
 function isStillThere(fd: number, path: string): boolean {

@@ -141,6 +141,22 @@ function missingDirectories(path: string): string[] {
   }
 }
 
+/** Windows renames and removes no file that is open, and virus scanners open each new file for a moment. */
+const RETRIES = process.platform === 'win32' ? 10 : 0;
+const RETRY_MS = 100;
+
+function renameWhenClosed(from: string, to: string): void {
+  for (let retries = RETRIES; ; retries--) {
+    try {
+      return fs.renameSync(from, to);
+    } catch (error) {
+      const mayBeOpen = error instanceof Error && isSystemError(error) && ['EPERM', 'EBUSY'].includes(error.code);
+      if (!mayBeOpen || retries === 0) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
+    }
+  }
+}
+
 const openFile = (path: string, mode: OpenMode): number =>
   attempt('open', path, () => fs.openSync(path, OPEN_FLAGS[mode], 0o600));
 
@@ -177,7 +193,7 @@ export const nodeFiles: FileSystem = {
   },
 
   rename(from, to) {
-    attempt('rename', `${from} ${to}`, () => fs.renameSync(from, to));
+    attempt('rename', `${from} ${to}`, () => renameWhenClosed(from, to));
   },
 
   remove(path) {
@@ -185,7 +201,7 @@ export const nodeFiles: FileSystem = {
   },
 
   removeTree(path) {
-    attempt('remove', path, () => fs.rmSync(path, { recursive: true, force: true }));
+    attempt('remove', path, () => fs.rmSync(path, { recursive: true, force: true, maxRetries: RETRIES }));
   },
 
   removeEmpty(directory) {

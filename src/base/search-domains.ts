@@ -54,7 +54,8 @@ export async function resolveSearched<T>(name: string, resolve: (name: string) =
 function systemRules(): SearchRules {
   let text = '';
   try {
-    text = readFileSync('/etc/resolv.conf', 'utf8');
+    // On Windows, any user can create this path.
+    if (process.platform !== 'win32') text = readFileSync('/etc/resolv.conf', 'utf8');
   } catch {
     // Without the file, the defaults apply.
   }

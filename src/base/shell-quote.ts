@@ -8,6 +8,7 @@ export const shellQuote = (word: string): string =>
 /** Quotes one word of a printed command. Bytes that are unsafe on a terminal are written as `$'\x1b'`. */
 export function shellWord(word: string | Uint8Array): string {
   const [text, bytes] = typeof word === 'string' ? [word, rawTextBytes(word)] : [rawText(word), word];
+  if (isPowerShell()) return windowsWord(text);
   // zsh replaces =name with the path of a program.
   if (printable(bytes) === text) return /^=[\w./:,@%+=-]+$/.test(text) ? `'${text}'` : shellQuote(text);
   const escaped = Array.from(bytes, (byte) => {
@@ -15,4 +16,20 @@ export function shellWord(word: string | Uint8Array): string {
     return /[\w./:=-]/.test(character) ? character : `\\x${byte.toString(16).padStart(2, '0')}`;
   });
   return `$'${escaped.join('')}'`;
+}
+
+/** Whether printed commands are for PowerShell: on Windows, except in shells such as Git Bash, which set SHELL. */
+export const isPowerShell = (): boolean => process.platform === 'win32' && !process.env['SHELL'];
+
+/** Quotes a string for PowerShell, which also takes typographic quotes for quotes. */
+export const powerShellQuote = (text: string): string => `'${text.replaceAll(/['\u2018-\u201b]/g, '$&$&')}'`;
+
+/** Quotes a word for PowerShell, and where possible so that cmd.exe reads the same. */
+function windowsWord(text: string): string {
+  // PowerShell splits a word such as -a.b.
+  if (/^[\w./:\\+=-]+$/.test(text) && !/^-[^-].*[.:]/.test(text)) return text;
+  if (printable(rawTextBytes(text)) !== text) {
+    return `"${text.replaceAll(/[^\w./:=-]/g, (unit) => `$([char]${unit.charCodeAt(0)})`)}"`;
+  }
+  return /["$`%!\u201c-\u201e]|\\$/.test(text) ? powerShellQuote(text) : `"${text}"`;
 }

@@ -62,33 +62,33 @@ export async function defragmentFile(
   options: StepOptions = {},
   files: FileSystem = nodeFiles,
 ): Promise<Defragmented> {
-  const source = openDatabase(path, files);
   const temporary = join(dirname(path), `db.tmp.${randomBytes(5).toString('hex')}`);
   try {
-    const after = await writeCompacted(source, temporary, options, files);
+    const sizes = await writeCompacted(path, temporary, options, files);
     files.rename(temporary, path);
     files.syncDirectory(dirname(path));
-    return { before: source.size, after };
+    return sizes;
   } catch (error) {
     if (files.stat(temporary)) files.remove(temporary);
     throw error;
-  } finally {
-    source.close();
   }
 }
 
-/** Returns the new file's size. */
+/** Closes both files, because Windows cannot replace an open one. */
 async function writeCompacted(
-  source: Database,
-  path: string,
+  from: string,
+  to: string,
   options: StepOptions,
   files: FileSystem,
-): Promise<number> {
-  const target = files.open(path, 'create');
+): Promise<Defragmented> {
+  const source = openDatabase(from, files);
+  let target: File | undefined;
   try {
+    target = files.open(to, 'create');
     await runSteps(copyCompacted(source, target), options);
-    return target.size();
+    return { before: source.size, after: target.size() };
   } finally {
-    target.close();
+    source.close();
+    target?.close();
   }
 }

@@ -1,21 +1,25 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
+import { sep } from 'node:path';
 import process from 'node:process';
 import { hasRawBytes } from '../base/index.ts';
 import type { ChildExit, ChildOptions } from './io.ts';
+
+const IS_WINDOWS = process.platform === 'win32';
 
 /**
  * Runs a program with this process's stdout and stderr and returns how it ended. Loaded only when a
  * command runs one.
  */
-export function childExit(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
+export async function childExit(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
   const [file = '', ...args] = command;
   // spawn would replace such bytes with U+FFFD.
-  if (command.some(hasRawBytes))
-    return Promise.resolve({ code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` });
+  if (command.some(hasRawBytes)) return { code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` };
+  // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
+  const start = IS_WINDOWS ? (await import('cross-spawn')).default : spawn;
   return new Promise((resolve) => {
-    const child = spawn(file, args, {
+    const child = start(file, args, {
       stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
       env: { ...process.env, ...options.env },
       ...(options.signal && { signal: options.signal }),
@@ -35,13 +39,13 @@ export function childExit(command: readonly string[], options: ChildOptions): Pr
 }
 
 /** `ignore` opens /dev/null, which an empty root does not have. */
-const emptyInput = (): 'ignore' | 'pipe' => (existsSync(devNull) ? 'ignore' : 'pipe');
+const emptyInput = (): 'ignore' | 'pipe' => (IS_WINDOWS || existsSync(devNull) ? 'ignore' : 'pipe');
 
 /** Go's error texts: a name without a slash is looked up on PATH, a path is started directly. */
 function startErrorText(file: string, error: NodeJS.ErrnoException): string {
   const reason = error.code === 'EACCES' ? 'permission denied' : 'no such file or directory';
-  if (file.includes('/')) return `fork/exec ${file}: ${reason}`;
-  return `exec: "${file}": executable file not found in $PATH`;
+  if (file.includes('/') || file.includes(sep)) return `fork/exec ${file}: ${reason}`;
+  return `exec: "${file}": executable file not found in ${IS_WINDOWS ? '%PATH%' : '$PATH'}`;
 }
 
 const signalWords: Readonly<Record<string, string>> = {

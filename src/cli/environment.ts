@@ -1,3 +1,4 @@
+import { sep } from 'node:path';
 import { messageOf } from '../base/index.ts';
 import { type FlagSpecs, flagName } from './flags/index.ts';
 
@@ -89,3 +90,11 @@ export function readEnvironment(
 export const layoutOf = (env: Readonly<Record<string, string | undefined>>): string => env['ETCDCTL_LAYOUT'] || '3.7';
 
 export const apiTwo = 'ETCDCTL_API=2 is not supported: etcd 3.6 removed the v2 API (unset ETCDCTL_API or set it to 3)';
+
+/** Returns the user's home directory, or an empty string. On Windows, only shells such as Git Bash set HOME. */
+export const homeDirectory = (env: Readonly<Record<string, string | undefined>>): string =>
+  env['HOME'] || (process.platform === 'win32' && env['USERPROFILE']) || '';
+
+/** Replaces `~` at the start of a path. */
+export const expandHome = (path: string, home: string): string =>
+  path.startsWith('~/') || path.startsWith(`~${sep}`) ? home + path.slice(1) : path;

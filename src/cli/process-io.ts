@@ -5,6 +5,8 @@ import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from './io
 
 const pipeClosedExitCode = 141; // 128 + SIGPIPE: what a shell reports for a Go program that writes to a closed pipe
 
+const IS_WINDOWS = process.platform === 'win32';
+
 /**
  * Implements Io for this process. Each stream is only opened when it is used, because most commands
  * never read stdin.
@@ -36,7 +38,7 @@ export function processIo(env: Io['env'] = process.env): Io {
  */
 function isTerminal(descriptor: 0 | 1 | 2): boolean {
   try {
-    return fstatSync(descriptor).isCharacterDevice() && builtins.tty.isatty(descriptor);
+    return (IS_WINDOWS || fstatSync(descriptor).isCharacterDevice()) && builtins.tty.isatty(descriptor);
   } catch {
     return false; // the descriptor is closed
   }
@@ -60,10 +62,13 @@ function descriptorOutput(descriptor: 1 | 2): Output {
       return (descriptor === 1 ? process.stdout : process.stderr).columns || columnsIfUnknown;
     },
     get writeAsync() {
+      if (IS_WINDOWS && this.isTty) return undefined;
       return this.isTty || isPipe(descriptor) ? (bytes: Uint8Array) => writeAllAsync(descriptor, bytes) : undefined;
     },
     write(chunk) {
-      writeAll(descriptor, typeof chunk === 'string' ? Buffer.from(chunk) : chunk);
+      // A Windows console reads bytes in its code page. Node's stream converts them from UTF-8, and is synchronous there.
+      if (IS_WINDOWS && this.isTty) (descriptor === 1 ? process.stdout : process.stderr).write(chunk);
+      else writeAll(descriptor, typeof chunk === 'string' ? Buffer.from(chunk) : chunk);
     },
   };
 }
@@ -97,7 +102,7 @@ async function writeAllAsync(descriptor: number, bytes: Uint8Array): Promise<voi
 
 function mayRetryWrite(descriptor: number, error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  if (code === 'EPIPE') process.exit(pipeClosedExitCode);
+  if (code === 'EPIPE' || code === 'EOF') process.exit(pipeClosedExitCode);
   if (code === 'EBADF') return false; // the descriptor was already closed at start, so there is nowhere to write
   if (code === 'EAGAIN') return true; // a non-blocking pipe with a slow reader
   throw fileError('write', descriptor === 1 ? '/dev/stdout' : '/dev/stderr', error);

@@ -32,7 +32,7 @@ async function readLine(input: Readable, isRaw: boolean): Promise<string> {
       if (byte === key.newline || (isRaw && byte === key.enter)) {
         // The rest of the chunk belongs to the next prompt.
         if (index + 1 < chunk.length) input.unshift(chunk.subarray(index + 1));
-        return rawText(Buffer.from(typed));
+        return rawText(Buffer.from(typed)).replace(/\r$/, '');
       }
       if (!isRaw) typed.push(byte);
       else if (byte === key.interrupt) process.kill(process.pid, 'SIGINT');

@@ -27,7 +27,7 @@ import type { ServerSettings } from './settings.ts';
 const VERSION_TEXT = `etcd Version: ${SERVER_VERSION}
 Git SHA: Not provided
 Go Version: node ${process.version}
-Go OS/Arch: ${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}
+Go OS/Arch: ${process.platform === 'win32' ? 'windows' : process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}
 `;
 
 const toStderr = (text: string): void => void writeSync(2, text);

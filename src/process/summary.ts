@@ -28,7 +28,7 @@ const build = (): LogEvent['fields'] => ({
   'etcd-version': SERVER_VERSION,
   'git-sha': 'Not provided',
   'go-version': `node ${process.version}`,
-  'go-os': process.platform,
+  'go-os': process.platform === 'win32' ? 'windows' : process.platform,
   'go-arch': process.arch === 'x64' ? 'amd64' : process.arch,
   'max-cpu-set': availableParallelism(),
   'max-cpu-available': availableParallelism(),

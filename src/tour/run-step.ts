@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
+import { join } from 'node:path';
 import process from 'node:process';
+import { shellWord } from '../base/index.ts';
 import type { Step } from './steps.ts';
 
 /** The context that all steps of a tour share. */
@@ -20,12 +22,12 @@ export async function runStep({ bin, env, words, say }: TourContext, step: Step)
   const known = (word: string): string => word.replace(/^\$([A-Z]+)/, (_, name: string) => words[name] ?? `$${name}`);
   const args = [...step.args, ...(step.endpoint ? ['--endpoints', step.endpoint] : [])].map(known);
   const tool = step.tool ?? 'etcdctl';
-  say(`# ${step.about}\n$ ${[tool, ...args].map(shown).join(' ')}`);
+  say(`# ${step.about}\n$ ${[tool, ...args].map(shellWord).join(' ')}`);
   // With --endpoints, leave out the variable: etcdctl would report at every step that the flag overrides it.
   const { ETCDCTL_ENDPOINTS: endpoints, ...rest } = env;
   const own =
     args.includes('--endpoints') || endpoints === undefined ? rest : { ...rest, ETCDCTL_ENDPOINTS: endpoints };
-  const child = spawn(process.execPath, [`${bin}/${tool}.js`, ...args], {
+  const child = spawn(process.execPath, [join(bin, `${tool}.js`), ...args], {
     env: { ...process.env, ...own },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -47,6 +49,3 @@ export async function runStep({ bin, env, words, say }: TourContext, step: Step)
   say(problems.length === 0 ? '' : `(${problems.join(', ')}: that was not expected)\n`);
   return problems.length === 0;
 }
-
-/** Quotes an argument as in a shell. */
-const shown = (word: string): string => (/^[\w$:./=-]+$/.test(word) ? word : `'${word}'`);

@@ -22,6 +22,9 @@ export const offlineSteps: readonly Step[] = [
   { about: 'A misspelt command', args: ['gett', 'greeting'], exitCode: 1 },
 ];
 
+/** On Windows, echo is a command of the shell and no program. */
+const echo = process.platform === 'win32' ? ['cmd', '/c', 'echo'] : ['echo'];
+
 const transaction = `value("greeting") = "hello"
 
 put greeting "hello again"
@@ -51,7 +54,7 @@ export const onlineSteps: readonly Step[] = [
   { about: 'All leases', args: ['lease', 'list'], expect: /found 1 leases/ },
   {
     about: 'A lock, held while a command runs',
-    args: ['lock', 'maintenance', '--', 'echo', 'holding the lock'],
+    args: ['lock', 'maintenance', '--', ...echo, 'holding', 'the', 'lock'],
     expect: /holding the lock/,
   },
   { about: 'The members', args: ['member', 'list', '-w', 'table'], expect: /m1[^]*m2[^]*m3|started/ },

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { root } from '../project.ts';
 import { AS_SCRIPT, bundle, COMMON_JS, external, replace } from './bundle.ts';
 import { writeDeclarations } from './declarations.ts';
@@ -21,7 +22,7 @@ export async function buildLibrary(dist: string): Promise<void> {
   const staticBuiltins = replace(/\/builtins\.ts$/, 'static-builtins.ts');
   await bundle({ ...options, ...FOR_BUNDLERS, plugins: [staticBuiltins], entryPoints: CLIENTS });
   writeDeclarations(
-    Object.values(ENTRY_POINTS).map((path) => root + path),
+    Object.values(ENTRY_POINTS).map((path) => join(root, path)),
     `${outdir}/types`,
   );
   // The tour uses the built library, as any other program would.

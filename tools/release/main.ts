@@ -1,11 +1,11 @@
 // `npm run release -- [TARGET...]`: writes the npm tarball, an archive for each target, and their checksums to release/.
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
+import { npm } from '../npm.ts';
 import { root, version } from '../project.ts';
-import { buildStandalone, TOOLS } from '../standalone/build.ts';
-import { pack } from '../standalone/pack.ts';
+import { buildStandalone, toolFiles } from '../standalone/build.ts';
+import { archiveExtension, pack } from '../standalone/pack.ts';
 import { parseTarget, TARGETS } from '../standalone/targets.ts';
 import { writeContents } from './contents.ts';
 
@@ -15,7 +15,7 @@ rmSync(output, { recursive: true, force: true });
 mkdirSync(output);
 
 // This also builds dist/.
-execFileSync('npm', ['pack', '--silent', '--pack-destination', output], { cwd: root, stdio: 'inherit' });
+npm(['pack', '--silent', '--pack-destination', output], { cwd: root });
 
 for (const target of named.length > 0 ? named : TARGETS) {
   const name = `etcdctl-${version}-${target}`;
@@ -27,10 +27,11 @@ for (const target of named.length > 0 ? named : TARGETS) {
     );
   }
   await writeContents(directory, glibcVersion);
-  pack(directory, `${directory}.tar.xz`, [...new Set([...TOOLS, ...readdirSync(directory).sort()])]);
+  const archive = `${name}.${archiveExtension(target)}`;
+  pack(directory, `${output}/${archive}`, [...new Set([...toolFiles(target), ...readdirSync(directory).sort()])]);
   copyFileSync(`${directory}/sbom.cdx.json`, `${directory}.cdx.json`);
   rmSync(directory, { recursive: true });
-  console.log(`${name}.tar.xz (${form})`);
+  console.log(`${archive} (${form})`);
 }
 
 const sumOf = (name: string): string =>

@@ -1,16 +1,18 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, linkSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { root } from '../project.ts';
 import { addLoader } from './loader/add-loader.ts';
 import { compileStart } from './loader/compile-start.ts';
 import { interpreterOf, readElf } from './loader/elf.ts';
 import { librariesFor, UnfitMachine } from './loader/libraries.ts';
-import { bunFor, hostTarget, type Target } from './targets.ts';
+import { bunFor, executableName, hostTarget, type Target } from './targets.ts';
 
 /** The names of the executable, which are hard links to one file. */
 export const TOOLS = ['etcdctl', 'etcdutl', 'etcd'] as const;
+
+export const toolFiles = (target: Target): string[] => TOOLS.map((tool) => executableName(tool, target));
 
 /** The page cache keeps a file in the pieces in which it was written, and large ones cause fewer page faults. */
 const WRITE_BYTES = 1024 * 1024;
@@ -37,13 +39,13 @@ export function buildStandalone({ target, directory, bytecode = false }: Standal
   mkdirSync(partial, { recursive: true });
   try {
     // The executable contains the name of the output file, so a reproducible build needs a fixed name.
-    const file = `${partial}/etcdctl`;
+    const file = join(partial, executableName('etcdctl', target));
     const args = ['tools/standalone/compile.ts', file, `bun-${target}`, bunFor(target), form];
     execFileSync(bunFor(hostTarget()), args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
     const glibcVersion = target === 'linux-x64' ? bundleGlibc(file) : undefined;
-    for (const tool of TOOLS.slice(1)) linkSync(file, `${partial}/${tool}`);
+    for (const tool of toolFiles(target).slice(1)) linkSync(file, `${partial}/${tool}`);
     // The previous files may be running, so each is replaced atomically.
-    for (const tool of TOOLS) renameSync(`${partial}/${tool}`, `${directory}/${tool}`);
+    for (const tool of toolFiles(target)) renameSync(`${partial}/${tool}`, `${directory}/${tool}`);
     return { form, glibcVersion };
   } finally {
     rmSync(partial, { recursive: true });

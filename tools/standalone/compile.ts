@@ -8,11 +8,12 @@ import { root, version } from '../project.ts';
 
 const [outfile = '', target = '', executablePath = '', form] = process.argv.slice(2);
 const isBytecode = form === 'bytecode';
+const filesInside = target.includes('windows') ? 'B:/~BUN/root' : '/$bunfs/root';
 
 /** Connections use Bun's API. Datagrams, which Node.js cannot send to unix sockets, use the C library. */
 const ALIASES = new Map([
-  [`${root}src/grpc/dialer.ts`, `${root}src/standalone/dialer.ts`],
-  [`${root}src/process/service/send.ts`, `${root}src/standalone/send.ts`],
+  [resolve(root, 'src/grpc/dialer.ts'), resolve(root, 'src/standalone/dialer.ts')],
+  [resolve(root, 'src/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
 ]);
 
 const aliases: BunPlugin = {
@@ -45,7 +46,7 @@ async function bundleCommander(): Promise<BunPlugin> {
   return {
     name: 'commander',
     setup: (bundler) =>
-      bundler.onLoad({ filter: /\/node_modules\/commander\/index\.js$/ }, () => ({ contents, loader: 'js' })),
+      bundler.onLoad({ filter: /node_modules.commander.index\.js$/ }, () => ({ contents, loader: 'js' })),
   };
 }
 
@@ -60,7 +61,7 @@ const result = await build({
   define: {
     __VERSION__: JSON.stringify(version),
     // The path of the second entry point inside the file.
-    __CHECK_THREAD__: JSON.stringify('/$bunfs/root/src/cli/commands/check/thread.js'),
+    __CHECK_THREAD__: JSON.stringify(`${filesInside}/src/cli/commands/check/thread.js`),
   },
   plugins: [aliases, await bundleCommander()],
   compile: {
@@ -82,7 +83,7 @@ const problems = result.logs.filter(
     level !== 'note' &&
     level !== 'info' &&
     !message.includes('TS100058') && // a regular expression built at run time is only slower
-    !(message.includes('TS100014') && position?.file.includes('/reflect-metadata/')),
+    !(message.includes('TS100014') && position?.file.includes('reflect-metadata')),
 );
 for (const problem of problems) console.error(problem);
 if (!result.success || problems.length > 0) process.exit(1);

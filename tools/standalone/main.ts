@@ -6,9 +6,9 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { root } from '../project.ts';
 import { writeNotices } from '../release/notices.ts';
-import { buildStandalone, TOOLS } from './build.ts';
+import { buildStandalone, toolFiles } from './build.ts';
 import { bunVersion, hostTarget, parseTarget, TARGETS } from './targets.ts';
-import { pack } from './pack.ts';
+import { archiveExtension, pack } from './pack.ts';
 
 const megabytes = (path: string): string => `${(statSync(path).size / 1e6).toFixed(0)} MB`;
 
@@ -21,11 +21,12 @@ try {
     const directory = `${root}dist/standalone${isDefault ? '' : `/${target}`}`;
     const { form, glibcVersion } = buildStandalone({ target, directory, bytecode: values.bytecode });
     const library = glibcVersion === undefined ? 'no C library inside' : `glibc ${glibcVersion} inside`;
-    const facts = [target, megabytes(`${directory}/etcdctl`), `Bun ${bunVersion}`, form, library];
-    console.log(`${relative(root, directory)}/{etcdctl,etcdutl,etcd}: ${facts.join(', ')}`);
+    const files = toolFiles(target);
+    const facts = [target, megabytes(`${directory}/${files[0]}`), `Bun ${bunVersion}`, form, library];
+    console.log(`${relative(root, directory)}/{${files.join()}}: ${facts.join(', ')}`);
     if (!values.pack) continue;
-    const archive = `${directory}/etcdctl-${target}.tar.xz`;
-    pack(directory, archive, [...TOOLS, ...(await writeNotices(directory, glibcVersion))]);
+    const archive = `${directory}/etcdctl-${target}.${archiveExtension(target)}`;
+    pack(directory, archive, [...files, ...(await writeNotices(directory, glibcVersion))]);
     console.log(`${relative(root, archive)}: ${megabytes(archive)}`);
   }
 } catch (error) {

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
+import { isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -47,7 +48,7 @@ async function run(
   const sandbox = await started(cluster, start);
   try {
     const isShell = exec.length === 0 && io.stdin.isTty;
-    const command = isShell ? [io.env['SHELL'] ?? '/bin/sh'] : exec;
+    const command = isShell ? [io.env['SHELL'] || (isPowerShell() ? 'powershell' : '/bin/sh')] : exec;
     const text = introduction(cluster, sandbox, command);
     // Without a command, users need this text to find the cluster. A command gets the endpoints from its environment.
     if (command.length === 0) context.note(text);
@@ -110,7 +111,11 @@ function introduction(
   const what = `sandbox: ${size === 1 ? 'a member' : `${size} members`} in this process, for trying things on this machine`;
   const where = `${what}; data ${dataDir === undefined ? 'in memory' : `in ${dataDir}`}`;
   const lines = [where, `  endpoints: ${endpoints.join(',')}`];
-  if (command.length === 0) lines.push(`  in a shell: . ${envFile}`, '  ends with Ctrl-C or SIGTERM');
+  if (command.length === 0)
+    lines.push(
+      `  in ${isPowerShell() ? 'PowerShell' : 'a shell'}: . ${shellWord(envFile)}`,
+      '  ends with Ctrl-C or SIGTERM',
+    );
   return lines.join('\n');
 }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
 import { decodeSavedText, fileError, inputLimits, readLimitedFile } from '../../base/index.ts';
-import { variableName } from '../environment.ts';
+import { homeDirectory, variableName } from '../environment.ts';
 import type { Io } from '../io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
 
@@ -42,16 +43,18 @@ export function bypassedContext({ env, stderr }: Io, given: ReadonlySet<string>)
 }
 
 /** Returns the folder of the configuration, or undefined if the environment names none. */
-export function configFolder({ XDG_CONFIG_HOME: config, HOME: home }: Environment): string | undefined {
-  if (config?.startsWith('/')) return `${config}/etcdctl`;
-  return home ? `${home}/.config/etcdctl` : undefined;
+export function configFolder(env: Environment): string | undefined {
+  const config = env['XDG_CONFIG_HOME'] ?? '';
+  if (isAbsolute(config)) return join(config, 'etcdctl');
+  const home = homeDirectory(env);
+  return home ? join(home, '.config', 'etcdctl') : undefined;
 }
 
 /** Returns the name that `context use` wrote, or an empty string. Every command that needs no context pays for this. */
 export function currentContext(env: Environment): string {
   const folder = configFolder(env);
   if (folder === undefined) return '';
-  const path = `${folder}/context`;
+  const path = join(folder, 'context');
   if (!existsSync(path)) return ''; // also without access to the folder
   try {
     return decodeSavedText(readLimitedFile(path, inputLimits.configFile)).trim();

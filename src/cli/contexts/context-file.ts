@@ -8,6 +8,7 @@ import {
   messageOf,
   parseJson,
 } from '../../base/index.ts';
+import { expandHome } from '../environment.ts';
 import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { flagName, nearestFlag, parseCsvLine } from '../flags/index.ts';
@@ -91,7 +92,7 @@ export function completed(connection: Connection, folder: string, home: string):
   for (const flag of [...fileFlags, 'kubeconfig'] as const) {
     const path = connection[flag];
     if (connection.kubePod && isInCluster(path ?? '')) continue;
-    if (path) whole[flag] = resolve(folder, path.startsWith('~/') ? `${home}/${path.slice(2)}` : path);
+    if (path) whole[flag] = resolve(folder, expandHome(path, home));
   }
   return whole;
 }

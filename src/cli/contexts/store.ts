@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   builtins,
   decodeSavedText,
@@ -15,6 +15,7 @@ import {
   replacePrivateText,
   shellWord,
 } from '../../base/index.ts';
+import { homeDirectory } from '../environment.ts';
 import { badArgs, CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import type { Io } from '../io.ts';
@@ -24,7 +25,8 @@ import { formatContext, holdsSecret, parseContext, type ReadContext, unusable } 
 
 type Owner = Pick<Io, 'env' | 'userId'>;
 
-const othersMayRead = 0o044;
+/** Windows has no such bits: there, the user's profile is private by its access control list. */
+const othersMayRead = process.platform === 'win32' ? 0 : 0o044;
 const LOCK_TIMEOUT_MS = 30_000;
 const suffix = '.json';
 
@@ -56,7 +58,7 @@ export class ContextStore {
   /** The names of all contexts, sorted. */
   names(): string[] {
     try {
-      const files = this.#files.list(`${this.#folder}/contexts`);
+      const files = this.#files.list(join(this.#folder, 'contexts'));
       return files
         .filter((file) => file.endsWith(suffix))
         .map((file) => file.slice(0, -suffix.length))
@@ -76,7 +78,7 @@ export class ContextStore {
     const path = this.#path(name);
     const { bytes, stats } = this.#open(name, path);
     this.#checkOwner(path, stats);
-    const found = parseContext(name, path, bytes, this.#io.env['HOME'] ?? '');
+    const found = parseContext(name, path, bytes, homeDirectory(this.#io.env));
     if ((stats.mode & othersMayRead) !== 0 && holdsSecret(found.context.connection)) {
       throw unusable(path, 'it holds a password, and others can read it', `chmod 600 ${shellWord(path)}`);
     }
@@ -149,7 +151,7 @@ export class ContextStore {
 
   /** Makes an existing context the current one; an empty name makes none the current one. */
   use(name: string): void {
-    const path = `${this.#folder}/context`;
+    const path = join(this.#folder, 'context');
     if (name !== '') this.#replace(path, `${name}\n`);
     else if (this.#files.stat(path) !== undefined) this.#remove(path);
   }
@@ -169,7 +171,7 @@ export class ContextStore {
   }
 
   #path(name: string): string {
-    return `${this.#folder}/contexts/${checkedName(name)}${suffix}`;
+    return join(this.#folder, 'contexts', checkedName(name) + suffix);
   }
 
   #open(name: string, path: string): { bytes: Buffer; stats: Stats } {

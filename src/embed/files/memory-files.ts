@@ -1,15 +1,15 @@
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve, sep } from 'node:path';
 import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from '../../base/index.ts';
 import { SparseBytes } from './sparse-bytes.ts';
 
 /** A file system in memory. Members without disk storage write their log here, and read it when they restart. */
 export class MemoryFiles implements FileSystem {
   readonly #files = new Map<string, SparseBytes>();
-  readonly #directories = new Set<string>(['/']);
+  readonly #directories = new Set<string>();
 
   open(path: string, mode: OpenMode): File {
     const at = resolve(path);
-    if (this.#directories.has(at)) throw failure('open', path, 'EISDIR');
+    if (this.#isDirectory(at)) throw failure('open', path, 'EISDIR');
     let bytes = this.#files.get(at);
     if (bytes !== undefined && mode === 'create') throw failure('open', path, 'EEXIST');
     if (bytes === undefined) {
@@ -26,23 +26,21 @@ export class MemoryFiles implements FileSystem {
     const at = resolve(path);
     const bytes = this.#files.get(at);
     if (bytes !== undefined) return { kind: 'file', size: bytes.size, mode: 0o600 };
-    return this.#directories.has(at) ? { kind: 'directory', size: 0, mode: 0o700 } : undefined;
+    return this.#isDirectory(at) ? { kind: 'directory', size: 0, mode: 0o700 } : undefined;
   }
 
   list(directory: string): string[] {
     const at = resolve(directory);
     this.#requireDirectory('open', at);
-    const prefix = at === '/' ? at : `${at}/`;
     const names = [...this.#files.keys(), ...this.#directories]
-      .filter((path) => path.startsWith(prefix) && path.length > prefix.length)
-      .map((path) => path.slice(prefix.length))
-      .filter((name) => !name.includes('/'));
+      .filter((path) => dirname(path) === at)
+      .map((path) => basename(path));
     return names.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
   }
 
   makeDirectories(path: string): string | undefined {
     let topmost: string | undefined;
-    for (let at = resolve(path); !this.#directories.has(at); at = dirname(at)) {
+    for (let at = resolve(path); !this.#isDirectory(at); at = dirname(at)) {
       if (this.#files.has(at)) throw failure('mkdir', path, 'ENOTDIR');
       this.#directories.add(at);
       topmost = at;
@@ -61,7 +59,7 @@ export class MemoryFiles implements FileSystem {
     if (this.#directories.has(target) && this.list(to).length > 0) throw failure('rename', to, 'ENOTEMPTY');
     const moved = (path: string): string | undefined => {
       if (path === source) return target;
-      return path.startsWith(`${source}/`) ? target + path.slice(source.length) : undefined;
+      return path.startsWith(source + sep) ? target + path.slice(source.length) : undefined;
     };
     for (const [path, bytes] of this.#files) {
       const there = moved(path);
@@ -83,7 +81,7 @@ export class MemoryFiles implements FileSystem {
 
   removeTree(path: string): void {
     const at = resolve(path);
-    const isWithin = (other: string): boolean => other === at || other.startsWith(`${at}/`);
+    const isWithin = (other: string): boolean => other === at || other.startsWith(at + sep);
     for (const file of this.#files.keys()) if (isWithin(file)) this.#files.delete(file);
     for (const directory of this.#directories) if (isWithin(directory)) this.#directories.delete(directory);
   }
@@ -97,8 +95,13 @@ export class MemoryFiles implements FileSystem {
     this.#requireDirectory('sync', resolve(path));
   }
 
+  /** Every root exists; on Windows, each drive is one. */
+  #isDirectory(path: string): boolean {
+    return this.#directories.has(path) || dirname(path) === path;
+  }
+
   #requireDirectory(operation: string, path: string): void {
-    if (this.#directories.has(path)) return;
+    if (this.#isDirectory(path)) return;
     throw failure(operation, path, this.#files.has(path) ? 'ENOTDIR' : 'ENOENT');
   }
 }

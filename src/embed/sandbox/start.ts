@@ -4,16 +4,17 @@ import { join } from 'node:path';
 import {
   discardTree,
   type FileSystem,
+  isPowerShell,
   makeDirectoriesDurably,
   nodeFiles,
   readText,
   writePrivateText,
 } from '../../base/index.ts';
-import { type EtcdPki, issueEtcdPki, type PkiPaths, readPki, writePki } from '../../pki/index.ts';
+import type { EtcdPki, PkiPaths } from '../../pki/index.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
 import { unmovedMembers } from './kept-members.ts';
-import { type ClientVariables, shellLines, type TlsPaths, variablesOf } from './variables.ts';
+import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
   readonly size: number;
@@ -74,8 +75,8 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
       ...(clientCertAuth && { client: pki.paths.apiserverEtcdClient }),
     };
     const env = variablesOf({ endpoints, tls: certificates ?? generated, credentials: cluster.credentials });
-    const envFile = join(directory, 'env');
-    writePrivateText(files, envFile, shellLines(env));
+    const envFile = join(directory, isPowerShell() ? 'env.ps1' : 'env');
+    writePrivateText(files, envFile, isPowerShell() ? powerShellLines(env) : shellLines(env));
     return {
       endpoints,
       env,
@@ -101,6 +102,7 @@ const noClient = (): never => {
 
 /** Reads the existing certificates, or creates new ones. */
 async function pkiIn(files: FileSystem, directory: string): Promise<{ issued: EtcdPki; paths: PkiPaths }> {
+  const { issueEtcdPki, readPki, writePki } = await import('../../pki/index.ts');
   const nowMs = Date.now();
   const issued = readPki(files, directory, nowMs) ?? (await issueEtcdPki({ nowMs }));
   return { issued, paths: writePki(files, directory, issued) };

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../base/index.ts';
+import { powerShellQuote, shellQuote } from '../../base/index.ts';
 
 export type ClientVariables = Readonly<Record<string, string | undefined>>;
 
@@ -42,4 +42,13 @@ export function shellLines(variables: ClientVariables): string {
     value === undefined ? `unset ${name}` : `export ${name}=${shellQuote(value)}`,
   );
   return `${lines.join('\n')}\n`;
+}
+
+/** The same for PowerShell. */
+export function powerShellLines(variables: ClientVariables): string {
+  const lines = Object.entries(variables).map(
+    ([name, value]) => `$env:${name} = ${value === undefined ? '$null' : powerShellQuote(value)}`,
+  );
+  // Windows PowerShell reads a file without a byte order mark in the system's code page.
+  return `\ufeff${lines.join('\r\n')}\r\n`;
 }

@@ -8,7 +8,7 @@ type Syncs =
   | 'etcd_snap_db_fsync_duration_seconds';
 
 /** The temporary file of a database snapshot from another member. */
-const IMAGE = /\/tmp[0-9a-f]+$/;
+const IMAGE = /[/\\]tmp[0-9a-f]+$/;
 
 /** A file system that measures writes and syncs of the log and the snapshots for etcd's disk metrics. */
 export class MeasuredFiles implements FileSystem {

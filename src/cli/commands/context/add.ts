@@ -14,6 +14,7 @@ import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
 import { isLayout } from '../../contexts/layouts.ts';
 import { ContextStore } from '../../contexts/store.ts';
+import { homeDirectory } from '../../environment.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { bool, flagName, type FlagValues, string } from '../../flags/index.ts';
@@ -95,7 +96,7 @@ async function run(context: Context, options: Options, root: string): Promise<vo
   };
   const named =
     (whole.endpoints ?? whole.discoverySrv ?? whole.kubePod) ? whole : { endpoints: flags.endpoints.default, ...whole };
-  const connection = await withRoute(context, store, completed(named, '.', io.env['HOME'] ?? ''), options);
+  const connection = await withRoute(context, store, completed(named, '.', homeDirectory(io.env)), options);
   const previous = store.connectionOf(name);
   let stored: Connection;
   let isProtected: boolean;

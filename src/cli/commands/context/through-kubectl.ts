@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { Context } from '../../context.ts';
 import { besideFlags, type Connection, fileFlags, isInCluster } from '../../contexts/connection.ts';
 import { includesEndpoint } from '../../contexts/hosts.ts';
 import type { KubectlExec } from '../../contexts/kubectl-exec.ts';
 import { badArgs, CliError } from '../../errors.ts';
+import { expandHome, homeDirectory } from '../../environment.ts';
 import type { Io } from '../../io.ts';
 import { readCertificates } from '../../kubectl/certificates.ts';
 import { Kubectl } from '../../kubectl/kubectl.ts';
@@ -20,11 +21,12 @@ export async function pinned(io: Io, connection: Connection): Promise<Connection
     (await kubectl.output('config', ...args)).toString().trim();
   const kubeContext = target.context || (await config('current-context'));
   // The name is not enough: kubeadm gives the contexts of all clusters the same one.
-  const usual = `${io.env['HOME']}/.kube/config`;
+  const home = homeDirectory(io.env) || '~';
+  const usual = join(home, '.kube', 'config');
   const paths = (target.kubeconfig || io.env['KUBECONFIG'] || (existsSync(usual) ? usual : '')).split(delimiter);
   const kubeconfig = paths
     .filter((path) => path !== '')
-    .map((path) => resolve(path.replace(/^~(?=\/)/, io.env['HOME'] ?? '~')))
+    .map((path) => resolve(expandHome(path, home)))
     .join(delimiter);
   const fixed = { ...connection, kubeContext, ...(kubeconfig !== '' && { kubeconfig }) };
   if (target.namespace !== '' || target.pod === undefined) return fixed;

@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path';
 import type { Scope } from './scope.ts';
 import { refusal, requireKnown, unknown } from './unknown.ts';
 
@@ -48,7 +49,7 @@ function set(args: readonly string[], scope: Scope): void {
 /** Resolves a path against the directory that the text has changed to, if any. */
 export function inDirectory(scope: Scope, path: string): string {
   const directory = scope.variables.get('PWD')?.values[0];
-  return directory === undefined || /^[/~]/.test(path) ? path : `${directory}/${path}`;
+  return directory === undefined || isAbsolute(path) || path.startsWith('~') ? path : `${directory}/${path}`;
 }
 
 function changeDirectory(args: readonly string[], scope: Scope): void {

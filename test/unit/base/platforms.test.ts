@@ -1,0 +1,74 @@
+/** What differs on Windows and macOS, as far as Linux can show it. test/integration/platforms runs the rest. */
+import fs from 'node:fs';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { tryLockFile } from '../../../src/base/file-lock.ts';
+import { shellWord } from '../../../src/base/index.ts';
+import { configFolder } from '../../../src/cli/contexts/choose.ts';
+import { powerShellLines } from '../../../src/embed/sandbox/variables.ts';
+
+function runOn(platform: NodeJS.Platform, shell?: string): void {
+  vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+  vi.stubEnv('SHELL', shell);
+}
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
+
+describe('on Windows', () => {
+  it.each([
+    [String.raw`--data-dir=C:\etcd\data`, String.raw`--data-dir=C:\etcd\data`],
+    [String.raw`C:\Program Files\ca.crt`, String.raw`"C:\Program Files\ca.crt"`],
+    ['--endpoints=a:1,b:1', '"--endpoints=a:1,b:1"'],
+    ['@key', '"@key"'],
+    ['-a.b', '"-a.b"'],
+    ["it's; & more", `"it's; & more"`],
+    ['', '""'],
+    ["$(it's)", "'$(it''s)'"],
+    ['\u2019$a', "'\u2019\u2019$a'"],
+    ['a\u201d b', "'a\u201d b'"],
+    ['%PATH%', "'%PATH%'"],
+    ['a\n$b', '"a$([char]10)$([char]36)b"'],
+  ])('a printed command has %j as %s', (word, quoted) => {
+    runOn('win32');
+    expect(shellWord(word)).toBe(quoted);
+  });
+
+  it('a printed command is for a POSIX shell if SHELL is set', () => {
+    runOn('win32', '/usr/bin/bash');
+    expect(shellWord(String.raw`C:\data`)).toBe(String.raw`'C:\data'`);
+  });
+
+  it('contexts are in the profile without HOME', () => {
+    expect(configFolder({ USERPROFILE: '/profile' })).toBeUndefined();
+    runOn('win32');
+    expect(configFolder({ USERPROFILE: '/profile' })).toBe('/profile/.config/etcdctl');
+  });
+
+  it("the sandbox's script sets and removes variables", () => {
+    expect(powerShellLines({ A: "it's $a", B: undefined })).toBe("\ufeff$env:A = 'it''s $a'\r\n$env:B = $null\r\n");
+  });
+});
+
+describe('on macOS, the file lock', () => {
+  const failLockedOpen = (code: string): void => {
+    const { openSync } = fs;
+    vi.spyOn(fs, 'openSync').mockImplementation((path, flags) => {
+      if (typeof flags === 'number' && (flags & 0x20) !== 0) throw Object.assign(new Error(code), { code, errno: -1 });
+      return openSync(path, flags);
+    });
+    runOn('darwin');
+  };
+
+  it('is busy if open fails with EAGAIN', () => {
+    failLockedOpen('EAGAIN');
+    expect(tryLockFile('package.json', 'exclusive')).toBeUndefined();
+  });
+
+  it('is not held on a file system without locks', () => {
+    failLockedOpen('ENOTSUP');
+    expect(tryLockFile('package.json', 'exclusive')).toMatchObject({ held: false });
+    expect(() => tryLockFile('missing', 'exclusive')).toThrow('no such file or directory');
+  });
+});
