@@ -63,7 +63,7 @@ const otherEntries = [
   // What `get` and other short commands do not need.
   '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|tls|concurrency/index|inspect/index)\\.ts$',
-  '^src/(base/spool|client/(range-windows|read-ahead)|snapshot/read/key-groups)\\.ts$',
+  '^src/(base/spool|client/(range-windows|read-ahead|round-trip)|snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
   '^src/(client/tls-file|grpc/tunnel|kubernetes/fields)\\.ts$',

@@ -12,12 +12,12 @@
  * - The server's work is linear in the number of keys: see `RangeWindows`.
  * - Every page is a request with its own bounds, and may be answered by another member. If that has not reached the
  *   revision or belongs to another cluster, the page is requested again. Pages with fewer keys than were counted fail.
- * - From a distant server, pages grow to 8 MiB, as long as each takes only a few round trips.
+ * - From a distant server, pages grow to 4 MB, as long as each takes only a few round trips.
  * - A first answer that is there already can be continued with `pagesAfter`, in larger pages if asked for.
  * - If the history is compacted beyond the revision meanwhile, the iteration throws an error for which `isCompacted` is
  *   true. The keys of a later revision are then to be read from the start.
  */
-import { equalBytes, etcdctl } from '../base/index.ts';
+import { atTurnEnd, equalBytes, etcdctl } from '../base/index.ts';
 import { StatusCode } from '../grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../wire/index.ts';
 import { ClientError } from './errors.ts';
@@ -73,7 +73,8 @@ const GROWTH = 8;
 const MIN_WINDOW_KEYS = 1000;
 /** For the last pages, a nearer range end saves less than a wrong estimate costs. */
 const LAST_PAGES = 4;
-const MAX_DISTANT_BYTES = 8 * 1024 * 1024;
+/** A little less than the flow-control window of a stream: a larger page takes a second round trip. */
+const MAX_DISTANT_BYTES = 4_000_000;
 /** How often a page is requested while it comes from a member that cannot have it. */
 const MAX_ATTEMPTS = 8;
 const RETRY_MS = 10;
@@ -169,6 +170,8 @@ async function* followPages<Kvs extends PageOfKeys = KeyValue[]>(
     const next = readAfter(page);
     // `await next` reports a failure. This handler prevents an unhandled rejection if the caller stops reading first.
     next?.catch(() => undefined);
+    // Lets the request leave before the caller's work on this page blocks the event loop.
+    if (next !== undefined && roundTrip.isDistant) await new Promise<void>(atTurnEnd);
     yield page.response.kvs;
     if (next === undefined) break;
     page = await next;

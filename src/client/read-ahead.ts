@@ -16,7 +16,8 @@ export async function* readAhead(
     try {
       for await (const page of pages) {
         if (state.isDone) return;
-        spool.push(concatBytes(page.encoded()));
+        const [first, ...others] = page.encoded();
+        spool.push(first && others.length === 0 ? first : concatBytes(page.encoded()));
         state.wake?.();
       }
     } finally {

@@ -23,6 +23,10 @@ export class RoundTrip {
     };
   }
 
+  get isDistant(): boolean {
+    return this.#ms > 0;
+  }
+
   /** How many times as large as the last answer the next one may be. 0 if the server is near. */
   get growth(): number {
     return this.#ms && Math.min(ROUND_TRIPS_PER_PAGE * this.#ms, MAX_PAGE_MS) / this.#lastMs;

@@ -67,12 +67,12 @@ export class Channel {
 
   /** @throws GrpcError */
   unary<Req, Res>(method: Method<Req, Res>, request: Req, options: CallOptions = {}): Promise<Res> {
-    return callUnary(method, request, this.#maxSendBytes, (receiver) => this.#start(method.path, options, receiver));
+    return callUnary(method, request, this.#maxSendBytes, (receiver) => this.#start(method, options, receiver));
   }
 
   /** Never throws. If the call cannot start, the returned call has already failed. */
   open<Req, Res>(method: Method<Req, Res>, options: CallOptions = {}): Call<Req, Res> {
-    return new StreamingCall(method, this.#maxSendBytes, (receiver) => this.#start(method.path, options, receiver));
+    return new StreamingCall(method, this.#maxSendBytes, (receiver) => this.#start(method, options, receiver));
   }
 
   /** The number of bytes that the current connection has received. */
@@ -93,12 +93,13 @@ export class Channel {
     this.#connector.close();
   }
 
-  #start(path: string, options: CallOptions, receiver: Receiver): Exchange | undefined {
+  #start<Req, Res>({ path, requestStream }: Method<Req, Res>, options: CallOptions, receiver: Receiver): Exchange | undefined {
     try {
       this.#admit(options);
       const setup = {
         headers: requestHeaders(this.#target, path, options),
         maxReceiveBytes: this.#maxReceiveBytes,
+        isDownload: !requestStream,
         options,
         connectionTrouble: () => this.#connector.connectionError,
       };

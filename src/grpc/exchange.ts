@@ -28,6 +28,8 @@ export interface Receiver {
 export interface ExchangeSetup {
   readonly headers: SentHeaders;
   readonly maxReceiveBytes: number;
+  /** Whether the call has a single request, which gives its stream a larger flow-control window. */
+  readonly isDownload: boolean;
   readonly options: CallOptions;
   /** Returns the connection problem to report as the cause if the deadline passes now; undefined if there is none. */
   readonly connectionTrouble: () => Error | undefined;
@@ -54,7 +56,7 @@ export class Exchange {
     this.#setup = setup;
     this.#receiver = receiver;
     this.#deframer = new Deframer(setup.maxReceiveBytes);
-    this.#stream = connection.session.request(setup.headers, this.#listener());
+    this.#stream = connection.session.request(setup.headers, this.#listener(), setup.isDownload);
     connection.hold(this);
     this.#stopWatch = watchBounds(setup.options, {
       deadlinePassed: () => this.fail(deadlineExceeded(setup.connectionTrouble(), this.#isUnsent)),

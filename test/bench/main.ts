@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/binaries.ts';
 import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
+import { distanceBench } from './distance.ts';
 import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
@@ -36,6 +37,7 @@ const parts: Readonly<Record<string, Part>> = {
   range: rangeBench,
   bulk: bulkBench,
   keys: keySpaceBench,
+  distance: distanceBench,
   objects: objectsBench,
   rollback: rollbackBench,
   offline: offlineBench,

@@ -41,6 +41,11 @@ const ROWS: readonly Row[] = [
   { label: '`export`, 2M keys', section: 'export and du of 2000000 keys, standalone', contender: 'export', goal: 1.5 },
   { ...LISTING, label: '`ls`, 1M keys in 20 folders', contender: 'ls' },
   { ...LISTING, label: '`browse`, first screen of these', figure: 'first screen', contender: 'browse' },
+  ...['export', 'du', 'ls', 'snapshot save', 'lock', 'defrag'].map((command) => ({
+    label: `\`${command}\`, round trip of 40 ms`,
+    section: `${command} with a round trip of 40 ms`,
+    goal: 1.1,
+  })),
   {
     label: '`rollback`, 100,000 keys',
     section: 'etcdctl rollback of 100000 deleted keys',

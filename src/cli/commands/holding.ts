@@ -26,12 +26,19 @@ export function heldUntil(interrupted: AbortSignal, { lost }: Session): Promise<
  * Runs `use`, then revokes the session's lease, even after a failure. Other clients then need not
  * wait for the TTL, as they do with etcdctl. A failed revocation is ignored, because the lease
  * expires anyway.
+ * @param use may start the revocation beside its last request, which saves a round trip
  */
-export async function withSession<T>(context: Context, session: Session, use: () => Promise<T>): Promise<T> {
+export async function withSession<T>(
+  context: Context,
+  session: Session,
+  use: (startRevoking: () => void) => Promise<T>,
+): Promise<T> {
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= session.close(context.freshBounds()).catch(() => undefined));
   try {
-    return await use();
+    return await use(() => void close());
   } finally {
-    await session.close(context.freshBounds()).catch(() => undefined);
+    await close();
   }
 }
 

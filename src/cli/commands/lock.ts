@@ -26,6 +26,7 @@ interface Held {
   readonly mutex: Mutex;
   readonly session: Session;
   readonly interrupted: AbortSignal;
+  readonly unlock: () => Promise<void>;
 }
 
 async function run(context: Context, { name, ttlSeconds, exec }: Options): Promise<void> {
@@ -35,17 +36,21 @@ async function run(context: Context, { name, ttlSeconds, exec }: Options): Promi
   if (session.ttlSeconds !== ttlSeconds) {
     context.inform(`Warning: --ttl must be above zero: ${session.ttlSeconds} seconds are used`);
   }
-  await withSession(context, session, async () => {
+  await withSession(context, session, async (startRevoking) => {
     const mutex = new Mutex(session, name);
     await mutex.lock(interrupted);
-    const held: Held = { mutex, session, interrupted };
+    const unlock = (): Promise<void> => {
+      const unlocking = giveUp('the lock', session, () => mutex.unlock(context.freshBounds()));
+      startRevoking();
+      return unlocking;
+    };
+    const held: Held = { mutex, session, interrupted, unlock };
     await (exec.length > 0 ? runHolding(context, held, exec) : hold(context, client, held));
   });
 }
 
 /** Prints the lock's key and holds the lock until a signal arrives. */
-async function hold(context: Context, client: Client, { mutex, session, interrupted }: Held): Promise<void> {
-  const unlock = (): Promise<void> => giveUp('the lock', session, () => mutex.unlock(context.freshBounds()));
+async function hold(context: Context, client: Client, { mutex, session, interrupted, unlock }: Held): Promise<void> {
   const response = await client.kv.range({ key: keyBytes(mutex.key) }, context.freshBounds());
   if (response.kvs.length === 0) throw new Error('lock lost on init');
   context.print.get(response);
@@ -58,7 +63,7 @@ async function hold(context: Context, client: Client, { mutex, session, interrup
  * terminal, Ctrl-C reaches it directly, and other senders can signal it themselves.
  * @throws {CliError} with the exit code of the command
  */
-async function runHolding(context: Context, { mutex, session }: Held, exec: readonly string[]): Promise<void> {
+async function runHolding(context: Context, { mutex, session, unlock }: Held, exec: readonly string[]): Promise<void> {
   const warn = (): void => context.note('Warning: the lock was lost while the command runs: its lease is gone');
   session.lost.addEventListener('abort', warn);
   const exit = await context.io.runChild(exec, {
@@ -67,7 +72,7 @@ async function runHolding(context: Context, { mutex, session }: Held, exec: read
   session.lost.removeEventListener('abort', warn);
   const failure = failureOf(exit);
   try {
-    await giveUp('the lock', session, () => mutex.unlock(context.freshBounds()));
+    await unlock();
   } catch (error) {
     // If the command failed too, its failure is the error and the failed unlock is a detail.
     if (failure === undefined || !(error instanceof CliError)) throw error;

@@ -32,7 +32,7 @@ const flags = {
   ...consistencyFlag,
 } as const;
 
-interface Options extends Required<Omit<ListOptions, 'counts'>> {
+interface Options extends Required<Omit<ListOptions, 'counts' | 'roundTrip'>> {
   readonly by: Grouping;
   readonly tree: boolean;
   readonly timeoutMs: number;
@@ -63,7 +63,8 @@ async function list(context: Context, request: Options, signal?: AbortSignal): P
   const { format, hex } = settings;
   const dependencies = { ...readDependencies(context), ...(signal && { signal }) };
   const reader = await openKeyReader(dependencies, prefixRange(request.prefix).key, request.allowStale);
-  const listing = { ...request, counts: request.tree || format !== 'simple' };
+  const revision = request.revision || (reader.source.isCurrent ? (reader.source.header?.revision ?? 0n) : 0n);
+  const listing = { ...request, revision, counts: request.tree || format !== 'simple' };
   await withSpooledOutput(io, async (stdout) => {
     if (request.tree && format === 'simple') {
       return printInBatches(listTree(reader.range, listing), format, (batch) =>

@@ -21,6 +21,8 @@ export interface ClientSessionListener {
  * Flow-control window of a stream: large enough to use the full bandwidth, small enough to buffer while nobody reads.
  */
 const STREAM_WINDOW_BYTES = 4 * 1024 * 1024;
+/** The window to which that of a download grows, as in grpc-go. A distant server sends one window per round trip. */
+const DOWNLOAD_WINDOW_BYTES = 16 * 1024 * 1024;
 const LAST_STREAM_ID = 2 ** 31 - 1;
 
 /**
@@ -61,11 +63,14 @@ export class ClientSession {
     return this.#link.isDestroyed;
   }
 
-  /** @throws Error if the session is not usable */
-  request(headers: SentHeaders, listener: ResponseListener): Stream {
+  /**
+   * @param isDownload whether the response has an end, unlike those of the many streams that may stay open unread
+   * @throws Error if the session is not usable
+   */
+  request(headers: SentHeaders, listener: ResponseListener, isDownload = false): Stream {
     if (!this.isUsable) throw new Error('the connection accepts no more requests');
     const { outbox } = this.#link;
-    const stream = new Stream(this.#link, STREAM_WINDOW_BYTES);
+    const stream = new Stream(this.#link, STREAM_WINDOW_BYTES, isDownload ? DOWNLOAD_WINDOW_BYTES : STREAM_WINDOW_BYTES);
     stream.listener = readResponse(listener, () => this.#forget(stream));
     stream.sendHeaders(headers);
     this.#waiting.add(stream);

@@ -48,6 +48,8 @@ export interface ConnectionHandler extends OutboxHooks, Admission {
  * only against the window of its stream.
  */
 const CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
+/** Its size once that much data arrives, so that it does not limit a stream from a distant peer. */
+const MAX_CONNECTION_WINDOW_BYTES = 32 * 1024 * 1024;
 const PING_BYTES = 8;
 /** Maximum number of frames that wait for a peer that does not read; beyond it the connection is closed. */
 const MAX_BACKLOG = 10_000;
@@ -59,7 +61,7 @@ export class Http2Connection implements StreamHost {
   readonly #side: ConnectionHandler;
   readonly #reader = new FrameReader();
   readonly #blocks = new HeaderBlocks();
-  readonly #window = new ReceiveWindow(CONNECTION_WINDOW_BYTES);
+  readonly #window = new ReceiveWindow(CONNECTION_WINDOW_BYTES, MAX_CONNECTION_WINDOW_BYTES);
   readonly #streams = new Map<number, Stream>();
   readonly #pings: Array<() => void> = [];
   #isSettled = false;

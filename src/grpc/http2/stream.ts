@@ -55,10 +55,13 @@ export class Stream {
   #hasEnded = false;
   #isClosed = false;
 
-  /** @param windowBytes how much unread data the peer may send */
-  constructor(host: StreamHost, windowBytes: number) {
+  /**
+   * @param windowBytes how much unread data the peer may send
+   * @param maxWindowBytes the same, once half of that has been read
+   */
+  constructor(host: StreamHost, windowBytes: number, maxWindowBytes = windowBytes) {
     this.#host = host;
-    this.#window = new ReceiveWindow(windowBytes);
+    this.#window = new ReceiveWindow(windowBytes, maxWindowBytes);
   }
 
   get isClosed(): boolean {

@@ -32,11 +32,14 @@ export class SendWindow {
  * A flow-control window for received data. The peer gets a WINDOW_UPDATE as soon as half of the window has been read.
  */
 export class ReceiveWindow {
-  readonly #size: number;
+  readonly #maxSize: number;
+  #size: number;
   #left: number;
   #read = 0;
 
-  constructor(size: number) {
+  /** @param maxSize the size from the first WINDOW_UPDATE on */
+  constructor(size: number, maxSize = size) {
+    this.#maxSize = maxSize;
     this.#size = size;
     this.#left = size;
   }
@@ -55,7 +58,8 @@ export class ReceiveWindow {
   release(bytes: number): number {
     this.#read += bytes;
     if (this.#read * 2 < this.#size) return 0;
-    const grant = this.#read;
+    const grant = this.#read + this.#maxSize - this.#size;
+    this.#size = this.#maxSize;
     this.#left += grant;
     this.#read = 0;
     return grant;

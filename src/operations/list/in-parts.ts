@@ -1,5 +1,6 @@
 import { concatBytes } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import { RoundTrip } from '../../client/round-trip.ts';
 import { prefixRange } from '../keys/prefix.ts';
 import { listKeys, type ListOptions, type ListPage } from './list-keys.ts';
 
@@ -16,12 +17,14 @@ type Pages = AsyncGenerator<ListPage, undefined>;
  * request's range, on one thread and while writes wait for its index. So the prefix is split by the next byte, and the
  * parts are read at the same time. That costs a small level one more round trip.
  */
-export async function* listInParts(read: ReadRange<PageOfKeys>, options: ListOptions): Pages {
+export async function* listInParts(readRange: ReadRange<PageOfKeys>, options: ListOptions): Pages {
+  const roundTrip = new RoundTrip();
+  const read = roundTrip.timed(readRange);
   const { key, range_end } = prefixRange(options.prefix);
   const revision = options.revision || ((await read({ key, count_only: true })).header?.revision ?? 0n);
   const starts = [key, ...Array.from(BOUNDARIES, (byte) => concatBytes([options.prefix, Uint8Array.of(byte)]))];
   const parts = starts.map((start, at) =>
-    listKeys(read, { ...options, revision }, { key: start, range_end: starts[at + 1] ?? range_end }),
+    listKeys(read, { ...options, revision, roundTrip }, { key: start, range_end: starts[at + 1] ?? range_end }),
   );
   // Nothing is yielded before this, so a user who may read only some parts gets no partial list.
   const ahead = await Promise.all(parts.map(readAhead));

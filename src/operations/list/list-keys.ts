@@ -1,6 +1,7 @@
 import { compareBytes, equalBytes, prefixEnd } from '../../base/index.ts';
 import { keyAfter, type PageOfKeys, type ReadRange, readPage } from '../../client/pages.ts';
 import { isBeforeEnd, RangeWindows } from '../../client/range-windows.ts';
+import type { RoundTrip } from '../../client/round-trip.ts';
 import { prefixLength } from '../../snapshot/read/key-groups.ts';
 import { prefixRange } from '../keys/prefix.ts';
 
@@ -14,6 +15,8 @@ export interface ListOptions {
   readonly revision?: bigint;
   /** Whether the keys of each prefix are counted, which costs a request for each large one. */
   readonly counts: boolean;
+  /** Times the requests of `read`. From a distant server, more keys are read instead of skipped. */
+  readonly roundTrip?: RoundTrip;
 }
 
 export interface ListEntry {
@@ -34,8 +37,9 @@ export interface ListPage {
 /** Reading this many keys costs about as much as one request, so that smaller prefixes are not skipped. */
 const KEYS_PER_ENTRY = 128;
 const MAX_PAGE_KEYS = 8192;
+const MAX_DISTANT_PAGE_KEYS = 32_768;
 /** The server counts this many keys in about the time of one request. */
-const FEW_KEYS = 5000n;
+const FEW_KEYS = 5000;
 /** Up to this many large prefixes cost less with requests to the end of the range than with windows. */
 const FEW_PREFIXES = 4n;
 
@@ -72,7 +76,8 @@ export async function* listKeys(
     const isCut = more || !(isInside || reachesEnd);
     // A part usually has few prefixes.
     const isNearEnd = lastSkipped > 0n ? count <= FEW_PREFIXES * lastSkipped : part !== undefined;
-    if (after && last.isLevel && more && isInside && reachesEnd && isNearEnd && last.keys >= KEYS_PER_ENTRY) {
+    const isLarge = (last?.keys ?? 0) >= keysPerEntry(options.roundTrip);
+    if (after && last.isLevel && more && isInside && reachesEnd && isNearEnd && isLarge) {
       // The count of the next page also gives that of this prefix.
       next = await readKeys({ key: after, range_end: whole.range_end });
       lastSkipped = count - BigInt(kvs.length - last.keys) - next.count;
@@ -96,10 +101,17 @@ export async function* listKeys(
     if (!endsBefore(key, whole.range_end)) return;
     windows ??= new RangeWindows(kvs.at(0)?.key ?? key, whole.range_end);
     windows.record(after, kvs.length, count);
-    if (more) limit = Math.min(groups.length * KEYS_PER_ENTRY, MAX_PAGE_KEYS);
-    const toEnd = next !== undefined || (reachesEnd && count <= FEW_KEYS);
+    if (more) limit = nextLimit(groups.length, options.roundTrip);
+    const toEnd = next !== undefined || (reachesEnd && count <= Math.max(FEW_KEYS, options.roundTrip?.countedKeys ?? 0));
     range = { key, range_end: toEnd ? whole.range_end : windows.endFrom(key, limit) };
   }
+}
+
+const keysPerEntry = (roundTrip: RoundTrip | undefined): number => Math.max(KEYS_PER_ENTRY, roundTrip?.readKeys ?? 0);
+
+function nextLimit(entries: number, roundTrip: RoundTrip | undefined): number {
+  const maximum = Math.min(Math.max(MAX_PAGE_KEYS, 3 * (roundTrip?.readKeys ?? 0)), MAX_DISTANT_PAGE_KEYS);
+  return Math.min(entries * keysPerEntry(roundTrip), maximum);
 }
 
 /** Compares two range ends. A zero byte is the highest. */
@@ -123,7 +135,8 @@ function groupPage(kvs: PageOfKeys, { prefix, delimiter, depth = 1 }: ListOption
     const length = depth === Number.POSITIVE_INFINITY ? undefined : prefixLength(key, grouping);
     const name = key.subarray(0, length);
     if (group === undefined || !equalBytes(group.name, name)) {
-      group = { name, isLevel: length !== undefined, isPrefix: false, keys: 0 };
+      // The name of a level is copied, because a few of them would keep a large page in memory.
+      group = { name: length === undefined ? name : Buffer.from(name), isLevel: length !== undefined, isPrefix: false, keys: 0 };
       groups.push(group);
     }
     group.keys++;

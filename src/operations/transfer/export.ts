@@ -61,7 +61,8 @@ async function writeKeys(
   let done = 0;
   for await (const kvs of readAhead(read.pages, spool)) {
     await ttls.load(leasesOf(kvs));
-    write(decodedLines === undefined ? entryLines(kvs, ttlOf) : await decodedLines([...kvs], ttlOf));
+    if (decodedLines !== undefined) write(await decodedLines([...kvs], ttlOf));
+    else for (const chunk of entryLines(kvs, ttlOf)) write(chunk);
     done += kvs.length;
     onProgress?.(done, Number(read.count));
   }

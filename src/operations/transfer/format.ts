@@ -40,7 +40,11 @@ export const headerLine = ({ clusterId, revision, keys, isDecoded = false }: Exp
 /** Returns the TTL to write for a lease ID; undefined for none. */
 export type TtlOf = (lease: bigint) => bigint | undefined;
 
-export function entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Uint8Array {
+/** Longer strings outlive collections of the young generation, which makes the heap grow. */
+const CHUNK_CHARACTERS = 256 * 1024;
+
+/** Yields the lines of a page in chunks. */
+export function* entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Generator<Uint8Array, undefined> {
   const pair = new KeyValueReader();
   let page: Buffer | undefined;
   let lines = '';
@@ -51,8 +55,10 @@ export function entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Uint8Array {
     const value = bytesField(page, pair.valueStart, pair.valueEnd);
     const ttl = pair.hasLease ? ttlOf(pair.lease) : undefined;
     lines += `{"key${key},"value${value}${ttl === undefined ? '' : `,"ttl":${ttl}`}}\n`;
+    if (lines.length < CHUNK_CHARACTERS && index < kvs.length - 1) continue;
+    yield Buffer.from(lines, 'latin1');
+    lines = '';
   }
-  return Buffer.from(lines, 'latin1');
 }
 
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;

@@ -72,6 +72,19 @@ describe('readPages', () => {
     expect(answers).toContain(1);
   });
 
+  it.each([
+    ['is behind', new ClientError('rpc', 'etcdserver: mvcc: required revision is a future revision'), 'future revision'],
+    ['belongs to another cluster', { header: { ...header, cluster_id: 9n }, kvs: [], more: false, count: 0n }, 'different clusters'],
+  ])('asks again, a few times, if the member of a later page %s', async (_what, answer, message) => {
+    const { read, keys } = member(Array.from({ length: 20 }, () => 10));
+    const reading = async (times: number) => {
+      const wrong = async () => (answer instanceof Error ? Promise.reject(answer) : answer);
+      return keysOf((await readPages((page) => (page.revision && times-- > 0 ? wrong() : read(page)), all)).pages);
+    };
+    expect(await reading(2)).toEqual(keys);
+    await expect(reading(99)).rejects.toThrow(message);
+  });
+
   it('fails if a single key is too large', async () => {
     const { read } = member([10, 200, 10], 100);
     const { pages } = await readPages(read, { ...all, key: Buffer.from('00002') });
