@@ -93,7 +93,11 @@ export class Channel {
     this.#connector.close();
   }
 
-  #start<Req, Res>({ path, requestStream }: Method<Req, Res>, options: CallOptions, receiver: Receiver): Exchange | undefined {
+  #start<Req, Res>(
+    { path, requestStream }: Method<Req, Res>,
+    options: CallOptions,
+    receiver: Receiver,
+  ): Exchange | undefined {
     try {
       this.#admit(options);
       const setup = {

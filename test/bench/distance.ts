@@ -31,8 +31,12 @@ export async function distanceBench(report: Report, release: EtcdRelease): Promi
       const relay = await startRelay(Number(endpoint.split(':').at(-1)));
       const running = (line: string) => tools(at(`127.0.0.1:${portOf(relay)}`, ...line.split(' ')), { quiet: true });
       const compare = async (title: string, ours: string, theirs = ours): Promise<void> => {
-        report.section(`${title} with a round trip of ${ROUND_TRIP_MS} ms`, { goal: "at most 1.1 of the time of Go's" });
-        report.note(`${KEYS} keys of ${VALUE_BYTES} bytes in ${FOLDERS} folders. Go's command is \`${theirs.split(' /')[0]}\`.`);
+        report.section(`${title} with a round trip of ${ROUND_TRIP_MS} ms`, {
+          goal: "at most 1.1 of the time of Go's",
+        });
+        report.note(
+          `${KEYS} keys of ${VALUE_BYTES} bytes in ${FOLDERS} folders. Go's command is \`${theirs.split(' /')[0]}\`.`,
+        );
         const peers = running(theirs).filter(({ name }) => !isOurs(name));
         report.compare(await inTurn([...peers, ...running(ours).filter(({ name }) => isOurs(name))], TURNS));
       };

@@ -48,6 +48,8 @@ export class KeyStore {
   before: (method: string, request: object) => Error | void = () => undefined;
   /** Runs when a watch has delivered all events. It may return an update; if nothing has changed, the watch is canceled. */
   onIdle: (() => Update | void | Promise<void>)[] = [];
+  /** The revisions that the next watches are confirmed with, as by a member that is behind. */
+  watchRevisions: bigint[] = [];
   readonly ttls = new Map<bigint, bigint>();
   readonly client: FakeClient;
   readonly access: ClusterAccess;
@@ -185,6 +187,10 @@ export class KeyStore {
   async *#watch(...[{ key, rangeEnd, startRevision = 0n }, options]: Parameters<Client['watch']['watch']>) {
     const watch = new FakeStream(this.#world.store);
     watch.watch(text(key), text(rangeEnd ?? bytes('')), { start_revision: startRevision });
+    if (options?.yieldCreated) {
+      const revision = this.watchRevisions.shift() ?? this.revision;
+      yield { created: true, header: { cluster_id: this.clusterId, revision } };
+    }
     for (;;) {
       if (options?.signal?.aborted) return;
       settle(this.#world);

@@ -70,7 +70,11 @@ export class ClientSession {
   request(headers: SentHeaders, listener: ResponseListener, isDownload = false): Stream {
     if (!this.isUsable) throw new Error('the connection accepts no more requests');
     const { outbox } = this.#link;
-    const stream = new Stream(this.#link, STREAM_WINDOW_BYTES, isDownload ? DOWNLOAD_WINDOW_BYTES : STREAM_WINDOW_BYTES);
+    const stream = new Stream(
+      this.#link,
+      STREAM_WINDOW_BYTES,
+      isDownload ? DOWNLOAD_WINDOW_BYTES : STREAM_WINDOW_BYTES,
+    );
     stream.listener = readResponse(listener, () => this.#forget(stream));
     stream.sendHeaders(headers);
     this.#waiting.add(stream);

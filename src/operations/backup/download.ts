@@ -1,9 +1,7 @@
-import { childController, formatMs } from '../../base/index.ts';
+import { childController, formatMs, MAX_TIMER_MS } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { hasDigest } from '../../snapshot/source/digest.ts';
 import { OperationError } from '../errors.ts';
-
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The destination of a snapshot download. After `commit`, `discard` does nothing. */
 export interface SnapshotTarget {

@@ -1,47 +1,41 @@
 /** What can be proved on one connection, whose requests a proxy may send to any member. */
-import { childController } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { SourceMember } from './current-member.ts';
-import { requestFailure } from './failures.ts';
+import { isDenied, requestFailure } from './failures.ts';
+import { isProxy } from './members.ts';
 import { readLinearizable } from './probe.ts';
-import { sleep } from './sleep.ts';
+import { withResends } from './resend.ts';
 
 const ROUTE_SAMPLES = 8;
-/** When a read without an answer is sent again. */
-const RESEND_MS = [400, 800, 1600];
 
-/**
- * Makes a linearizable read, and sends it again while it has no answer, all within the timeout of one request.
- * @throws ClientError without a quorum
- */
+/** Makes a linearizable read, within the timeout of one request. @throws ClientError without a quorum */
 export async function proveCurrent(
   client: Client,
   { access, signal }: { readonly access: ClusterAccess; readonly signal?: AbortSignal | undefined },
   key: Uint8Array,
 ): Promise<SourceMember> {
-  const done = childController(signal);
-  const bounds = { ...access.freshBounds(), signal: done.signal };
-  const first = readLinearizable(client, bounds, key);
-  const resend = async (afterMs: number): typeof first => {
-    await sleep(afterMs, done.signal);
-    return done.signal.aborted ? first : readLinearizable(client, bounds, key).catch(() => first);
+  const bounds = { ...access.freshBounds(), ...(signal && { signal }) };
+  return {
+    endpoint: client.endpoints.join(),
+    client,
+    header: await withResends(bounds, (each) => readLinearizable(client, each, key)),
+    status: undefined,
+    isCurrent: true,
+    isAlone: false,
+    hasRejectedOthers: false,
+    warnings: [],
   };
+}
+
+/** Whether a client is connected to etcd's gRPC proxy. @throws ClientError without an answer */
+export async function reachesGrpcProxy({ cluster }: Client, bounds: CallBounds): Promise<boolean> {
   try {
-    const header = await Promise.race([first, ...RESEND_MS.map(resend)]);
-    const endpoint = client.endpoints.join();
-    return {
-      endpoint,
-      client,
-      header,
-      status: undefined,
-      isCurrent: true,
-      isAlone: false,
-      hasRejectedOthers: false,
-      warnings: [],
-    };
-  } finally {
-    done.abort();
+    return isProxy(await withResends(bounds, (each) => cluster.memberList({ linearizable: false }, each)));
+  } catch (error) {
+    // The proxy answers this request itself, for any user.
+    if (isDenied(requestFailure(error))) return false;
+    throw error;
   }
 }
 

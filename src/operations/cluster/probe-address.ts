@@ -1,8 +1,8 @@
-import { childController } from '../../base/index.ts';
+import { childController, Deadline } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { isTransient } from './failures.ts';
-import { type Probe, probeEndpoint } from './probe.ts';
+import { ELECTION_MS, type Probe, type ProbeOptions, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
 
 const MAX_CONNECTIONS = 5;
@@ -17,20 +17,26 @@ export const byRevision = (a: Probe, b: Probe): number => Number(revisionOf(b) -
 
 /**
  * Like `probeEndpoint`, for an address that may lead to another member with each connection or request. While no member
- * is proved current, more connections are tried. They overlap, so that a failure takes no longer than with one.
+ * is proved current, more connections are tried. They overlap, and end with the timeout of the first.
  * @returns the first member that is current, else the one with the highest revision, else the first error
  */
 export async function probeAddress(
   access: ClusterAccess,
   endpoint: string,
-  options: Parameters<typeof probeEndpoint>[2],
+  options: ProbeOptions,
 ): Promise<Probe | ClientError> {
   const done = childController(options.signal);
   const { signal } = done;
   const opened: Promise<Client>[] = [];
   const answers: Probe[] = [];
+  const electedBy = Deadline.after(ELECTION_MS);
+  const deadline = Deadline.after(access.requestTimeoutMs);
   const attempt = async (through: ClusterAccess): Promise<Probe | ClientError> => {
-    const result = await probeEndpoint(through, endpoint, { ...options, signal });
+    const result = await probeEndpoint(through, endpoint, {
+      ...options,
+      signal,
+      ...(through !== access && { electedBy }),
+    });
     if (isProbe(result) && !signal.aborted) answers.push(result);
     if (isProbe(result) && isCurrent(result)) done.abort();
     return result;
@@ -47,17 +53,19 @@ export async function probeAddress(
       return client;
     },
   });
-  const ended = new Promise<undefined>((resolve) => signal.addEventListener('abort', () => resolve(undefined)));
   const headStartMs = Math.min(HEAD_START_MS, access.requestTimeoutMs / MAX_CONNECTIONS);
+  const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
   const first = attempt(access);
+  const attempts = [first];
   let picked: Probe | undefined;
   try {
-    for (let number = 1, latest = first; ; latest = attempt(withNewConnection(++number))) {
-      const result = await Promise.race([latest, sleep(headStartMs, signal)]);
-      const isRefused = result instanceof ClientError && !isTransient(result);
-      if (signal.aborted || isRefused || number === MAX_CONNECTIONS) break;
+    while (attempts.length < MAX_CONNECTIONS) {
+      const result = await Promise.race([attempts.at(-1), sleep(headStartMs, signal)]);
+      if (signal.aborted || (result instanceof ClientError && !isTransient(result))) break;
+      attempts.push(attempt(withNewConnection(attempts.length + 1)));
     }
-    await Promise.race([first, ended]);
+    const overdue = Promise.all([first, sleep(deadline.remainingMs(), signal)]);
+    await Promise.race([Promise.all(attempts), ended, overdue]);
     picked = answers.find(isCurrent) ?? answers.toSorted(byRevision)[0];
     return picked ?? (await first);
   } finally {

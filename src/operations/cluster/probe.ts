@@ -1,11 +1,12 @@
-import { childController, utf8Encode } from '../../base/index.ts';
+import { childController, type Deadline, utf8Encode } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';
+import { withResends } from './resend.ts';
 import { sleep } from './sleep.ts';
-import { type MemberStatus, readStatus, withAlarms } from './status.ts';
+import { type MemberStatus, readAlarms, readStatus } from './status.ts';
 import { hasOwnCorruptAlarm } from './status-alarms.ts';
 
 /** An election takes less than this. */
@@ -43,11 +44,18 @@ export interface Probe {
   readonly doubt: string | undefined;
 }
 
+export interface ProbeOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly key?: Uint8Array | undefined;
+  /** Until when a member without a leader is waited for. Default: the time of an election. */
+  readonly electedBy?: Deadline;
+}
+
 /** Finds out whether the member at an endpoint is current. Returns the error if it does not answer. */
 export async function probeEndpoint(
   access: ClusterAccess,
   endpoint: string,
-  { signal, key }: { readonly signal?: AbortSignal | undefined; readonly key?: Uint8Array | undefined },
+  { signal, key, electedBy }: ProbeOptions,
 ): Promise<Probe | ClientError> {
   const client = await connectTo(access, endpoint).catch(requestFailure);
   if (client instanceof ClientError) return client;
@@ -60,20 +68,29 @@ export async function probeEndpoint(
     reading.catch(() => undefined);
     const answer = await asking;
     if (answer instanceof ClientError && !isDenied(answer)) return answer;
-    const status = answer instanceof ClientError ? undefined : await withAlarms({ client, status: answer }, bounds());
+    const status = answer instanceof ClientError ? undefined : answer;
     const probe = { endpoint, client, status, header: status?.header };
     if (status?.isLearner) return { ...probe, doubt: 'it is a learner' };
     if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
     const hasNoLeader = status?.leader === 0n;
-    if (hasNoLeader) void sleep(ELECTION_MS, done.signal).then(() => done.abort());
+    if (hasNoLeader) void sleep(electedBy?.remainingMs() ?? ELECTION_MS, done.signal).then(() => done.abort());
     const read = await reading;
     if (read instanceof ClientError)
       return { ...probe, doubt: hasNoLeader ? 'it has no leader' : `a linearizable read failed: ${read.message}` };
-    const doubt = status !== undefined && status.alarms === undefined ? 'its alarms could not be read' : undefined;
-    return { ...probe, header: latestHeader(read, status), doubt };
+    const header = latestHeader(read, status);
+    if (status === undefined || status.alarms !== undefined) return { ...probe, header, doubt: undefined };
+    const alarms = await withResends({ ...access.freshBounds(), ...(signal && { signal }) }, (each) =>
+      readAlarms(client, each),
+    );
+    return { ...probe, header, status: { ...status, alarms }, doubt: alarmDoubt({ ...status, alarms }) };
   } finally {
     done.abort();
   }
+}
+
+function alarmDoubt(status: MemberStatus): string | undefined {
+  if (status.alarms === undefined) return 'its alarms could not be read';
+  return hasOwnCorruptAlarm(status) ? 'it has a CORRUPT alarm' : undefined;
 }
 
 /** If a proxy has sent the read to a member that has lost data, the status may be that of one with more. */

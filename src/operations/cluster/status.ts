@@ -55,12 +55,14 @@ export async function withAlarms(
   bounds: CallBounds,
 ): Promise<MemberStatus> {
   if (status.alarms !== undefined || status.leader === 0n) return status;
-  const response = await client.maintenance.alarm({}, bounds).catch(requestFailure);
-  if (response instanceof ClientError) return status;
-  return {
-    ...status,
-    alarms: response.alarms.map(({ memberID, alarm }) => ({ id: memberID, alarm: alarmName(alarm) })),
-  };
+  return { ...status, alarms: await readAlarms(client, bounds) };
+}
+
+/** Returns undefined if the request fails. */
+export async function readAlarms({ maintenance }: Client, bounds: CallBounds): Promise<Alarm[] | undefined> {
+  const response = await maintenance.alarm({}, bounds).catch(requestFailure);
+  if (response instanceof ClientError) return undefined;
+  return response.alarms.map(({ memberID, alarm }) => ({ id: memberID, alarm: alarmName(alarm) }));
 }
 
 /** Adds the sizes that the status lacks from the member's metrics. */

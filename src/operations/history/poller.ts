@@ -1,6 +1,6 @@
 import type { CallBounds, Client, WatchUpdate } from '../../client/index.ts';
 import { keyAfter } from '../../client/pages.ts';
-import { sleep } from '../cluster/index.ts';
+import { reachesGrpcProxy, sleep } from '../cluster/index.ts';
 import { OperationError } from '../errors.ts';
 import type { KeyRange, Store } from './store.ts';
 
@@ -21,6 +21,7 @@ export class Poller {
   /** A second watch is never behind, so it shows whether the requests are answered at all. */
   #control: 'none' | 'creating' | 'created' | 'answered' = 'none';
   #unanswered = 0;
+  #isProxy: Promise<boolean> | undefined;
 
   constructor(store: Store, client: Client, range: KeyRange) {
     this.#store = store;
@@ -43,11 +44,13 @@ export class Poller {
       if (this.#control === 'none' && this.quietPolls > 0) void this.#watchControl(signal);
       // The read fails after a restore.
       const reading = this.#store.range({ key: this.#range.key, count_only: true });
-      await Promise.all([reading, this.answersEarly && this.#waitForScan(signal)]);
+      this.#isProxy ??= reachesGrpcProxy(this.#client, { ...this.#store.bounds(), signal });
+      const [isProxy] = await Promise.all([this.#isProxy, reading, this.answersEarly && this.#waitForScan(signal)]);
       if (signal.aborted) return;
       this.quietPolls++;
       if (this.#control === 'created') this.#unanswered++;
-      this.#client.watch.requestProgress();
+      // The gRPC proxy of etcd 3.3 panics on a progress request, and later ones drop it.
+      if (!isProxy) this.#client.watch.requestProgress();
     }
   }
 

@@ -9,8 +9,7 @@ import { isBeforeEnd } from '../../client/range-windows.ts';
 import type { Event, KeyValue } from '../../wire/index.ts';
 import { supports } from '../../wire/releases.ts';
 import { OperationError } from '../errors.ts';
-import { prefixRange } from '../keys/index.ts';
-import { revisionOf } from './collector.ts';
+import { isBehind, isUnfinished, prefixRange } from '../keys/index.ts';
 import { Poller } from './poller.ts';
 import type { KeyRange, Store } from './store.ts';
 
@@ -18,8 +17,6 @@ import type { KeyRange, Store } from './store.ts';
 const QUIET_POLLS = 4;
 /** While the member answers other requests, a scan of its history may take this many times their timeout. */
 const SCAN_TIMEOUTS = 6;
-/** etcd sends a watch that is behind at most this many revisions at a time. */
-const BATCH_REVISIONS = 1000;
 const MAX_STALE_WATCHES = 8;
 /** After this many watches on members that are behind, a member is picked again. */
 const WATCHES_PER_PICK = 3;
@@ -28,7 +25,7 @@ const ALL_KEYS = prefixRange(new Uint8Array(0));
 type Visit = (type: Event['type'], kv: KeyValue) => void;
 
 /** Why a watch was ended: it is complete, or another one has to continue it, or the compacted revision. */
-type End = 'complete' | 'stale' | 'unanswered' | 'skipped' | bigint;
+type End = 'complete' | 'stale' | 'unanswered' | 'unfinished' | bigint;
 
 /**
  * Visits the events of a range from `startRevision` to the store's revision.
@@ -52,8 +49,8 @@ class Replay {
   #watchesAll = false;
   /** The last revision has no event if it is the first, or if a compaction or a restore has left none. */
   readonly #mayBeEmpty: boolean;
-  /** The number of events in the last response of the current watch. Undefined until that is created. */
-  #lastEvents: number | undefined;
+  /** Whether the server has answered the current watch. */
+  #isCreated = false;
 
   constructor(store: Store, range: KeyRange, startRevision: bigint, visit: Visit) {
     this.#store = store;
@@ -80,7 +77,7 @@ class Replay {
     const stop = childController(signal);
     const poller = new Poller(this.#store, client, this.#range);
     let end: End | undefined;
-    this.#lastEvents = undefined;
+    this.#isCreated = false;
     poller
       .run(stop.signal, () => (end = this.#endOfSilence(poller)) !== undefined)
       .then(
@@ -106,29 +103,26 @@ class Replay {
     const { revision, versionOf } = this.#store;
     if (update.compactRevision > 0n) return update.compactRevision;
     if (update.canceled) throw this.#cancellation(update);
-    // etcd's gRPC proxy makes up some headers, which have no cluster ID.
-    if (header?.cluster_id && (header.revision < revision || header.cluster_id !== this.#store.header?.cluster_id))
+    if (isBehind(update, revision) || (header?.cluster_id && header.cluster_id !== this.#store.header?.cluster_id))
       return 'stale';
     const version = versionOf(header?.member_id ?? 0n);
     poller.answersEarly = version === undefined || !supports(version, 'orderedProgress');
     if (update.isProgressNotify)
       return !poller.answersEarly || poller.quietPolls >= QUIET_POLLS ? 'complete' : undefined;
-    const [first] = events;
-    // The proxy merges a watch that has had one batch with other watches of its range, which are at the latest revision.
-    if (first && (this.#lastEvents ?? 0) >= BATCH_REVISIONS && revisionOf(first) > revision) return 'skipped';
     poller.quietPolls = 0;
-    this.#lastEvents = events.length;
+    this.#isCreated = true;
     for (const { type, kv } of events) {
       if (kv === undefined) continue;
       if (kv.mod_revision <= revision && contains(this.#range, kv.key)) this.#visit(type, kv);
       this.#next = kv.mod_revision + 1n;
     }
-    return this.#next > revision ? 'complete' : undefined;
+    if (this.#next > revision) return 'complete';
+    return isUnfinished(update) ? 'unfinished' : undefined;
   }
 
   /** Returns undefined to go on waiting. @throws OperationError `stalled` */
   #endOfSilence({ isIgnored, quietMs }: Poller): End | undefined {
-    const isCreated = this.#lastEvents !== undefined;
+    const isCreated = this.#isCreated;
     if (isCreated && isIgnored && !this.#watchesAll) return 'unanswered';
     if (isCreated && isIgnored && this.#mayBeEmpty) return 'complete';
     const timeouts = isCreated && !isIgnored ? SCAN_TIMEOUTS : 1;

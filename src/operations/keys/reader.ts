@@ -166,14 +166,20 @@ export class KeyReader {
   }
 
   async #read(member: SourceMember, page: Init<RangeRequest>, avoidsCache: boolean): Promise<PackedRange> {
-    if (this.#isSerializable) return this.#send(member, page, !(avoidsCache && member.isCurrent));
+    if (this.#isSerializable && !(avoidsCache && member.isCurrent)) return this.#send(member, page, true);
     const done = childController(this.#dependencies.signal);
     const linearizable = this.#send(member, page, false, done.signal);
     const whenOverdue = async (): Promise<PackedRange> => {
-      await sleep(Math.min(OVERDUE_MS, this.#dependencies.access.requestTimeoutMs / 2), done.signal);
-      if (done.signal.aborted) return linearizable;
-      this.#isSerializable = true;
-      return this.#send(member, page, true, done.signal);
+      const overdueMs = Math.min(OVERDUE_MS, this.#dependencies.access.requestTimeoutMs / 4);
+      for (await sleep(overdueMs, done.signal); !done.signal.aborted; await sleep(overdueMs / 4, done.signal)) {
+        this.#isSerializable = true;
+        try {
+          return await this.#send(member, page, true, done.signal);
+        } catch (error) {
+          if (!(error instanceof StaleAnswer)) break;
+        }
+      }
+      return linearizable;
     };
     try {
       return await Promise.race([linearizable, whenOverdue()]);

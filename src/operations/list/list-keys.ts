@@ -102,7 +102,8 @@ export async function* listKeys(
     windows ??= new RangeWindows(kvs.at(0)?.key ?? key, whole.range_end);
     windows.record(after, kvs.length, count);
     if (more) limit = nextLimit(groups.length, options.roundTrip);
-    const toEnd = next !== undefined || (reachesEnd && count <= Math.max(FEW_KEYS, options.roundTrip?.countedKeys ?? 0));
+    const toEnd =
+      next !== undefined || (reachesEnd && count <= Math.max(FEW_KEYS, options.roundTrip?.countedKeys ?? 0));
     range = { key, range_end: toEnd ? whole.range_end : windows.endFrom(key, limit) };
   }
 }
@@ -136,7 +137,12 @@ function groupPage(kvs: PageOfKeys, { prefix, delimiter, depth = 1 }: ListOption
     const name = key.subarray(0, length);
     if (group === undefined || !equalBytes(group.name, name)) {
       // The name of a level is copied, because a few of them would keep a large page in memory.
-      group = { name: length === undefined ? name : Buffer.from(name), isLevel: length !== undefined, isPrefix: false, keys: 0 };
+      group = {
+        name: length === undefined ? name : Buffer.from(name),
+        isLevel: length !== undefined,
+        isPrefix: false,
+        keys: 0,
+      };
       groups.push(group);
     }
     group.keys++;

@@ -31,7 +31,7 @@ export interface Checkpoint {
 /** How to continue after one side was restored. */
 export const CONTINUE_HINTS = [
   'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
-  'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+  'hint: to make the destination equal to the source, export its keys, then add --resync for one run',
 ];
 
 export class CheckpointFile {

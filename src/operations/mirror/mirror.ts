@@ -25,7 +25,7 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
       throw new OperationError('history-changed', update.cancelReason, {
         details: [
           'this is about the source',
-          'hint: save the destination with etcdctl export before you start the mirror again',
+          'hint: export the keys of the destination before you start the mirror again',
         ],
       });
     }

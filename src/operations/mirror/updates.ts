@@ -2,18 +2,49 @@ import { rawText } from '../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType, type Init, type RequestOp } from '../../wire/index.ts';
 import { OperationError } from '../errors.ts';
+import { isBehind, isUnfinished } from '../keys/index.ts';
 import { sendInBatches } from '../transfer/batches.ts';
 import { applyChange, type Change } from './align.ts';
 import type { Rename } from './rename.ts';
 import { SideError, withSideLabel } from './side.ts';
 import type { Mirror } from './types.ts';
 
-export const watchSource = (
+/** How often a watch is opened again because its member is behind. Then it waits for that member. */
+const MAX_REOPENINGS = 5;
+
+/** Watches the source's prefix from a revision on. Of the updates that confirm a watch, yields only resumed ones. */
+export async function* watchSource(
   { source }: Mirror,
   startRevision: bigint,
   options: Parameters<WatchApi['watch']>[1],
-): AsyncIterable<WatchUpdate> =>
-  source.client.watch.watch({ key: source.range.key, rangeEnd: source.range.range_end, startRevision }, options);
+): AsyncGenerator<WatchUpdate, undefined> {
+  const { key, range_end: rangeEnd } = source.range;
+  let last: WatchUpdate | undefined;
+  let reopenings = 0;
+  /** Returns whether a new watch has to continue. */
+  async function* watchOnce(): AsyncGenerator<WatchUpdate, boolean> {
+    const lastRevision = last?.events.at(-1)?.kv?.mod_revision;
+    const spec = { key, rangeEnd, startRevision: lastRevision === undefined ? startRevision : lastRevision + 1n };
+    let isFirst = true;
+    for await (const update of source.client.watch.watch(spec, {
+      ...options,
+      yieldCreated: true,
+      readAt: last?.header,
+    })) {
+      const isConfirmation = isFirst && update.created && !update.canceled;
+      isFirst = false;
+      if (isConfirmation && isBehind(update, source.revision) && reopenings++ < MAX_REOPENINGS) return true;
+      if (isConfirmation) continue;
+      yield update;
+      if (!isUnfinished(update)) continue;
+      last = update;
+      reopenings = 0;
+      return true;
+    }
+    return false;
+  }
+  while (yield* watchOnce());
+}
 
 /**
  * Applies each revision in one transaction, so that its changes stay atomic; in several if it exceeds `maxTxnOps` or a

@@ -92,7 +92,7 @@ function parsed({ number, text }: SavedLine): Entry | bigint {
 const again = 'hint: export again, or use another copy';
 const oneByOne = 'hint: import several exports one after the other';
 const foreign =
-  'hint: etcdctl export writes one; unpack an archive first; a snapshot is read by etcdctl snapshot get and restore';
+  'hint: export writes one; unpack an archive first; a snapshot is read by snapshot get and snapshot restore';
 
 const fault = (message: string, hint: string): OperationError =>
   new OperationError('invalid-export', message, { details: [hint, 'nothing was imported'] });

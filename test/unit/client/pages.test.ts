@@ -73,8 +73,16 @@ describe('readPages', () => {
   });
 
   it.each([
-    ['is behind', new ClientError('rpc', 'etcdserver: mvcc: required revision is a future revision'), 'future revision'],
-    ['belongs to another cluster', { header: { ...header, cluster_id: 9n }, kvs: [], more: false, count: 0n }, 'different clusters'],
+    [
+      'is behind',
+      new ClientError('rpc', 'etcdserver: mvcc: required revision is a future revision'),
+      'future revision',
+    ],
+    [
+      'belongs to another cluster',
+      { header: { ...header, cluster_id: 9n }, kvs: [], more: false, count: 0n },
+      'different clusters',
+    ],
   ])('asks again, a few times, if the member of a later page %s', async (_what, answer, message) => {
     const { read, keys } = member(Array.from({ length: 20 }, () => 10));
     const reading = async (times: number) => {

@@ -31,6 +31,14 @@ export class BackupBench {
   nowMs = Date.UTC(2027, 0, 1);
   isCurrent = true;
   statusErrors: string[] = [];
+  endpoints = ['127.0.0.1:1'];
+  version = '3.6.0';
+  alarms: { memberID: bigint; alarm: 2 }[] = [];
+  /** What a linearizable read and the status return. */
+  revision = 0n;
+  appliedIndex = 0n;
+  /** Sent before the snapshot of `save`, one for each request. */
+  earlier: (Uint8Array | Error)[] = [];
   client: FakeClient = fakeClient();
   /** Runs once, in the middle of the next download. */
   midway: (() => unknown) | undefined;
@@ -41,22 +49,33 @@ export class BackupBench {
   }
 
   save(snapshot: string | Uint8Array, last = 0, more: Partial<Dependencies & BackupOptions> = {}) {
-    const header = { cluster_id: this.clusterId };
+    const header = { cluster_id: this.clusterId, revision: this.revision };
+    const bytes = typeof snapshot === 'string' ? snapshotAfter(snapshot) : snapshot;
     const client = fakeClient({
       kv: { range: this.isCurrent ? { header } : new ClientError('rpc', 'context deadline exceeded') },
       cluster: { memberList: {} },
       maintenance: {
-        status: { header, dbSize: 1000n, errors: this.statusErrors },
-        snapshot: stream(this.#send(typeof snapshot === 'string' ? snapshotAfter(snapshot) : snapshot)),
+        status: {
+          header,
+          leader: 1n,
+          version: this.version,
+          dbSize: 1000n,
+          raftAppliedIndex: this.appliedIndex,
+          errors: this.statusErrors,
+        },
+        alarm: { alarms: this.alarms },
+        snapshot: () => stream(this.#send(this.earlier.shift() ?? bytes)),
       },
     });
     this.client = client;
+    const refused = new ClientError('rpc', 'connection refused');
+    const down = fakeClient({ kv: { range: refused }, maintenance: { status: refused } });
     const wallMs = (this.nowMs += 60_000);
     const access: Dependencies['access'] = {
-      endpoints: ['127.0.0.1:1'],
+      endpoints: this.endpoints,
       requestTimeoutMs: 1000,
       client: async () => fakeClient(),
-      connect: async ({ endpoints }) => (endpoints?.join() === '127.0.0.1:1' ? client : fakeClient()),
+      connect: async ({ endpoints }) => (endpoints?.join() === '127.0.0.1:1' ? client : down),
       freshBounds: () => ({}),
     };
     return saveBackup(
@@ -70,7 +89,8 @@ export class BackupBench {
     return files.list('/b').map((name) => basename(name, '.db').replace(/^etcd-.*Z-/, ''));
   }
 
-  async *#send(bytes: Uint8Array) {
+  async *#send(bytes: Uint8Array | Error) {
+    if (bytes instanceof Error) throw bytes;
     yield { blob: bytes.subarray(0, 100), remaining_bytes: BigInt(bytes.length - 100) };
     const { midway } = this;
     this.midway = undefined;

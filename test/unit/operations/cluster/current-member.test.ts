@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pickCurrentMember } from '../../../../src/operations/cluster/index.ts';
 import { connectToCurrent } from '../../../../src/operations/keys/reader.ts';
-import { denied, errorLines, finish, SimulatedCluster, timeout } from './simulated-cluster.ts';
+import { denied, errorLines, finish, inTurn, SimulatedCluster, timeout } from './simulated-cluster.ts';
 
 async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCurrentMember>[1] = {}) {
   const { access, signal } = cluster.dependencies();
@@ -188,6 +188,26 @@ describe('pickCurrentMember', () => {
       'c2 stale at 51 after 4000 ms',
       'c2 may lack recent writes: it has no leader',
     ]);
+  });
+
+  it('reads the alarms of etcd 3.3, again if the first request gets no answer', async () => {
+    const cluster = new SimulatedCluster().set({ status: { version: '3.3.15', leader: 0n } });
+    cluster.alarms = [{ memberID: 2n, alarm: 2 }];
+    cluster.m(1).before.alarm = inTurn(new Promise(() => undefined));
+    expect(await pick(cluster)).toEqual([
+      'c1 current at 50 after 400 ms',
+      'the cluster has a CORRUPT alarm: the data of c1 may be wrong',
+    ]);
+  });
+
+  it('tries further connections to an address whose first leads to a member that is cut off', async () => {
+    const cluster = new SimulatedCluster().set({ state: 'cut off', revision: 7n }, 1);
+    const { access } = cluster.dependencies();
+    const route = ['c1', 'c1', 'c2'];
+    const balanced = { ...access, connect: () => access.connect({ endpoints: [route.shift()!] }) };
+    const source = await finish(pickCurrentMember(balanced, { discover: false }));
+    expect(source).toMatchObject({ isCurrent: true, header: { revision: 50n }, warnings: [] });
+    expect(performance.now()).toBe(800);
   });
 
   it('does not call a learner current', async () => {

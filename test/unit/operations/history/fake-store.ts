@@ -49,6 +49,7 @@ export class FakeStore {
       kv: { range: (request) => this.#range(request), txn: (request) => this.#txn(request) },
       lease: { leaseTimeToLive: ({ ID = 0n }) => ({ TTL: this.leases.has(ID) ? 0n : -1n }) },
       maintenance: { status: { version: '3.7.1', leader: 1n } },
+      cluster: { memberList: { members: [{ ID: 1n }] } },
       ...stubs,
     });
     return {

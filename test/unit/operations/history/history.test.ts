@@ -1,9 +1,10 @@
 import { EventEmitter, on } from 'node:events';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClientError, type WatchSpec, type WatchUpdate } from '../../../../src/client/index.ts';
 import {
   type HistoryOptions,
   type KeyHistory,
+  type KeyRange,
   readHistory,
   readSnapshotHistory,
 } from '../../../../src/operations/history/index.ts';
@@ -29,12 +30,26 @@ interface Server extends Partial<HistoryOptions> {
   readonly scanMs?: number;
   readonly onWatch?: (spec: WatchSpec) => Partial<WatchUpdate> | void;
   readonly signal?: AbortSignal;
+  readonly range?: KeyRange;
+  /** As etcd's gRPC proxy does. */
+  readonly dropsProgress?: boolean;
+  readonly isProxy?: boolean;
 }
 
 /** Reads from a server that answers every progress request at once. */
 async function read(
   store: FakeStore,
-  { version = '3.7.1', delayMs = 0, scanMs = 0, onWatch, signal, ...options }: Server = {},
+  {
+    version = '3.7.1',
+    delayMs = 0,
+    scanMs = 0,
+    onWatch,
+    signal,
+    range = ALL,
+    dropsProgress,
+    isProxy,
+    ...options
+  }: Server = {},
 ) {
   const server = new EventEmitter();
   let polls = 0;
@@ -45,7 +60,7 @@ async function read(
     if (startRevision! < store.compacted) yield { canceled: true, compactRevision: store.compacted };
     for (let revision = startRevision!; revision <= store.revision; revision++) {
       const events = store.records
-        .filter((kv) => kv.mod_revision === revision)
+        .filter((kv) => kv.mod_revision === revision && (spec.key[0] === 0 || text(kv.key) === text(spec.key)))
         .map((kv) => ({ type: kv.version ? 0 : 1, kv }));
       if (events.length > 0) setTimeout(() => server.emit('update', { events }), delayMs * Number(revision - 1n));
     }
@@ -57,18 +72,19 @@ async function read(
   }
   const access = store.access({
     maintenance: { status: { version, leader: 1n } },
+    cluster: { memberList: { members: [{ ID: isProxy ? 0n : 1n }] } },
     watch: {
       watch: (spec, bounds) => stream(updates(spec, bounds?.signal)),
       requestProgress: () => {
         polls++;
-        server.emit('update', { isProgressNotify: true });
+        if (!dropsProgress) server.emit('update', { isProgressNotify: true });
         return undefined;
       },
     },
   });
   const onProgress = vi.fn();
   const [history] = await Promise.all([
-    readHistory({ access, signal, onProgress }, ALL, { limit: 0, withPrevious: false, ...options }),
+    readHistory({ access, signal, onProgress }, range, { limit: 0, withPrevious: false, ...options }),
     vi.advanceTimersByTimeAsync(10_000),
   ]);
   expect(vi.getTimerCount()).toBe(0);
@@ -111,6 +127,56 @@ it.each([{ delayMs: 350 }, { delayMs: 1500, scanMs: 1000 }])(
     expect(lines).toHaveLength(3);
   },
 );
+
+describe('without answers to progress requests', () => {
+  const range = { key: Buffer.from('a'), range_end: new Uint8Array(0) };
+  const store = () => new FakeStore().write('a=1', 'a', 'b=1');
+  const forAllKeys = (update: Partial<WatchUpdate>) => (spec: WatchSpec) => (spec.key[0] === 0 ? update : undefined);
+
+  it('ends by a watch of all keys', async () => {
+    expect(await read(store(), { range, dropsProgress: true })).toMatchObject({ lines: ['3 a', '2 a=1'] });
+  });
+
+  it("sends none to etcd's gRPC proxy, which they can crash", async () => {
+    expect(await read(store(), { range, isProxy: true })).toMatchObject({ lines: ['3 a', '2 a=1'], polls: 0 });
+  });
+
+  it('ends in a store that was never written', async () => {
+    expect(await read(new FakeStore(), { range, dropsProgress: true })).toMatchObject({ lines: [] });
+  });
+
+  it('fails if the user may not watch all keys', async () => {
+    const onWatch = forAllKeys({ canceled: true, cancelReason: 'etcdserver: permission denied' });
+    await expect(read(store(), { range, dropsProgress: true, onWatch })).rejects.toMatchObject({
+      reason: 'stalled',
+      details: [expect.stringContaining('may not watch all keys'), expect.any(String)],
+    });
+  });
+
+  it('fails after the timeout if events are dropped too', async () => {
+    const silent = store();
+    silent.records.pop();
+    await expect(read(silent, { range, dropsProgress: true })).rejects.toMatchObject({
+      message: 'the history could not be read up to revision 4',
+      details: ['the watch got no answer for 1s', expect.any(String)],
+    });
+  });
+});
+
+it('does not read from a member that is behind', async () => {
+  const onWatch = () => ({ created: true, header: { cluster_id: 1n, member_id: 2n, revision: 1n, raft_term: 1n } });
+  await expect(read(new FakeStore().write('a=1'), { onWatch })).rejects.toMatchObject({
+    details: ['each watch went to a member that lacks it', expect.any(String)],
+  });
+});
+
+it.each([
+  [0n, ['3 a=2', '3 a was 1', '2 a=1']],
+  [3n, ['3 a=2']],
+])('orders a deletion and a put of one transaction, compacted at %s', async (compacted, lines) => {
+  const store = Object.assign(new FakeStore().write('a=1', 'a a=2'), { compacted });
+  expect(await read(store, { withPrevious: true })).toMatchObject({ lines });
+});
 
 it('includes what a compaction has kept', async () => {
   const store = new FakeStore().write('a=1 b=1 c=1', 'a=2 c', 'b=2');

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import { connectToCurrent, openKeyReader } from '../../../../src/operations/keys/index.ts';
-import { bytes, denied, KeyStore, refusalOf, rpcError, unavailable } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/key-store.ts';
 
 const key = bytes('k');
 const withoutQuorum: KeyStore['before'] = (method, request) =>
@@ -48,6 +48,45 @@ describe('openKeyReader', () => {
     await expect(range({ key, limit: 2n })).rejects.toBe(tooLarge);
     expect(await range({ key, limit: 1n })).toMatchObject({ count: 1n });
     expect(connect).toHaveBeenLastCalledWith({ endpoints: a.client.endpoints });
+  });
+});
+
+describe('a reader behind a balancer', () => {
+  /** After the probe, requests go to these stores in turn, and then to the current one. */
+  async function readerThrough(...route: KeyStore[]) {
+    const current = new KeyStore({ k: 'old', l: '' });
+    current.put({ k: 'new' });
+    const { kv } = current.client;
+    const packedRange: typeof kv.packedRange = (...args) => (route.shift() ?? current).client.kv.packedRange(...args);
+    const client = { ...current.client, kv: { ...kv, range: kv.range, packedRange } };
+    const dependencies = current.reading();
+    return openKeyReader(
+      { ...dependencies, access: { ...current.access, requestTimeoutMs: 40, connect: async () => client } },
+      key,
+    );
+  }
+  const stale = () => new KeyStore({ k: 'old' });
+  const foreign = () => Object.assign(new KeyStore({ k: 'foreign', l: '', m: '', n: '' }), { clusterId: 1n });
+
+  it.each([0n, 4n])('asks again after an answer that is behind or foreign, at revision %s', async (revision) => {
+    const { range } = await readerThrough(stale(), foreign(), stale(), stale());
+    expect(text((await range({ key, revision })).kvs.at(0)!.value)).toBe('new');
+  });
+
+  it('also sends a serializable read if the linearizable one gets no answer', async () => {
+    const cutOff = stale();
+    Object.assign(cutOff, { client: { kv: { packedRange: () => new Promise(() => undefined) } } });
+    const { range } = await readerThrough(cutOff, stale());
+    expect(text((await range({ key })).kvs.at(0)!.value)).toBe('new');
+  });
+
+  it('fails if all answers are behind', async () => {
+    const { range } = await readerThrough(...Array.from({ length: 9 }, stale));
+    expect((await refusalOf(range({ key })))[1]).toBe('the revision went back from 4 to 2 while the keys were read');
+  });
+
+  it("reports a revision in the future at once, in etcd's words", async () => {
+    await expect((await readerThrough()).range({ key, revision: 9n })).rejects.toThrow('is a future revision');
   });
 });
 

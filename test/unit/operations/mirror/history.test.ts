@@ -8,7 +8,7 @@ const stopped = (evidence: string, cause = 'it was restored, wiped or replaced')
   `${evidence}: the mirror has stopped`,
   `${cause}; the destination may have the only copy of some keys`,
   'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
-  'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+  'hint: to make the destination equal to the source, export its keys, then add --resync for one run',
 ];
 const disagree = (key: string): string[] =>
   stopped(
@@ -218,7 +218,7 @@ describe('a mirror with a checkpoint', () => {
       `the ${side} has another cluster ID than in the checkpoint /cp`,
       'it was restored, or is another cluster; the destination may have the only copy of some keys',
       'hint: to keep both, mirror to another --dest-prefix with a new --checkpoint',
-      'hint: to make the destination equal to the source, save it with etcdctl export, then add --resync for one run',
+      'hint: to make the destination equal to the source, export its keys, then add --resync for one run',
     ]);
   });
 

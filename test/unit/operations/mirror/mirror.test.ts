@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytes, denied, KeyStore, refusalOf, unavailable } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError, unavailable } from '../../../support/key-store.ts';
 import { afterFirstRun, copied, original, scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };
@@ -39,6 +39,42 @@ describe('a mirror', () => {
       dest_revision: 6,
       revision: 6,
     });
+  });
+
+  it('applies the last change of a key that one transaction changes twice', async () => {
+    const { from, to, follow } = await afterFirstRun();
+    const kv = {
+      key: bytes('p/a'),
+      value: bytes('new'),
+      mod_revision: 5n,
+      create_revision: 5n,
+      version: 1n,
+      lease: 0n,
+    };
+    const events = ([1, 0] as const).map((type) => ({ type, kv, prev_kv: undefined }));
+    from.onIdle = [() => (from.put({ other: '' }), { events })];
+    expect(await follow()).toEqual(watchEnded);
+    expect(to.client.requests('kv.txn').at(-1)).toEqual({
+      success: [{ request_put: { key: bytes('q/a'), value: bytes('new') } }],
+    });
+  });
+
+  it('repeats a read that gets no answer', async () => {
+    const { from, to, run } = scene();
+    let reads = 0;
+    from.before = (method) =>
+      method === 'range' && reads++ % 3 !== 2 ? rpcError('context deadline exceeded', 4) : undefined;
+    await run();
+    expect(to.keys()).toEqual(copied);
+  });
+
+  it('watches again if the member of its watch is behind', async () => {
+    const { from, to, follow } = await afterFirstRun();
+    from.watchRevisions = [2n, 2n];
+    from.onIdle = [() => from.put({ 'p/d': '4' })];
+    await follow();
+    expect(from.client.requests('watch.watch')).toMatchObject([5n, 5n, 5n].map((startRevision) => ({ startRevision })));
+    expect(to.keys()).toEqual({ ...copied, 'q/d': '4' });
   });
 
   it('adds a key between two others, and deletes the first', async () => {
@@ -148,7 +184,7 @@ describe('a mirror', () => {
       'history-changed',
       'restored',
       'this is about the source',
-      'hint: save the destination with etcdctl export before you start the mirror again',
+      'hint: export the keys of the destination before you start the mirror again',
     ]);
     expect(from.client.calls.at(-1)?.args).toMatchObject([{ startRevision: 5n }, { endOnRestore: true }]);
   });

@@ -149,7 +149,7 @@ const damaged = (problem: string): string[] => invalid(`line 2 of the export is 
 const foreign = (problem: string): string[] =>
   invalid(
     `not a valid export file: ${problem}`,
-    'etcdctl export writes one; unpack an archive first; a snapshot is read by etcdctl snapshot get and restore',
+    'export writes one; unpack an archive first; a snapshot is read by snapshot get and snapshot restore',
   );
 
 describe('an export file', () => {

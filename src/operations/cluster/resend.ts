@@ -1,0 +1,27 @@
+import { childController } from '../../base/index.ts';
+import type { CallBounds } from '../../client/index.ts';
+import { sleep } from './sleep.ts';
+
+/** When a request without an answer is sent again. */
+const RESEND_MS = [400, 800, 1600];
+
+/**
+ * Sends a small read, and sends it again while it has no answer: a proxy may have given it to a member that is frozen
+ * or cut off. All copies share `bounds`.
+ * @returns the first answer
+ * @throws the error of the first request
+ */
+export async function withResends<T>(bounds: CallBounds, send: (bounds: CallBounds) => Promise<T>): Promise<T> {
+  const done = childController(bounds.signal);
+  const shared = { ...bounds, signal: done.signal };
+  const first = send(shared);
+  const resend = async (afterMs: number): Promise<T> => {
+    await sleep(afterMs, done.signal);
+    return done.signal.aborted ? first : send(shared).catch(() => first);
+  };
+  try {
+    return await Promise.race([first, ...RESEND_MS.map(resend)]);
+  } finally {
+    done.abort();
+  }
+}

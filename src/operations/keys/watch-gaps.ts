@@ -1,0 +1,22 @@
+/** How a watch through a proxy can miss events without an error. */
+import type { WatchUpdate } from '../../client/index.ts';
+
+/** etcd sends a watch that is behind at most this many revisions at a time. */
+const BATCH_REVISIONS = 1000;
+
+/** Whether an update came from a member that has not reached a revision. One without a quorum never will. */
+export function isBehind({ header }: WatchUpdate, revision: bigint): boolean {
+  // etcd's gRPC proxy makes up some headers, which have no cluster ID.
+  if (!header?.cluster_id) return false;
+  return header.revision < revision;
+}
+
+/**
+ * Whether an update is a full batch that ends before the member's revision. Read the rest with a new watch: after one
+ * batch, etcd's gRPC proxy merges a watch with the others of its range, which are at the latest revision.
+ */
+export function isUnfinished({ header, events }: WatchUpdate): boolean {
+  if (events.length < BATCH_REVISIONS) return false;
+  const revisions = new Set(events.map(({ kv }) => kv?.mod_revision));
+  return revisions.size >= BATCH_REVISIONS && (events.at(-1)?.kv?.mod_revision ?? 0n) < (header?.revision ?? 0n);
+}

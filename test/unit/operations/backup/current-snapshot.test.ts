@@ -1,0 +1,94 @@
+import { beforeEach, expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
+import { download } from '../../../../src/operations/backup/index.ts';
+import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { BackupBench, snapshotAfter } from './bench.ts';
+
+let bench: BackupBench;
+beforeEach(async () => {
+  bench = new BackupBench();
+  await bench.save('a=1');
+});
+const downloads = (): number => bench.client.requests('maintenance.snapshot').length;
+const nothingRemoved = (reason: string) => ({
+  removed: [],
+  warnings: [expect.stringContaining(reason), 'no older snapshot was removed'],
+});
+
+it('downloads again while the snapshot is behind the linearizable read', async () => {
+  bench.revision = 3n;
+  bench.earlier = Array.from({ length: 4 }, () => snapshotAfter('a=1'));
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ revision: 3n, isCurrent: true, warnings: [] });
+  expect([downloads(), bench.names()]).toEqual([5, ['r3']]);
+});
+
+it('keeps a snapshot that stays behind, and removes no older one', async () => {
+  bench.revision = 4n;
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({
+    isCurrent: false,
+    ...nothingRemoved('it has revision 3, but the cluster had 4'),
+  });
+  expect([downloads(), bench.names()]).toEqual([6, ['r2', 'r3']]);
+});
+
+it('prefers a snapshot with all log entries, and takes none without them for another history', async () => {
+  Object.assign(bench, { revision: 2n, appliedIndex: 12n, earlier: [snapshotAfter('a=1', { otherEntries: 9 })] });
+  await bench.save('a=1');
+  expect(downloads()).toBe(2);
+  expect(await bench.save(snapshotAfter('a=1', { otherEntries: 9 }), 5)).toMatchObject({ warnings: [] });
+  expect(bench.names()).toEqual(['r2', 'r2', 'r2']);
+});
+
+it('repeats a download that breaks off, once', async () => {
+  const lost = new ClientError('rpc', 'connection lost', { code: 14 });
+  bench.earlier = [lost];
+  await bench.save('a=1 a=2');
+  bench.earlier = [lost, lost];
+  await expect(bench.save('a=1 a=2 a=3', 1)).rejects.toBe(lost);
+  expect(bench.names()).toEqual(['r2', 'r3']);
+});
+
+it('ends a download that gets no data', async () => {
+  async function* silence(signal: AbortSignal | undefined) {
+    yield await new Promise<Error>((resolve) =>
+      signal?.addEventListener('abort', () => resolve(new Error('canceled'))),
+    );
+  }
+  const client = fakeClient({
+    maintenance: { snapshot: (bounds) => stream<{ blob: Uint8Array }>(silence(bounds?.signal)) },
+  });
+  await expect(download(client, { write: () => undefined }, { stallMs: 1 })).rejects.toMatchObject({
+    reason: 'stalled',
+  });
+});
+
+it('removes nothing if only one of several endpoints answers', async () => {
+  bench.endpoints = ['127.0.0.1:1', '127.0.0.1:2'];
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ isCurrent: false, ...nothingRemoved('was not compared') });
+});
+
+it('removes nothing during a CORRUPT alarm of etcd 3.3', async () => {
+  Object.assign(bench, { version: '3.3.15', alarms: [{ memberID: 9n, alarm: 2 }] });
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject(nothingRemoved('CORRUPT alarm'));
+});
+
+it('stays in its history if a concurrent run replaces the backup that it is compared with', async () => {
+  const { files } = bench;
+  const old = `/b/${files.list('/b')[0]}`;
+  files.fault = (operation, path) => {
+    if (operation !== 'open' || path !== old) return undefined;
+    files.fault = () => undefined;
+    files.put('/b/etcd-abc-20270101T000130Z-r3.db', snapshotAfter('a=1 a=2'));
+    files.remove(old);
+    return 'ENOENT';
+  };
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ warnings: [] });
+  expect(bench.names()).toEqual(['r3', 'r3']);
+});
+
+it('does not take a name that a concurrent run may be about to remove', async () => {
+  bench.nowMs -= 60_000;
+  await bench.save('a=1', 1);
+  bench.nowMs -= 60_000;
+  expect((await bench.save('a=1')).path).toBe('/b/etcd-abc-20270101T000102Z-r2.db');
+});
