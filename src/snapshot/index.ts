@@ -4,7 +4,7 @@
  * are SnapshotError, BboltError, FileError, TextError (an invalid URL) or WalError. A failed operation leaves no
  * partial result.
  */
-export { type Database, openDatabase } from '../bbolt/index.ts';
+export { BboltError, type Database, openDatabase } from '../bbolt/index.ts';
 export type { Progress, SnapshotSource } from './restore/copy-snapshot.ts';
 export { defragment, type DefragmentOptions } from './defragment.ts';
 export { type DatabaseSource, openSource, type SourceOptions } from './source/database-source.ts';
@@ -26,5 +26,7 @@ export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/
 export { hasValidDigest, type Verification, verifySnapshot } from './verify/verify.ts';
 export { parseTargetVersion, type Version } from './version.ts';
 export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
+export { damageHint } from './source/damage-hint.ts';
+export { unusedPath } from './source/unused-path.ts';
 export { refusePackedFile } from './source/packed.ts';
 export { checkedSnapshotStream } from './source/stream.ts';

@@ -1,64 +1,31 @@
-import { type FileSystem, readFully } from '../../base/index.ts';
+/** Refuses compressed and encrypted files and archives, with the command that gets the snapshot out of them. */
+import { dirname, isAbsolute, join } from 'node:path';
+import { etcdutl, type File, type FileSystem, printable, readFully, shellWord } from '../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
+import type { ArchivedDatabase } from './archive.ts';
+import { type Format, formatOf, HEAD_BYTES } from './formats.ts';
+import { unusedPath } from './unused-path.ts';
 
-/** Enough bytes to recognize a tar archive, also inside a gzip file. */
-const HEAD_BYTES = 4096;
-const BBOLT_MAGIC = Buffer.from('edda0ced', 'hex');
-const BBOLT_MAGIC_AT = 16;
-const TAR_MARK_AT = 257;
+const MAX_LISTED = 5;
+const EXTRACT = { tar: 'tar -xOf', 'tar.gz': 'tar -xzOf', zip: 'unzip -p' } as const;
+/** Only the name shows a tar archive inside a format that Node.js cannot decompress. */
+const TAR_NAME = /\.(tar\.\w+|t[gx]z|tbz2?|tzst)$/i;
 
-interface Packing {
-  readonly name: string;
-  /** A command that writes the contained file to stdout. */
-  readonly command: string;
+const refusal = (subject: string, { name }: Format, hint: string): SnapshotError =>
+  new SnapshotError('packed', `${subject} is no database but ${name}`, { hint });
+
+const verbOf = ({ kind }: Format): string => (kind === 'encrypted' ? 'decrypt' : 'unpack');
+
+/** @throws SnapshotError `packed` if the first bytes of a stream are those of a packed file */
+export async function refusePackedHead(head: Buffer): Promise<void> {
+  const format = await formatOf(head);
+  if (format === undefined) return;
+  const isArchive = format.kind !== 'compressed' && format.kind !== 'encrypted';
+  const hint = isArchive
+    ? 'give the path of the archive instead, to see how to extract the snapshot alone'
+    : `${verbOf(format)} it on the way, by starting the pipe with: ${format.command} FILE`;
+  throw refusal('standard input', format, hint);
 }
-
-const TAR = { name: 'a tar archive', command: 'tar -xOf' } as const;
-
-/** File formats by their first bytes, in hexadecimal. */
-const PACKINGS: readonly (Packing & { readonly begins: string })[] = [
-  { begins: '1f8b08', name: 'packed with gzip', command: 'gzip -dc' },
-  { begins: '28b52ffd', name: 'packed with zstd', command: 'zstd -dc' },
-  { begins: 'fd377a585a00', name: 'packed with xz', command: 'xz -dc' },
-  { begins: '425a68', name: 'packed with bzip2', command: 'bzip2 -dc' },
-  { begins: '04224d18', name: 'packed with lz4', command: 'lz4 -dc' },
-  { begins: '504b0304', name: 'a zip archive', command: 'unzip -p' },
-];
-
-/** Detects the format of a file by its first bytes. Returns undefined for a database or an unknown format. */
-async function packingOf(head: Buffer): Promise<Packing | undefined> {
-  if (head.subarray(BBOLT_MAGIC_AT, BBOLT_MAGIC_AT + BBOLT_MAGIC.length).equals(BBOLT_MAGIC)) return undefined;
-  if (isTar(head)) return TAR;
-  const found = PACKINGS.find(({ begins }) => head.toString('hex', 0, begins.length / 2) === begins);
-  if (found?.command !== 'gzip -dc') return found;
-  return isTar(await beginningOfGzip(head)) ? { name: 'a tar archive packed with gzip', command: 'tar -xzOf' } : found;
-}
-
-const isTar = (head: Buffer): boolean => head.toString('latin1', TAR_MARK_AT, TAR_MARK_AT + 5) === 'ustar';
-
-async function beginningOfGzip(head: Buffer): Promise<Buffer> {
-  const { constants, gunzipSync } = await import('node:zlib');
-  try {
-    // The compressed data is truncated, which is no error here. It expands to a few megabytes at most.
-    return gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH });
-  } catch {
-    return Buffer.alloc(0);
-  }
-}
-
-/** @throws SnapshotError `packed`, which says how to unpack the file */
-export async function refusePacked(head: Buffer, path: string | undefined): Promise<void> {
-  const packing = await packingOf(head.subarray(0, HEAD_BYTES));
-  if (packing === undefined) return;
-  const hint =
-    path === undefined
-      ? `unpack it on the way: ${packing.command} FILE | etcdutl snapshot ... -`
-      : `unpack it first: ${packing.command} ${quoted(path)} >snapshot.db`;
-  throw new SnapshotError('packed', `${path ?? 'standard input'} is no database but ${packing.name}`, { hint });
-}
-
-/** Quotes a path for a shell. */
-const quoted = (path: string): string => (/^[\w./:@%+,-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`);
 
 /** Rejects a packed file. Skips anything that cannot be read twice, such as a named pipe. */
 export async function refusePackedFile(files: FileSystem, path: string): Promise<void> {
@@ -66,8 +33,49 @@ export async function refusePackedFile(files: FileSystem, path: string): Promise
   const head = Buffer.alloc(HEAD_BYTES);
   const file = files.open(path, 'read');
   try {
-    await refusePacked(head.subarray(0, readFully(file, head, 0)), path);
+    const format = await formatOf(head.subarray(0, readFully(file, head, 0)));
+    if (format === undefined) return;
+    const isTar = format.kind === 'compressed' && TAR_NAME.test(path);
+    if (!isTar) throw refusal(path, format, await hintFor(files, file, path, format));
+    const command = `${format.command} ${operand(path)} >${shellWord(unusedPath(files, 'backup', '.tar'))}`;
+    const hint = `unpack it, and give the result instead to see how to extract the snapshot alone: ${command}`;
+    throw refusal(path, { ...format, name: `a tar archive ${format.name}` }, hint);
   } finally {
     file.close();
   }
+}
+
+/** A leading dash would start a flag, and GNU tar takes what precedes a colon for a host. */
+const operand = (path: string): string => shellWord(/^-|^[^/]+:/.test(path) && !isAbsolute(path) ? `./${path}` : path);
+
+async function hintFor(files: FileSystem, file: File, path: string, format: Format): Promise<string> {
+  const { kind, command } = format;
+  const output = shellWord(unusedPath(files, 'snapshot', '.db'));
+  if (kind === 'compressed' || kind === 'encrypted')
+    return `${verbOf(format)} it first: ${command} ${operand(path)} >${output}`;
+  const list = `${command} ${operand(path)}`;
+  if (kind === 'archive') return `extract the snapshot alone; to find its name: ${list}`;
+  const { databasesInTar, databasesInZip } = await import('./archive.ts');
+  const found = kind === 'zip' ? databasesInZip(file) : await databasesInTar(file, kind === 'tar.gz');
+  if (found === undefined) return `extract the snapshot alone; to find its name: ${list}`;
+  const chosen = choose(found);
+  if (chosen === undefined) return `none of its files is a snapshot as etcd writes it; to list them: ${list}`;
+  if (!chosen.isSnapshot && /(^|\/)snap\/db$/.test(chosen.name)) {
+    const directory = unusedPath(files, 'extracted', '');
+    const extract = `${kind === 'zip' ? 'unzip -q' : EXTRACT[kind].replace('O', '')} ${operand(path)} ${kind === 'zip' ? '-d' : '-C'}`;
+    const salvage = etcdutl`salvage ${join(directory, dirname(dirname(chosen.name)))} --output=${unusedPath(files, 'snapshot', '.db')}`;
+    return `it has a data directory, whose last writes are in its log; make a snapshot of it: mkdir ${directory} && ${extract} ${directory} && ${salvage}`;
+  }
+  // unzip takes a pattern.
+  const member = kind === 'zip' ? chosen.name.replace(/[\\[*?]|^-/g, '\\$&') : chosen.name;
+  const dashes = member.startsWith('-') ? '-- ' : '';
+  const others = found.filter((each) => each !== chosen).map(({ name }) => printable(name));
+  const choice = others.length > 0 ? ` (it also has ${others.slice(-MAX_LISTED).join(', ')})` : '';
+  return `extract the snapshot alone${choice}: ${EXTRACT[kind]} ${operand(path)} ${dashes}${shellWord(member)} >${output}`;
+}
+
+/** Prefers snapshots, and of those the last by name, because names of backups have their time. */
+function choose(found: readonly ArchivedDatabase[]): ArchivedDatabase | undefined {
+  const sorted = found.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return sorted.findLast(({ isSnapshot }) => isSnapshot) ?? sorted.at(-1);
 }

@@ -1,7 +1,7 @@
 import { decodeMeta } from '../../bbolt/index.ts';
 import { type InputLimit, limited, peek } from '../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
-import { refusePacked } from './packed.ts';
+import { refusePackedHead } from './packed.ts';
 
 /** Where a meta page can start: the first page, or the second one with each page size that systems have. */
 const META_POSITIONS = [0, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536];
@@ -17,7 +17,7 @@ const SPARE_BYTES = 256 * 1024 * 1024;
 export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
   const { head, chunks } = await peek(input, HEAD_BYTES);
   let isChecked = false;
-  const statedBytes = Math.max(...META_POSITIONS.map((at) => statedSize(head.subarray(at))));
+  const statedBytes = statedSize(head);
   const limit: InputLimit = {
     name: `the stream, whose database has ${statedBytes} bytes,`,
     maxBytes: 2 * statedBytes + SPARE_BYTES,
@@ -25,7 +25,7 @@ export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): 
   // The checks are inside the loop, so that a refused stream is closed.
   for await (const chunk of limited(chunks, limit)) {
     if (!isChecked) {
-      await refusePacked(head, undefined);
+      await refusePackedHead(head);
       if (statedBytes === 0 && head.length >= HEAD_BYTES)
         throw new SnapshotError('invalid', 'invalid database: the input does not start with a valid meta page');
       isChecked = true;
@@ -34,8 +34,11 @@ export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): 
   }
 }
 
-/** Returns 0 if the bytes do not start with a valid meta page. */
-function statedSize(bytes: Uint8Array): number {
+/** The size of a database according to the meta pages in its first bytes; 0 if there is no valid one. */
+export const statedSize = (head: Uint8Array): number =>
+  Math.max(...META_POSITIONS.map((at) => sizeInMeta(head.subarray(at))));
+
+function sizeInMeta(bytes: Uint8Array): number {
   try {
     const { pageCount, pageSize } = decodeMeta(bytes);
     return pageCount * pageSize;

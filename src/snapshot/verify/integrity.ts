@@ -14,7 +14,5 @@ export async function checkPages(database: Database, signal: AbortSignal | undef
 export function integrityError({ count, messages }: Problems): SnapshotError {
   const more = count > messages.length ? [`and ${count - messages.length} more`] : [];
   const lines = [`snapshot file integrity check failed. ${count} errors found.`, ...messages, ...more];
-  return new SnapshotError('invalid', lines.join('\n'), {
-    cause: new BboltError('corrupt', messages[0] ?? ''),
-  });
+  return new SnapshotError('invalid', lines.join('\n'), { cause: new BboltError('corrupt', messages[0] ?? '') });
 }

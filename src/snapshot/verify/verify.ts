@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
+import { refusePackedFile } from '../source/packed.ts';
 import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
 import { RecordAudit } from './record-audit.ts';
@@ -29,10 +30,11 @@ export interface Verification {
  * Checks a snapshot or database file completely: its digest, every page, every record of the history, and the entries
  * of all buckets that etcd uses. Reads the file once for the digest and once for the rest. Returns problems of the
  * content; only throws if the file cannot be opened as a database.
- * @throws BboltError, FileError, the signal's reason
+ * @throws SnapshotError `packed`, BboltError, FileError, the signal's reason
  */
 export async function verifySnapshot(path: string, options: StatusOptions = {}): Promise<Verification> {
   const { files = nodeFiles, signal, onProgress } = options;
+  await refusePackedFile(files, path);
   return await withFile(files, path, async (file) => {
     const database = new Database(file);
     const totalBytes = file.size() + database.size;

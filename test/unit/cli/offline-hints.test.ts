@@ -12,12 +12,11 @@ const file = (code: string, path = '/x') => new FileError('write', path, code, '
 describe('a failure of the offline commands', () => {
   it.each([
     [snapshot('digest-missing'), /--skip-hash-check/],
-    [snapshot('digest-wrong'), /another copy of it, or .*--skip-hash-check/],
+    [snapshot('digest-wrong'), /another copy of it, .*--skip-hash-check/],
     [snapshot('exists'), /--data-dir or --wal-dir/],
-    [bbolt('invalid'), /snapshot save/],
+    [bbolt('invalid'), /member\/snap\/db/],
     [bbolt('truncated'), /another copy/],
     [bbolt('corrupt'), /another copy.*etcdutl salvage/],
-    [new WalError('corrupt', 'x'), /etcdutl inspect/],
     [bbolt('checksum'), /another copy/],
     [bbolt('version-mismatch'), /no etcd writes/],
     [new WalError('torn', 'x'), /start etcd/],

@@ -1,7 +1,8 @@
+import { etcdutl, messageOf } from '../../../base/index.ts';
 import type { KeyChange, KeyRange, LiveKey } from '../../../snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../ranges.ts';
@@ -62,10 +63,18 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
   const [first, second] = paths;
   const differences = await withKeys(context, { path: first, timeout }, (before, signal) =>
     withKeys(context, { path: second, timeout }, (after) =>
-      printInBatches(diffKeys(before, after, { ...(range && { range }), signal }), context.settings.format, print),
+      printInBatches(diffKeys(before, after, { ...(range && { range }), signal }), context.settings.format, print).catch((error: unknown) => blameEither(error, [first, second])),
     ),
   );
   return exitCode && differences > 0 ? ExitCode.Error : ExitCode.Success;
+}
+
+/** The error of a damaged page does not say which file has it. */
+async function blameEither(error: unknown, paths: readonly string[]): Promise<never> {
+  const { damageOf } = await import('../../offline-hints.ts');
+  if (damageOf(error) === undefined) throw error;
+  const details = paths.map((path) => `hint: check whether this file is the damaged one: ${etcdutl`snapshot verify ${path}`}`);
+  throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
 }
 
 export const command = defineCommand({

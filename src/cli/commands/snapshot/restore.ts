@@ -8,7 +8,7 @@ import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '..
 import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
 import type { Repeated } from './next-steps.ts';
-import { orInterrupted, snapshotSource } from './source.ts';
+import { orInterrupted, snapshotSource, withDamageHint } from './source.ts';
 
 const flags = {
   dataDir: string('', 'path to the data directory (default: <name>.etcd)'),
@@ -112,8 +112,10 @@ async function run(tool: string, context: Context, { path, member, cluster }: Op
   await orInterrupted(signal, async () => {
     let restored: RestoredMember | undefined;
     try {
-      if (cluster) await restore({ ...cluster, ...common, log });
-      if (member) restored = await restoreMember({ ...member.how, ...common, log: troublesOnly(log) });
+      restored = await withDamageHint(path, async () => {
+        if (cluster) await restore({ ...cluster, ...common, log });
+        return member && restoreMember({ ...member.how, ...common, log: troublesOnly(log) });
+      });
     } finally {
       bar.clear();
     }

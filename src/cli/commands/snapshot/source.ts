@@ -1,7 +1,8 @@
+import { messageOf, nodeFiles } from '../../../base/index.ts';
 import type { SnapshotSource } from '../../../snapshot/index.ts';
 import type { Context } from '../../context.ts';
-import { badArgs, SilentExit } from '../../errors.ts';
-import { interruptExitCode } from '../../exit-codes.ts';
+import { badArgs, CliError, SilentExit } from '../../errors.ts';
+import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
 import type { Io } from '../../io.ts';
 import { pipeAt } from '../../pipes.ts';
 import { lockTimeoutMs } from './lock-flags.ts';
@@ -34,6 +35,30 @@ export async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<
   }
 }
 
+/** The hints for a failure to read the file or data directory at `path`. */
+export async function hintsFor(error: unknown, path: SnapshotSource): Promise<string[]> {
+  const { damageOf, offlineHints } = await import('../../offline-hints.ts');
+  const fault = damageOf(error);
+  if (fault === undefined || !isStored(path)) return offlineHints(error);
+  const { damageHint } = await import('../../../snapshot/index.ts');
+  return [`hint: ${damageHint(nodeFiles, path, fault)}`];
+}
+
+/** Whether a source can be read again. */
+const isStored = (path: SnapshotSource): path is string =>
+  typeof path === 'string' && path !== '-' && ['file', 'directory'].includes(nodeFiles.stat(path)?.kind ?? '');
+
+/** Runs `work`. If it finds damage, the error gets the advice for `path`. */
+export async function withDamageHint<T>(path: SnapshotSource, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    const { damageOf } = await import('../../offline-hints.ts');
+    if (error instanceof CliError || damageOf(error) === undefined) throw error;
+    throw new CliError(ExitCode.Error, messageOf(error), { details: await hintsFor(error, path), cause: error });
+  }
+}
+
 /**
  * Opens a database and passes the path of its file to `work`. Always releases the lock and removes
  * temporary files.
@@ -52,7 +77,7 @@ export async function withSource<T>(
       signal,
     });
     try {
-      return await work(source.path, signal);
+      return await withDamageHint(path, () => work(source.path, signal));
     } finally {
       source.release();
     }

@@ -4,11 +4,10 @@ import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import { salvageCommand } from '../../offline-hints.ts';
 import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
 import { lockFlags } from './lock-flags.ts';
-import { type SourceOptions, withSource } from './source.ts';
+import { hintsFor, type SourceOptions, withSource } from './source.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
   const { verifySnapshot } = await import('../../../snapshot/verify/verify.ts');
@@ -29,16 +28,17 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
       `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${options.path}`}`,
     );
   }
-  if (!result.isSound) throw damaged(options.path, result);
+  if (!result.isSound) throw await damaged(options.path, result);
 }
 
-function damaged(path: string, { digest, problemCount }: Verification): CliError {
+async function damaged(path: string, { digest, problemCount }: Verification): Promise<CliError> {
+  const { BboltError } = await import('../../../snapshot/index.ts');
   const what = [
     ...(digest === 'differs' ? ['its digest differs'] : []),
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),
   ];
   return new CliError(ExitCode.Error, `${path} is damaged: ${what.join(', ')}`, {
-    details: [`hint: use another copy, or recover its data: ${salvageCommand(path)}`],
+    details: await hintsFor(new BboltError('corrupt', path), path),
   });
 }
 

@@ -3,9 +3,8 @@ import { consoleLog } from '../../console-log.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import { offlineHints } from '../../offline-hints.ts';
 import { lockTimeoutMs } from '../snapshot/lock-flags.ts';
-import { orInterrupted } from '../snapshot/source.ts';
+import { hintsFor, orInterrupted } from '../snapshot/source.ts';
 
 export interface DefragOptions {
   readonly dataDir: string;
@@ -22,7 +21,7 @@ export async function defragDataDir({ io }: Context, { dataDir, timeout }: Defra
       await defragment({ dataDir, lockTimeoutMs: lockTimeoutMs(timeout), log: consoleLog(io.stderr), signal });
     } catch (error) {
       const reason = messageOf(error);
-      const details = offlineHints(error, dataDir);
+      const details = await hintsFor(error, dataDir);
       throw new CliError(ExitCode.Error, `Failed to defragment etcd data[${dataDir}] (${reason})`, {
         details,
         cause: error,

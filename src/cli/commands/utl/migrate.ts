@@ -3,6 +3,7 @@ import { consoleLog } from '../../console-log.ts';
 import { badArgs } from '../../errors.ts';
 import { bool, string } from '../../flags/index.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
+import { withDamageHint } from '../snapshot/source.ts';
 import { requireFlags } from './usage-errors.ts';
 
 const flags = {
@@ -29,6 +30,6 @@ export const command = defineCommand({
   },
   run: async (context, options) => {
     const { migrate } = await import('../../../snapshot/index.ts');
-    await migrate({ ...options, log: consoleLog(context.io.stderr) });
+    await withDamageHint(options.dataDir, () => migrate({ ...options, log: consoleLog(context.io.stderr) }));
   },
 });
