@@ -67,6 +67,11 @@ export class Records {
     return this.#keys.idOf(key);
   }
 
+  /** A view that must not be modified. */
+  keyOf(id: number): Uint8Array {
+    return this.#keys.keyOf(id);
+  }
+
   /** Visits the ids of the known keys in the range of a request. */
   eachIdIn(key: Uint8Array, rangeEnd: Uint8Array, visit: (id: number) => void): void {
     if (rangeEnd.length === 0) return visit(this.idOf(key));

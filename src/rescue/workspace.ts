@@ -1,10 +1,6 @@
-import { basename, dirname, join } from 'node:path';
 import type { TakeLock } from '../base/file-lock.ts';
-import { FileError, type FileSystem } from '../base/index.ts';
+import type { FileSystem } from '../base/index.ts';
 import { runSteps } from '../bbolt/index.ts';
-import { OperationError } from '../operations/index.ts';
-import { type DataDirPaths, dataDirPaths } from '../schema/index.ts';
-import { logExists } from '../wal/index.ts';
 import { Input } from './input.ts';
 import { Records } from './records.ts';
 
@@ -74,28 +70,4 @@ export class Workspace {
   close(): void {
     for (const cleanup of this.#cleanups.splice(0).reverse()) cleanup();
   }
-}
-
-/** The paths in a data directory, which may also be named by its `member` directory. */
-export function findDataDir(files: FileSystem, path: string, walDir: string | undefined): DataDirPaths {
-  const info = files.stat(path);
-  if (!info) throw new FileError('stat', path, 'ENOENT', 'no such file or directory');
-  if (info.kind !== 'directory') {
-    throw new OperationError('no-data-dir', `${path} is not a directory`, {
-      details: ['hint: check a snapshot or database file with `etcdutl snapshot verify`'],
-    });
-  }
-  requireLog(files, walDir);
-  const isMemberDir = basename(path) === 'member' && !files.stat(join(path, 'member'));
-  const paths = dataDirPaths(isMemberDir ? dirname(path) : path, walDir);
-  if (files.stat(paths.memberDir) || walDir !== undefined) return paths;
-  throw new OperationError('no-data-dir', `${path} is not a data directory: it has no member directory`);
-}
-
-/** A mistyped `--wal-dir` must not look like a lost log. */
-export function requireLog(files: FileSystem, walDir: string | undefined): void {
-  if (walDir === undefined || logExists(files, walDir)) return;
-  throw new OperationError('no-log', `no write-ahead log in ${walDir}`, {
-    details: ['hint: --wal-dir names the directory with the .wal files, as it does for etcd'],
-  });
 }

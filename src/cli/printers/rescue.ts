@@ -19,7 +19,7 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
   lines: () => [
     ...members.flatMap(inspectionLines),
     ...(members.length > 1
-      ? [`furthest: ${furthest.map((path) => printable(path)).join(', ') || 'unknown, because the cluster IDs differ'}`]
+      ? [`furthest: ${furthest.map((path) => furthestText(path, members)).join(', ') || 'unknown, because the cluster IDs differ'}`]
       : []),
     "not checked: etcd's flags, the other members, and values that the log does not have (pages have no checksums)",
   ],
@@ -38,6 +38,9 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
   }),
 });
 
+const furthestText = (path: string, members: readonly Inspection[]): string =>
+  printable(path) + (members.some(({ dataDir, needsBackup }) => dataDir === path && needsBackup) ? ' (needs a backup)' : '');
+
 function inspectionLines({
   dataDir,
   starts,
@@ -53,7 +56,7 @@ function inspectionLines({
   const details = [
     memberId !== undefined &&
       `member: ${memberId.toString(16)}${name ? ` (${printable(name)})` : ''} of cluster ${clusterId?.toString(16)}`,
-    database && `database: revision ${database.revision}, index ${database.index}`,
+    database && `database: ${database.isPartial ? 'partial, readable up to ' : ''}revision ${database.revision}, index ${database.index}`,
     log && `log: entries ${log.firstIndex} to ${log.lastIndex}, committed ${log.commit}, term ${term}`,
     ...findings.map(({ severity, part, message }) => `${severity}: ${part}: ${printable(message)}`),
     ...nextSteps.map((step) => `next: ${printable(step)}`),
@@ -66,7 +69,7 @@ const inspectionShape = (member: Inspection): Shape =>
     ...member,
     memberId: member.memberId?.toString(16),
     clusterId: member.clusterId?.toString(16),
-    database: member.database && struct(member.database),
+    database: member.database && struct({ index: member.database.index, revision: member.database.revision, partial: member.database.isPartial }),
     log: member.log && struct(member.log),
   });
 
@@ -84,6 +87,7 @@ export const salvageReport = (result: Salvaged): Report => ({
     `keys: ${result.keys}, leases: ${result.leases}, users: ${result.users}, roles: ${result.roles}, members: ${result.members}`,
     `authentication: ${result.isAuthEnabled ? 'on' : 'off'}`,
     ...result.doubts.flatMap(doubtLines),
+    ...result.nextSteps.map((step) => `next: ${printable(step)}`),
   ],
   shape() {
     const { isAuthEnabled, doubts, ...rest } = result;

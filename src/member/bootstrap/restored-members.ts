@@ -1,14 +1,13 @@
 import { join } from 'node:path';
 import type { Backend } from '../../backend/index.ts';
-import { type FileSystem, type JsonValue, type LogSink, parseJson, utf8Decode } from '../../base/index.ts';
+import { type FileSystem, type LogSink } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { type ConfChangeV1, decodeConfChange } from '../../raft/index.ts';
-import { decodeMemberRecord, type MemberRecord, snapFileName } from '../../schema/index.ts';
+import { decodeConfChange } from '../../raft/index.ts';
+import { type MemberRecord, snapFileName } from '../../schema/index.ts';
 import { readSnapFile } from '../../wal/index.ts';
-import { EtcdError } from '../../wire/etcd-error.ts';
 import type { LogStorage } from '../consensus/log-store.ts';
 import { Roster } from '../membership/roster.ts';
-import { checkChange } from '../membership/rules.ts';
+import { applyMemberChange, rosterOf } from '../membership/stored-members.ts';
 
 /** The stored data of a member before it starts. */
 export interface StoredMember {
@@ -67,61 +66,7 @@ function membersInLog({ log, files, snapDir }: StoredMember, start: bigint, appl
   if (roster === undefined || typeof entries === 'string') return undefined;
   for (const entry of entries) {
     const change = decodeConfChange(entry);
-    if (change !== undefined && 'nodeId' in change) apply(roster, change);
+    if (change !== undefined && 'nodeId' in change) applyMemberChange(roster, change);
   }
   return roster;
 }
-
-function apply(roster: Roster, { type, nodeId: id, context: bytes }: ConfChangeV1): void {
-  const context = bytes.length > 0 ? decodeMemberRecord(bytes) : undefined;
-  try {
-    checkChange(roster, { type, id, context }, Number.POSITIVE_INFINITY);
-  } catch (error) {
-    if (error instanceof EtcdError) return;
-    throw error;
-  }
-  if (type === 'ConfChangeRemoveNode') roster.remove(id);
-  else if (context?.isPromote) roster.promote(id);
-  else if (type === 'ConfChangeUpdateNode') roster.setPeerUrls(id, context?.peerUrls ?? []);
-  else if (context) roster.add(context);
-}
-
-/** Reads the members from etcd's v2 store; undefined if the snapshot has none. */
-function rosterOf(data: Uint8Array): Roster | undefined {
-  if (data.length === 0) return undefined;
-  const cluster = childrenOf(childrenOf(field(parseJson(utf8Decode(data)), 'Root'))['0']);
-  const roster = new Roster(NOTHING, { put: () => undefined, delete: () => undefined });
-  for (const name of Object.keys(childrenOf(cluster['removed_members']))) roster.remove(BigInt(`0x${name}`));
-  for (const [name, node] of Object.entries(childrenOf(cluster['members']))) {
-    const { raftAttributes, attributes } = childrenOf(node);
-    const [raft, published] = [valueOf(raftAttributes), valueOf(attributes)];
-    const id = BigInt(`0x${name}`);
-    const text = field(published, 'name');
-    roster.add({
-      id,
-      name: typeof text === 'string' ? text : '',
-      peerUrls: textsOf(field(raft, 'peerURLs')),
-      clientUrls: textsOf(field(published, 'clientURLs')),
-      isLearner: field(raft, 'isLearner') === true,
-    });
-  }
-  return roster.members.length > 0 ? roster : undefined;
-}
-
-type Json = JsonValue | undefined;
-
-const field = (json: Json, name: string): Json =>
-  json !== null && typeof json === 'object' && !Array.isArray(json) ? json[name] : undefined;
-
-function childrenOf(node: Json): Record<string, Json> {
-  const children = field(node, 'Children');
-  return children !== null && typeof children === 'object' && !Array.isArray(children) ? { ...children } : {};
-}
-
-function valueOf(node: Json): Json {
-  const value = field(node, 'Value');
-  return typeof value === 'string' && value !== '' ? parseJson(value) : undefined;
-}
-
-const textsOf = (json: Json): string[] =>
-  Array.isArray(json) ? json.filter((item): item is string => typeof item === 'string') : [];

@@ -21,16 +21,21 @@ export interface Remains extends Root {
   readonly treeRevision: bigint | undefined;
   /** Where the tree is damaged. The history has what other pages contain of these revisions, which may be incomplete. */
   readonly holes: readonly RevisionRange[];
+  /** Whether the records include entries after `buckets.index`. Only the log shows that. */
+  readonly isAhead: boolean;
   readonly validMetaPages: number;
   readonly digest: 'matches' | 'differs' | 'absent';
 }
 
 /** Whether no damage was found. Without a digest, values can still be damaged. */
-export const isIntact = ({ origin, digest, holes, damaged }: Remains): boolean =>
-  origin === 'newest' && digest !== 'differs' && holes.length + damaged.size === 0;
+export const isIntact = ({ origin, digest, holes, damaged, isAhead }: Remains): boolean =>
+  origin === 'newest' && !isAhead && digest !== 'differs' && holes.length + damaged.size === 0;
 
-/** Reads the tree of a database. Uses pages outside the tree only for those revisions where the tree is damaged. */
-export function* readRemains(work: Workspace, path: string): Steps<Remains> {
+/**
+ * Reads the tree of a database. Uses pages outside the tree only for those revisions where the tree is damaged.
+ * @param lost revisions that the tree is known to lack, although it may look complete
+ */
+export function* readRemains(work: Workspace, path: string, lost: readonly RevisionRange[] = []): Steps<Remains> {
   const { records } = work;
   const input = work.open(path);
   const file = new DamagedFile(input.file, input.cache);
@@ -47,6 +52,7 @@ export function* readRemains(work: Workspace, path: string): Steps<Remains> {
     // The key in the branch page may be what is damaged, so the hole starts at the last record that was read.
     holes.push({ from: before === undefined ? 1n : records.main(before), to: endOf(part) });
   }
+  holes = mergeRanges([...holes, ...lost]);
   const { compactRevision } = root.buckets;
   const lastInTree = max(records.revisionOf(history), compactRevision);
   const treeRevision = holes.at(-1)?.to === maxInt64 ? undefined : lastInTree;
@@ -70,7 +76,7 @@ export function* readRemains(work: Workspace, path: string): Steps<Remains> {
   const isKnownToDiffer = root.origin === 'scan' && hasDigest(input.size);
   const digest = isKnownToDiffer ? 'differs' : yield* checkDigest(input.file, () => work.step());
   const revision = max(records.revisionOf(history), compactRevision);
-  return { ...root, path, history, revision, treeRevision, holes, validMetaPages: file.metas.length, digest };
+  return { ...root, path, history, revision, treeRevision, holes, isAhead: false, validMetaPages: file.metas.length, digest };
 }
 
 function endOf({ to }: TreePart): bigint {

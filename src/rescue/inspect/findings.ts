@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type FileSystem, printable } from '../../base/index.ts';
+import { printable } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
 import { BboltError, Checker, Database } from '../../bbolt/index.ts';
 import { type DataDirPaths, snapDatabaseName } from '../../schema/index.ts';
 import {
@@ -10,10 +11,12 @@ import {
   type SnapshotMark,
   WalError,
 } from '../../wal/index.ts';
+import { evidenceOf } from '../database/checked.ts';
 import { isIntact, type Remains } from '../database/remains.ts';
-import { compareWithLog } from '../log/evidence.ts';
+import { contradictedKeys } from '../log/evidence.ts';
+import { formerMembers, type V2Store } from '../log/v2-store.ts';
 import type { SurvivingLog } from '../log/surviving-log.ts';
-import { Flag } from '../records.ts';
+import { Flag, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 
 export interface Finding {
@@ -33,6 +36,8 @@ export interface Subject {
   readonly log: SurvivingLog;
   /** Undefined if the file is missing or empty. */
   readonly database: Remains | undefined;
+  /** As of the last committed entry. */
+  readonly v2: V2Store;
 }
 
 const finding = (part: Finding['part'], severity: Finding['severity'], message: string): Finding => ({
@@ -53,6 +58,7 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
     const start = findStart(subject, findings);
     findings.push(...checkLog(subject, start));
     if (!database?.damaged.has('meta')) findings.push(...checkPositions(subject, start));
+    findings.push(...checkV2Keys(subject));
   } catch (error) {
     if (!(error instanceof WalError)) throw error;
     findings.push(finding('log', error.fault === 'snapshot-missing' ? 'unsafe' : 'fatal', error.message));
@@ -61,34 +67,35 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
 }
 
 function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Finding[]> {
-  const pages = yield* checkPages(work.files, database.path);
-  // etcd may start if the whole tree is readable, as in a file that has lost only free pages at its end.
-  if (pages?.message.startsWith('truncated database') && isIntact(database)) return [{ ...pages, severity: 'unsafe' }];
+  const { cut, pages } = yield* checkPages(work, database.path);
+  if (cut && (pages || !isIntact(database))) return [finding('database', 'fatal', cut)];
   if (pages) return [pages];
   const { records } = work;
   const { buckets, damaged, holes } = database;
   const findings: Finding[] = [];
   const unsafe = (message: string): void => void findings.push(finding('database', 'unsafe', message));
+  if (cut) findings.push(finding('database', 'notice', `${cut}: only free pages are lost, but snapshots may fail until a defragmentation`));
   if (database.validMetaPages < 2) findings.push(finding('database', 'notice', 'one of the two meta pages is damaged'));
   if (damaged.size > 0) unsafe(`invalid or missing buckets: ${[...damaged].join(', ')}`);
   if (holes[0]) unsafe(`records are invalid or missing, first near revision ${holes[0].from}`);
-  if (buckets.count('alarm') > 0 || findings.some(({ severity }) => severity === 'unsafe')) return findings;
-  const live = records.live(database.history);
-  const { overwritten, deleted, confirmed } = yield* compareWithLog(work, log, live, buckets);
-  const inLog = new Set(confirmed.filter((row) => records.is(row, Flag.ZEROED)));
+  if (findings.some(({ severity }) => severity === 'unsafe')) return findings;
+  const evidence = yield* evidenceOf(work, log, database);
+  if (evidence.isAhead) {
+    unsafe(`it has writes from after its index ${buckets.index}, which etcd would repeat: was it copied while etcd ran?`);
+    return findings;
+  }
+  const keysOf = (rows: readonly Row[]): Uint8Array[] => rows.map((row) => records.key(row));
+  const inLog = new Set(evidence.confirmed.filter((row) => records.is(row, Flag.ZEROED)));
+  const zeroed = records.live(database.history).filter((row) => records.is(row, Flag.ZEROED) && !inLog.has(row));
   const suspects = [
-    ['unsafe', 'keys that differ from the log', overwritten.concat(deleted)],
-    [
-      'notice',
-      'values with a disk sector of zeros, which may be damage',
-      live.filter((row) => records.is(row, Flag.ZEROED) && !inLog.has(row)),
-    ],
+    ['unsafe', 'keys that the log writes and the database lacks', evidence.missing.map((id) => records.keyOf(id))],
+    ['unsafe', 'keys that differ from the log', contradictedKeys(records, { ...evidence, missing: [] })],
+    ['unsafe', 'keys that no entry of the log explains', keysOf(evidence.unexplained)],
+    ['notice', 'values that differ in a few bytes from a request in the log, which may have failed', keysOf(evidence.similar)],
+    ['notice', 'values with a disk sector of zeros, which may be damage', keysOf(zeroed)],
   ] as const;
-  for (const [severity, what, rows] of suspects) {
-    if (rows[0] !== undefined)
-      findings.push(
-        finding('database', severity, `${what}: ${rows.length}, such as ${printable(records.key(rows[0]))}`),
-      );
+  for (const [severity, what, keys] of suspects) {
+    if (keys[0]) findings.push(finding('database', severity, `${what}: ${keys.length}, such as ${printable(keys[0])}`));
   }
   return findings;
 }
@@ -96,22 +103,26 @@ function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Findin
 /** bbolt panics at a page with a wrong header. What it does with other damage depends on its release. */
 const WRONG_HEADER = /identifies itself as/;
 
-function* checkPages(files: FileSystem, path: string): Steps<Finding | undefined> {
-  const file = files.open(path, 'read');
+/** A file that was cut is checked as if it had zeros instead, because it may have lost only free pages. */
+function* checkPages(work: Workspace, path: string): Steps<{ cut: string | undefined; pages: Finding | undefined }> {
+  const { file } = work.open(path);
+  let cut: string | undefined;
   try {
-    const { count, messages } = yield* new Checker(new Database(file)).run();
+    let database: Database;
+    try {
+      database = new Database(file);
+    } catch (error) {
+      if (!(error instanceof BboltError) || error.fault !== 'truncated') throw error;
+      cut = error.message;
+      database = new Database({ ...file, size: () => Number.MAX_SAFE_INTEGER });
+    }
+    const { count, messages } = yield* new Checker(database).run();
     const fatal = messages.find((message) => WRONG_HEADER.test(message));
-    if (count === 0) return undefined;
-    return finding(
-      'database',
-      fatal ? 'fatal' : 'unsafe',
-      `${fatal ?? messages[0]}${count > 1 ? `, and ${count - 1} more` : ''}`,
-    );
+    const message = `${fatal ?? messages[0]}${count > 1 ? `, and ${count - 1} more` : ''}`;
+    return { cut, pages: count === 0 ? undefined : finding('database', fatal ? 'fatal' : 'unsafe', message) };
   } catch (error) {
-    if (error instanceof BboltError) return finding('database', 'fatal', error.message);
+    if (error instanceof BboltError) return { cut, pages: finding('database', 'fatal', error.message) };
     throw error;
-  } finally {
-    file.close();
   }
 }
 
@@ -123,8 +134,7 @@ function findStart({ work: { files }, paths, database, log }: Subject, findings:
     void findings.push(finding('snap', 'notice', message));
   const start =
     (files.stat(paths.snapDir) && readNewestSnapFile(files, paths.snapDir, marks, onBroken)) ?? EMPTY_SNAPSHOT;
-  const [, minor] = database?.buckets.clusterVersion?.split('.') ?? [];
-  if (start.index >= newest.index || Number(minor) >= 7) return newest;
+  if (start.index >= newest.index || minorOf(database) >= 7) return newest;
   const severity = log.reach(start.index) >= newest.index ? 'notice' : 'fatal';
   findings.push(
     finding(
@@ -161,7 +171,8 @@ function checkLog({ work, paths, log }: Subject, start: SnapshotMark): Finding[]
   ];
 }
 
-function checkPositions({ work, paths, log, database }: Subject, start: SnapshotMark): Finding[] {
+function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
+  const { work, paths, log, database } = subject;
   const index = database?.buckets.index ?? 0n;
   const state = database ? `the database is at index ${index}` : 'the database is missing or empty';
   if (index < start.index) {
@@ -175,9 +186,39 @@ function checkPositions({ work, paths, log, database }: Subject, start: Snapshot
   if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
   if (index > log.lastIndex)
     return [finding('log', 'unsafe', `${state}, but the log ends at ${log.lastIndex}: etcd would skip new writes`)];
-  const id = log.owner?.memberId.toString(16) ?? '';
-  if (database.buckets.get('members_removed', id))
-    return [finding('database', 'fatal', `member ${id} was removed from its cluster`)];
-  if (database.buckets.get('members', id)) return [];
-  return [finding('database', 'unsafe', `the log belongs to member ${id}, which is not in the database`)];
+  return checkMembers(subject, database);
+}
+
+/** The minor release of the cluster; 0 if it is unknown. */
+const minorOf = (database: Remains | undefined): number => Number(database?.buckets.clusterVersion?.split('.')[1] ?? 0);
+
+export const isRemoved = ({ log, database, v2 }: Subject): boolean =>
+  log.owner !== undefined &&
+  (v2.removed.includes(log.owner.memberId) ||
+    (v2.members === undefined && database?.buckets.get('members_removed', formatId(log.owner.memberId)) !== undefined));
+
+/** Up to 3.5, etcd takes the members from the .snap file and the log. Later releases take them from the database. */
+function checkMembers(subject: Subject, database: Remains): Finding[] {
+  const { log, v2 } = subject;
+  const id = formatId(log.owner?.memberId ?? 0n);
+  if (isRemoved(subject)) return [finding('database', 'fatal', `member ${id} was removed from its cluster`)];
+  const usesDatabase = minorOf(database) >= 6;
+  const isMember = v2.members?.some((member) => member.id === log.owner?.memberId) === true;
+  // The database has the member once it has applied the first entries.
+  const mayLack = isMember && ((log.isRestored && !usesDatabase) || database.buckets.index === 0n);
+  if (!database.buckets.get('members', id) && !mayLack)
+    return [finding('database', 'unsafe', `the log belongs to member ${id}, which is not in the database`)];
+  const former = formerMembers(database.buckets.members, v2).map((member) => formatId(member.id));
+  if (former.length === 0) return [];
+  const effect = usesDatabase
+    ? 'etcd counts them for the quorum'
+    : 'this release ignores them, but 3.6 does not; 3.5.26 and later 3.5 remove them';
+  const message = `it lists members that are not in the cluster (${former.join(', ')}): ${effect}`;
+  return [finding('database', usesDatabase ? 'unsafe' : 'notice', message)];
+}
+
+function checkV2Keys({ v2: { keys } }: Subject): Finding[] {
+  if (!keys[0]) return [];
+  const message = `keys of the v2 API, which no snapshot or salvage keeps and which stop etcd 3.6`;
+  return [finding('snap', 'notice', `${message}: ${keys.length}, such as ${printable(keys[0])}`)];
 }

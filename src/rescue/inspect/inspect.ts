@@ -1,10 +1,14 @@
-import { shellQuote } from '../../base/index.ts';
+import { maxInt64 } from '../../base/index.ts';
+import { refusePackedFile } from '../../snapshot/index.ts';
 import { readRemains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
-import { max } from '../ranges.ts';
+import { max, min } from '../ranges.ts';
 import { META } from '../../schema/index.ts';
-import { findDataDir, type RescueDependencies, Workspace } from '../workspace.ts';
+import { readV2Store } from '../log/v2-store.ts';
+import { findDataDir } from '../paths.ts';
+import { type RescueDependencies, Workspace } from '../workspace.ts';
 import { type Finding, findProblems } from './findings.ts';
+import { nextSteps, type Situation, situationOf } from './next-steps.ts';
 
 interface Target {
   readonly dataDir: string;
@@ -17,12 +21,15 @@ export interface Inspection extends Target {
   readonly memberId: bigint | undefined;
   readonly clusterId: bigint | undefined;
   readonly name: string | undefined;
-  readonly database: { readonly index: bigint; readonly revision: bigint } | undefined;
+  /** `isPartial`: the end of the database is lost, so it may have had a later revision. */
+  readonly database: { readonly index: bigint; readonly revision: bigint; readonly isPartial: boolean } | undefined;
   readonly log: { readonly firstIndex: bigint; readonly lastIndex: bigint; readonly commit: bigint } | undefined;
   /** The position of the last entry in the log or the database. */
   readonly term: bigint;
   readonly index: bigint;
   readonly findings: readonly Finding[];
+  /** Whether the database is lost and the log lacks the earlier keys, so that a salvage needs `--base`. */
+  readonly needsBackup: boolean;
   /** Alternatives, the least destructive first. */
   readonly nextSteps: readonly string[];
 }
@@ -39,15 +46,21 @@ export async function inspectDataDirs(
   targets: readonly Target[],
   lockTimeoutMs: number,
 ): Promise<Inspections> {
-  const members: Inspection[] = [];
+  const inspected: Inspected[] = [];
   for (const target of targets) {
     const work = new Workspace(dependencies);
     try {
-      members.push(await inspect(work, target, lockTimeoutMs));
+      inspected.push(await inspect(work, target, lockTimeoutMs));
     } finally {
       work.close();
     }
   }
+  const situations = inspected.map(({ situation }) => situation);
+  const members = inspected.map(({ situation, ...member }): Inspection => {
+    const whenItStarts = member.findings.length > 0 ? ['copy the directory, then start etcd'] : [];
+    const steps = member.starts === 'yes' ? whenItStarts : nextSteps(dependencies.files, situation, situations);
+    return { ...member, nextSteps: steps };
+  });
   if (new Set(members.flatMap(({ clusterId }) => clusterId ?? [])).size > 1) return { members, furthest: [] };
   // As in an election: a longer log of an earlier term ends with entries that were never committed.
   const isBehind = (a: Inspection, b: Inspection): boolean =>
@@ -56,35 +69,37 @@ export async function inspectDataDirs(
   return { members, furthest: furthest.map(({ dataDir }) => dataDir) };
 }
 
-async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): Promise<Inspection> {
+type Inspected = Omit<Inspection, 'nextSteps'> & { readonly situation: Situation };
+
+async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): Promise<Inspected> {
+  await refusePackedFile(work.files, target.dataDir);
   const paths = findDataDir(work.files, target.dataDir, target.walDir);
   await work.lock(paths.database, lockTimeoutMs);
   const log = await work.run(SurvivingLog.read(work, paths.walDir));
   const database = work.files.stat(paths.database)?.size
     ? await work.run(readRemains(work, paths.database))
     : undefined;
-  const findings = await work.run(findProblems({ work, paths, log, database }));
+  const committed = max(log.commit, min(database?.buckets.index ?? 0n, log.lastIndex));
+  const v2 = await work.run(readV2Store(work, log, paths.snapDir, committed));
+  const subject = { work, paths, log, database, v2 };
+  const findings = await work.run(findProblems(subject));
   const has = (severity: Finding['severity']): boolean => findings.some((finding) => finding.severity === severity);
   const starts = has('fatal') ? 'no' : has('unsafe') ? 'unsafe' : 'yes';
   const { memberId, clusterId } = log.owner ?? {};
-  const members = database?.buckets.members ?? [];
-  const self = members.find(({ id }) => id === memberId);
-  const peerUrls = self ? shellQuote(self.peerUrls.join(',')) : 'URL';
-  const replace = `if the other members have a quorum, replace this one: etcdctl member replace ${memberId?.toString(16) ?? 'MEMBER'} --peer-urls=${peerUrls}`;
-  const walFlag = target.walDir === undefined ? '' : ` --wal-dir ${shellQuote(target.walDir)}`;
-  const salvage = `recover the data into a snapshot, and restore that: etcdutl salvage ${shellQuote(target.dataDir)}${walFlag} --output salvaged.db`;
-  const repairs = members.length === 1 ? [salvage] : [replace, `otherwise ${salvage}`];
+  const situation = await work.run(situationOf(subject, target.walDir, starts === 'yes'));
+  const isPartial = database?.holes.at(-1)?.to === maxInt64;
   return {
     ...target,
     starts,
     memberId,
     clusterId,
-    name: self?.name,
-    database: database && { index: database.buckets.index, revision: database.revision },
+    name: situation.members?.find(({ id }) => id === memberId)?.name,
+    database: database && { index: database.buckets.index, revision: database.revision, isPartial },
     log: log.exists ? { firstIndex: log.firstIndex, lastIndex: log.lastIndex, commit: log.commit } : undefined,
     term: max(log.lastTerm, database?.buckets.number('meta', META.term) ?? 0n),
     index: max(log.lastIndex, database?.buckets.index ?? 0n),
     findings,
-    nextSteps: starts !== 'yes' ? repairs : findings.length > 0 ? ['copy the directory, then start etcd'] : [],
+    needsBackup: situation.loss === 'keys' || situation.loss === 'all',
+    situation,
   };
 }

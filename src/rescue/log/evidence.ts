@@ -1,110 +1,187 @@
 /** What a log shows about a database without being replayed. Entries have no revisions, so they are matched by content. */
-import { crc32c } from '../../base/index.ts';
-import { AlarmRequest_AlarmAction } from '../../wire/index.ts';
-import { Flag, type Row } from '../records.ts';
+import { equalBytes, maxInt64 } from '../../base/index.ts';
+import { type BucketName, META } from '../../schema/index.ts';
+import type { Buckets } from '../database/buckets.ts';
+import { clipRanges, max, min, type RevisionRange } from '../ranges.ts';
+import { Flag, type Records, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
+import { Admission } from './admission.ts';
 import { operationsOf } from './requests.ts';
 import type { SurvivingLog } from './surviving-log.ts';
+import { type Position, type PutPosition, type Trace, Traces } from './traces.ts';
 
+/** A value of at least this length that differs from a put in at most so many bytes is probably that put, damaged. */
+const SIMILAR = { minLength: 32, maxDifferentBytes: 4 } as const;
+
+/** The records of a database as of an entry. */
+export interface Tested {
+  readonly history: readonly Row[];
+  readonly revision: bigint;
+  readonly index: bigint;
+  readonly buckets: Buckets;
+  readonly damaged: ReadonlySet<BucketName>;
+}
+
+/** An entry, and the revision that it made. */
+export interface Anchor {
+  readonly index: bigint;
+  readonly revision: bigint;
+}
+
+/** Rows are the current records of keys. */
 export interface Evidence {
   /** The rows whose value the log contains. */
   readonly confirmed: readonly Row[];
-  /** The rows whose key the log overwrites with another value. */
-  readonly overwritten: readonly Row[];
-  /** The rows whose key the log deletes, and does not write again. */
-  readonly deleted: readonly Row[];
+  /** The rows that a put has written with another value. */
+  readonly altered: ReadonlyMap<Row, PutPosition>;
+  /** The rows whose key the log changes or deletes later. */
+  readonly outdated: readonly Row[];
+  /** The ids of keys that the log writes last, and that have no row. */
+  readonly missing: readonly number[];
+  /** The rows that were written since the log began, but by no put in it. */
+  readonly unexplained: readonly Row[];
+  /** The rows that either come from before the log, or are a damaged put of it. */
+  readonly similar: readonly Row[];
+  /** Where the records for `outdated` and `missing` would be. */
+  readonly lost: readonly RevisionRange[];
+  /** In ascending order. */
+  readonly anchors: readonly Anchor[];
+  /** Whether the newest record comes from an entry after the index, as in a file that was copied while etcd ran. */
+  readonly isAhead: boolean;
 }
 
-const Finding = { NONE: 0, CONFIRMED: 1, OVERWRITTEN: 2, DELETED: 3 } as const;
+/** The keys for which the log proves that the database is wrong. */
+export const contradictedKeys = (records: Records, { altered, outdated, missing }: Evidence): Uint8Array[] => [
+  ...[...altered.keys(), ...outdated].map((row) => records.key(row)),
+  ...missing.map((id) => Buffer.from(records.keyOf(id))),
+];
 
-/** Compares the live keys of a database with the entries up to its index. Only requests that cannot fail contradict it. */
-export function* compareWithLog(
-  work: Workspace,
-  log: SurvivingLog,
-  live: readonly Row[],
-  { index, isAuthEnabled }: { readonly index: bigint; readonly isAuthEnabled: boolean },
-): Steps<Evidence> {
+/** Compares the live keys of a database with the entries up to its index. */
+export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Tested): Steps<Evidence> {
   const { records } = work;
-  const rowOf = new Int32Array(records.keyLimit).fill(-1);
-  for (const row of live) rowOf[records.keyId(row)] = row;
-  const findings = new Uint8Array(records.keyLimit);
-  const forgetContradictions = (): void =>
-    findings.set(findings.map((found) => (found === Finding.CONFIRMED ? found : Finding.NONE)));
-  let mayFail = false;
-  let previous = 0n;
-  work.begin('comparing with the log', Number(index - log.firstIndex));
+  const { index, buckets, damaged } = database;
+  const live = log.exists ? records.live(database.history) : [];
+  const isAuthKnown = ![...damaged].some((name) => name.startsWith('auth'));
+  const traces = new Traces(records, new Admission(buckets, isAuthKnown), live);
+  work.begin('comparing with the log', Number(log.lastIndex - log.firstIndex));
+  let hasPuts = false;
   for (const entry of log.entries(0n, index)) {
     if (work.step()) yield;
-    const { put, delete_range: deletion, header, alarm, auth_disable } = entry.request ?? {};
-    const isDisarmed = alarm?.action === AlarmRequest_AlarmAction.DEACTIVATE;
-    // Missing entries may have written any key, and an alarm or authentication may have rejected earlier requests.
-    if (entry.index !== previous + 1n || isDisarmed || auth_disable) forgetContradictions();
-    previous = entry.index;
-    if (alarm && alarm.action !== AlarmRequest_AlarmAction.GET) mayFail = !isDisarmed;
-    const succeeds = !mayFail && (!isAuthEnabled || header?.username === 'root');
-    if (deletion && succeeds)
-      records.eachIdIn(deletion.key, deletion.range_end, (id) => (findings[id] = Finding.DELETED));
-    for (const { key, value, lease, ignore_value, ignore_lease } of operationsOf(entry).puts) {
-      const id = records.idOf(key);
-      const row = rowOf[id] ?? -1;
-      if (row < 0 || ignore_value) continue;
-      const isCertain = put !== undefined && succeeds && lease === 0n && !ignore_lease;
-      if (Buffer.compare(records.read(row).value, value) === 0) findings[id] = Finding.CONFIRMED;
-      else if (isCertain || findings[id] === Finding.DELETED) findings[id] = Finding.OVERWRITTEN;
-    }
+    traces.take(entry);
+    hasPuts ||= operationsOf(entry).puts.length > 0;
   }
-  if (previous < index) forgetContradictions();
-  const rowsWith = (finding: number): Row[] => live.filter((row) => findings[records.keyId(row)] === finding);
-  return {
-    confirmed: rowsWith(Finding.CONFIRMED),
-    overwritten: rowsWith(Finding.OVERWRITTEN),
-    deleted: rowsWith(Finding.DELETED),
-  };
+  if (traces.position.index < index) traces.skipTo(index);
+  if (buckets.count('alarm') > 0 || damaged.has('alarm')) traces.voidRefutations();
+
+  const newest = live.at(-1);
+  const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
+  const isUnexplained = hasPuts && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
+  // Before 3.5, which also stores the term, only entries that write keys advance the stored index.
+  const mayIncludeLater = index !== buckets.index || buckets.number('meta', META.term) === 0n;
+  let isAhead = false;
+  for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
+    if (work.step()) yield;
+    if (mayIncludeLater) traces.takeLater(entry);
+    if (!isUnexplained || newest === undefined) continue;
+    const record = records.read(newest);
+    isAhead ||= operationsOf(entry).puts.some(
+      ({ key, value }) => equalBytes(key, record.key) && equalBytes(value, record.value),
+    );
+  }
+  return { ...conclude(records, traces, live, database), isAhead };
 }
 
-const fingerprint = ({ key, value }: { key: Uint8Array; value: Uint8Array }): string =>
-  `${crc32c(key)} ${crc32c(value)}`;
-
-/** Finds the newest of `rows` that exactly one entry can have written. Returns the position before that entry. */
-export function* findAnchor(
-  work: Workspace,
-  log: SurvivingLog,
-  rows: readonly Row[],
-): Steps<{ index: bigint; revision: bigint } | undefined> {
-  const { records } = work;
-
-  const puts = rows
-    .filter((row) => !records.is(row, Flag.TOMBSTONE))
-    .map((row) => ({ row, print: fingerprint(records.read(row)) }));
-  const matches = new Map(puts.map(({ print }) => [print, { rows: 0, indexes: new Set<bigint>() }]));
-  for (const { print } of puts) {
-    const match = matches.get(print);
-    if (match) match.rows++;
+function conclude(records: Records, traces: Traces, live: readonly Row[], database: Tested): Omit<Evidence, 'isAhead'> {
+  const { firstInLog, anchors, fitting } = alignRows(records, traces, live, database.revision);
+  const confirmed: Row[] = [];
+  const altered = new Map<Row, PutPosition>();
+  const outdated: Row[] = [];
+  const unexplained: Row[] = [];
+  const similar: Row[] = [];
+  const lostAt: Position[] = [];
+  live.forEach((row, i) => {
+    const trace = traces.byKey.get(records.keyId(row));
+    const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
+    const closest = fitting.has(row) && !trace?.lastEqualIndex ? trace?.closest : undefined;
+    if (trace?.lastEqualIndex && !refutation) confirmed.push(row);
+    else if (closest && (refutation || (i >= firstInLog && !trace?.mayKeepValue))) altered.set(row, closest);
+    else if (refutation) {
+      outdated.push(row);
+      lostAt.push(refutation);
+    } else if (trace?.mayKeepValue) return;
+    else if (i >= firstInLog) unexplained.push(row);
+    else if (closest && isSimilar(records, row, closest)) similar.push(row);
+  });
+  const missing: number[] = [];
+  for (const [id, trace] of traces.byKey) {
+    const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;
+    if (!refutation) continue;
+    missing.push(id);
+    lostAt.push(refutation);
   }
-  const keyIds = new Set(puts.map(({ row }) => records.keyId(row)));
-  work.begin('aligning the log', Number(log.lastIndex - log.firstIndex));
-  for (const entry of puts.length > 0 ? log.entries() : []) {
-    if (work.step()) yield;
-    for (const put of operationsOf(entry).puts) {
-      if (keyIds.has(records.idOf(put.key))) matches.get(fingerprint(put))?.indexes.add(entry.index);
-    }
-  }
-  for (const { row, print } of puts.reverse()) {
-    const match = matches.get(print);
-    const [index] = match?.rows === 1 && match.indexes.size === 1 ? match.indexes : [];
-    if (index !== undefined) return { index: index - 1n, revision: records.main(row) - 1n };
-  }
-  return undefined;
+  const lost = lostAt.flatMap((position) => lostRange(database, anchors, traces, position));
+  return { confirmed, altered, outdated, missing, unexplained, similar, lost, anchors };
 }
 
-/** Whether authentication is on according to the last entry that shows it; undefined if none does. */
-export function* isAuthEnabledInLog(work: Workspace, log: SurvivingLog, from: bigint): Steps<boolean | undefined> {
-  let isEnabled: boolean | undefined;
-  for (const { kind, request } of log.entries(from)) {
-    if (work.step()) yield;
-    const user = request?.header?.username;
-    if (kind === 'auth_disable' && user === 'root') isEnabled = false;
-    else if (kind === 'auth_enable' || kind === 'authenticate') isEnabled = true;
+const isSimilar = (records: Records, row: Row, { differentBytes }: NonNullable<Trace['closest']>): boolean =>
+  differentBytes <= SIMILAR.maxDifferentBytes && records.read(row).value.length >= SIMILAR.minLength;
+
+interface Alignment {
+  /** The place in the live rows from which on the log has written all. */
+  readonly firstInLog: number;
+  readonly anchors: Anchor[];
+  /** The rows whose closest put is at a place in the log that agrees with their revision. */
+  readonly fitting: ReadonlySet<Row>;
+}
+
+/**
+ * Finds the rows that were written since the log began. A failed transaction can have the value of an older row, so one
+ * match is no proof: from the newest row back, matches must be in the order of the log, and outweigh the rows that no
+ * entry explains.
+ */
+function alignRows(records: Records, traces: Traces, live: readonly Row[], revision: bigint): Alignment {
+  const fitting = new Set<Row>();
+  const anchors: (Anchor & { place: number })[] = [];
+  let firstInLog = live.length;
+  let limit = traces.position.index;
+  let score = 0;
+  for (let place = live.length - 1; place >= 0; place--) {
+    const row = live[place] ?? 0;
+    // An entry makes at most one revision.
+    const canHaveWritten = ({ index, writes }: Position): boolean =>
+      index <= limit && revision - records.main(row) <= traces.position.writes - writes;
+    if (!canHaveWritten(traces.start)) break;
+    const trace = traces.byKey.get(records.keyId(row));
+    const { firstEqual, lastEqual, closest } = trace ?? {};
+    if (trace?.mayKeepValue) {
+      if (closest && canHaveWritten(closest)) fitting.add(row);
+    } else if (trace && firstEqual && lastEqual && canHaveWritten(firstEqual)) {
+      if (firstEqual === lastEqual) anchors.push({ index: lastEqual.index, revision: records.main(row), place });
+      limit = min(limit, lastEqual.index);
+      if (++score <= 0 && !traces.refutationOf(trace)) continue;
+      firstInLog = place;
+      score = 0;
+    } else if (closest && canHaveWritten(closest)) fitting.add(row);
+    else if (!trace?.isRefuted && !records.is(row, Flag.UNLINKED)) score -= 2;
   }
-  return isEnabled;
+  return { firstInLog, anchors: anchors.filter(({ place }) => place >= firstInLog).reverse(), fitting };
+}
+
+/** The revisions that an entry can have made. Those between the compaction and a later record are known to be complete. */
+function lostRange(
+  { revision, buckets }: Tested,
+  anchors: readonly Anchor[],
+  traces: Traces,
+  position: Position,
+): RevisionRange[] {
+  let next = 0;
+  for (let high = anchors.length; next < high; ) {
+    const middle = (next + high) >>> 1;
+    if ((anchors[middle]?.index ?? 0n) < position.index) next = middle + 1;
+    else high = middle;
+  }
+  const earliest = max(anchors[next - 1]?.revision ?? 1n, revision - BigInt(traces.position.writes - position.writes));
+  const latest = anchors[next]?.revision ?? maxInt64;
+  if (latest === maxInt64) return [{ from: earliest, to: maxInt64 }];
+  return clipRanges([{ from: earliest, to: latest }], 1n, buckets.compactRevision);
 }

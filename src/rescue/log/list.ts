@@ -1,14 +1,11 @@
-import { compareBytes, utf8Decode } from '../../base/index.ts';
+import { etcdutl, utf8Decode } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { findDataDir, type RescueDependencies, requireLog, Workspace } from '../workspace.ts';
-import { type LogEntry, operationsOf } from './requests.ts';
+import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
+import { salvageCommand } from '../advice.ts';
+import { findLog } from '../paths.ts';
+import { type RescueDependencies, Workspace } from '../workspace.ts';
+import { contains, type KeyRange, type LogEntry, operationsOf } from './requests.ts';
 import { SurvivingLog } from './surviving-log.ts';
-
-/** As in requests: an empty end means one key, and a zero byte means all keys from `key` on. */
-interface KeyRange {
-  readonly key: Uint8Array;
-  readonly range_end?: Uint8Array;
-}
 
 export interface ListOptions {
   readonly dataDir: string;
@@ -31,14 +28,14 @@ export interface ListedEntry {
 
 const SECRET_FIELD = /password|token/i;
 
-/** Passes the selected entries to `onEntry`, also those after damage. Returns the damaged places. Takes no lock. */
+/** Passes the selected entries to `onEntry`, also those after damage. Returns the damaged places, and what to do about them. Takes no lock. */
 export async function listEntries(
   dependencies: RescueDependencies,
   options: ListOptions,
   onEntry: (entry: ListedEntry) => void,
-): Promise<readonly string[]> {
-  const { walDir } = findDataDir(dependencies.files, options.dataDir, options.walDir);
-  requireLog(dependencies.files, walDir);
+): Promise<{ damages: readonly string[]; hint: string }> {
+  await refusePackedFile(dependencies.files, options.dataDir);
+  const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
   const work = new Workspace(dependencies);
   try {
     const log = await work.run(SurvivingLog.read(work, walDir));
@@ -49,13 +46,20 @@ export async function listEntries(
       onEntry({ index, term, kind, user, isCommitted: index <= log.commit, content: contentOf(entry) });
     }
     const missing = log.commit > log.lastIndex ? [`committed entries after index ${log.lastIndex} are missing`] : [];
-    return [...log.damages, ...missing];
+    const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
+    const hint =
+      dataDir === undefined
+        ? `hint: apply what is left to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
+        : `hint: to see what to do: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
+    return { damages: [...log.damages, ...missing], hint };
   } finally {
     work.close();
   }
 }
 
-function contentOf({ kind, request, change }: LogEntry): object {
+function contentOf({ kind, request, change, v2 }: LogEntry): object {
+  // Users and roles of the v2 API, with their password hashes, are keys below /2.
+  if (v2) return { method: v2.Method, path: v2.Path, value: Buffer.from(v2.Path?.startsWith('/2') && v2.Val ? '***' : (v2.Val ?? '')) };
   if (change) return { change: change.type, member: formatId(change.nodeId), context: utf8Decode(change.context) };
   const content: unknown = request && Reflect.get(request, kind);
   const fields: [string, unknown][] = Object.entries(content ?? {});
@@ -65,9 +69,4 @@ function contentOf({ kind, request, change }: LogEntry): object {
 function touches(entry: LogEntry, keys: KeyRange): boolean {
   const { puts, deletes, compares } = operationsOf(entry);
   return [...puts, ...deletes, ...compares].some((range) => contains(range, keys.key) || contains(keys, range.key));
-}
-
-function contains({ key: start, range_end: end }: KeyRange, key: Uint8Array): boolean {
-  if (!end?.length) return compareBytes(key, start) === 0;
-  return compareBytes(key, start) >= 0 && ((end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0);
 }

@@ -1,8 +1,9 @@
+import { compareBytes } from '../../base/index.ts';
 import { decodeRequest } from '../../member/offline.ts';
 import { type ConfChangeV1, decodeConfChange } from '../../raft/index.ts';
 import type { Entry } from '../../wal/index.ts';
-import { EntryType, type InternalRaftRequest } from '../../wire/disk.ts';
-import type { Compare, DeleteRangeRequest, PutRequest, TxnRequest } from '../../wire/index.ts';
+import { EntryType, type InternalRaftRequest, StoreRequest } from '../../wire/disk.ts';
+import type { Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../wire/index.ts';
 
 /** A decoded entry of the log. */
 export interface LogEntry {
@@ -12,6 +13,7 @@ export interface LogEntry {
   readonly kind: string;
   readonly request?: InternalRaftRequest;
   readonly change?: ConfChangeV1;
+  readonly v2?: StoreRequest;
 }
 
 /** Requests for the v2 store start with their id, the others with their content. */
@@ -33,7 +35,12 @@ export function decodeLogEntry({ type, index, term, data }: Entry): LogEntry {
   } catch {
     // The checksum is correct, so this is a format that the decoders do not know.
   }
-  return { index, term, kind: type === EntryType.NORMAL && data[0] === V2_ID_TAG ? 'v2' : 'unknown' };
+  if (type !== EntryType.NORMAL || data[0] !== V2_ID_TAG) return { index, term, kind: 'unknown' };
+  try {
+    return { index, term, kind: 'v2', v2: StoreRequest.decode(data) };
+  } catch {
+    return { index, term, kind: 'v2' };
+  }
 }
 
 function kindOf(request: InternalRaftRequest): string | undefined {
@@ -69,4 +76,20 @@ export function changesData(entry: LogEntry): boolean {
   return (
     /^(lease_(grant|revoke)|conf_change|unknown|auth_)/.test(entry.kind) && !/_(get|list|status)$/.test(entry.kind)
   );
+}
+
+/** A put, a deletion or a transaction, as the operations of a transaction. */
+export const requestOps = ({ request }: LogEntry): RequestOp[] => [
+  { request_put: request?.put, request_delete_range: request?.delete_range, request_txn: request?.txn },
+];
+
+/** As in requests: an empty end means one key, and a zero byte means all keys from `key` on. */
+export interface KeyRange {
+  readonly key: Uint8Array;
+  readonly range_end?: Uint8Array;
+}
+
+export function contains({ key: start, range_end: end }: KeyRange, key: Uint8Array): boolean {
+  if (!end?.length) return compareBytes(key, start) === 0;
+  return compareBytes(key, start) >= 0 && ((end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0);
 }

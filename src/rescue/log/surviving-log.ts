@@ -81,6 +81,11 @@ export class SurvivingLog {
     return this.#runs[0]?.first ?? 0n;
   }
 
+  /** The first entry after the last gap; 0 if there are no entries. */
+  get lastRunIndex(): bigint {
+    return this.#runs.at(-1)?.first ?? 0n;
+  }
+
   get lastIndex(): bigint {
     return max(this.#runs.at(-1)?.last ?? 0n, min(this.snapshotIndex, this.commit));
   }
@@ -100,7 +105,8 @@ export class SurvivingLog {
         const file = this.#segments[segment]?.file;
         if (!file) return;
         if (segment !== window.segment || offset + length > window.start + window.bytes.length) {
-          window = { segment, start: offset, bytes: Buffer.allocUnsafe(Math.max(length, WINDOW_BYTES)) };
+          const size = from === to ? length : Math.max(length, WINDOW_BYTES);
+          window = { segment, start: offset, bytes: Buffer.allocUnsafe(size) };
           readFully(file, window.bytes, offset);
         }
         const bytes = window.bytes.subarray(offset - window.start, offset - window.start + length);

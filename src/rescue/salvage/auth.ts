@@ -1,7 +1,8 @@
 import { OperationError } from '../../operations/index.ts';
+import { salvageCommand } from '../advice.ts';
 import type { Remains } from '../database/remains.ts';
-import { isAuthEnabledInLog } from '../log/evidence.ts';
-import type { Steps } from '../workspace.ts';
+import type { SurvivingLog } from '../log/surviving-log.ts';
+import type { Steps, Workspace } from '../workspace.ts';
 import type { Candidate } from './cross-check.ts';
 import type { Job } from './replay.ts';
 
@@ -12,6 +13,22 @@ export const isAuthDamaged = ({ damaged, buckets }: Remains): boolean =>
   damaged.has('authUsers') ||
   damaged.has('authRoles') ||
   (buckets.isAuthEnabled && !buckets.hasRootUser);
+
+/** Whether authentication was on, as far as a database with damaged users and the log show it. */
+function* wasAuthEnabled(work: Workspace, log: SurvivingLog, { damaged, buckets }: Remains): Steps<boolean | undefined> {
+  const stored = damaged.has('auth') ? undefined : buckets.isAuthEnabled;
+  return (yield* isAuthEnabledInLog(work, log, stored === undefined ? 0n : buckets.index + 1n)) ?? stored;
+}
+
+/** Whether a salvage that starts from this database needs a backup or `--disable-auth`. */
+export function* isRootLost(work: Workspace, log: SurvivingLog, database: Remains): Steps<boolean> {
+  if (!isAuthDamaged(database) || database.buckets.hasRootUser) return false;
+  for (const { request } of log.entries(database.buckets.index + 1n)) {
+    if (work.step()) yield;
+    if (request?.auth_user_add?.name === 'root') return false;
+  }
+  return (yield* wasAuthEnabled(work, log, database)) === true;
+}
 
 /**
  * Decides whether authentication is on in the result. Returns a warning if it is off although the source may have had it
@@ -31,13 +48,12 @@ export function* settleAuth(
     return off('--disable-auth was given');
   }
   if (database && isAuthDamaged(database)) {
-    const stored = database.damaged.has('auth') ? undefined : database.buckets.isAuthEnabled;
-    const wasEnabled =
-      (yield* isAuthEnabledInLog(work, log, stored === undefined ? 0n : database.buckets.index + 1n)) ?? stored;
+    const wasEnabled = yield* wasAuthEnabled(work, log, database);
     if (wasEnabled && !buckets.hasRootUser) {
       throw new OperationError('auth', 'authentication was on, but the user root is lost', {
         details: [
-          'hint: give a backup with --base; or add --disable-auth, and set up authentication again before clients connect',
+          `hint: take the users from a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          `hint: or turn it off, and set it up again before clients connect: ${salvageCommand({ ...options, disableAuth: true })}`,
         ],
       });
     }
@@ -53,4 +69,16 @@ export function* settleAuth(
   if (yield* isAuthEnabledInLog(work, log, result.index + 1n)) return off('an entry that was not applied turns it on');
   if (buckets.count('authUsers') > 0) return off('it has users, so check whether it should be on');
   return isComplete ? [] : off('if it was turned on in the part that is lost, set it up again');
+}
+
+/** Whether authentication is on according to the last entry that shows it; undefined if none does. */
+function* isAuthEnabledInLog(work: Workspace, log: SurvivingLog, from: bigint): Steps<boolean | undefined> {
+  let isEnabled: boolean | undefined;
+  for (const { kind, request } of log.entries(from)) {
+    if (work.step()) yield;
+    const user = request?.header?.username;
+    if (kind === 'auth_disable' && user === 'root') isEnabled = false;
+    else if (kind === 'auth_enable' || kind === 'authenticate') isEnabled = true;
+  }
+  return isEnabled;
 }

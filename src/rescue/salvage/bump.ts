@@ -7,6 +7,8 @@ import { OperationError } from '../../operations/index.ts';
 import { encodeRevisionKey, META } from '../../schema/index.ts';
 import type { Remains } from '../database/remains.ts';
 import { operationsOf } from '../log/requests.ts';
+import { clipRanges } from '../ranges.ts';
+import { Flag } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import { type Job, keysOf, type MemberState } from './replay.ts';
 import type { Doubt } from './result.ts';
@@ -26,6 +28,14 @@ export function withBump({ work: { records }, options }: Job, snapshot: MemberSt
   const buckets = snapshot.buckets.copy();
   buckets.put('meta', META.scheduledCompaction, encodeRevisionKey(revision, 0, false));
   return { ...snapshot, history: [...snapshot.history, row], revision, buckets };
+}
+
+/** Whether damage may hide that the restored database has other last records before its bump than a snapshot has. */
+export function mayHideEnd({ work: { records } }: Job, snapshot: Remains, restored: Remains, bump: bigint): boolean {
+  const holes = clipRanges(restored.holes, 1n, bump - 1n);
+  const last = restored.history[records.countUpTo(restored.history, bump - 1n) - 1];
+  const hasLast = last !== undefined && !records.is(last, Flag.UNLINKED) && records.main(last) === snapshot.revision;
+  return holes.some(({ to }) => !hasLast || to > snapshot.revision);
 }
 
 /** For a restore whose bump is unknown. Names the keys of the transactions whose outcome depends on it. */

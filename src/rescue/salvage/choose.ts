@@ -1,9 +1,12 @@
+import { maxInt64 } from '../../base/index.ts';
 import { OperationError } from '../../operations/index.ts';
+import { evidenceOf } from '../database/checked.ts';
 import { isIntact, type Remains } from '../database/remains.ts';
+import { salvageCommand } from '../advice.ts';
 import type { Steps } from '../workspace.ts';
 import { type Candidate, crossCheck } from './cross-check.ts';
 import { fromBase, fromLog } from './from-base.ts';
-import { fromDatabase, withEarlierState } from './from-database.ts';
+import { fromDatabase } from './from-database.ts';
 import type { Job } from './replay.ts';
 import type { Doubt } from './result.ts';
 
@@ -42,18 +45,32 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
   const isBehind =
     rebuilt.revision < source.revision || (rebuilt.index < source.buckets.index && source.origin === 'newest');
   if (!isBehind || rebuilt.revision === options.toRevision)
-    return withDoubts(rebuilt, compareAtSameEntry(full, source));
+    return withDoubts(rebuilt, yield* compareAtSameEntry(job, full, source));
   const doubts = rebuilt.doubts.filter(({ kind }) => kind === 'base');
-  return withDoubts(yield* fromDatabase(job, withEarlierState(job, source, rebuilt)), doubts);
+  const isUsed = !base || doubts.length === 0 || source.holes.length > 0;
+  const result = isUsed ? withDoubts(yield* fromDatabase(job, source, rebuilt), doubts) : yield* fromDatabase(job, source);
+  return base ? { ...result, warnings: [unusedBase(job, base, rebuilt, source, isUsed)] } : result;
 }
 
-function compareAtSameEntry(rebuilt: Candidate, source: Remains): Doubt[] {
+function unusedBase({ log }: Job, base: Remains, rebuilt: Candidate, source: Remains, isUsed: boolean): string {
+  const reason = !log.exists
+    ? 'there is no log to apply to it'
+    : rebuilt.index < source.buckets.index
+      ? `the log lacks the entries after index ${rebuilt.index}`
+      : `with the log it reaches revision ${rebuilt.revision}, not ${source.revision}, so it is not the backup that was restored`;
+  const use = isUsed && source.holes.length > 0 ? 'was only used for damaged pages' : 'was not used';
+  return `${base.path} ${use}, and the result comes from ${source.path}: ${reason}`;
+}
+
+function* compareAtSameEntry({ work, log }: Job, rebuilt: Candidate, source: Remains): Steps<Doubt[]> {
   if (!isIntact(source) || rebuilt.index !== source.buckets.index) return [];
   const names: string[] = (['lease', 'authUsers', 'authRoles'] as const).filter(
     (name) => rebuilt.buckets.count(name) !== source.buckets.count(name),
   );
   if (rebuilt.buckets.isAuthEnabled !== source.buckets.isAuthEnabled) names.push('auth');
-  const revisions = rebuilt.revision > source.revision ? [{ from: source.revision + 1n, to: rebuilt.revision }] : [];
+  // If the log shows that the database has lost its last records, the difference is damage.
+  const isAhead = rebuilt.revision > source.revision && (yield* evidenceOf(work, log, source)).lost.every(({ to }) => to !== maxInt64);
+  const revisions = isAhead ? [{ from: source.revision + 1n, to: rebuilt.revision }] : [];
   if (revisions.length > 0) names.push('key');
   const message = `the result differs from the database, which is at the same entry, in these buckets: ${names.join(', ')}`;
   return names.length > 0 ? [{ kind: 'mismatch', message, revisions }] : [];
@@ -66,6 +83,9 @@ function* fromPartialLog(job: Job): Steps<Candidate> {
   if (options.allEntries)
     return withDoubts(yield* fromLog(job), [{ kind: 'root', message: `${message}: all earlier data is missing` }]);
   throw new OperationError('no-base', message, {
-    details: ['hint: give a backup with --base, or add --all-entries to get only what these entries write'],
+    details: [
+      `hint: apply the log to a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+      `hint: without a backup, get only what these entries write: ${salvageCommand({ ...options, allEntries: true })}`,
+    ],
   });
 }

@@ -1,6 +1,6 @@
 import type { Remains } from '../database/remains.ts';
-import type { RevisionRange } from '../ranges.ts';
-import type { Row } from '../records.ts';
+import { isInRanges, min, type RevisionRange } from '../ranges.ts';
+import { Flag, type Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import type { Job, MemberState, Replayed } from './replay.ts';
 
@@ -10,6 +10,7 @@ export interface Candidate extends Replayed {
   readonly database: Remains | undefined;
   /** The revisions that may be incomplete. */
   readonly holes: readonly RevisionRange[];
+  readonly warnings?: readonly string[];
 }
 
 export interface Comparison {
@@ -49,4 +50,41 @@ export function* crossCheck(
     shiftedAtEnd = own !== undefined && records.keyId(own) === records.keyId(row) ? 0 : shiftedAtEnd + 1;
   }
   return { equal, different, isOtherHistory: shiftedAtEnd > 1 || different.length > equal };
+}
+
+export interface KeyComparison {
+  /** The current rows of the database whose key the backup lacks, or has changed or deleted since. */
+  readonly changed: readonly Row[];
+  /** The current rows of the backup that the database lacks, although it shows no damage there. */
+  readonly added: readonly Row[];
+}
+
+/**
+ * Compares the keys that a replay took from a backup with the current keys of the database. `crossCheck` misses what a
+ * compaction has removed, such as all that an abandoned history did after the revision that was restored.
+ */
+export function compareKeys({ work: { records } }: Job, state: MemberState, base: Remains, database: Remains): KeyComparison {
+  const revision = min(state.revision, database.revision);
+  if (revision < base.buckets.compactRevision) return { changed: [], added: [] };
+  const history = records.upTo(state.history, revision);
+  const byKey = (rows: readonly Row[]): Int32Array => {
+    const found = new Int32Array(records.keyLimit).fill(-1);
+    for (const row of rows) found[records.keyId(row)] = row;
+    return found;
+  };
+  const [own, stored] = [byKey(history), byKey(database.history)];
+  const isMissed = (row: Row): boolean =>
+    records.main(row) <= base.revision && !isInRanges(database.holes, records.main(row));
+  // If both have the revision, one may have a damaged key. `crossCheck` reports that.
+  const hasRevision = (rows: readonly Row[], row: Row): boolean =>
+    records.countUpTo(rows, records.main(row)) > records.countUpTo(rows, records.main(row) - 1n);
+  const changed = records.live(database.history).filter((row) => {
+    if (records.is(row, Flag.UNLINKED) || records.main(row) > revision) return false;
+    const other = own[records.keyId(row)] ?? -1;
+    if (other < 0 || records.compare(other, row) < 0) return !hasRevision(history, row);
+    return records.compare(other, row) > 0 && isMissed(other) && !hasRevision(database.history, other);
+  });
+  const isAtEnd = state.revision >= database.revision;
+  const added = isAtEnd ? records.live(history).filter((row) => stored[records.keyId(row)] === -1 && isMissed(row)) : [];
+  return { changed, added };
 }

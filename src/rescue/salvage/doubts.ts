@@ -1,6 +1,6 @@
 import { encodeUint64, hexOf, maxInt64, printable } from '../../base/index.ts';
 import type { Remains } from '../database/remains.ts';
-import { changesData, operationsOf } from '../log/requests.ts';
+import { changesData } from '../log/requests.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import { isAuthDamaged } from './auth.ts';
@@ -29,6 +29,8 @@ export function databaseDoubts(
       message: 'a meta page or the root page is lost: the newest state that was found may not be the last one',
     });
   }
+  if (database.isAhead)
+    doubts.push({ kind: 'root', message: `${path} has pages from different times: it was copied while etcd ran` });
   if (digest === 'differs')
     doubts.push({ kind: 'digest', message: `the digest of ${path} does not match: any value may be damaged` });
   if (isAuthDamaged(database))
@@ -58,30 +60,6 @@ export function databaseDoubts(
       'the values of these keys contain a disk sector of zeros',
     ),
   ];
-}
-
-/** Names the keys that were probably on lost pages: the log writes them, but the history has no record of them. */
-export function* missingKeyDoubts({ work, log }: Job, { holes, history, index }: Candidate): Steps<Doubt[]> {
-  if (holes.length === 0) return [];
-  const { records } = work;
-  const isKnown = new Uint8Array(records.keyLimit);
-  for (const row of history) isKnown[records.keyId(row)] = 1;
-  const missing = new Map<number, Uint8Array>();
-  work.begin('searching for missing keys', Number(index - log.firstIndex));
-  for (const entry of log.entries(0n, index)) {
-    if (work.step()) yield;
-    const { puts, deletes } = operationsOf(entry);
-    for (const { key, range_end } of deletes) records.eachIdIn(key, range_end, (id) => missing.delete(id));
-    for (const { key } of puts) {
-      const id = records.idOf(key);
-      if (!isKnown[id]) missing.set(id, Buffer.from(key));
-    }
-  }
-  return doubtAbout(
-    [...missing.values()],
-    'value',
-    'the log writes these keys, but the result lacks them; `etcdutl wal --key` shows their values',
-  );
 }
 
 /** The doubts about changes after the end of the result. */

@@ -1,17 +1,22 @@
 import { encodeUint64, maxInt64 } from '../../base/index.ts';
 import { OperationError } from '../../operations/index.ts';
+import { META } from '../../schema/index.ts';
 import { LeaseRecord } from '../../wire/disk.ts';
+import { salvageCommand } from '../advice.ts';
 import type { Buckets } from '../database/buckets.ts';
+import { evidenceOf, isOtherLog, withLostRevisions } from '../database/checked.ts';
 import { fillHoles, type Remains } from '../database/remains.ts';
-import { compareWithLog, findAnchor } from '../log/evidence.ts';
+import { findAnchor } from '../log/anchor.ts';
+import { contradictedKeys, type Evidence } from '../log/evidence.ts';
 import { operationsOf } from '../log/requests.ts';
-import { clipRanges, isInRanges, max, min } from '../ranges.ts';
-import { Flag, type Row } from '../records.ts';
+import { clipRanges, isInRanges, max, mergeRanges, min } from '../ranges.ts';
+import { Flag } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import { isAuthDamaged } from './auth.ts';
 import { type Candidate, crossCheck } from './cross-check.ts';
+import { repairAndReplay } from './repair.ts';
 import { type Job, type MemberState, replay } from './replay.ts';
-import { type Doubt, doubtAbout } from './result.ts';
+import { doubtAbout } from './result.ts';
 
 /** How many records before a hole are searched in the log. */
 const ANCHOR_ROWS = 1000;
@@ -27,7 +32,7 @@ export function recreateLease(buckets: Buckets, id: bigint): void {
 }
 
 /** Fills the holes of a database from an earlier state of the same history. */
-export function withEarlierState({ work: { records } }: Job, database: Remains, earlier: MemberState): Remains {
+function withEarlierState({ work: { records } }: Job, database: Remains, earlier: MemberState): Remains {
   if (earlier.revision >= database.buckets.compactRevision && earlier.revision <= database.revision) {
     const later = database.history.slice(records.countUpTo(database.history, earlier.revision));
     const holes = clipRanges(database.holes, earlier.revision + 1n, maxInt64);
@@ -40,55 +45,72 @@ export function withEarlierState({ work: { records } }: Job, database: Remains, 
   return { ...database, history, revision: max(database.revision, records.revisionOf(history)) };
 }
 
-/** Starts from what is left of a database, and takes from the log what it can. */
-export function* fromDatabase(job: Job, database: Remains): Steps<Candidate> {
+/**
+ * Starts from what is left of a database, and takes from the log what it can.
+ * @param earlier a state of the same history from files with checksums
+ */
+export function* fromDatabase(job: Job, source: Remains, earlier?: MemberState): Steps<Candidate> {
   const { work, log, options } = job;
-  const { records } = work;
   const { toRevision } = options;
+  // A digest rules out damage, and an older root has no reliable index.
+  const isTestable = log.exists && source.digest !== 'matches' && source.origin === 'newest' && hasIndex(source);
+  const evidence = isTestable ? yield* evidenceOf(work, log, source) : undefined;
+  const withLost = evidence ? yield* withLostRevisions(work, source, evidence) : source;
+  const isOther = evidence !== undefined && (yield* isOtherLog(work, log, source, evidence, withLost));
+  const checked = isOther ? source : withLost;
+  const database = earlier ? withEarlierState(job, checked, earlier) : checked;
+  if (toRevision !== undefined && toRevision < database.revision) {
+    const result = rewind(job, database, toRevision);
+    const keys = evidence ? contradictedKeys(work.records, evidence) : [];
+    const message = 'the database and the log disagree about these keys; without --to-rev, the log corrects them';
+    return { ...result, doubts: [...result.doubts, ...doubtAbout(keys, 'value', message)] };
+  }
   const buckets = database.buckets.copy();
-  if (toRevision !== undefined && toRevision < database.revision) return rewind(job, database, toRevision);
   // With lost users or roles, permission checks would reject writes that succeeded. `settleAuth` turns it on again.
   if (isAuthDamaged(database)) buckets.isAuthEnabled = false;
-  const { history, doubts } = yield* checkAgainstLog(job, database);
+  const stored = { history: database.history, revision: database.revision, index: buckets.index, buckets };
+  if (!isOther) return (yield* fromAnchor(job, database, stored)) ?? (yield* fromIndex(job, database, stored, database === source ? evidence : undefined));
+  const replayed = yield* replay(job, stored);
+  const message = 'the log may belong to another database: it confirms no record, and disagrees about these keys';
+  const doubts = doubtAbout(contradictedKeys(work.records, evidence), 'mismatch', message);
+  return { ...replayed, database, holes: [], doubts: [...doubts, ...replayed.doubts] };
+}
 
+/** Without the index that belongs to the records, a replay would apply entries twice. */
+const hasIndex = ({ damaged, isAhead, origin, treeRevision, revision }: Remains): boolean =>
+  !damaged.has('meta') && !isAhead && (origin === 'newest' || treeRevision === revision);
+
+/** Replays the log from a record before the damage. Returns undefined if no replay agrees with the later records. */
+function* fromAnchor(job: Job, database: Remains, { history, buckets }: MemberState): Steps<Candidate | undefined> {
   for (const find of startingPoints(job, database)) {
     const point = yield* find;
     if (!point) continue;
-    const start = { ...point, history: records.upTo(history, point.revision), buckets: buckets.copy() };
+    const start = { ...point, history: job.work.records.upTo(history, point.revision), buckets: buckets.copy() };
     yield* restoreLeases(job, start, database);
-    const replayed = yield* replay(job, start);
+    const replayed = yield* repairAndReplay(job, database, start, clipRanges(database.holes, 1n, point.revision));
     const { different } = yield* crossCheck(job, replayed, database, point.revision);
     if (different.length > 0 || replayed.revision < database.revision || replayed.index < buckets.index) continue;
     const message = 'these revisions were rebuilt from the log, which was aligned with the database by content';
-    doubts.push({ kind: 'revisions', message, revisions: [{ from: point.revision + 1n, to: replayed.revision }] });
-    return {
-      ...replayed,
-      database,
-      holes: clipRanges(database.holes, 1n, point.revision),
-      doubts: [...doubts, ...replayed.doubts],
-    };
+    const revisions = [{ from: point.revision + 1n, to: replayed.revision }];
+    return { ...replayed, database, doubts: [{ kind: 'revisions', message, revisions }, ...replayed.doubts] };
   }
-
-  // Without the index that belongs to the records, a replay would apply entries twice.
-  const hasIndex =
-    !database.damaged.has('meta') && (database.origin === 'newest' || database.treeRevision === database.revision);
-  if (!hasIndex && log.exists)
-    doubts.push({
-      kind: 'log',
-      message: 'the log could not be aligned with the database: its writes were not applied',
-    });
-  const start = {
-    history,
-    buckets,
-    revision: database.revision,
-    index: hasIndex ? buckets.index : max(log.lastIndex, buckets.index),
-  };
-  yield* restoreLeases(job, start, database);
-  const replayed = yield* replay(job, start);
-  return { ...replayed, database, holes: database.holes, doubts: [...doubts, ...replayed.doubts] };
+  return undefined;
 }
 
-function rewind({ work }: Job, database: Remains, revision: bigint): Candidate {
+function* fromIndex(job: Job, database: Remains, stored: MemberState, evidence?: Evidence): Steps<Candidate> {
+  const { log } = job;
+  const start = { ...stored, index: hasIndex(database) ? stored.index : max(log.lastIndex, stored.index) };
+  yield* restoreLeases(job, start, database);
+  if (database.digest === 'matches') return { ...(yield* replay(job, start)), database, holes: database.holes };
+  if (hasIndex(database) || !log.exists)
+    return { ...(yield* repairAndReplay(job, database, start, database.holes, evidence)), database };
+  const holes = mergeRanges([...database.holes, { from: database.revision + 1n, to: maxInt64 }]);
+  const replayed = yield* repairAndReplay(job, database, start, holes);
+  const message = 'the log could not be aligned with the database: it was used for single keys, not replayed';
+  return { ...replayed, database, doubts: [{ kind: 'log', message }, ...replayed.doubts] };
+}
+
+function rewind({ work, options }: Job, database: Remains, revision: bigint): Candidate {
   const { buckets, path } = database;
   if (revision < buckets.compactRevision) {
     throw new OperationError(
@@ -96,7 +118,8 @@ function rewind({ work }: Job, database: Remains, revision: bigint): Candidate {
       `revision ${revision} is compacted in ${path}, and the log alone cannot rebuild it`,
       {
         details: [
-          `hint: give a backup from before that revision with --base, or use --to-rev=${buckets.compactRevision} or later`,
+          `hint: give a backup from before that revision: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          `hint: or take the oldest revision that is left: ${salvageCommand({ ...options, toRevision: buckets.compactRevision })}`,
         ],
       },
     );
@@ -116,33 +139,12 @@ function rewind({ work }: Job, database: Remains, revision: bigint): Candidate {
   };
 }
 
-/** Drops the unlinked records of keys that the log deletes, and names the other keys that the log contradicts. */
-function* checkAgainstLog({ work, log }: Job, database: Remains): Steps<{ history: readonly Row[]; doubts: Doubt[] }> {
-  const { records } = work;
-  const { buckets, history } = database;
-  if (!log.exists || database.origin !== 'newest' || database.damaged.has('auth') || buckets.count('alarm') > 0)
-    return { history, doubts: [] };
-  const { overwritten, deleted } = yield* compareWithLog(work, log, records.live(history), buckets);
-  const { compactRevision } = buckets;
-  const revived = new Set(
-    deleted
-      .filter((row) => records.is(row, Flag.UNLINKED) && records.main(row) <= compactRevision)
-      .map((row) => records.keyId(row)),
-  );
-  const isKept = (row: Row): boolean => !revived.has(records.keyId(row));
-  const keys = overwritten.concat(deleted.filter(isKept)).map((row) => records.key(row));
-  return {
-    history: history.filter(isKept),
-    doubts: doubtAbout(keys, 'value', 'the database and the log disagree about these keys; see `etcdutl wal --key`'),
-  };
-}
-
 /** Searches for positions from which a replay would rebuild lost revisions, the most useful first. */
 function startingPoints({ work, log }: Job, database: Remains): ReturnType<typeof findAnchor>[] {
   const { records } = work;
   const { compactRevision } = database.buckets;
   const holes = clipRanges(database.holes, compactRevision + 1n, maxInt64);
-  if (!log.exists || (holes.length === 0 && database.origin !== 'scan' && !database.damaged.has('meta'))) return [];
+  if (!log.exists || (holes.length === 0 && database.origin !== 'scan' && !database.isAhead && !database.damaged.has('meta'))) return [];
   // Earlier states cannot be rebuilt, because the compaction removed their records.
   const rows = database.history.slice(records.countUpTo(database.history, compactRevision));
   const ends = new Set(
@@ -151,17 +153,33 @@ function startingPoints({ work, log }: Job, database: Remains): ReturnType<typeo
   return [...ends].map((end) => findAnchor(work, log, records.upTo(rows, end).slice(-ANCHOR_ROWS)));
 }
 
-/** Adds the leases that the replay needs: those revoked between the history and the buckets, and lost ones. */
-function* restoreLeases({ work, log }: Job, { index, buckets }: MemberState, { damaged }: Remains): Steps {
+/** Takes the leases back to the entry of the history, which may be before that of the buckets, and adds lost ones. */
+function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberState, { damaged }: Remains): Steps {
   const isLost = damaged.has('lease');
-  const granted = new Set<bigint>();
-  for (const entry of log.entries(index + 1n, isLost ? log.lastIndex : buckets.index)) {
-    const { request } = entry;
+  if (!isLost && index >= buckets.index) return;
+  const { records } = work;
+  const leased = records.live(history).filter((row) => records.is(row, Flag.LEASED));
+  const attached = new Set(leased.map((row) => records.read(row).lease));
+  const existed = new Map<bigint, boolean>();
+  const settled = new Set<bigint>([0n]);
+  // etcd 3.4 stores a lease without the index of its entry.
+  for (const entry of log.entries()) {
     if (work.step()) yield;
-    if (request?.lease_grant) granted.add(request.lease_grant.ID);
+    const { lease_grant: grant, lease_revoke: revoke } = entry.request ?? {};
+    const id = (grant ?? revoke)?.ID;
+    if (entry.index <= index) {
+      if (id !== undefined) existed.set(id, grant !== undefined);
+      continue;
+    }
+    const isStored = entry.index <= buckets.index || buckets.number('meta', META.term) === 0n;
     const used = isLost ? operationsOf(entry).puts.map(({ lease }) => lease) : [];
-    for (const id of [request?.lease_revoke?.ID, ...used]) {
-      if (id && !granted.has(id) && !buckets.get('lease', encodeUint64(id))) recreateLease(buckets, id);
+    for (const lease of id !== undefined && (isLost || isStored) ? [id] : used) {
+      if (settled.has(lease)) continue;
+      settled.add(lease);
+      // A grant fails if the lease exists, and the other requests if it does not.
+      const exists = attached.has(lease) || (existed.get(lease) ?? grant === undefined);
+      if (!exists) buckets.delete('lease', encodeUint64(lease));
+      else if (!buckets.get('lease', encodeUint64(lease))) recreateLease(buckets, lease);
     }
   }
 }

@@ -22,6 +22,8 @@ export interface Job {
   readonly commit: bigint;
   /** The last revision in the database. The member applied the entries up to it, so they are committed too. */
   readonly appliedRevision: bigint;
+  /** The ids of members that the database lists, although they are not in the cluster. */
+  readonly formerMembers: readonly bigint[];
 }
 
 /** The state of a member. After damage, the history and the other buckets can be as of different entries. */
@@ -73,7 +75,7 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
     if (state.store.revision === options.toRevision) break;
     // The only voter commits every entry in its log when it starts.
     const isCommitted =
-      entry.index <= job.commit || state.store.revision < job.appliedRevision || isOnlyVoter(member, log);
+      entry.index <= job.commit || state.store.revision < job.appliedRevision || isOnlyVoter(member, job);
     if (!isCommitted && !options.allEntries) break;
     const isAfterGap = entry.index !== index + 1n;
     if (!forced && (isAfterGap || (!isCommitted && changesData(entry)))) {
@@ -112,8 +114,8 @@ export function keysOf(entry: LogEntry): Uint8Array[] {
   return [...puts, ...deletes].map(({ key }) => Buffer.from(key));
 }
 
-function isOnlyVoter({ state }: OfflineMember, log: SurvivingLog): boolean {
-  const { voters } = state.roster;
+function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: Job): boolean {
+  const voters = state.roster.voters.filter(({ id }) => !formerMembers.includes(id));
   return voters.length === 1 && voters[0]?.id === log.owner?.memberId;
 }
 

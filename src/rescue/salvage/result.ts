@@ -30,6 +30,7 @@ export interface Doubt {
     | 'revisions'
     | 'root'
     | 'unlinked'
+    | 'v2'
     | 'value';
   readonly message: string;
   readonly keys?: readonly Uint8Array[];
@@ -59,6 +60,8 @@ export interface Salvaged {
   readonly doubts: readonly Doubt[];
   /** What to know before restoring, even if the result is exact. */
   readonly warnings: readonly string[];
+  /** What to do next. Each ends with a command, the last with the one that restores the snapshot. */
+  readonly nextSteps: readonly string[];
 }
 
 /** No doubt if there are no keys. */

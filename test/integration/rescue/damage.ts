@@ -1,4 +1,6 @@
 /** Seeded damage to a data directory. */
+import { type Database, openDatabase } from '../../../src/bbolt/index.ts';
+import { MemoryFiles } from '../../support/memory-files.ts';
 import type { Random } from '../../support/random.ts';
 import { DB, FREE_LOG_BYTES, type History, type Tree, WAL } from './history.ts';
 
@@ -29,6 +31,23 @@ function flip(bytes: Buffer, random: Random, at: number): Buffer {
 const rootOf = (bytes: Buffer): number =>
   bytes.readUInt32LE((bytes.readUInt32LE(64) > bytes.readUInt32LE(PAGE + 64) ? 0 : PAGE) + 32);
 
+const databaseOf = (bytes: Buffer): Database => {
+  const files = new MemoryFiles();
+  files.put('/db', bytes);
+  return openDatabase('/db', files);
+};
+
+const currentLeaves = (bytes: Buffer): number[] => Array.from(databaseOf(bytes).bucket('key')!.leaves(), ({ id }) => id);
+
+function keyRootOf(bytes: Buffer): number {
+  const top = rootOf(bytes) * PAGE;
+  for (let element = top + 16; ; element += 16) {
+    const key = element + bytes.readUInt32LE(element + 4);
+    const end = key + bytes.readUInt32LE(element + 8);
+    if (bytes.toString('latin1', key, end) === 'key') return bytes.readUInt32LE(end);
+  }
+}
+
 export const DATABASE_DAMAGES = {
   none: (bytes) => bytes,
   'one meta page': destroy((_, random) => [random.below(2)]),
@@ -45,7 +64,30 @@ export const DATABASE_DAMAGES = {
     flip(bytes, random, random.pick(pagesOfType(bytes, 1 + random.below(2))) * PAGE + random.below(64)),
   'bit in the root page': (bytes, random) => flip(bytes, random, rootOf(bytes) * PAGE + random.below(1500)),
   cut: (bytes, random) => bytes.subarray(0, Math.floor(bytes.length * (0.5 + random.next() / 2))),
-  stale: (bytes, _, { staleDatabase, isRestored }) => (isRestored ? bytes : staleDatabase),
+  stale: (bytes, _, { staleDatabase, kind }) => (kind === 'plain' ? staleDatabase : bytes),
+  // A copy reads the start of the file first, and the rest after further commits.
+  'torn copy'(bytes, random, { copies }) {
+    const earlier = random.pick(copies);
+    const length = PAGE * (2 + random.below(random.pick([1, 10, bytes.length / PAGE - 2])));
+    return Buffer.concat([earlier.subarray(0, length), bytes.subarray(Math.min(length, earlier.length))]);
+  },
+  'reused root of the keys'(bytes, random) {
+    const root = keyRootOf(bytes);
+    const leaf = random.pick(currentLeaves(bytes).filter((id) => bytes.readUInt32LE(id * PAGE + 12) === 0));
+    bytes.copy(bytes, root * PAGE + 8, leaf * PAGE + 8, (leaf + 1) * PAGE);
+    return bytes;
+  },
+  'changed values'(bytes, random, { model, firstRevision }) {
+    const records = Object.values(model.keys).map((record) => record.split(' '));
+    const inLog = records.filter(([revision = '']) => BigInt(revision) > firstRevision);
+    for (let count = 0; count < 3; count++) {
+      const value = Buffer.from(random.pick(inLog)[4]!, 'base64');
+      const offset = random.below(value.length);
+      if (value.length < 8) continue;
+      for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) bytes[at + offset] = 0x58;
+    }
+    return bytes;
+  },
   missing: () => undefined,
 } satisfies Record<string, Damage>;
 

@@ -1,12 +1,14 @@
 /** Seeded histories that real etcd writes. The model is what that etcd answered. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { restore } from '../../../src/snapshot/index.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { enableAuth, ROOT } from '../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { base64, type Gateway } from '../../support/gateway.ts';
 import { Random } from '../../support/random.ts';
+import { anyRequest, kubernetesRequest } from './requests.ts';
 
 export const DB = 'member/snap/db';
 export const WAL = 'member/wal/0000000000000000-0000000000000000.wal';
@@ -25,7 +27,15 @@ export interface Model {
   readonly roles: readonly string[];
 }
 
+/**
+ * - `plain`: the log starts with the cluster
+ * - `restored`: the cluster was restored from `backup`, so that its log lacks the first third
+ * - `kubernetes`: the same with a bump, with transactions only, and without authentication
+ */
+export type Kind = 'plain' | 'restored' | 'kubernetes';
+
 export interface History {
+  readonly kind: Kind;
   readonly tree: Tree;
   readonly model: Model;
   readonly snapshot: Buffer;
@@ -34,14 +44,18 @@ export interface History {
   readonly staleDatabase: Buffer;
   /** The state before a deletion that was compacted later. */
   readonly beforeAccident: Model;
-  /** Whether the cluster was restored from `backup`, so that its log lacks the first third. */
-  readonly isRestored: boolean;
+  /** The revision with which the log starts. */
+  readonly firstRevision: bigint;
+  /** Backups from before `backup`, from what followed it until the restore, and from the cluster's last third. */
+  readonly others: Readonly<Record<'before' | 'beside' | 'after', Buffer>>;
+  /** The database file at times during the last third, oldest first. */
+  readonly copies: readonly Buffer[];
 }
 
 export async function readModel(gateway: Gateway): Promise<Model> {
   type Range = { header: { revision: string }; kvs?: Record<string, string>[] };
   const { header, kvs = [] } = await gateway.call<Range>('kv/range', { key: 'AA==', range_end: 'AA==' });
-  const { leases = [] } = await gateway.call<{ leases?: { ID: string }[] }>('lease/leases');
+  const { leases = [] } = await gateway.call<{ leases?: { ID: string }[] }>('kv/lease/leases');
   const { users = [] } = await gateway.call<{ users?: string[] }>('auth/user/list');
   const { roles = [] } = await gateway.call<{ roles?: string[] }>('auth/role/list');
   const keys = kvs.map((kv) => [
@@ -65,17 +79,26 @@ export function restoreWithGo({ options: { release }, members }: EtcdCluster, pa
   execFileSync(
     release.etcdutl ?? release.etcdctl,
     ['snapshot', 'restore', path, `--data-dir=${dataDirectory}`, ...flags],
-    { stdio: 'pipe' },
+    { stdio: 'pipe', env: { ETCDCTL_API: '3' } },
   );
 }
 
-export async function writeHistory(release: EtcdRelease, seed: number, isRestored: boolean): Promise<History> {
+/** Go's tools have no bump before 3.5. */
+async function restoreWithBump(dataDir: string, source: string): Promise<void> {
+  rmSync(dataDir, { recursive: true });
+  const member = { name: 'm1', initialCluster: 'm1=unix://m1:1', initialAdvertisePeerUrls: ['unix://m1:1'] };
+  await restore({ ...member, source, dataDir, initialClusterToken: '', bumpRevision: 1_000_000n, markCompacted: true });
+}
+
+export async function writeHistory(release: EtcdRelease, seed: number, kind: Kind): Promise<History> {
   const cluster = await startCluster({ release, flags: FLAGS });
   const { gateway } = cluster;
   const member = cluster.members[0]!;
   const random = new Random(seed);
   const path = join(cluster.directory, 'saved.db');
-  const save = (env = {}): Buffer => {
+  const env = { ETCDCTL_API: '3', ETCDCTL_USER: '' };
+  const copies: Buffer[] = [];
+  const save = (): Buffer => {
     execFileSync(release.etcdctl, [`--endpoints=${cluster.endpoints[0]}`, 'snapshot', 'save', path], {
       stdio: 'pipe',
       env,
@@ -84,7 +107,7 @@ export async function writeHistory(release: EtcdRelease, seed: number, isRestore
   };
   const write = async (count: number): Promise<void> => {
     for (let i = 0; i < count; i++) {
-      await gateway.call(...randomRequest(random)).catch((error: unknown) => {
+      await (kind === 'kubernetes' ? kubernetesRequest : anyRequest)(gateway, random).catch((error: unknown) => {
         if (!/not found|already exists/.test(String(error))) throw error;
       });
     }
@@ -92,54 +115,46 @@ export async function writeHistory(release: EtcdRelease, seed: number, isRestore
   const compact = async (): Promise<object> =>
     gateway.call('kv/compaction', { revision: String((await readModel(gateway)).revision - 5n), physical: true });
   try {
-    await write(200);
+    await write(180);
+    const before = save();
+    await write(20);
     await compact();
     const backup = save();
+    if (kind !== 'plain') await write(12);
+    const beside = kind === 'plain' ? backup : save();
     await member.stop();
     const staleDatabase = readFileSync(join(member.dataDirectory, DB));
-    if (isRestored) restoreWithGo(cluster, path);
+    writeFileSync(path, backup);
+    if (kind === 'restored') restoreWithGo(cluster, path);
+    if (kind === 'kubernetes') await restoreWithBump(member.dataDirectory, path);
     member.start();
     await cluster.waitHealthy(0);
-    await enableAuth(gateway);
+    const firstRevision = kind === 'plain' ? 1n : (await readModel(gateway)).revision;
+    if (kind !== 'kubernetes') {
+      await enableAuth(gateway);
+      env.ETCDCTL_USER = `${ROOT.name}:${ROOT.password}`;
+    }
     await write(150);
     await gateway.call('kv/put', { key: base64('k1'), value: base64('last') });
     const beforeAccident = await readModel(gateway);
     await gateway.call('kv/deleterange', { key: base64('k1'), range_end: base64('k2') });
-    await write(100);
-    await compact();
-    await write(150);
+    await write(50);
+    const after = save();
+    for (let i = 0; i < 8; i++) {
+      copies.push(readFileSync(join(member.dataDirectory, DB)));
+      await write(25);
+      // A compaction commits the database, and frees pages that later commits use again.
+      if (i < 4) await compact();
+    }
     const model = await readModel(gateway);
-    const snapshot = save({ ETCDCTL_USER: `${ROOT.name}:${ROOT.password}` });
+    const snapshot = save();
     await member.stop();
-    return { tree: readTree(member.dataDirectory), model, snapshot, backup, staleDatabase, beforeAccident, isRestored };
+    const tree = readTree(member.dataDirectory);
+    const others = { before, beside, after };
+    return { kind, tree, model, snapshot, backup, staleDatabase, beforeAccident, firstRevision, others, copies };
   } finally {
     await cluster.stop();
   }
-}
-
-function randomRequest(random: Random): [path: string, body: object] {
-  const name = `k${random.below(300)}`;
-  const key = base64(name);
-  const lease = 1 + random.below(12);
-  const value = base64(`${random.below(1e9)}.`.repeat(random.below(25) === 0 ? 1200 : 1 + random.below(30)));
-  const switchKey = base64('switch');
-  const compare = random.pick([
-    { key, target: 'VERSION', result: 'GREATER', version: 1 },
-    { key: switchKey, target: 'VALUE', value: base64('on') },
-    { key, range_end: base64(`${name}5`), target: 'MOD', result: 'LESS', mod_revision: 150 },
-  ]);
-  const success = [{ request_put: { key, value } }, { request_put: { key: base64(`${name}/t`), value } }];
-  if (random.below(2) === 0) return ['kv/put', { key, value }];
-  return random.pick<[string, object]>([
-    ['kv/put', { key, value, lease }],
-    ['kv/put', { key, ignore_value: true }],
-    ['kv/put', { key: switchKey, value: base64(random.pick(['on', 'off'])) }],
-    ['kv/deleterange', { key }],
-    ['kv/deleterange', { key, range_end: base64(`${name}3`) }],
-    ['kv/txn', { compare: [compare], success, failure: [{ request_delete_range: { key } }] }],
-    ['lease/grant', { ID: lease, TTL: 9000 }],
-    ['lease/revoke', { ID: lease }],
-  ]);
 }
 
 /** Reads a data directory without most of the space that etcd preallocates. */

@@ -1,88 +1,39 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { OperationError } from '../../../src/operations/index.ts';
 import { inspectDataDirs, listEntries } from '../../../src/rescue/index.ts';
-import { describeEtcd } from '../../support/describe-etcd.ts';
-import { ROOT } from '../../support/etcd-auth.ts';
+import { findRelease, findReleases } from '../../support/binaries.ts';
+import { describeReleases } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
-import { Gateway } from '../../support/gateway.ts';
 import { peakKib } from '../../support/peak-memory.mjs';
 import { Random } from '../../support/random.ts';
-import { damaged, DATABASE_DAMAGES, destroyFreelist, LOG_DAMAGES, PAGE } from './damage.ts';
-import {
-  DB,
-  FLAGS,
-  FREE_LOG_BYTES,
-  type History,
-  readModel,
-  restoreWithGo,
-  type Tree,
-  WAL,
-  writeHistory,
-} from './history.ts';
-import { filesOf, noLock, readSnapshot, salvaged } from './salvaged.ts';
+import { damaged, DATABASE_DAMAGES, destroyFreelist, LOG_DAMAGES } from './damage.ts';
+import { FLAGS, FREE_LOG_BYTES, type History, restoreWithGo, type Tree, WAL, writeHistory } from './history.ts';
+import { judge, wrongKeys } from './judge.ts';
+import { filesOf, noLock, salvaged } from './salvaged.ts';
+import { followAdvice, serve, writeTree } from './served.ts';
 
 const SEED = Number(process.env.RESCUE_SEED ?? 1);
 const ROUNDS = Number(process.env.RESCUE_ROUNDS ?? 1);
 const TIMEOUT_MS = 300_000 * ROUNDS;
+/** On some damage, etcd neither ends nor serves. */
+const FAILING_START_MS = 3000;
 /** Of the whole test process, with its copies of the data directories. */
 const MAX_MEMORY_KIB = 1024 * 1024;
 const PAIRS = Object.entries(DATABASE_DAMAGES).flatMap((database) =>
   Object.entries(LOG_DAMAGES).map((log) => [...database, ...log] as const),
 );
 
-/** Returns the verdict, and the guarantees that the result breaks. */
-async function judge(history: History, tree: Tree, database: string, log: string): Promise<[string, string[]]> {
-  const result = await salvaged(filesOf(tree)).catch((error: unknown) => {
-    if (error instanceof OperationError) return error;
-    throw error;
-  });
-  const isLogWhole = log === 'none' && !history.isRestored;
-  if (result instanceof OperationError) {
-    const isJustified = !isLogWhole && (database === 'missing' || result.reason === 'auth');
-    return [`refused (${result.reason})`, isJustified ? [] : [result.message]];
-  }
-  const { verdict, model, doubts } = result;
-  const isEqual = isDeepStrictEqual(model, history.model) && result.isAuthEnabled;
-  const original = history.tree.get(DB)!;
-  const { pages } = readSnapshot(filesOf(history.tree), `/data/${DB}`);
-  const lost = Object.keys(history.model.keys).filter((key) => {
-    const [first, last] = pages.get(key)!;
-    const span = [first * PAGE, (last + 1) * PAGE] as const;
-    return (
-      model.keys[key] !== history.model.keys[key] &&
-      tree
-        .get(DB)
-        ?.subarray(...span)
-        .equals(original.subarray(...span))
-    );
-  });
-  const mayBeUndetectable = /bit|overflow|random/.test(database);
-  const broken = {
-    'called exact': verdict === 'exact' && !isEqual,
-    'called complete': verdict === 'unverified' && !isEqual && !mayBeUndetectable,
-    'differs from the model': (isLogWhole || /meta|none/.test(database)) && !isEqual,
-    'not exact with a whole log': isLogWhole && verdict !== 'exact' && !database.startsWith('bit'),
-    'doubts without damage': database === 'none' && log === 'none' && doubts.length > 0,
-    'names nothing':
-      !mayBeUndetectable &&
-      !isDeepStrictEqual(model.keys, history.model.keys) &&
-      !doubts.some(({ keys, revisions }) => keys ?? revisions),
-    [`lost ${lost.length} intact records`]: lost.length > 0,
-    'authentication off in silence': !result.isAuthEnabled && !result.warnings.join().includes('authentication is OFF'),
-  };
-  const kinds = doubts.map(({ kind }) => kind).join();
-  return [
-    `${verdict}, ${isEqual ? 'equal' : 'different'}`,
-    Object.keys(broken).flatMap((name) => (broken[name] ? `${name} (${kinds})` : [])),
-  ];
-}
+/** Without RESCUE_ROUNDS, each release gets another share of the cases. */
+const RELEASES = [findRelease('3.3') ?? [], findReleases(process.env, ['3.4', '3.5', '3.6', '3.7'])].flat();
 
-describeEtcd('rescue of data written by etcd', (release) => {
+describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
+  const isInShare = (i: number, every: number): boolean =>
+    process.env.RESCUE_ROUNDS !== undefined || i % every === RELEASES.indexOf(release) % every;
   let plain: History;
   let restored: History;
+  let kubernetes: History;
   let cluster: EtcdCluster;
   const treeWith = (history: History, database: keyof typeof DATABASE_DAMAGES, log: keyof typeof LOG_DAMAGES): Tree =>
     damaged(history, new Random(SEED), DATABASE_DAMAGES[database], LOG_DAMAGES[log]);
@@ -90,9 +41,10 @@ describeEtcd('rescue of data written by etcd', (release) => {
   beforeAll(async () => {
     cluster = await startCluster({ release, flags: FLAGS });
     await cluster.members[0]!.kill();
-    [plain, restored] = await Promise.all([
-      writeHistory(release, SEED, false),
-      writeHistory(release, SEED + 1000, true),
+    [plain, restored, kubernetes] = await Promise.all([
+      writeHistory(release, SEED, 'plain'),
+      writeHistory(release, SEED + 1000, 'restored'),
+      writeHistory(release, SEED + 2000, 'kubernetes'),
     ]);
   }, TIMEOUT_MS);
   afterAll(() => cluster.stop());
@@ -100,16 +52,16 @@ describeEtcd('rescue of data written by etcd', (release) => {
   it('keeps its guarantees for pairs of database and log damage', { timeout: TIMEOUT_MS }, async () => {
     const failures: string[] = [];
     const counts: Record<string, number> = {};
-    for (let i = 0; i < 2 * ROUNDS * PAIRS.length; i++) {
-      if (!process.env.RESCUE_ROUNDS && i % 5 > 1) continue;
-      const history = i % 2 === 0 ? plain : restored;
-      const [database, damageDatabase, log, damageLog] = PAIRS[(i >> 1) % PAIRS.length]!;
+    for (let i = 0; i < 3 * ROUNDS * PAIRS.length; i++) {
+      const history = [plain, restored, kubernetes][i % 3]!;
+      const [database, damageDatabase, log, damageLog] = PAIRS[Math.floor(i / 3) % PAIRS.length]!;
+      if (!isInShare(i, log === 'none' && history !== plain ? 1 : 7)) continue;
       const tree = damaged(history, new Random(SEED * 100_000 + i), damageDatabase, damageLog);
       const [verdict, broken] = await judge(history, tree, database, log).catch(
         (error: Error) => ['crashed', [error.stack]] as const,
       );
       counts[verdict] = (counts[verdict] ?? 0) + 1;
-      failures.push(...broken.map((what) => `case ${i}, database: ${database}, log: ${log}: ${what}`));
+      failures.push(...broken.map((what) => `case ${i}, ${history.kind}, database: ${database}, log: ${log}: ${what}`));
     }
     if (process.env.RESCUE_ROUNDS) console.log(release.version, counts, `${peakKib()} KiB`);
     expect(failures).toEqual([]);
@@ -129,11 +81,41 @@ describeEtcd('rescue of data written by etcd', (release) => {
     for (const [history, tree] of [
       [plain, treeWith(plain, 'missing', 'early sector')],
       [restored, treeWith(restored, 'cut', 'none')],
+      [kubernetes, treeWith(kubernetes, 'none', 'none')],
     ] as const) {
       const result = await salvaged(filesOf(tree.set('old.db', history.backup)), { base: '/data/old.db' });
       expect(result).toMatchObject({ doubts: [], verdict: 'exact', members: 1 });
       expect(result.model).toEqual(history.model);
     }
+  });
+
+  it('uses a backup from before, beside or after a restore only for the right result', { timeout: TIMEOUT_MS }, async () => {
+    const failures: string[] = [];
+    const damages = ['none', 'missing', 'leaf page', 'cut', 'torn copy', 'reused root of the keys'] as const;
+    for (const history of [restored, kubernetes]) {
+      const bases = Object.entries({ ...history.others, origin: history.backup });
+      for (const [i, [name, base]] of bases.entries()) {
+        for (const database of damages.filter((damage, j) => damage === 'none' || isInShare(i + j, 3))) {
+          const files = filesOf(treeWith(history, database, 'none').set('old.db', base));
+          const result = await salvaged(files, { base: '/data/old.db' }).catch((error: unknown) => {
+            expect(error).toMatchObject({ reason: 'other-history' });
+          });
+          const isEqual = isDeepStrictEqual(result?.model, history.model);
+          const isRight = name === 'after' || name === 'origin';
+          const isUsed = result?.database === '/data/old.db';
+          const broken = {
+            refused: isRight && !result,
+            'not exact': name === 'after' && !(result?.verdict === 'exact' && isEqual),
+            'called complete': result && result.verdict !== 'doubtful' && !isEqual,
+            'unused in silence': result && !isUsed && !result.warnings.join().includes('old.db'),
+            'lacks keys of the log': result && isRight && database !== 'missing' && wrongKeys(history, result.model).length > 0,
+          };
+          for (const what of Object.keys(broken))
+            if (broken[what as keyof typeof broken]) failures.push(`${history.kind}, ${name}, ${database}: ${what}`);
+        }
+      }
+    }
+    expect(failures).toEqual([]);
   });
 
   it('refuses the backup of another cluster with the same ids', async () => {
@@ -148,7 +130,8 @@ describeEtcd('rescue of data written by etcd', (release) => {
   });
 
   it('stops before a deletion that was compacted since', async () => {
-    for (const { tree, backup, beforeAccident, isRestored } of [plain, restored]) {
+    for (const { tree, backup, beforeAccident, kind } of [plain, restored, kubernetes]) {
+      const isRestored = kind !== 'plain';
       const files = filesOf(new Map(tree).set('old.db', backup));
       const toRevision = beforeAccident.revision;
       if (isRestored) await expect(salvaged(files, { toRevision })).rejects.toThrow('is compacted');
@@ -177,29 +160,41 @@ describeEtcd('rescue of data written by etcd', (release) => {
     const path = join(cluster.directory, 'salvaged.db');
     writeFileSync(path, files.bytes('/out.db'));
     restoreWithGo(cluster, path);
-    cluster.members[0]!.start();
-    // etcd 3.4 does not answer a request with a token from before the restore.
-    const gateway = new Gateway(cluster.endpoints[0]!);
-    try {
-      await cluster.waitHealthy(0);
-      await gateway.login(ROOT);
-      expect(await readModel(gateway)).toEqual(model);
-    } finally {
-      gateway.close();
-      await cluster.members[0]!.kill();
+    expect(await serve(cluster, plain)).toEqual(model);
+  });
+
+  it('prints next steps that lead to an etcd that serves', { timeout: TIMEOUT_MS }, async () => {
+    const cases = [
+      [kubernetes, 'reused root of the keys', 'none'],
+      [restored, 'missing', 'none'],
+      [plain, 'both meta pages', 'missing'],
+      [kubernetes, 'changed values', 'none'],
+      [plain, 'stale', 'none'],
+      [restored, 'branch pages', 'bit'],
+      [kubernetes, 'none', 'early sector'],
+      [kubernetes, 'cut', 'cut'],
+      [plain, 'missing', 'early sector'],
+    ] as const;
+    for (const [history, database, log] of cases.filter((_, i) => isInShare(i, 3))) {
+      writeTree(cluster, treeWith(history, database, log));
+      const commands = await followAdvice(cluster, history);
+      const model = await serve(cluster, history);
+      expect(model, `${database}/${log}: ${commands.join('; ')}`).toBeDefined();
+      if (log === 'none') expect(wrongKeys(history, model!), commands.join('; ')).toEqual([]);
     }
   });
 
   it('inspect predicts whether etcd starts', { timeout: TIMEOUT_MS }, async () => {
-    const member = cluster.members[0]!;
     const single = PAIRS.filter(([database, , log]) => database === 'none' || log === 'none');
-    const cases = single.map(
-      ([database, one, log, other], i) =>
-        [`${database}/${log}`, damaged(plain, new Random(SEED * 100 + i), one, other)] as [string, Tree],
+    const rounds = Array.from({ length: ROUNDS }, () => single).flat();
+    const cases = rounds.flatMap(([database, one, log, other], i): [string, Tree, History?][] =>
+      [plain, kubernetes]
+        .filter((history) => (history === plain && /none|meta|stale/.test(database) && log === 'none') || isInShare(i + Number(history === plain), 4))
+        .map((history) => [`${database}/${log}`, damaged(history, new Random(SEED * 100 + i), one, other), history]),
     );
     const snaps = [...plain.tree.keys()].filter((name) => name.endsWith('.snap'));
     cases.push(
-      ['restored', restored.tree],
+      ['restored', restored.tree, restored],
       ['broken .snap', new Map(plain.tree).set(snaps.at(-1)!, Buffer.from('broken'))],
       ['no .snap', new Map([...plain.tree].filter(([name]) => !snaps.includes(name)))],
     );
@@ -208,24 +203,21 @@ describeEtcd('rescue of data written by etcd', (release) => {
     torn.writeUInt32LE(2048, torn.length - FREE_LOG_BYTES);
     cases.push(['torn write', new Map(plain.tree).set(WAL, torn)]);
     const outcomes: string[] = [];
-    for (const [name, tree] of cases) {
+    const counts: Record<string, number> = {};
+    for (const [name, tree, history = plain] of cases) {
       const { members } = await inspectDataDirs({ files: filesOf(tree), lock: noLock }, [{ dataDir: '/data' }], 0);
       const { starts, findings } = members[0]!;
-      if (starts === 'unsafe') continue;
-      rmSync(member.dataDirectory, { recursive: true, force: true });
-      for (const [file, bytes] of tree) {
-        mkdirSync(dirname(join(member.dataDirectory, file)), { recursive: true });
-        writeFileSync(join(member.dataDirectory, file), bytes);
-      }
-      member.start();
-      const started = await cluster.waitHealthy(0).then(
-        () => 'yes',
-        () => 'no',
-      );
-      await member.kill();
-      expect.soft(starts, `${name}: ${findings[0]?.message}`).toBe(started);
+      writeTree(cluster, tree);
+      const model = await serve(cluster, history, starts === 'yes' ? undefined : FAILING_START_MS);
+      const found = !model ? 'no' : isDeepStrictEqual(model, history.model) ? 'yes' : 'wrong data';
+      // Damage that the log does not show is outside the verdict.
+      const isHidden = found === 'wrong data' && history.kind !== 'plain' && wrongKeys(history, model!).length === 0 && !name.includes('torn');
+      const allowed = { no: ['no', 'unsafe'], yes: ['yes'], 'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'] }[found];
+      expect.soft(allowed, `${history.kind} ${name}: ${found}; ${findings.map(({ message }) => message).join('; ')}`).toContain(starts);
+      counts[`${starts}, found: ${found}`] = (counts[`${starts}, found: ${found}`] ?? 0) + 1;
       outcomes.push(`${name}: ${starts}`);
     }
+    if (process.env.RESCUE_ROUNDS) console.log(release.version, counts);
     expect(outcomes).toEqual(
       expect.arrayContaining([
         'none/none: yes',

@@ -44,7 +44,8 @@ export function readSnapshot(files: MemoryFiles, path: string) {
     for (let i = 0; i < leaf.count; i++) {
       record.read(leaf.bytes, leaf.keyEnd(i), leaf.valueEnd(i));
       const [key = '', value] = [record.key, record.value].map((bytes) => Buffer.from(bytes).toString('base64'));
-      if (leaf.key(i).length > 17) keys.delete(key);
+      // A bump has a record without a key.
+      if (leaf.key(i).length > 17 || key === '') keys.delete(key);
       else keys.set(key, [record.modRevision, record.createRevision, record.version, record.lease, value].join(' '));
       pages.set(key, [leaf.id, leaf.id + leaf.overflow]);
     }

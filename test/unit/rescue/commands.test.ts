@@ -1,13 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../support/cli.ts';
+import { printedArguments, printedCommands } from '../../support/printed-commands.ts';
 import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'rescue-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
+const MANY = Array.from({ length: 300 }, (_, i) => put(`key${i}`));
 const etcdutl = (...args: string[]) => runOffline('etcdutl', args);
 const segmentOf = (directory: string): string => join(directory, 'member/wal', basename(WAL));
 
@@ -51,6 +53,72 @@ describe('etcdutl', () => {
     expect(await etcdutl('wal', directory)).toMatchObject({ code: 1, out: expect.stringContaining('value of b') });
   });
 
+  it('inspect advises no replacement that cannot work, and calls a cut database partial', async () => {
+    for (const members of [1n, 2n]) {
+      const directory = await dataDir(new Log({ members }).add(...MANY).commit());
+      truncateSync(join(directory, 'member/snap/db'), 5 * 4096);
+      const { out } = await etcdutl('inspect', directory);
+      expect(out).toMatch(/database: partial, readable up to revision/);
+      expect(printedCommands(out)).toEqual([`etcdutl salvage ${directory} --output=salvaged.db`]);
+      rmSync(segmentOf(directory));
+      expect((await etcdutl('inspect', directory)).out).toMatch(/next: recover.*\n.*if there are other members/);
+    }
+  });
+
+  it('inspect names the older directory as the base for one that needs a backup', async () => {
+    const older = await dataDir(new Log().restored().add(put('a')).commit());
+    const newer = await dataDir(new Log().restored().add(put('a'), put('b')).commit());
+    writeFileSync(join(newer, 'member/snap/db'), '');
+    expect((await etcdutl('inspect', newer)).out).toContain(`salvage ${newer} --base=BACKUP`);
+    const { out } = await etcdutl('inspect', newer, older);
+    expect(out).toContain(`furthest: ${newer} (needs a backup)`);
+    const args = printedArguments(printedCommands(out)[0] ?? '');
+    expect(await etcdutl(...args, `--output=${root}/joined.db`)).toMatchObject({ code: 6, out: expect.stringContaining('keys: 2,') });
+  });
+
+  it('inspect and salvage leave out former members that the database lists', async () => {
+    const directory = await dataDir(new Log({ members: 2n }));
+    writeFileSync(segmentOf(directory), new Log().restored().add({ range: {} }).commit().add(put('b')).bytes());
+    expect(await etcdutl('inspect', directory)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('members that are not in the cluster (2)'),
+    });
+    const { out } = await etcdutl('salvage', directory, `--output=${root}/former.db`);
+    expect(out).toMatch(/keys: 1,.*members: 1/);
+    expect(out.trimEnd().split('\n').at(-1)).toContain(`restore ${root}/former.db --as=m1 --data-dir=${directory} --replace`);
+  });
+
+  it('inspect, wal and salvage name the keys of the v2 API that still exist', async () => {
+    const log = new Log().addV2({ Method: 'PUT', Path: '/1/kept', Val: 'v' });
+    log.addV2({ Method: 'PUT', Path: '/1/dir/deleted' }).addV2({ Method: 'DELETE', Path: '/1/dir' });
+    log.addV2({ Method: 'PUT', Path: '/1/expired', Expiration: 2_000_000n }).addV2({ Method: 'SYNC', Time: 3_000_000n });
+    const directory = await dataDir(log.commit());
+    expect((await etcdutl('inspect', directory)).out).toMatch(/v2 API.*: 1, such as \/kept/);
+    expect((await etcdutl('wal', directory)).out).toContain('v2 method="PUT" path="/1/kept" value="v"');
+    expect((await etcdutl('salvage', directory, `--output=${root}/v2.db`)).out).toMatch(/v2 API.*\n {2}key \/kept\nnext/);
+  });
+
+  it.each(['member', 'member/snap', 'member/snap/db', 'member/wal', `member/wal/${basename(WAL)}`])(
+    'finds the data directory from %s',
+    async (inside) => {
+      const directory = await dataDir(new Log().add(put('a')).commit());
+      writeFileSync(segmentOf(directory), new Log().add(put('a'), put('last')).commit().bytes());
+      const path = join(directory, inside);
+      expect((await etcdutl('inspect', path)).code).toBe(0);
+      expect((await etcdutl('wal', path)).out).toContain('key="last"');
+      expect((await etcdutl('salvage', path, `--output=${directory}.db`)).out).toContain('keys: 2,');
+    },
+  );
+
+  it('wal and salvage read a log that was saved alone, or beside its database', async () => {
+    const directory = await dataDir(new Log().add(put('a')).commit());
+    renameSync(join(directory, 'member/wal'), `${directory}.log`);
+    expect((await etcdutl('wal', `${directory}.log`)).out).toContain('key="a"');
+    expect((await etcdutl('salvage', `${directory}.log`, `--output=${directory}.1`)).code).toBe(0);
+    renameSync(join(directory, 'member/snap/db'), `${directory}.log/db`);
+    expect((await etcdutl('salvage', `${directory}.log/db`, `--output=${directory}.2`)).code).toBe(0);
+  });
+
   it('inspect accepts a missing database if the log has no snapshot', async () => {
     const directory = await dataDir(new Log().add(put('a')));
     rmSync(join(directory, 'member/snap/db'));
@@ -83,7 +151,8 @@ describe('etcdutl', () => {
     const directory = await dataDir(new Log().add(put('a')));
     expect((await etcdutl('salvage', directory, `--output=${root}/0.db`)).code).toBe(0);
     expect((await etcdutl('salvage', directory, `--output=${root}/1.db`, `--wal-dir=${root}`)).code).toBe(1);
-    expect((await etcdutl('salvage', `${directory}/member/snap/db`, `--output=${root}/6.db`)).code).toBe(6);
+    copyFileSync(`${directory}/member/snap/db`, `${root}/copy.db`);
+    expect((await etcdutl('salvage', `${root}/copy.db`, `--output=${root}/6.db`)).code).toBe(6);
     rmSync(segmentOf(directory));
     expect(await etcdutl('salvage', directory, `--output=${root}/7.db`)).toMatchObject({
       code: 7,

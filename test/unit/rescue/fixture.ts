@@ -3,13 +3,13 @@ import { salvage, type SalvageOptions } from '../../../src/rescue/index.ts';
 import { encodeMemberRecord, segmentFileName } from '../../../src/schema/index.ts';
 import { encodeEntry, encodeHardState, encodeMemberIds, encodeSnapshotMark } from '../../../src/wal/messages.ts';
 import { RecordEncoder, RecordType } from '../../../src/wal/records.ts';
-import { EntryType, InternalRaftRequest } from '../../../src/wire/disk.ts';
+import { EntryType, InternalRaftRequest, StoreRequest } from '../../../src/wire/disk.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
 
 export const DB = '/data/member/snap/db';
 export const WAL = `/data/member/wal/${segmentFileName(0n, 0n)}`;
 
-type Request = NonNullable<Parameters<typeof InternalRaftRequest.create>[0]>;
+export type Request = NonNullable<Parameters<typeof InternalRaftRequest.create>[0]>;
 
 export const put = (key: string, value = `value of ${key}`): Request => ({
   put: { key: Buffer.from(key), value: Buffer.from(value) },
@@ -25,6 +25,7 @@ export const ENABLE_AUTH: Request[] = [
 export class Log {
   index = 0n;
   term = 1n;
+  #isRestored = false;
   readonly #encoder = new RecordEncoder();
   readonly #frames: Uint8Array[] = [];
 
@@ -54,6 +55,12 @@ export class Log {
     return this;
   }
 
+  /** Adds a request of the v2 API. */
+  addV2(request: StoreRequest): this {
+    this.#entry(EntryType.NORMAL, StoreRequest.encode({ ID: 1n, ...request }).finish());
+    return this;
+  }
+
   commit(): this {
     this.#record(RecordType.STATE, encodeHardState({ term: this.term, vote: 1n, commit: this.index }));
     return this;
@@ -61,6 +68,7 @@ export class Log {
 
   /** Marks the entries so far as those that `snapshot restore` writes. */
   restored(): this {
+    this.#isRestored = true;
     this.#record(RecordType.SNAPSHOT, encodeSnapshotMark({ index: this.index, term: 1n }));
     return this;
   }
@@ -78,7 +86,7 @@ export class Log {
   /** The database of a member that has applied this log. */
   async database(): Promise<Buffer> {
     const files = this.files();
-    await run(files);
+    await run(files, { allEntries: this.#isRestored });
     return Buffer.from(files.bytes('/out.db').subarray(0, -32));
   }
 

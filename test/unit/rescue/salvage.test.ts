@@ -15,6 +15,12 @@ async function withDatabase(log: Log, applied = log): Promise<MemoryFiles> {
   return files;
 }
 
+/** The path of a copy of the database without a log beside it. */
+function alone(files: MemoryFiles): string {
+  files.put('/copy/db', files.bytes(DB));
+  return '/copy/db';
+}
+
 describe('the output of salvage', () => {
   it('is durable', async () => {
     const files = abc().files();
@@ -89,16 +95,17 @@ describe('the verdict of salvage', () => {
   it('is not exact for a database alone, and the log repairs a changed value', async () => {
     const files = await withDatabase(abc());
     corrupt(files, DB, 'value of b');
-    expect(await run(files, { source: DB, output: '/alone.db' })).toMatchObject({ verdict: 'unverified', keys: 3 });
+    expect(await run(files, { source: alone(files), output: '/alone.db' })).toMatchObject({ verdict: 'unverified', keys: 3 });
     expect(await run(files)).toMatchObject({ verdict: 'exact', database: undefined });
     expect(output(files)).toContain('value of b');
   });
 
-  it('names a value that differs from a partial log', async () => {
+  it('corrects and names a value that differs from a partial log', async () => {
     const files = await withDatabase(abc());
     corrupt(files, WAL, 'value of a');
     corrupt(files, DB, 'value of c');
     expect((await run(files)).doubts).toMatchObject([{ kind: 'value', keys: [Buffer.from('c')] }]);
+    expect(output(files)).toContain('value of c');
   });
 
   it('is doubtful if the log was started on a copied database', async () => {
@@ -161,7 +168,7 @@ describe('the entries that salvage applies', () => {
     const files = await withDatabase(new Log().add(...Array.from({ length: 300 }, (_, i) => put(`key${i}`))).commit());
     corrupt(files, WAL, 'value of key0');
     files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 4 * 4096, 5 * 4096));
-    expect((await run(files, { source: DB, output: '/alone.db' })).keys).toBeLessThan(300);
+    expect((await run(files, { source: alone(files), output: '/alone.db' })).keys).toBeLessThan(300);
     expect(await run(files)).toMatchObject({ verdict: 'doubtful', keys: 300, revision: 301n, compactRevision: 0n });
   });
 
@@ -172,13 +179,14 @@ describe('the entries that salvage applies', () => {
     expect(await run(files)).toMatchObject({ verdict: 'exact', keys: 1 });
   });
 
-  it('name the keys of a lost page with compacted revisions', async () => {
+  it('recover the keys of a lost page with compacted revisions', async () => {
     const puts = Array.from({ length: 300 }, (_, i) => put(`key${i}`));
     const files = await withDatabase(new Log().add(...puts, { compaction: { revision: 301n } }).commit());
     corrupt(files, WAL, 'value of key0');
     files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 4 * 4096, 5 * 4096));
+    const lost = 300 - (await run(files, { source: alone(files), output: '/alone.db' })).keys;
     const { keys, doubts } = await run(files);
-    expect(doubts.find(({ kind }) => kind === 'value')?.keys).toHaveLength(300 - keys);
+    expect([keys, doubts.find(({ kind }) => kind === 'value')?.keys?.length]).toEqual([300, lost]);
   });
 
   it('must reach the requested revision', async () => {
@@ -200,15 +208,15 @@ describe('authentication after salvage', () => {
   it('stays on if the setting is lost', async () => {
     const files = await withDatabase(secured());
     corrupt(files, DB, 'authEnabled');
-    expect(await run(files, { source: DB })).toMatchObject({ verdict: 'doubtful', isAuthEnabled: true });
+    expect(await run(files, { source: alone(files) })).toMatchObject({ verdict: 'doubtful', isAuthEnabled: true });
   });
 
   it('is turned off only on request if root is lost', async () => {
     const files = await withDatabase(secured());
     corrupt(files, DB, 'root');
-    await expect(run(files, { source: DB })).rejects.toMatchObject({ reason: 'auth' });
-    const warnings = ['authentication is OFF in the result: --disable-auth was given'];
-    expect(await run(files, { source: DB, disableAuth: true })).toMatchObject({
+    await expect(run(files, { source: alone(files) })).rejects.toMatchObject({ reason: 'auth' });
+    const warnings = ['authentication is OFF in the result: --disable-auth was given', expect.stringContaining('no log was found')];
+    expect(await run(files, { source: alone(files), disableAuth: true })).toMatchObject({
       isAuthEnabled: false,
       keys: 3,
       warnings,

@@ -70,8 +70,10 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
   async run(context, options) {
     const { salvage } = await import('../../../rescue/index.ts');
     const result = await withProgress(context.io, (dependencies) => salvage({ ...dependencies, isInside }, options));
-    context.print.report(salvageReport(result));
+    // The warnings come first, so that the output ends with the next step.
     for (const warning of result.warnings) context.note(`Warning: ${warning}`);
+    context.print.report(salvageReport(result));
+    if (context.settings.format === 'table') for (const step of result.nextSteps) context.note(`next: ${step}`);
     return EXIT_CODES[result.verdict];
   },
 });

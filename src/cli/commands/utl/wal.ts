@@ -17,7 +17,7 @@ const flags = {
 } as const;
 
 export const command = defineCommand({
-  usage: '<data-dir> [options]',
+  usage: '<data-dir|wal-dir> [options]',
   long: `List the decoded entries of a member's write-ahead log, with passwords and tokens masked.
 Entries are requests: one that is listed may have been rejected. The exit code is 1 if the log is damaged.`,
   examples: [
@@ -45,14 +45,14 @@ Entries are requests: one that is listed may have been rejected. The exit code i
     const { listEntries } = await import('../../../rescue/index.ts');
     // A table needs all rows for the widths of its columns.
     const rows: Report[] | undefined = settings.format === 'table' ? [] : undefined;
-    const damages = await listEntries(realFiles, options, (entry) => {
+    const { damages, hint } = await listEntries(realFiles, options, (entry) => {
       if (rows) rows.push(entryReport(entry));
       else print.report(entryReport(entry));
     });
     if (rows) print.report(entriesReport(rows));
     if (damages.length === 0) return;
     throw new CliError(ExitCode.Error, 'the log is damaged, so entries may be missing', {
-      details: [...damages, 'hint: `etcdutl inspect` shows what to do'],
+      details: [...damages, hint],
     });
   },
 });

@@ -36,6 +36,12 @@ export interface StoreRequest {
   Method?: string | undefined;
   Path?: string | undefined;
   Val?: string | undefined;
+  Dir?:
+    | boolean
+    | undefined;
+  /** Both in nanoseconds since 1970. */
+  Expiration?: bigint | undefined;
+  Time?: bigint | undefined;
 }
 
 function createBaseDowngradeVersionTestRequest(): DowngradeVersionTestRequest {
@@ -152,7 +158,15 @@ export const RequestVersion: MessageFns<RequestVersion> = {
 };
 
 function createBaseStoreRequest(): StoreRequest {
-  return { ID: undefined, Method: undefined, Path: undefined, Val: undefined };
+  return {
+    ID: undefined,
+    Method: undefined,
+    Path: undefined,
+    Val: undefined,
+    Dir: undefined,
+    Expiration: undefined,
+    Time: undefined,
+  };
 }
 
 export const StoreRequest: MessageFns<StoreRequest> = {
@@ -171,6 +185,21 @@ export const StoreRequest: MessageFns<StoreRequest> = {
     }
     if (message.Val !== undefined) {
       writer.uint32(34).string(message.Val);
+    }
+    if (message.Dir !== undefined) {
+      writer.uint32(40).bool(message.Dir);
+    }
+    if (message.Expiration !== undefined) {
+      if (BigInt.asIntN(64, message.Expiration) !== message.Expiration) {
+        throw new globalThis.Error("value provided for field message.Expiration of type int64 too large");
+      }
+      writer.uint32(72).int64(message.Expiration);
+    }
+    if (message.Time !== undefined) {
+      if (BigInt.asIntN(64, message.Time) !== message.Time) {
+        throw new globalThis.Error("value provided for field message.Time of type int64 too large");
+      }
+      writer.uint32(120).int64(message.Time);
     }
     return writer;
   },
@@ -220,6 +249,30 @@ export const StoreRequest: MessageFns<StoreRequest> = {
             message.Val = reader.string();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.Dir = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.Expiration = reader.int64() as bigint;
+            continue;
+          }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.Time = reader.int64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -241,6 +294,11 @@ export const StoreRequest: MessageFns<StoreRequest> = {
     message.Method = object.Method ?? undefined;
     message.Path = object.Path ?? undefined;
     message.Val = object.Val ?? undefined;
+    message.Dir = object.Dir ?? undefined;
+    message.Expiration = (object.Expiration !== undefined && object.Expiration !== null)
+      ? BigInt(object.Expiration)
+      : undefined;
+    message.Time = (object.Time !== undefined && object.Time !== null) ? BigInt(object.Time) : undefined;
     return message;
   },
 };

@@ -1,0 +1,287 @@
+/**
+ * Follows the keys through the end of a log without the state before it. What the log does not show is assumed: that a
+ * request was not rejected, and that a transaction succeeded if nothing known contradicts its comparisons.
+ */
+import { crc32c, equalBytes, maxInt64 } from '../../base/index.ts';
+import type { Compare, PutRequest, RequestOp } from '../../wire/index.ts';
+import { max, type RevisionRange } from '../ranges.ts';
+import type { Records, Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { Admission } from './admission.ts';
+import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
+import type { Anchor, Tested } from './evidence.ts';
+import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
+import type { SurvivingLog } from './surviving-log.ts';
+
+/** The last change of a key. */
+export interface LastWrite {
+  /** Undefined for a deletion. */
+  readonly record: LastRecord | undefined;
+  /** An estimate, which is exact if all assumptions about the entries up to the next known revision hold. */
+  readonly revision: bigint;
+  /** The revisions of the records before and after it that the database has. */
+  readonly bounds: RevisionRange;
+  /** False if a comparison could not be evaluated, or the request may have been rejected. */
+  readonly isLikely: boolean;
+  /** Whether entries are missing after it, which may have changed the key again. */
+  readonly isBeforeGap: boolean;
+}
+
+export interface LastRecord {
+  /** The entry with the value, and the place in its `operationsOf(entry).puts`. Undefined if the value is older. */
+  readonly value: { readonly index: bigint; readonly put: number } | undefined;
+  readonly lease: bigint;
+  readonly createRevision: bigint;
+  readonly version: bigint;
+}
+
+/** Revisions are counted from the start of the log here. */
+interface Simulated {
+  readonly index: bigint;
+  readonly count: number;
+  /** A lower bound of the revision, and the number of certain revisions up to it. */
+  readonly minRevision: bigint;
+  readonly certain: number;
+  /** The number of anchors before it. */
+  readonly anchors: number;
+  isLikely: boolean;
+  readonly live?: Pick<LastRecord, 'value' | 'version'> & { state: KeyState; createCount: number };
+}
+
+/** Returns the last change of each key up to the index of a database, by key id. */
+export function* findLastWrites(
+  work: Workspace,
+  log: SurvivingLog,
+  database: Tested,
+  anchors: readonly Anchor[],
+  isRevisionKnown: boolean,
+): Steps<Map<number, LastWrite>> {
+  let writes = 0n;
+  // The leases that may have existed before the log: they still exist, or the log revokes them.
+  const olderLeases = new Set(database.buckets.records('lease').map(([id]) => Buffer.from(id).readBigInt64BE()));
+  const mayLackLeases = database.damaged.has('lease') || database.index !== database.buckets.index;
+  work.begin('following the keys in the log', 2 * Number(database.index - log.firstIndex));
+  for (const entry of log.entries(0n, database.index)) {
+    if (work.step()) yield;
+    const { puts, deletes } = operationsOf(entry);
+    if (puts.length + deletes.length > 0 || entry.kind === 'lease_revoke') writes++;
+    if (entry.request?.lease_revoke) olderLeases.add(entry.request.lease_revoke.ID);
+    if (mayLackLeases) for (const { lease } of puts) olderLeases.add(lease);
+  }
+  const isWhole = log.reach(log.firstIndex) >= database.index;
+  const maxRevision = database.revision + (isRevisionKnown ? 0n : writes);
+  const start = isWhole ? max(database.revision - writes, 1n) : 1n;
+  const simulation = new Simulation(work.records, database, anchors, { start, maxRevision, olderLeases });
+  for (const entry of log.entries(0n, database.index)) {
+    if (work.step()) yield;
+    simulation.take(entry);
+  }
+  return simulation.finish(isRevisionKnown);
+}
+
+class Simulation {
+  readonly #records: Records;
+  readonly #database: Tested;
+  readonly #admission: Admission;
+  readonly #anchors: readonly Anchor[];
+  readonly #maxRevision: bigint;
+  readonly #olderLeases: ReadonlySet<bigint>;
+  readonly #rows: ReadonlyMap<number, Row>;
+  readonly #keys = new Map<number, Simulated>();
+  readonly #leased = new Map<bigint, Set<number>>();
+  /** The revisions that anchors and comparisons show, by count. */
+  readonly #known = new Map<number, bigint>();
+  #nextAnchor = 0;
+  #count = 0;
+  #certain = 0;
+  #minRevision: bigint;
+  #index = 0n;
+  #lastGap = 0n;
+
+  constructor(
+    records: Records,
+    database: Tested,
+    anchors: readonly Anchor[],
+    bounds: { readonly start: bigint; readonly maxRevision: bigint; readonly olderLeases: ReadonlySet<bigint> },
+  ) {
+    this.#records = records;
+    this.#database = database;
+    this.#admission = new Admission(database.buckets, !database.damaged.has('auth'));
+    this.#anchors = anchors;
+    this.#minRevision = bounds.start;
+    this.#maxRevision = bounds.maxRevision;
+    this.#olderLeases = bounds.olderLeases;
+    this.#rows = new Map(records.live(database.history).map((row) => [records.keyId(row), row]));
+  }
+
+  take(entry: LogEntry): void {
+    if (entry.index !== this.#index + 1n) {
+      this.#lastGap = entry.index - 1n;
+      this.#admission.reset();
+    }
+    this.#index = entry.index;
+    const revoked = entry.request?.lease_revoke?.ID;
+    const isOlderLease = revoked !== undefined && this.#admission.leaseExists(revoked) === undefined;
+    const isAdmitted = this.#admission.take(entry);
+    const next = this.#anchors[this.#nextAnchor];
+    const anchor = next?.index === entry.index ? next : undefined;
+    const { puts, deletes } = operationsOf(entry);
+    const doubt = { isLikely: isAdmitted || anchor !== undefined || revoked !== undefined };
+    const ops = this.#choose(requestOps(entry), anchor, doubt);
+    const chosen = ops.flatMap((op) => op.request_put ?? []);
+    const removed = revoked === undefined ? this.#deletedBy(ops) : this.#keysOfLease(revoked);
+    if (!anchor && chosen.some((put) => this.#fails(put))) return;
+    if (!doubt.isLikely) for (const { key } of [...puts, ...deletes]) this.#distrust(key);
+
+    if (chosen.length + removed.length > 0 || isOlderLease) this.#count++;
+    // One wrong assumption must not make all later comparisons look outdated, so the lower bound counts no assumption.
+    const isCertain = entry.kind === 'put' && isAdmitted && chosen.every((put) => !put.ignore_value && put.lease === 0n);
+    const minRevision = anchor?.revision ?? this.#minRevision + 1n;
+    const anchors = this.#nextAnchor;
+    if (isCertain) {
+      this.#certain++;
+      this.#minRevision++;
+    }
+    if (anchor) {
+      this.#known.set(this.#count, anchor.revision);
+      this.#minRevision = anchor.revision;
+      this.#nextAnchor++;
+    }
+    const change = { index: entry.index, count: this.#count, minRevision, certain: this.#certain, anchors };
+    for (const id of removed) this.#keys.set(id, { ...change, ...doubt });
+    for (const put of chosen) {
+      const id = this.#records.idOf(put.key);
+      const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
+      this.#keys.set(id, { ...change, isLikely, live: this.#written(id, put, puts.indexOf(put)) });
+    }
+  }
+
+  finish(isRevisionKnown: boolean): Map<number, LastWrite> {
+    if (this.#index < this.#database.index) this.#lastGap = this.#database.index;
+    else if (isRevisionKnown) this.#known.set(this.#count, this.#database.revision);
+    const revisions = new BigInt64Array(this.#count + 1);
+    const last = this.#known.size > 0 ? [...this.#known].reduce((a, b) => (a[0] > b[0] ? a : b)) : undefined;
+    let revision = last ? last[1] + BigInt(this.#count - last[0]) : this.#minRevision;
+    for (let count = this.#count; count >= 0; count--, revision--) {
+      revision = this.#known.get(count) ?? revision;
+      revisions[count] = max(revision, 2n);
+    }
+    const writes = new Map<number, LastWrite>();
+    for (const [id, { index, count, anchors, isLikely, live }] of this.#keys) {
+      const record = live && {
+        value: live.value,
+        version: live.version,
+        lease: live.state.lease,
+        createRevision: live.state.createRevision ?? revisions[live.createCount] ?? 2n,
+      };
+      const bounds = { from: this.#anchors[anchors - 1]?.revision ?? 1n, to: this.#anchors[anchors]?.revision ?? maxInt64 };
+      const revision = max(revisions[count] ?? 2n, bounds.from + 1n);
+      writes.set(id, { record, revision, bounds, isLikely, isBeforeGap: index <= this.#lastGap });
+    }
+    return writes;
+  }
+
+  /** The puts and deletions that are executed. */
+  #choose(ops: readonly RequestOp[], anchor: Anchor | undefined, doubt: { isLikely: boolean }): RequestOp[] {
+    return ops.flatMap((op) => {
+      const txn = op.request_txn;
+      if (!txn) return op;
+      const isAnchored = (branch: RequestOp[]): boolean =>
+        branch.some(({ request_put: put }) => {
+          const row = put && this.#rows.get(this.#records.idOf(put.key));
+          if (!put || row === undefined || this.#records.main(row) !== anchor?.revision) return false;
+          return equalBytes(this.#records.read(row).value, put.value);
+        });
+      const isSuccess =
+        isAnchored(txn.success) || (!isAnchored(txn.failure) && allHold(txn.compare.map((each) => this.#holds(each))));
+      if (isSuccess === undefined) doubt.isLikely = false;
+      if (isSuccess) for (const compare of txn.compare) this.#learn(compare);
+      return this.#choose(isSuccess === false ? txn.failure : txn.success, anchor, doubt);
+    });
+  }
+
+  #holds(compare: Compare): boolean | undefined {
+    if (compare.range_end.length > 0) return undefined;
+    const id = this.#records.idOf(compare.key);
+    const state = this.#stateOf(id);
+    const required = requiredRevision(compare);
+    const simulated = this.#keys.get(id);
+    if (simulated?.isLikely === false && !required) return undefined;
+    if (required === undefined) return state && holds(compare, state);
+    if (required === 0n) return state === ABSENT || (state === undefined && !this.#wasCreatedBefore(id));
+    // A client compares a revision that it has read. It is outdated if the key was written since.
+    const minRevision = simulated ? simulated.minRevision : (state?.modRevision ?? 0n);
+    const maxRevision = this.#anchors[this.#nextAnchor]?.revision ?? this.#maxRevision;
+    return state !== ABSENT && required >= minRevision && required <= maxRevision;
+  }
+
+  /** A comparison that holds shows the revision of the key's last write. */
+  #learn(compare: Compare): void {
+    const required = requiredRevision(compare);
+    const simulated = this.#keys.get(this.#records.idOf(compare.key));
+    if (!required || !simulated?.live || simulated.index <= this.#lastGap) return;
+    if (!this.#known.has(simulated.count)) this.#known.set(simulated.count, required);
+    this.#minRevision = max(this.#minRevision, required + BigInt(this.#certain - simulated.certain));
+  }
+
+  /** Undefined if the log has not written the key so far, and the database has no record from before this entry. */
+  #stateOf(id: number): KeyState | undefined {
+    const simulated = this.#keys.get(id);
+    if (simulated) return simulated.live?.state ?? ABSENT;
+    const row = this.#rows.get(id);
+    const isOlder = row !== undefined && this.#records.main(row) <= this.#minRevision;
+    return isOlder ? stateOf(this.#records.read(row)) : undefined;
+  }
+
+  #wasCreatedBefore(id: number): boolean {
+    const row = this.#rows.get(id);
+    return row !== undefined && this.#records.read(row).createRevision <= this.#minRevision;
+  }
+
+  #fails({ key, lease, ignore_value, ignore_lease }: PutRequest): boolean {
+    if (!(this.#admission.leaseExists(lease) ?? this.#olderLeases.has(lease))) return true;
+    return (ignore_value || ignore_lease) && this.#stateOf(this.#records.idOf(key)) === ABSENT;
+  }
+
+  #distrust(key: Uint8Array): void {
+    const simulated = this.#keys.get(this.#records.idOf(key));
+    if (simulated) simulated.isLikely = false;
+  }
+
+  /** The ids of the keys that may exist, and that the operations delete. */
+  #deletedBy(ops: readonly RequestOp[]): number[] {
+    const ids: number[] = [];
+    for (const range of ops.flatMap((op) => op.request_delete_range ?? [])) {
+      this.#records.eachIdIn(range.key, range.range_end, (id) => {
+        const state = this.#stateOf(id);
+        // A range has the ids of all keys that any input names, also of those that are created later.
+        const mayExist = state ? state !== ABSENT : contains({ key: range.key }, this.#records.keyOf(id));
+        if (mayExist) ids.push(id);
+      });
+    }
+    return ids;
+  }
+
+  #keysOfLease(lease: bigint): number[] {
+    const ids = [...(this.#leased.get(lease) ?? [])];
+    this.#leased.delete(lease);
+    return ids.filter((id) => this.#stateOf(id)?.lease === lease);
+  }
+
+  #written(id: number, put: PutRequest, place: number): NonNullable<Simulated['live']> {
+    const simulated = this.#keys.get(id);
+    const before = this.#stateOf(id);
+    const old = before === ABSENT ? undefined : before;
+    const lease = put.ignore_lease ? (old?.lease ?? 0n) : put.lease;
+    if (lease !== 0n) this.#leased.set(lease, (this.#leased.get(lease) ?? new Set<number>()).add(id));
+    const version = (simulated?.live?.version ?? old?.version ?? 0n) + 1n;
+    const state = {
+      lease,
+      createRevision: old?.createRevision,
+      version: before?.version === undefined ? undefined : version,
+      valueChecksum: put.ignore_value ? old?.valueChecksum : crc32c(put.value),
+    };
+    const value = put.ignore_value ? simulated?.live?.value : { index: this.#index, put: place };
+    return { state, value, version, createCount: simulated?.live?.createCount ?? this.#count };
+  }
+}

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest';
+import { openDatabase } from '../../../src/bbolt/index.ts';
+import { inspectDataDirs } from '../../../src/rescue/index.ts';
+import { liveKeys } from '../../../src/snapshot/index.ts';
+import { Compare_CompareTarget } from '../../../src/wire/index.ts';
+import type { MemoryFiles } from '../../support/memory-files.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+
+/** A write as Kubernetes sends it: only if the key has this revision. */
+const ifAt = (key: string, revision: number, success: object): Request => ({
+  txn: {
+    compare: [{ key: Buffer.from(key), target: Compare_CompareTarget.MOD, mod_revision: BigInt(revision) }],
+    success: [success],
+    failure: [{ request_range: { key: Buffer.from(key) } }],
+  },
+});
+const update = (key: string, revision: number, value: string): Request =>
+  ifAt(key, revision, { request_put: put(key, value).put });
+const remove = (key: string, revision: number): Request =>
+  ifAt(key, revision, { request_delete_range: { key: Buffer.from(key) } });
+const leased = (key: string, lease: bigint): Request => ({ put: { ...put(key).put, lease } });
+const compact = (revision: number): Request => ({ compaction: { revision: BigInt(revision) } });
+const NOTHING: Request = { range: {} };
+/** Makes a revision, and leaves no key in the model. */
+const TICK = put('~', 'tick');
+
+/** A member whose log lacks its start, and whose database comes from other requests than the log has. */
+async function member(logged: Request[], applied = logged, later: Request[] = []): Promise<MemoryFiles> {
+  const files = new Log().restored().add(...logged, ...later).commit().files();
+  files.put(DB, await new Log().add(...applied).commit().database());
+  return files;
+}
+
+async function keysOf(files: MemoryFiles): Promise<Record<string, string>> {
+  const keys: Record<string, string> = {};
+  for await (const found of liveKeys(openDatabase('/out.db', files))) {
+    const { value, modRevision: revision } = found.read();
+    keys[Buffer.from(found.key).toString()] = `${Buffer.from(value)}@${revision}`;
+  }
+  delete keys['~'];
+  return keys;
+}
+
+async function outcome(files: MemoryFiles) {
+  const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
+  const { verdict, doubts } = await run(files);
+  const named = doubts.flatMap(({ keys = [] }) => keys.map(String));
+  return { starts: members[0]?.starts, verdict, named, keys: await keysOf(files) };
+}
+
+describe('a log without its start', () => {
+  it('restores a key that a transaction created, with its revision', async () => {
+    const end = [update('b', 0, 'two'), compact(3)];
+    expect(await outcome(await member([update('a', 0, 'one'), ...end], [TICK, ...end]))).toEqual({
+      starts: 'unsafe',
+      verdict: 'doubtful',
+      named: ['a'],
+      keys: { a: 'one@2', b: 'two@3' },
+    });
+  });
+
+  it('corrects a value that a transaction wrote', async () => {
+    const files = await member([update('a', 0, 'one'), update('b', 0, 'first'), update('b', 3, 'other'), update('c', 0, 'x')]);
+    corrupt(files, DB, 'other');
+    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', named: ['b'], keys: { b: 'other@4' } });
+  });
+
+  it('applies an update and a deletion that the database lacks, but no conflicting update', async () => {
+    const start = [update('a', 0, 'old'), update('b', 0, 'gone')];
+    const end = [update('c', 0, 'last'), compact(6)];
+    const lost = [update('a', 2, 'new'), update('a', 2, 'conflict'), remove('b', 3)];
+    const found = await outcome(await member([...start, ...lost, ...end], [...start, TICK, NOTHING, TICK, ...end]));
+    expect([found.starts, found.keys]).toEqual(['unsafe', { a: 'new@4', c: 'last@6' }]);
+    expect(found.named).toEqual(expect.arrayContaining(['a', 'b']));
+  });
+
+  it('applies later transactions on a key that was lost with its page', async () => {
+    const end = [put('b', 'x'), compact(4)];
+    const later = [update('old', 2, 'new'), put('c', 'y'), update('c', 6, 'z')];
+    const files = await member([NOTHING, put('a', 'x'), ...end], [TICK, TICK, ...end], later);
+    expect((await outcome(files)).keys).toEqual({ a: 'x@3', b: 'x@4', old: 'new@5', c: 'z@7' });
+  });
+
+  it('does not apply entries twice to a database that is ahead of its index', async () => {
+    const requests = [put('a', '1'), put('b', '2'), put('c', '3')];
+    const files = await member([NOTHING, ...requests], requests);
+    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', verdict: 'doubtful', keys: { c: '3@4' } });
+  });
+
+  it('does not bring back, or name, a key whose lease was revoked', async () => {
+    const lock = [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('lock', 5n), { lease_revoke: { ID: 5n } }];
+    const end = [put('b', 'x'), compact(5)];
+    const found = await outcome(await member([...lock, put('a', 'x'), ...end], [...lock, TICK, ...end]));
+    expect([found.keys, found.named]).toEqual([{ a: 'x@4', b: 'x@5' }, ['a']]);
+  });
+
+  it('does not put its keys into the database of another cluster', async () => {
+    expect(await outcome(await member([put('a')], [put('b', 'x')]))).toMatchObject({ keys: { b: 'x@2' }, named: ['a'] });
+  });
+
+  const alarm = (action: 1 | 2): Request => ({ alarm: { action, memberID: 1n, alarm: 1 } });
+
+  it.each<[string, Request[], Request[]]>([
+    ['transactions that fail', [put('a', 'old'), put('b', 'old')], [update('a', 0, 'old'), update('b', 9, 'new')]],
+    ['a put with a lease that is granted later', [], [leased('a', 5n), { lease_grant: { ID: 5n, TTL: 60n } }]],
+    ['a put during an alarm from before the log', [alarm(1)], [put('a'), alarm(2)]],
+    ['a put without permission', ENABLE_AUTH, [{ ...put('a'), header: { ID: 1n, username: 'eve', auth_revision: 9n } }]],
+    ['a key that existed with an older lease', [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('a', 5n)], [update('a', 0, 'new'), { lease_revoke: { ID: 5n } }]],
+    ['a put that keeps the value', [put('a')], [remove('a', 3), { put: { key: Buffer.from('a'), ignore_value: true } }]],
+  ])('raises no doubt about %s', async (_, before, logged) => {
+    const files = await member([...before.map(() => NOTHING), ...logged], [...before, ...logged]);
+    expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });
+  });
+});
