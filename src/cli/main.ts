@@ -57,7 +57,6 @@ export async function main(
   openClient?: OpenClient,
 ): Promise<number> {
   let path: readonly CommandNode[] = [tool];
-  let file: string | undefined;
   const notices = new Notices(io.stderr);
   try {
     if (argv[0]?.startsWith('__complete') === true && argv.length > 1)
@@ -68,27 +67,17 @@ export async function main(
     if (load === undefined) return await showParent(io, found);
     const command = await load();
     const run = { io, notices, openClient };
-    const exitCode = await runProgram(path, command, found.args, (parsed) => {
-      file = fileOf(command, parsed);
-      return runLeaf(run, path, command, parsed);
-    });
+    const exitCode = await runProgram(path, command, found.args, (parsed) => runLeaf(run, path, command, parsed));
     if (exitCode !== ExitCode.Success) notices.release();
     return exitCode;
   } catch (error) {
     notices.release();
-    const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, argv, io.env), file);
+    const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, argv, io.env));
     if (showUsage) io.stderr.write((await import('./help.ts')).usageText(path, await path.at(-1)?.load?.()));
     return exitCode;
   } finally {
     setPrintedConnection();
   }
-}
-
-/** The snapshot or data directory that a command line names. Undefined if it may read more than one. */
-function fileOf({ offline, usage }: AnyCommand, { values, invocation }: Parsed): string | undefined {
-  const hasSeveral = values['base'] || usage.split('<filename').length > 2;
-  const file = offline ? (invocation.args[0] ?? values['dataDir']) : values['from'];
-  return typeof file === 'string' && file !== '' && !hasSeveral ? file : undefined;
 }
 
 /** The flags accepted before the command's name is complete. Like cobra, it accepts `--help` only at the root. */

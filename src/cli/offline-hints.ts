@@ -43,7 +43,8 @@ function textOf(error: Error, field: string): string | undefined {
 
 /** Damage gets these only if it is in a stream, which cannot be examined or salvaged. */
 const fromFile = (): string => `save it to a file and recover its data: ${etcdutl`salvage FILE --output=salvaged.db`}`;
-const anotherCopy = (): string => `it was cut short or damaged after it was written; use another copy of it, or ${fromFile()}`;
+const anotherCopy = (): string =>
+  `it was cut short or damaged after it was written; use another copy of it, or ${fromFile()}`;
 
 const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => ({
   SnapshotError: {

@@ -12,13 +12,10 @@ export interface Reported {
   readonly showUsage: boolean;
 }
 
-/**
- * Reports an error on stderr: `Error: <Go's text>`, followed by indented lines with the cause and a fix.
- * @param file see `offlineHints`
- */
-export async function reportError(io: Io, error: unknown, file?: string): Promise<Reported> {
+/** Reports an error on stderr: `Error: <Go's text>`, followed by indented lines with the cause and a fix. */
+export async function reportError(io: Io, error: unknown): Promise<Reported> {
   if (error instanceof SilentExit) return { exitCode: error.exitCode, showUsage: false };
-  const failure = await asCliError(error, file);
+  const failure = await asCliError(error);
   // The whole line has one colour, so that `Error: …` can be found in terminal output without escape codes in between.
   const paint = await errorPaint(io);
   io.stderr.write(`${paint(`Error: ${safeFor(io.stderr, failure.message)}`)}\n`);
@@ -27,7 +24,7 @@ export async function reportError(io: Io, error: unknown, file?: string): Promis
 }
 
 /** The only place that maps errors to exit codes. */
-async function asCliError(error: unknown, file: string | undefined): Promise<CliError> {
+async function asCliError(error: unknown): Promise<CliError> {
   if (error instanceof CliError) return error;
   if (error instanceof FlagError) return new CliError(ExitCode.Error, error.message, { showUsage: true, cause: error });
   if (error instanceof UnknownCommandError) {
@@ -43,7 +40,7 @@ async function asCliError(error: unknown, file: string | undefined): Promise<Cli
   }
   const { offlineHints } = await import('./offline-hints.ts');
   return new CliError(ExitCode.Error, messageOf(error), {
-    details: offlineHints(error, file),
+    details: offlineHints(error),
     cause: error,
   });
 }

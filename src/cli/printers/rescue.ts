@@ -19,7 +19,9 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
   lines: () => [
     ...members.flatMap(inspectionLines),
     ...(members.length > 1
-      ? [`furthest: ${furthest.map((path) => furthestText(path, members)).join(', ') || 'unknown, because the cluster IDs differ'}`]
+      ? [
+          `furthest: ${furthest.map((path) => furthestText(path, members)).join(', ') || 'unknown, because the cluster IDs differ'}`,
+        ]
       : []),
     "not checked: etcd's flags, the other members, and values that the log does not have (pages have no checksums)",
   ],
@@ -39,7 +41,8 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
 });
 
 const furthestText = (path: string, members: readonly Inspection[]): string =>
-  printable(path) + (members.some(({ dataDir, needsBackup }) => dataDir === path && needsBackup) ? ' (needs a backup)' : '');
+  printable(path) +
+  (members.some(({ dataDir, needsBackup }) => dataDir === path && needsBackup) ? ' (needs a backup)' : '');
 
 function inspectionLines({
   dataDir,
@@ -56,7 +59,8 @@ function inspectionLines({
   const details = [
     memberId !== undefined &&
       `member: ${memberId.toString(16)}${name ? ` (${printable(name)})` : ''} of cluster ${clusterId?.toString(16)}`,
-    database && `database: ${database.isPartial ? 'partial, readable up to ' : ''}revision ${database.revision}, index ${database.index}`,
+    database &&
+      `database: ${database.isPartial ? 'partial, readable up to ' : ''}revision ${database.revision}, index ${database.index}`,
     log && `log: entries ${log.firstIndex} to ${log.lastIndex}, committed ${log.commit}, term ${term}`,
     ...findings.map(({ severity, part, message }) => `${severity}: ${part}: ${printable(message)}`),
     ...nextSteps.map((step) => `next: ${printable(step)}`),
@@ -69,7 +73,9 @@ const inspectionShape = (member: Inspection): Shape =>
     ...member,
     memberId: member.memberId?.toString(16),
     clusterId: member.clusterId?.toString(16),
-    database: member.database && struct({ index: member.database.index, revision: member.database.revision, partial: member.database.isPartial }),
+    database:
+      member.database &&
+      struct({ index: member.database.index, revision: member.database.revision, partial: member.database.isPartial }),
     log: member.log && struct(member.log),
   });
 

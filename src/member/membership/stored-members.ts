@@ -7,7 +7,8 @@ import { Roster } from './roster.ts';
 import { checkChange } from './rules.ts';
 
 /** A roster that is not stored. */
-export const emptyRoster = (): Roster => new Roster({ records: () => [] }, { put: () => undefined, delete: () => undefined });
+export const emptyRoster = (): Roster =>
+  new Roster({ records: () => [] }, { put: () => undefined, delete: () => undefined });
 
 /** Applies a change of members unless etcd rejects it. */
 export function applyMemberChange(roster: Roster, { type, nodeId: id, context: bytes }: ConfChangeV1): void {

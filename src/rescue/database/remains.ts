@@ -76,7 +76,17 @@ export function* readRemains(work: Workspace, path: string, lost: readonly Revis
   const isKnownToDiffer = root.origin === 'scan' && hasDigest(input.size);
   const digest = isKnownToDiffer ? 'differs' : yield* checkDigest(input.file, () => work.step());
   const revision = max(records.revisionOf(history), compactRevision);
-  return { ...root, path, history, revision, treeRevision, holes, isAhead: false, validMetaPages: file.metas.length, digest };
+  return {
+    ...root,
+    path,
+    history,
+    revision,
+    treeRevision,
+    holes,
+    isAhead: false,
+    validMetaPages: file.metas.length,
+    digest,
+  };
 }
 
 function endOf({ to }: TreePart): bigint {

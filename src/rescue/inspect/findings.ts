@@ -74,14 +74,19 @@ function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Findin
   const { buckets, damaged, holes } = database;
   const findings: Finding[] = [];
   const unsafe = (message: string): void => void findings.push(finding('database', 'unsafe', message));
-  if (cut) findings.push(finding('database', 'notice', `${cut}: only free pages are lost, but snapshots may fail until a defragmentation`));
+  if (cut)
+    findings.push(
+      finding('database', 'notice', `${cut}: only free pages are lost, but snapshots may fail until a defragmentation`),
+    );
   if (database.validMetaPages < 2) findings.push(finding('database', 'notice', 'one of the two meta pages is damaged'));
   if (damaged.size > 0) unsafe(`invalid or missing buckets: ${[...damaged].join(', ')}`);
   if (holes[0]) unsafe(`records are invalid or missing, first near revision ${holes[0].from}`);
   if (findings.some(({ severity }) => severity === 'unsafe')) return findings;
   const evidence = yield* evidenceOf(work, log, database);
   if (evidence.isAhead) {
-    unsafe(`it has writes from after its index ${buckets.index}, which etcd would repeat: was it copied while etcd ran?`);
+    unsafe(
+      `it has writes from after its index ${buckets.index}, which etcd would repeat: was it copied while etcd ran?`,
+    );
     return findings;
   }
   const keysOf = (rows: readonly Row[]): Uint8Array[] => rows.map((row) => records.key(row));
@@ -91,7 +96,11 @@ function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Findin
     ['unsafe', 'keys that the log writes and the database lacks', evidence.missing.map((id) => records.keyOf(id))],
     ['unsafe', 'keys that differ from the log', contradictedKeys(records, { ...evidence, missing: [] })],
     ['unsafe', 'keys that no entry of the log explains', keysOf(evidence.unexplained)],
-    ['notice', 'values that differ in a few bytes from a request in the log, which may have failed', keysOf(evidence.similar)],
+    [
+      'notice',
+      'values that differ in a few bytes from a request in the log, which may have failed',
+      keysOf(evidence.similar),
+    ],
     ['notice', 'values with a disk sector of zeros, which may be damage', keysOf(zeroed)],
   ] as const;
   for (const [severity, what, keys] of suspects) {
@@ -171,6 +180,9 @@ function checkLog({ work, paths, log }: Subject, start: SnapshotMark): Finding[]
   ];
 }
 
+/** etcd skips entries up to the index of its database. Before it serves, it writes those of its election and its name. */
+const STARTUP_ENTRIES = 2n;
+
 function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
   const { work, paths, log, database } = subject;
   const index = database?.buckets.index ?? 0n;
@@ -184,9 +196,16 @@ function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
   if (!database && log.isRestored)
     return [finding('database', 'unsafe', `${state}, and the restored keys are not in the log`)];
   if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
-  if (index > log.lastIndex)
-    return [finding('log', 'unsafe', `${state}, but the log ends at ${log.lastIndex}: etcd would skip new writes`)];
-  return checkMembers(subject, database);
+  if (index <= log.lastIndex) return checkMembers(subject, database);
+  const behind = `${state}, but the log ends at ${log.lastIndex}`;
+  if (index > log.lastIndex + STARTUP_ENTRIES)
+    return [finding('log', 'unsafe', `${behind}: etcd would skip new writes`)];
+  const notice = finding(
+    'log',
+    'notice',
+    `${behind}: the database has the lost entries, and etcd writes as many when it starts`,
+  );
+  return [notice, ...checkMembers(subject, database)];
 }
 
 /** The minor release of the cluster; 0 if it is unknown. */

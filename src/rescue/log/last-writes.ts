@@ -135,7 +135,8 @@ class Simulation {
 
     if (chosen.length + removed.length > 0 || isOlderLease) this.#count++;
     // One wrong assumption must not make all later comparisons look outdated, so the lower bound counts no assumption.
-    const isCertain = entry.kind === 'put' && isAdmitted && chosen.every((put) => !put.ignore_value && put.lease === 0n);
+    const isCertain =
+      entry.kind === 'put' && isAdmitted && chosen.every((put) => !put.ignore_value && put.lease === 0n);
     const minRevision = anchor?.revision ?? this.#minRevision + 1n;
     const anchors = this.#nextAnchor;
     if (isCertain) {
@@ -174,7 +175,10 @@ class Simulation {
         lease: live.state.lease,
         createRevision: live.state.createRevision ?? revisions[live.createCount] ?? 2n,
       };
-      const bounds = { from: this.#anchors[anchors - 1]?.revision ?? 1n, to: this.#anchors[anchors]?.revision ?? maxInt64 };
+      const bounds = {
+        from: this.#anchors[anchors - 1]?.revision ?? 1n,
+        to: this.#anchors[anchors]?.revision ?? maxInt64,
+      };
       const revision = max(revisions[count] ?? 2n, bounds.from + 1n);
       writes.set(id, { record, revision, bounds, isLikely, isBeforeGap: index <= this.#lastGap });
     }

@@ -59,7 +59,12 @@ export async function listEntries(
 
 function contentOf({ kind, request, change, v2 }: LogEntry): object {
   // Users and roles of the v2 API, with their password hashes, are keys below /2.
-  if (v2) return { method: v2.Method, path: v2.Path, value: Buffer.from(v2.Path?.startsWith('/2') && v2.Val ? '***' : (v2.Val ?? '')) };
+  if (v2)
+    return {
+      method: v2.Method,
+      path: v2.Path,
+      value: Buffer.from(v2.Path?.startsWith('/2') && v2.Val ? '***' : (v2.Val ?? '')),
+    };
   if (change) return { change: change.type, member: formatId(change.nodeId), context: utf8Decode(change.context) };
   const content: unknown = request && Reflect.get(request, kind);
   const fields: [string, unknown][] = Object.entries(content ?? {});

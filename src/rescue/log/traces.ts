@@ -122,7 +122,8 @@ export class Traces {
   refutationOf({ refutation, row, replacedAt }: Trace): Position | undefined {
     if (!refutation || refutation.index <= this.#voidUpTo) return undefined;
     // A transaction that creates a key fails if the key exists, perhaps with a lease from before the log.
-    const mayHaveExpired = row === undefined && replacedAt <= this.#voidUpTo && refutation.index < this.#olderLeaseRevoked;
+    const mayHaveExpired =
+      row === undefined && replacedAt <= this.#voidUpTo && refutation.index < this.#olderLeaseRevoked;
     return mayHaveExpired ? undefined : refutation;
   }
 

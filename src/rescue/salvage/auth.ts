@@ -15,7 +15,11 @@ export const isAuthDamaged = ({ damaged, buckets }: Remains): boolean =>
   (buckets.isAuthEnabled && !buckets.hasRootUser);
 
 /** Whether authentication was on, as far as a database with damaged users and the log show it. */
-function* wasAuthEnabled(work: Workspace, log: SurvivingLog, { damaged, buckets }: Remains): Steps<boolean | undefined> {
+function* wasAuthEnabled(
+  work: Workspace,
+  log: SurvivingLog,
+  { damaged, buckets }: Remains,
+): Steps<boolean | undefined> {
   const stored = damaged.has('auth') ? undefined : buckets.isAuthEnabled;
   return (yield* isAuthEnabledInLog(work, log, stored === undefined ? 0n : buckets.index + 1n)) ?? stored;
 }

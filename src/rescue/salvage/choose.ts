@@ -36,7 +36,8 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
   const isPartial = !base && options.toRevision !== undefined;
   const full = isPartial ? yield* fromLog({ ...job, options: { ...strict.options, toRevision: undefined } }) : rebuilt;
   const comparison = base ? undefined : yield* crossCheck(job, full, source);
-  const lacksRevisions = isIntact(source) && full.index >= source.buckets.index && full.revision < source.revision;
+  const lacksRevisions =
+    !base && isIntact(source) && full.index >= source.buckets.index && full.revision < source.revision;
   if (comparison?.isOtherHistory || lacksRevisions) {
     const keys = work.records.latest(comparison?.different ?? []).map((row) => work.records.key(row));
     const message = 'replaying the log gives another history than the database has; the database was used';
@@ -48,7 +49,9 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
     return withDoubts(rebuilt, yield* compareAtSameEntry(job, full, source));
   const doubts = rebuilt.doubts.filter(({ kind }) => kind === 'base');
   const isUsed = !base || doubts.length === 0 || source.holes.length > 0;
-  const result = isUsed ? withDoubts(yield* fromDatabase(job, source, rebuilt), doubts) : yield* fromDatabase(job, source);
+  const result = isUsed
+    ? withDoubts(yield* fromDatabase(job, source, rebuilt), doubts)
+    : yield* fromDatabase(job, source);
   return base ? { ...result, warnings: [unusedBase(job, base, rebuilt, source, isUsed)] } : result;
 }
 
@@ -69,7 +72,9 @@ function* compareAtSameEntry({ work, log }: Job, rebuilt: Candidate, source: Rem
   );
   if (rebuilt.buckets.isAuthEnabled !== source.buckets.isAuthEnabled) names.push('auth');
   // If the log shows that the database has lost its last records, the difference is damage.
-  const isAhead = rebuilt.revision > source.revision && (yield* evidenceOf(work, log, source)).lost.every(({ to }) => to !== maxInt64);
+  const isAhead =
+    rebuilt.revision > source.revision &&
+    (yield* evidenceOf(work, log, source)).lost.every(({ to }) => to !== maxInt64);
   const revisions = isAhead ? [{ from: source.revision + 1n, to: rebuilt.revision }] : [];
   if (revisions.length > 0) names.push('key');
   const message = `the result differs from the database, which is at the same entry, in these buckets: ${names.join(', ')}`;

@@ -63,7 +63,12 @@ export interface KeyComparison {
  * Compares the keys that a replay took from a backup with the current keys of the database. `crossCheck` misses what a
  * compaction has removed, such as all that an abandoned history did after the revision that was restored.
  */
-export function compareKeys({ work: { records } }: Job, state: MemberState, base: Remains, database: Remains): KeyComparison {
+export function compareKeys(
+  { work: { records } }: Job,
+  state: MemberState,
+  base: Remains,
+  database: Remains,
+): KeyComparison {
   const revision = min(state.revision, database.revision);
   if (revision < base.buckets.compactRevision) return { changed: [], added: [] };
   const history = records.upTo(state.history, revision);
@@ -85,6 +90,8 @@ export function compareKeys({ work: { records } }: Job, state: MemberState, base
     return records.compare(other, row) > 0 && isMissed(other) && !hasRevision(database.history, other);
   });
   const isAtEnd = state.revision >= database.revision;
-  const added = isAtEnd ? records.live(history).filter((row) => stored[records.keyId(row)] === -1 && isMissed(row)) : [];
+  const added = isAtEnd
+    ? records.live(history).filter((row) => stored[records.keyId(row)] === -1 && isMissed(row))
+    : [];
   return { changed, added };
 }

@@ -62,7 +62,8 @@ export function* fromBase(job: Job, base: Remains, source: Remains | undefined):
   const old = yield* crossCheck(job, { ...base, index: stored.index }, source);
   const added = yield* crossCheck(job, end, source, start.revision);
   const current = source && !isInLog ? compareKeys(job, end, base, source) : { changed: [], added: [] };
-  if (old.isOtherHistory || added.isOtherHistory || current.changed.length > 0) throw otherHistory(job, base, 'the database', source);
+  if (old.isOtherHistory || added.isOtherHistory || current.changed.length > 0)
+    throw otherHistory(job, base, 'the database', source);
   const different = isInLog ? [] : [...old.different, ...current.added];
   const keys = contradicted.concat(records.latest(different).map((row) => records.key(row)));
   const doubts: Doubt[] = [
@@ -72,7 +73,8 @@ export function* fromBase(job: Job, base: Remains, source: Remains | undefined):
   // The revisions of later records confirm where the backup ends, unless a bump is between them.
   const isEndHidden = source !== undefined && start !== stored && mayHideEnd(job, base, source, start.revision);
   const hasCommon = old.equal > 0 || base.history.length === 0;
-  const isInDatabase = hasCommon && !isEndHidden && (added.equal > 0 || (old.equal > 0 && end.revision === start.revision));
+  const isInDatabase =
+    hasCommon && !isEndHidden && (added.equal > 0 || (old.equal > 0 && end.revision === start.revision));
   const hasOwner = !log.owner || replayed.buckets.members.some(({ id }) => id === log.owner?.memberId);
   if (!isInDatabase && !(isInLog && hasOwner)) {
     const revisions = source?.holes.length ? { revisions: source.holes } : {};

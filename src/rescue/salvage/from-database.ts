@@ -69,7 +69,11 @@ export function* fromDatabase(job: Job, source: Remains, earlier?: MemberState):
   // With lost users or roles, permission checks would reject writes that succeeded. `settleAuth` turns it on again.
   if (isAuthDamaged(database)) buckets.isAuthEnabled = false;
   const stored = { history: database.history, revision: database.revision, index: buckets.index, buckets };
-  if (!isOther) return (yield* fromAnchor(job, database, stored)) ?? (yield* fromIndex(job, database, stored, database === source ? evidence : undefined));
+  if (!isOther)
+    return (
+      (yield* fromAnchor(job, database, stored)) ??
+      (yield* fromIndex(job, database, stored, database === source ? evidence : undefined))
+    );
   const replayed = yield* replay(job, stored);
   const message = 'the log may belong to another database: it confirms no record, and disagrees about these keys';
   const doubts = doubtAbout(contradictedKeys(work.records, evidence), 'mismatch', message);
@@ -144,7 +148,11 @@ function startingPoints({ work, log }: Job, database: Remains): ReturnType<typeo
   const { records } = work;
   const { compactRevision } = database.buckets;
   const holes = clipRanges(database.holes, compactRevision + 1n, maxInt64);
-  if (!log.exists || (holes.length === 0 && database.origin !== 'scan' && !database.isAhead && !database.damaged.has('meta'))) return [];
+  if (
+    !log.exists ||
+    (holes.length === 0 && database.origin !== 'scan' && !database.isAhead && !database.damaged.has('meta'))
+  )
+    return [];
   // Earlier states cannot be rebuilt, because the compaction removed their records.
   const rows = database.history.slice(records.countUpTo(database.history, compactRevision));
   const ends = new Set(

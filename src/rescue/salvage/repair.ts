@@ -1,6 +1,13 @@
 /** Corrects the keys of a damaged database with what the log has of them, where a replay cannot rebuild their revisions. */
 import { assert, equalBytes, maxInt64 } from '../../base/index.ts';
-import { encodeRevisionKey, KeyValueReader, keyValueSize, type PutFields, RevisionKey, writeKeyValue } from '../../schema/index.ts';
+import {
+  encodeRevisionKey,
+  KeyValueReader,
+  keyValueSize,
+  type PutFields,
+  RevisionKey,
+  writeKeyValue,
+} from '../../schema/index.ts';
 import { compactedRevisions, unexplainedLoss } from '../database/checked.ts';
 import type { Remains } from '../database/remains.ts';
 import { requiredRevision } from '../log/compare.ts';
@@ -20,7 +27,8 @@ export interface Repaired extends Replayed {
 
 const MESSAGES = {
   altered: 'the database has damaged values for these keys; the result has those of the log',
-  recovered: 'these keys were missing or outdated, and were taken from the log: their revisions and versions may differ',
+  recovered:
+    'these keys were missing or outdated, and were taken from the log: their revisions and versions may differ',
   deleted: 'the database has these keys, but the log deletes them; the result lacks them',
   lacking: 'the log may write these keys, but the result lacks them',
   uncertain: 'the log may have other values for these keys than the result, or delete them',
@@ -134,7 +142,8 @@ class Repair {
     if (this.#noted.get(id) === 'altered' || (row === undefined && !record && write.isLikely)) return;
     // Without proof, the database counts unless the write can have been on a lost page.
     const isLikely = write.isLikely && !write.isBeforeGap;
-    const isLost = this.#mayBeLost(write.bounds, isLikely, row) || (row !== undefined && records.is(row, Flag.UNLINKED));
+    const isLost =
+      this.#mayBeLost(write.bounds, isLikely, row) || (row !== undefined && records.is(row, Flag.UNLINKED));
     const isLater = row !== undefined && records.main(row) <= write.bounds.to;
     if (!isDisproved && !isLost && row !== undefined && !(isLater && isLikely)) return;
     const value = record?.value ? this.#valueAt(record.value) : undefined;

@@ -37,12 +37,26 @@ export async function salvage(dependencies: SalvageDependencies, options: Salvag
     const spool = new Spool(work, options.output);
     const log = await work.run(SurvivingLog.read(work, paths.walDir));
     const source = await work.run(readSource(work, paths, log));
-    const base = options.base === undefined ? undefined : await work.run(readBase(work, options.base, otherBaseHint(options, source !== undefined)));
+    const base =
+      options.base === undefined
+        ? undefined
+        : await work.run(readBase(work, options.base, otherBaseHint(options, source !== undefined)));
     const applied = source?.origin === 'newest' ? source.buckets.index : 0n;
     const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
     const v2 = await work.run(readV2Store(work, log, paths.snapDir, commit));
-    const former = formerMembers([source, base].flatMap((each) => each?.buckets.members ?? []), v2).map(({ id }) => id);
-    const job: Job = { work, log, spool, options, commit, appliedRevision: source?.revision ?? 0n, formerMembers: former };
+    const former = formerMembers(
+      [source, base].flatMap((each) => each?.buckets.members ?? []),
+      v2,
+    ).map(({ id }) => id);
+    const job: Job = {
+      work,
+      log,
+      spool,
+      options,
+      commit,
+      appliedRevision: source?.revision ?? 0n,
+      formerMembers: former,
+    };
     const result = await work.run(chooseState(job, source, base));
     if (options.toRevision !== undefined && result.revision < options.toRevision) {
       throw new OperationError(
@@ -138,14 +152,23 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const warnings = yield* settleAuth(job, result, source, isComplete);
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')
-    warnings.push(`no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir`);
+    warnings.push(
+      `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir`,
+    );
   if (job.log.exists && paths.database === job.options.source && job.options.walDir === undefined)
     warnings.push(`the log in ${paths.walDir} was used, because it is beside the database`);
   if (buckets.count('alarm') > 0)
     warnings.push('an alarm is active in the result: the restored cluster rejects writes until it is disarmed');
-  if (buckets.count('members') > 1 && paths.dataDir !== undefined && job.log.exists && job.options.toRevision === undefined) {
+  if (
+    buckets.count('members') > 1 &&
+    paths.dataDir !== undefined &&
+    job.log.exists &&
+    job.options.toRevision === undefined
+  ) {
     const inspect = etcdutl`inspect ${paths.dataDir} ${{ walDir: job.options.walDir }}`;
-    warnings.push(`other members may have later entries; compare the term and index that this prints on each host: ${inspect}`);
+    warnings.push(
+      `other members may have later entries; compare the term and index that this prints on each host: ${inspect}`,
+    );
   }
   const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];
   const nextSteps = [

@@ -109,7 +109,10 @@ export function databasesInZip(file: File): ArchivedDatabase[] | undefined {
       const data = read(position + local.length + local.readUInt16LE(26) + local.readUInt16LE(28), 4096);
       const isEncrypted = (entry.readUInt16LE(8) & 1) === 1;
       const isReadable = !isEncrypted && (method === ZipMethod.STORED || method === ZipMethod.DEFLATED);
-      const start = isReadable && method === ZipMethod.DEFLATED ? inflateRawSync(data, { finishFlush: constants.Z_SYNC_FLUSH }) : data;
+      const start =
+        isReadable && method === ZipMethod.DEFLATED
+          ? inflateRawSync(data, { finishFlush: constants.Z_SYNC_FLUSH })
+          : data;
       if (isReadable ? size >= BLOCK_BYTES && startsLikeDatabase(start) : size > BLOCK_BYTES && hasDigest(size))
         found.push({ name: textAt(entry, 46, entry.readUInt16LE(28)), isSnapshot: hasDigest(size) });
       at += 46 + entry.readUInt16LE(28) + entry.readUInt16LE(30) + entry.readUInt16LE(32);

@@ -37,7 +37,10 @@ const FORMATS: readonly (readonly [pattern: string, Format])[] = [
   ['(84..|85....|c1..|c1[cd]...)0[36]|(8c|c3)..0[456]', PGP],
   [hex('Salted__'), { ...OPENSSL, command: 'openssl enc -d -CIPHER -pbkdf2 -in' }],
   [hex('U2FsdGVkX1'), { ...OPENSSL, command: 'openssl enc -d -a -CIPHER -pbkdf2 -in' }],
-  [hex('$ANSIBLE_VAULT;'), { name: 'encrypted with Ansible Vault', kind: 'encrypted', command: 'ansible-vault decrypt --output=-' }],
+  [
+    hex('$ANSIBLE_VAULT;'),
+    { name: 'encrypted with Ansible Vault', kind: 'encrypted', command: 'ansible-vault decrypt --output=-' },
+  ],
   [hex('AAAAAAAAAAAEAAAAAAAAAO3aDO0'), { name: 'encoded with base64', kind: 'compressed', command: 'base64 -d <' }],
 ];
 

@@ -37,7 +37,8 @@ const databaseOf = (bytes: Buffer): Database => {
   return openDatabase('/db', files);
 };
 
-const currentLeaves = (bytes: Buffer): number[] => Array.from(databaseOf(bytes).bucket('key')!.leaves(), ({ id }) => id);
+const currentLeaves = (bytes: Buffer): number[] =>
+  Array.from(databaseOf(bytes).bucket('key')!.leaves(), ({ id }) => id);
 
 function keyRootOf(bytes: Buffer): number {
   const top = rootOf(bytes) * PAGE;

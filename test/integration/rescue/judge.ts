@@ -11,7 +11,10 @@ const valueIn = ({ keys }: Model, key: string): string | undefined => keys[key]?
 /** The keys that were last written since the log began, and whose value the log has and the result lacks. */
 export const wrongKeys = ({ model, firstRevision, tree }: History, result: Model): string[] =>
   Object.keys(model.keys).filter(
-    (key) => BigInt(model.keys[key]!.split(' ')[0]!) > firstRevision && valueIn(result, key) !== valueIn(model, key) && tree.get(WAL)!.includes(Buffer.from(valueIn(model, key)!, 'base64')),
+    (key) =>
+      BigInt(model.keys[key]!.split(' ')[0]!) > firstRevision &&
+      valueIn(result, key) !== valueIn(model, key) &&
+      tree.get(WAL)!.includes(Buffer.from(valueIn(model, key)!, 'base64')),
   );
 
 function unnamed(keys: readonly string[], { doubts }: Salvaged): string[] {
@@ -64,7 +67,8 @@ export async function judge(history: History, tree: Tree, database: string, log:
     [`lost ${lost.length} intact records`]: lost.length > 0 && !needsLog,
     [`lacks or alters in silence: ${silent.join()}`]: silent.length > 0,
     [`does not recover ${wrong.map((key) => atob(key)).join()}`]: wrong.length > 0 && history.kind === 'kubernetes',
-    'authentication off in silence': hasAuth && !result.isAuthEnabled && !result.warnings.join().includes('authentication is OFF'),
+    'authentication off in silence':
+      hasAuth && !result.isAuthEnabled && !result.warnings.join().includes('authentication is OFF'),
   };
   const kinds = doubts.map(({ kind }) => kind).join();
   return [

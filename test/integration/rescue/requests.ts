@@ -37,7 +37,8 @@ export const anyRequest: Writer = (gateway, random) => {
 /** As Kubernetes' API server: every write is a transaction that compares the revision it has read, and some conflict. */
 export const kubernetesRequest: Writer = async (gateway, random) => {
   const lease = 1 + random.below(4);
-  if (random.below(20) === 0) return gateway.call(random.pick(['lease/grant', 'kv/lease/revoke']), { ID: lease, TTL: 9000 });
+  if (random.below(20) === 0)
+    return gateway.call(random.pick(['lease/grant', 'kv/lease/revoke']), { ID: lease, TTL: 9000 });
   const number = random.below(200);
   const key = base64(`k${number}`);
   const { kvs: [current] = [] } = await gateway.call<{ kvs?: { mod_revision: string }[] }>('kv/range', { key });

@@ -89,7 +89,9 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
     }
   });
 
-  it('uses a backup from before, beside or after a restore only for the right result', { timeout: TIMEOUT_MS }, async () => {
+  it('uses a backup from before, beside or after a restore only for the right result', {
+    timeout: TIMEOUT_MS,
+  }, async () => {
     const failures: string[] = [];
     const damages = ['none', 'missing', 'leaf page', 'cut', 'torn copy', 'reused root of the keys'] as const;
     for (const history of [restored, kubernetes]) {
@@ -108,7 +110,8 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
             'not exact': name === 'after' && !(result?.verdict === 'exact' && isEqual),
             'called complete': result && result.verdict !== 'doubtful' && !isEqual,
             'unused in silence': result && !isUsed && !result.warnings.join().includes('old.db'),
-            'lacks keys of the log': result && isRight && database !== 'missing' && wrongKeys(history, result.model).length > 0,
+            'lacks keys of the log':
+              result && isRight && database !== 'missing' && wrongKeys(history, result.model).length > 0,
           };
           for (const what of Object.keys(broken))
             if (broken[what as keyof typeof broken]) failures.push(`${history.kind}, ${name}, ${database}: ${what}`);
@@ -189,7 +192,11 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
     const rounds = Array.from({ length: ROUNDS }, () => single).flat();
     const cases = rounds.flatMap(([database, one, log, other], i): [string, Tree, History?][] =>
       [plain, kubernetes]
-        .filter((history) => (history === plain && /none|meta|stale/.test(database) && log === 'none') || isInShare(i + Number(history === plain), 4))
+        .filter(
+          (history) =>
+            (history === plain && /none|meta|stale/.test(database) && log === 'none') ||
+            isInShare(i + Number(history === plain), 4),
+        )
         .map((history) => [`${database}/${log}`, damaged(history, new Random(SEED * 100 + i), one, other), history]),
     );
     const snaps = [...plain.tree.keys()].filter((name) => name.endsWith('.snap'));
@@ -211,9 +218,17 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
       const model = await serve(cluster, history, starts === 'yes' ? undefined : FAILING_START_MS);
       const found = !model ? 'no' : isDeepStrictEqual(model, history.model) ? 'yes' : 'wrong data';
       // Damage that the log does not show is outside the verdict.
-      const isHidden = found === 'wrong data' && history.kind !== 'plain' && wrongKeys(history, model!).length === 0 && !name.includes('torn');
-      const allowed = { no: ['no', 'unsafe'], yes: ['yes'], 'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'] }[found];
-      expect.soft(allowed, `${history.kind} ${name}: ${found}; ${findings.map(({ message }) => message).join('; ')}`).toContain(starts);
+      const isHidden =
+        found === 'wrong data' &&
+        history.kind !== 'plain' &&
+        wrongKeys(history, model!).length === 0 &&
+        !name.includes('torn');
+      const allowed = { no: ['no', 'unsafe'], yes: ['yes'], 'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'] }[
+        found
+      ];
+      expect
+        .soft(allowed, `${history.kind} ${name}: ${found}; ${findings.map(({ message }) => message).join('; ')}`)
+        .toContain(starts);
       counts[`${starts}, found: ${found}`] = (counts[`${starts}, found: ${found}`] ?? 0) + 1;
       outcomes.push(`${name}: ${starts}`);
     }

@@ -36,7 +36,10 @@ export async function serve(cluster: EtcdCluster, { kind }: History, timeoutMs =
   };
   member.start();
   try {
-    return await Promise.race([use().catch(() => undefined), sleep(timeoutMs, undefined, ended).catch(() => undefined)]);
+    return await Promise.race([
+      use().catch(() => undefined),
+      sleep(timeoutMs, undefined, ended).catch(() => undefined),
+    ]);
   } finally {
     ended.abort();
     gateway.close();

@@ -9,7 +9,10 @@ const key = Buffer.from('a');
 const BACKED_UP = [put('a', 'old'), put('kept')];
 
 async function withBackup(files: MemoryFiles, requests: Request[], path = '/other.db'): Promise<MemoryFiles> {
-  const old = new Log().add(...requests).commit().files();
+  const old = new Log()
+    .add(...requests)
+    .commit()
+    .files();
   await run(old);
   files.put(path, old.bytes('/out.db'));
   return files;
@@ -64,12 +67,16 @@ describe('salvage with the backup that was restored with --bump-revision', () =>
   ])('refuses a later backup of the abandoned history, which %s', async (_, mistakes) => {
     const files = await withBackup(await withDatabase(), [...BACKED_UP, ...mistakes]);
     await expect(run(files, { base: '/other.db' })).rejects.toMatchObject({ reason: 'other-history' });
-    await expect(run(files, { base: '/other.db', toRevision: 1004n })).rejects.toMatchObject({ reason: 'other-history' });
+    await expect(run(files, { base: '/other.db', toRevision: 1004n })).rejects.toMatchObject({
+      reason: 'other-history',
+    });
   });
 
   it('names the keys that only a backup of the abandoned history has', async () => {
     const files = await withBackup(await withDatabase(), [...BACKED_UP, put('junk')]);
-    expect((await run(files, { base: '/other.db' })).doubts).toMatchObject([{ kind: 'base', keys: [Buffer.from('junk')] }]);
+    expect((await run(files, { base: '/other.db' })).doubts).toMatchObject([
+      { kind: 'base', keys: [Buffer.from('junk')] },
+    ]);
   });
 
   it('refuses a backup from before the restored one', async () => {

@@ -1,4 +1,13 @@
-import { copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -73,7 +82,10 @@ describe('etcdutl', () => {
     const { out } = await etcdutl('inspect', newer, older);
     expect(out).toContain(`furthest: ${newer} (needs a backup)`);
     const args = printedArguments(printedCommands(out)[0] ?? '');
-    expect(await etcdutl(...args, `--output=${root}/joined.db`)).toMatchObject({ code: 6, out: expect.stringContaining('keys: 2,') });
+    expect(await etcdutl(...args, `--output=${root}/joined.db`)).toMatchObject({
+      code: 6,
+      out: expect.stringContaining('keys: 2,'),
+    });
   });
 
   it('inspect and salvage leave out former members that the database lists', async () => {
@@ -85,17 +97,23 @@ describe('etcdutl', () => {
     });
     const { out } = await etcdutl('salvage', directory, `--output=${root}/former.db`);
     expect(out).toMatch(/keys: 1,.*members: 1/);
-    expect(out.trimEnd().split('\n').at(-1)).toContain(`restore ${root}/former.db --as=m1 --data-dir=${directory} --replace`);
+    expect(out.trimEnd().split('\n').at(-1)).toContain(
+      `restore ${root}/former.db --as=m1 --data-dir=${directory} --replace`,
+    );
   });
 
   it('inspect, wal and salvage name the keys of the v2 API that still exist', async () => {
     const log = new Log().addV2({ Method: 'PUT', Path: '/1/kept', Val: 'v' });
     log.addV2({ Method: 'PUT', Path: '/1/dir/deleted' }).addV2({ Method: 'DELETE', Path: '/1/dir' });
-    log.addV2({ Method: 'PUT', Path: '/1/expired', Expiration: 2_000_000n }).addV2({ Method: 'SYNC', Time: 3_000_000n });
+    log
+      .addV2({ Method: 'PUT', Path: '/1/expired', Expiration: 2_000_000n })
+      .addV2({ Method: 'SYNC', Time: 3_000_000n });
     const directory = await dataDir(log.commit());
     expect((await etcdutl('inspect', directory)).out).toMatch(/v2 API.*: 1, such as \/kept/);
     expect((await etcdutl('wal', directory)).out).toContain('v2 method="PUT" path="/1/kept" value="v"');
-    expect((await etcdutl('salvage', directory, `--output=${root}/v2.db`)).out).toMatch(/v2 API.*\n {2}key \/kept\nnext/);
+    expect((await etcdutl('salvage', directory, `--output=${root}/v2.db`)).out).toMatch(
+      /v2 API.*\n {2}key \/kept\nnext/,
+    );
   });
 
   it.each(['member', 'member/snap', 'member/snap/db', 'member/wal', `member/wal/${basename(WAL)}`])(

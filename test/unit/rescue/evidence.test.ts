@@ -26,8 +26,18 @@ const TICK = put('~', 'tick');
 
 /** A member whose log lacks its start, and whose database comes from other requests than the log has. */
 async function member(logged: Request[], applied = logged, later: Request[] = []): Promise<MemoryFiles> {
-  const files = new Log().restored().add(...logged, ...later).commit().files();
-  files.put(DB, await new Log().add(...applied).commit().database());
+  const files = new Log()
+    .restored()
+    .add(...logged, ...later)
+    .commit()
+    .files();
+  files.put(
+    DB,
+    await new Log()
+      .add(...applied)
+      .commit()
+      .database(),
+  );
   return files;
 }
 
@@ -60,7 +70,12 @@ describe('a log without its start', () => {
   });
 
   it('corrects a value that a transaction wrote', async () => {
-    const files = await member([update('a', 0, 'one'), update('b', 0, 'first'), update('b', 3, 'other'), update('c', 0, 'x')]);
+    const files = await member([
+      update('a', 0, 'one'),
+      update('b', 0, 'first'),
+      update('b', 3, 'other'),
+      update('c', 0, 'x'),
+    ]);
     corrupt(files, DB, 'other');
     expect(await outcome(files)).toMatchObject({ starts: 'unsafe', named: ['b'], keys: { b: 'other@4' } });
   });
@@ -95,7 +110,10 @@ describe('a log without its start', () => {
   });
 
   it('does not put its keys into the database of another cluster', async () => {
-    expect(await outcome(await member([put('a')], [put('b', 'x')]))).toMatchObject({ keys: { b: 'x@2' }, named: ['a'] });
+    expect(await outcome(await member([put('a')], [put('b', 'x')]))).toMatchObject({
+      keys: { b: 'x@2' },
+      named: ['a'],
+    });
   });
 
   const alarm = (action: 1 | 2): Request => ({ alarm: { action, memberID: 1n, alarm: 1 } });
@@ -104,9 +122,21 @@ describe('a log without its start', () => {
     ['transactions that fail', [put('a', 'old'), put('b', 'old')], [update('a', 0, 'old'), update('b', 9, 'new')]],
     ['a put with a lease that is granted later', [], [leased('a', 5n), { lease_grant: { ID: 5n, TTL: 60n } }]],
     ['a put during an alarm from before the log', [alarm(1)], [put('a'), alarm(2)]],
-    ['a put without permission', ENABLE_AUTH, [{ ...put('a'), header: { ID: 1n, username: 'eve', auth_revision: 9n } }]],
-    ['a key that existed with an older lease', [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('a', 5n)], [update('a', 0, 'new'), { lease_revoke: { ID: 5n } }]],
-    ['a put that keeps the value', [put('a')], [remove('a', 3), { put: { key: Buffer.from('a'), ignore_value: true } }]],
+    [
+      'a put without permission',
+      ENABLE_AUTH,
+      [{ ...put('a'), header: { ID: 1n, username: 'eve', auth_revision: 9n } }],
+    ],
+    [
+      'a key that existed with an older lease',
+      [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('a', 5n)],
+      [update('a', 0, 'new'), { lease_revoke: { ID: 5n } }],
+    ],
+    [
+      'a put that keeps the value',
+      [put('a')],
+      [remove('a', 3), { put: { key: Buffer.from('a'), ignore_value: true } }],
+    ],
   ])('raises no doubt about %s', async (_, before, logged) => {
     const files = await member([...before.map(() => NOTHING), ...logged], [...before, ...logged]);
     expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });

@@ -95,7 +95,10 @@ describe('the verdict of salvage', () => {
   it('is not exact for a database alone, and the log repairs a changed value', async () => {
     const files = await withDatabase(abc());
     corrupt(files, DB, 'value of b');
-    expect(await run(files, { source: alone(files), output: '/alone.db' })).toMatchObject({ verdict: 'unverified', keys: 3 });
+    expect(await run(files, { source: alone(files), output: '/alone.db' })).toMatchObject({
+      verdict: 'unverified',
+      keys: 3,
+    });
     expect(await run(files)).toMatchObject({ verdict: 'exact', database: undefined });
     expect(output(files)).toContain('value of b');
   });
@@ -215,7 +218,10 @@ describe('authentication after salvage', () => {
     const files = await withDatabase(secured());
     corrupt(files, DB, 'root');
     await expect(run(files, { source: alone(files) })).rejects.toMatchObject({ reason: 'auth' });
-    const warnings = ['authentication is OFF in the result: --disable-auth was given', expect.stringContaining('no log was found')];
+    const warnings = [
+      'authentication is OFF in the result: --disable-auth was given',
+      expect.stringContaining('no log was found'),
+    ];
     expect(await run(files, { source: alone(files), disableAuth: true })).toMatchObject({
       isAuthEnabled: false,
       keys: 3,

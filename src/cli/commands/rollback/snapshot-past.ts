@@ -1,9 +1,10 @@
+import { etcdutl, nodeFiles } from '../../../base/index.ts';
 import type { Past } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import { salvageCommand } from '../../offline-hints.ts';
 import { storedRange, withKeys } from '../snapshot/key-space.ts';
+import { isStored } from '../snapshot/source.ts';
 import type { Options } from './options.ts';
 
 /** Verifies the snapshot of `--from`, and lets `work` read its history. */
@@ -13,21 +14,27 @@ export async function withSnapshotPast<T>(
   signal: AbortSignal,
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
-  const { eachRecord, liveKeys, revisionBounds, verifySnapshot } = await import('../../../snapshot/index.ts');
-  const salvage = salvageCommand(from);
+  const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
+    '../../../snapshot/index.ts'
+  );
+  const salvage = (): string =>
+    etcdutl`salvage ${isStored(from) ? from : 'FILE'} --output=${unusedPath(nodeFiles, 'salvaged', '.db', [from])}`;
   return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
     // A key that damage hides would be deleted from the cluster.
     const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });
     if (!isSound) {
       throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
-        details: [problems[0] ?? 'its digest differs', `hint: use another backup, or recover what it has: ${salvage}`],
+        details: [
+          problems[0] ?? 'its digest differs',
+          `hint: use another backup, or recover what it has: ${salvage()}`,
+        ],
       });
     }
     if (digest === 'absent' && !skipHashCheck) {
       throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
         details: [
           "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
-          `hint: add --skip-hash-check, or make a snapshot of it: ${salvage}`,
+          `hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
         ],
       });
     }

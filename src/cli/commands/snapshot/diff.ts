@@ -63,7 +63,11 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
   const [first, second] = paths;
   const differences = await withKeys(context, { path: first, timeout }, (before, signal) =>
     withKeys(context, { path: second, timeout }, (after) =>
-      printInBatches(diffKeys(before, after, { ...(range && { range }), signal }), context.settings.format, print).catch((error: unknown) => blameEither(error, [first, second])),
+      printInBatches(
+        diffKeys(before, after, { ...(range && { range }), signal }),
+        context.settings.format,
+        print,
+      ).catch((error: unknown) => blameEither(error, [first, second])),
     ),
   );
   return exitCode && differences > 0 ? ExitCode.Error : ExitCode.Success;
@@ -73,7 +77,9 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
 async function blameEither(error: unknown, paths: readonly string[]): Promise<never> {
   const { damageOf } = await import('../../offline-hints.ts');
   if (damageOf(error) === undefined) throw error;
-  const details = paths.map((path) => `hint: check whether this file is the damaged one: ${etcdutl`snapshot verify ${path}`}`);
+  const details = paths.map(
+    (path) => `hint: check whether this file is the damaged one: ${etcdutl`snapshot verify ${path}`}`,
+  );
   throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
 }
 

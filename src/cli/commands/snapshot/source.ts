@@ -45,8 +45,10 @@ export async function hintsFor(error: unknown, path: SnapshotSource): Promise<st
 }
 
 /** Whether a source can be read again. */
-const isStored = (path: SnapshotSource): path is string =>
-  typeof path === 'string' && path !== '-' && ['file', 'directory'].includes(nodeFiles.stat(path)?.kind ?? '');
+export const isStored = (path: SnapshotSource): path is string =>
+  typeof path === 'string' &&
+  !/^(-$|\/dev\/(stdin|fd\/)|\/proc\/)/.test(path) &&
+  ['file', 'directory'].includes(nodeFiles.stat(path)?.kind ?? '');
 
 /** Runs `work`. If it finds damage, the error gets the advice for `path`. */
 export async function withDamageHint<T>(path: SnapshotSource, work: () => Promise<T>): Promise<T> {

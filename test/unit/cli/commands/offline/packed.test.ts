@@ -84,7 +84,9 @@ function zip(members: Members): Buffer {
     const fields = Buffer.alloc(26);
     fields.writeUInt16LE(20, 0);
     fields.writeUInt16LE(8, 4);
-    [crc32(content), data.length, content.length, name.length].forEach((value, i) => void fields.writeUInt32LE(value, 10 + 4 * i));
+    [crc32(content), data.length, content.length, name.length].forEach(
+      (value, i) => void fields.writeUInt32LE(value, 10 + 4 * i),
+    );
     const position = Buffer.alloc(14);
     position.writeUInt32LE(Buffer.concat(parts).length, 10);
     parts.push(Buffer.from('504b0304', 'hex'), fields, Buffer.from(name), data);
@@ -110,7 +112,10 @@ describe('the hint for an archive', () => {
     ['a long name in pax', () => tar({ [long]: snapshot, ...others }, '--format=pax')],
     ['a long name in ustar', () => tar({ [long]: snapshot, ...others }, '--format=ustar')],
     ['a name with a dash', () => tar({ ...others, '-s.db': snapshot })],
-    ['several databases', () => tar({ 'b.db': snapshot, 'a.db': withDigest(Buffer.concat([copied, Buffer.alloc(4096)])), c: copied })],
+    [
+      'several databases',
+      () => tar({ 'b.db': snapshot, 'a.db': withDigest(Buffer.concat([copied, Buffer.alloc(4096)])), c: copied }),
+    ],
   ])('extracts the snapshot alone (%s)', async (_, archive) => {
     const command = /: (tar .*)/.exec(await hintFor('a backup', archive()))?.[1] ?? '';
     const cwd = mkdtempSync(join(scratch.directory, 'run'));
@@ -147,7 +152,9 @@ describe('the hint for a file that cannot be restored', () => {
 
   it('advises neither salvage nor --skip-hash-check for what is no database', async () => {
     for (const words of [restore, 'snapshot status'])
-      expect(await hintFor('unknown', Buffer.alloc(30_001, 'xy'), words)).toMatch(/^this does not look like.*decode it first$/);
+      expect(await hintFor('unknown', Buffer.alloc(30_001, 'xy'), words)).toMatch(
+        /^this does not look like.*decode it first$/,
+      );
   });
 
   it('advises --skip-hash-check only for a complete database, and a salvage that works', async () => {
