@@ -8,6 +8,8 @@ import { changesData, type LogEntry } from './requests.ts';
 /** etcd rejects a grant with a longer TTL. */
 const MAX_TTL_SECONDS = 9_000_000_000n;
 
+const ignore = (): void => undefined;
+
 /** Whether an entry ends a state in which etcd rejects requests. That state may have begun before the log. */
 export const liftsRestriction = ({ request }: LogEntry): boolean =>
   request?.alarm?.action === AlarmRequest_AlarmAction.DEACTIVATE || request?.auth_disable !== undefined;
@@ -27,7 +29,6 @@ export class Admission {
   constructor(buckets: Buckets, isAuthKnown: boolean) {
     this.#buckets = buckets;
     this.#isAuthEnabled = buckets.isAuthEnabled || !isAuthKnown;
-    const ignore = (): void => undefined;
     const records = (name: Parameters<Buckets['records']>[0]) => (name.startsWith('auth') ? buckets.records(name) : []);
     this.#member =
       isAuthKnown && buckets.isAuthEnabled

@@ -2,10 +2,11 @@
 import { equalBytes, maxInt64 } from '../../base/index.ts';
 import { type BucketName, META } from '../../schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
-import { clipRanges, max, min, type RevisionRange } from '../ranges.ts';
-import { Flag, type Records, type Row } from '../records.ts';
+import { clipRanges, max, type RevisionRange } from '../ranges.ts';
+import type { Records, Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 import { Admission } from './admission.ts';
+import { alignRows, type Anchor, countBefore, findCountedPuts } from './alignment.ts';
 import { operationsOf } from './requests.ts';
 import type { SurvivingLog } from './surviving-log.ts';
 import { type Position, type PutPosition, type Trace, Traces } from './traces.ts';
@@ -20,12 +21,6 @@ export interface Tested {
   readonly index: bigint;
   readonly buckets: Buckets;
   readonly damaged: ReadonlySet<BucketName>;
-}
-
-/** An entry, and the revision that it made. */
-export interface Anchor {
-  readonly index: bigint;
-  readonly revision: bigint;
 }
 
 /** Rows are the current records of keys. */
@@ -112,60 +107,17 @@ function conclude(records: Records, traces: Traces, live: readonly Row[], databa
     else if (i >= firstInLog) unexplained.push(row);
     else if (closest && isSimilar(records, row, closest)) similar.push(row);
   });
-  const missing: number[] = [];
+  const missing = findCountedPuts(records, traces, anchors, database);
   for (const [id, trace] of traces.byKey) {
     const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;
-    if (!refutation) continue;
-    missing.push(id);
-    lostAt.push(refutation);
+    if (refutation) missing.set(id, refutation);
   }
-  const lost = lostAt.flatMap((position) => lostRange(database, anchors, traces, position));
-  return { confirmed, altered, outdated, missing, unexplained, similar, lost, anchors };
+  const lost = [...lostAt, ...missing.values()].flatMap((position) => lostRange(database, anchors, traces, position));
+  return { confirmed, altered, outdated, missing: [...missing.keys()], unexplained, similar, lost, anchors };
 }
 
 const isSimilar = (records: Records, row: Row, { differentBytes }: NonNullable<Trace['closest']>): boolean =>
   differentBytes <= SIMILAR.maxDifferentBytes && records.read(row).value.length >= SIMILAR.minLength;
-
-interface Alignment {
-  /** The place in the live rows from which on the log has written all. */
-  readonly firstInLog: number;
-  readonly anchors: Anchor[];
-  /** The rows whose closest put is at a place in the log that agrees with their revision. */
-  readonly fitting: ReadonlySet<Row>;
-}
-
-/**
- * Finds the rows that were written since the log began. A failed transaction can have the value of an older row, so one
- * match is no proof: from the newest row back, matches must be in the order of the log, and outweigh the rows that no
- * entry explains.
- */
-function alignRows(records: Records, traces: Traces, live: readonly Row[], revision: bigint): Alignment {
-  const fitting = new Set<Row>();
-  const anchors: (Anchor & { place: number })[] = [];
-  let firstInLog = live.length;
-  let limit = traces.position.index;
-  let score = 0;
-  for (let place = live.length - 1; place >= 0; place--) {
-    const row = live[place] ?? 0;
-    // An entry makes at most one revision.
-    const canHaveWritten = ({ index, writes }: Position): boolean =>
-      index <= limit && revision - records.main(row) <= traces.position.writes - writes;
-    if (!canHaveWritten(traces.start)) break;
-    const trace = traces.byKey.get(records.keyId(row));
-    const { firstEqual, lastEqual, closest } = trace ?? {};
-    if (trace?.mayKeepValue) {
-      if (closest && canHaveWritten(closest)) fitting.add(row);
-    } else if (trace && firstEqual && lastEqual && canHaveWritten(firstEqual)) {
-      if (firstEqual === lastEqual) anchors.push({ index: lastEqual.index, revision: records.main(row), place });
-      limit = min(limit, lastEqual.index);
-      if (++score <= 0 && !traces.refutationOf(trace)) continue;
-      firstInLog = place;
-      score = 0;
-    } else if (closest && canHaveWritten(closest)) fitting.add(row);
-    else if (!trace?.isRefuted && !records.is(row, Flag.UNLINKED)) score -= 2;
-  }
-  return { firstInLog, anchors: anchors.filter(({ place }) => place >= firstInLog).reverse(), fitting };
-}
 
 /** The revisions that an entry can have made. Those between the compaction and a later record are known to be complete. */
 function lostRange(
@@ -174,12 +126,7 @@ function lostRange(
   traces: Traces,
   position: Position,
 ): RevisionRange[] {
-  let next = 0;
-  for (let high = anchors.length; next < high; ) {
-    const middle = (next + high) >>> 1;
-    if ((anchors[middle]?.index ?? 0n) < position.index) next = middle + 1;
-    else high = middle;
-  }
+  const next = countBefore(anchors, position);
   const earliest = max(anchors[next - 1]?.revision ?? 1n, revision - BigInt(traces.position.writes - position.writes));
   const latest = anchors[next]?.revision ?? maxInt64;
   if (latest === maxInt64) return [{ from: earliest, to: maxInt64 }];

@@ -9,7 +9,8 @@ import type { Records, Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 import { Admission } from './admission.ts';
 import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
-import type { Anchor, Tested } from './evidence.ts';
+import type { Anchor } from './alignment.ts';
+import type { Tested } from './evidence.ts';
 import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
 import type { SurvivingLog } from './surviving-log.ts';
 

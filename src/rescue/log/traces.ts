@@ -35,6 +35,8 @@ export interface Trace {
   lastEqual?: Position | undefined;
   /** Of the other puts since `refutation` with the length of that value, the one with the fewest different bytes. */
   closest?: (PutPosition & { readonly differentBytes: number }) | undefined;
+  /** For a key without a record: its puts since it can last have been deleted. An update requires a revision. */
+  puts?: { readonly position: Position; readonly isUpdate: boolean }[] | undefined;
   /** Whether a put with `ignore_value` may have written the record. */
   mayKeepValue: boolean;
   /** The index of the last put or deletion without a condition, or 0. Earlier values and leases are gone. */
@@ -90,11 +92,11 @@ export class Traces {
     for (const { key, range_end } of deletes) {
       this.#records.eachIdIn(key, range_end, (id) => {
         if (this.#row(id) !== undefined) check(id, this.#records.keyOf(id));
-        else if (this.byKey.has(id)) this.#trace(id).isRefuted = false;
+        else if (this.byKey.has(id)) mayBeDeleted(this.#trace(id));
       });
     }
     for (const { key } of puts) check(this.#records.idOf(key), key);
-    for (const [place, put] of puts.entries()) this.#put(entry, put, place);
+    for (const [place, put] of puts.entries()) this.#put(entry, put, place, isAdmitted);
   }
 
   /** Takes an entry for what it shows about the requests before it. */
@@ -163,25 +165,31 @@ export class Traces {
     for (const [id, attachedAt] of this.#leased.get(lease) ?? []) {
       const trace = this.#trace(id);
       if (trace.row === undefined) {
-        if (attachedAt >= trace.replacedAt || trace.replacedAt <= this.#voidUpTo) trace.isRefuted = false;
+        if (attachedAt >= trace.replacedAt || trace.replacedAt <= this.#voidUpTo) mayBeDeleted(trace);
       } else if (isAdmitted && this.#records.read(trace.row).lease === lease) this.#refute(trace);
       // The database may have a later lease with this id, so the puts with it may have failed.
       else if (!isInLog) this.#withdraw(id);
     }
   }
 
-  #put({ request }: LogEntry, put: PutRequest, place: number): void {
+  #put({ request }: LogEntry, put: PutRequest, place: number, isAdmitted: boolean): void {
     const id = this.#records.idOf(put.key);
     const trace = this.#trace(id);
     if (put.lease !== 0n) this.#attach(put.lease, id);
-    if (trace.row === undefined) return;
+    const conditions = request?.txn?.success.some((op) => op.request_put === put) ? request.txn.compare : [];
+    if (trace.row === undefined) {
+      const mayFail = !isAdmitted || this.#admission.mayFail({ request_put: put });
+      const isUpdate = !mayFail && conditions.some((each) => requiredRevision(each) && equalBytes(each.key, put.key));
+      // With `ignore_lease`, the key may keep a lease that the log does not show.
+      if (!put.ignore_lease) (trace.puts ??= []).push({ position: this.position, isUpdate });
+      return;
+    }
     if (put.ignore_value) {
       trace.mayKeepValue = true;
       if (trace.replacedAt <= max(trace.lastEqualIndex ?? 0n, this.#voidUpTo)) trace.isRefuted = false;
       return;
     }
     const record = this.#records.read(trace.row);
-    const conditions = request?.txn?.success.some((op) => op.request_put === put) ? request.txn.compare : [];
     if (record.value.length !== put.value.length || !conditions.every((each) => canPrecede(each, record))) return;
     if (equalBytes(record.value, put.value)) {
       trace.isRefuted = false;
@@ -209,6 +217,11 @@ export class Traces {
       return branches.every((branch) => !mayFail(branch) && this.#changes(branch, key, row));
     });
   }
+}
+
+function mayBeDeleted(trace: Trace): void {
+  trace.isRefuted = false;
+  trace.puts = undefined;
 }
 
 const holdsFor = (compare: Compare, key: Uint8Array, state: KeyState): boolean | undefined =>

@@ -1,5 +1,5 @@
 /** Corrects the keys of a damaged database with what the log has of them, where a replay cannot rebuild their revisions. */
-import { assert, equalBytes, maxInt64 } from '../../base/index.ts';
+import { assert, compareBytes, equalBytes, maxInt64 } from '../../base/index.ts';
 import {
   encodeRevisionKey,
   KeyValueReader,
@@ -210,7 +210,7 @@ class Repair {
       keys.set(kind, listed);
     }
     const doubts: Doubt[] = Object.entries(MESSAGES).flatMap(([kind, message]) =>
-      doubtAbout(keys.get(kind)?.sort(Buffer.compare) ?? [], 'value', message),
+      doubtAbout(keys.get(kind)?.sort(compareBytes) ?? [], 'value', message),
     );
     const changed = this.#changedUpTo;
     const isCovered = changed <= max(this.#holes.at(-1)?.to ?? 0n, this.#start.buckets.compactRevision);

@@ -45,7 +45,7 @@ async function keysOf(files: MemoryFiles): Promise<Record<string, string>> {
   const keys: Record<string, string> = {};
   for await (const found of liveKeys(openDatabase('/out.db', files))) {
     const { value, modRevision: revision } = found.read();
-    keys[Buffer.from(found.key).toString()] = `${Buffer.from(value)}@${revision}`;
+    keys[Buffer.from(found.key).toString()] = `${Buffer.from(value).toString()}@${revision}`;
   }
   delete keys['~'];
   return keys;
@@ -89,6 +89,20 @@ describe('a log without its start', () => {
     expect(found.named).toEqual(expect.arrayContaining(['a', 'b']));
   });
 
+  it('restores keys that it only updates, if revisions show that the updates succeeded', async () => {
+    const end = [put('z', 'x'), compact(8)];
+    const updates = ['a', 'b', 'c'].map((key, i) => update(key, 2 + i, 'new'));
+    const idle = [NOTHING, NOTHING, NOTHING];
+    const atStart = await member([...idle, ...updates, ...end], [...Array<Request>(6).fill(put('z', 'old')), ...end]);
+    expect(await outcome(atStart)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@5', b: 'new@6', c: 'new@7' } });
+
+    const start = [put('first', 'x')];
+    const last = [put('z', 'x'), compact(5)];
+    const old = put('z', 'old');
+    const between = await member([NOTHING, ...start, update('a', 2, 'new'), ...last], [old, ...start, old, ...last]);
+    expect(await outcome(between)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@4' } });
+  });
+
   it('applies later transactions on a key that was lost with its page', async () => {
     const end = [put('b', 'x'), compact(4)];
     const later = [update('old', 2, 'new'), put('c', 'y'), update('c', 6, 'z')];
@@ -120,6 +134,11 @@ describe('a log without its start', () => {
 
   it.each<[string, Request[], Request[]]>([
     ['transactions that fail', [put('a', 'old'), put('b', 'old')], [update('a', 0, 'old'), update('b', 9, 'new')]],
+    [
+      'updates of keys that do not exist',
+      [put('a')],
+      [...['x', 'y', 'z'].map((key) => update(key, 2, 'new')), put('b'), update('w', 2, 'new'), put('c'), compact(4)],
+    ],
     ['a put with a lease that is granted later', [], [leased('a', 5n), { lease_grant: { ID: 5n, TTL: 60n } }]],
     ['a put during an alarm from before the log', [alarm(1)], [put('a'), alarm(2)]],
     [

@@ -1,0 +1,101 @@
+/** Matches the revisions of a database with the entries of a log, which have none. */
+import { min } from '../ranges.ts';
+import { Flag, type Records, type Row } from '../records.ts';
+import type { Buckets } from '../database/buckets.ts';
+import type { Position, Traces } from './traces.ts';
+
+/** One client can update a key that was deleted just before the log began. Updates of so many keys mean lost records. */
+const MIN_UPDATED_KEYS = 3;
+
+/** An entry, and the revision that it made. */
+export interface Anchor extends Position {
+  readonly revision: bigint;
+}
+
+interface Alignment {
+  /** The place in the live rows from which on the log has written all. */
+  readonly firstInLog: number;
+  readonly anchors: Anchor[];
+  /** The rows whose closest put is at a place in the log that agrees with their revision. */
+  readonly fitting: ReadonlySet<Row>;
+}
+
+/**
+ * Finds the rows that were written since the log began. A failed transaction can have the value of an older row, so one
+ * match is no proof: from the newest row back, matches must be in the order of the log, and outweigh the rows that no
+ * entry explains.
+ */
+export function alignRows(records: Records, traces: Traces, live: readonly Row[], revision: bigint): Alignment {
+  const fitting = new Set<Row>();
+  const anchors: (Anchor & { place: number })[] = [];
+  let firstInLog = live.length;
+  let limit = traces.position.index;
+  let score = 0;
+  for (let place = live.length - 1; place >= 0; place--) {
+    const row = live[place] ?? 0;
+    // An entry makes at most one revision.
+    const canHaveWritten = ({ index, writes }: Position): boolean =>
+      index <= limit && revision - records.main(row) <= traces.position.writes - writes;
+    if (!canHaveWritten(traces.start)) break;
+    const trace = traces.byKey.get(records.keyId(row));
+    const { firstEqual, lastEqual, closest } = trace ?? {};
+    if (trace?.mayKeepValue) {
+      if (closest && canHaveWritten(closest)) fitting.add(row);
+    } else if (trace && firstEqual && lastEqual && canHaveWritten(firstEqual)) {
+      if (firstEqual === lastEqual) anchors.push({ ...lastEqual, revision: records.main(row), place });
+      limit = min(limit, lastEqual.index);
+      if (++score <= 0 && !traces.refutationOf(trace)) continue;
+      firstInLog = place;
+      score = 0;
+    } else if (closest && canHaveWritten(closest)) fitting.add(row);
+    else if (!trace?.isRefuted && !records.is(row, Flag.UNLINKED)) score -= 2;
+  }
+  return { firstInLog, anchors: anchors.filter(({ place }) => place >= firstInLog).reverse(), fitting };
+}
+
+/** The number of anchors before a position. */
+export function countBefore(anchors: readonly Anchor[], { index }: Position): number {
+  let low = 0;
+  for (let high = anchors.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((anchors[middle]?.index ?? 0n) < index) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/**
+ * Finds conditional puts that succeeded although the database lacks their keys. An update of a missing key fails, so it
+ * contradicts nothing. But if there are more revisions between two anchors than the other entries can have made, these
+ * puts made them. Returns the last such put by key id.
+ */
+export function findCountedPuts(
+  records: Records,
+  traces: Traces,
+  anchors: readonly Anchor[],
+  database: { readonly history: readonly Row[]; readonly revision: bigint; readonly buckets: Buckets },
+): Map<number, Position> {
+  const { history, revision, buckets } = database;
+  const sections = new Map<number, { entries: Set<Position>; keys: Map<number, Position> }>();
+  for (const [id, { puts = [] }] of traces.byKey) {
+    for (const { position, isUpdate } of puts) {
+      const number = countBefore(anchors, position);
+      // The revision before the first anchor is only a lower bound, which leaves room for any failed request.
+      if (position.index <= traces.start.index || (number === 0 && !isUpdate)) continue;
+      const section = sections.get(number) ?? { entries: new Set(), keys: new Map() };
+      section.entries.add(position);
+      section.keys.set(id, position);
+      sections.set(number, section);
+    }
+  }
+  const found = new Map<number, Position>();
+  for (const [number, { entries, keys }] of sections) {
+    const end = anchors[number] ?? { ...traces.position, revision };
+    const older = history[records.countUpTo(history, min(end.revision - 1n, buckets.compactRevision)) - 1];
+    const start = anchors[number - 1] ?? { ...traces.start, revision: older === undefined ? 1n : records.main(older) };
+    if (number === 0 && (keys.size < MIN_UPDATED_KEYS || buckets.compactRevision <= start.revision)) continue;
+    if (end.revision - start.revision <= end.writes - start.writes - entries.size) continue;
+    for (const [id, position] of keys) found.set(id, position);
+  }
+  return found;
+}
