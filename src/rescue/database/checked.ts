@@ -10,6 +10,8 @@ export function evidenceOf(work: Workspace, log: SurvivingLog, database: Remains
   return compareWithLog(work, log, { ...database, index: database.buckets.index });
 }
 
+const agrees = ({ confirmed, altered, isAhead }: Evidence): boolean => confirmed.length + altered.size > 0 || isAhead;
+
 /** Whether the log contradicts a database that shows no damage, and agrees with no record on any of its pages. */
 export function* isOtherLog(
   work: Workspace,
@@ -18,7 +20,6 @@ export function* isOtherLog(
   evidence: Evidence,
   pages: Remains,
 ): Steps<boolean> {
-  const agrees = ({ confirmed, altered, isAhead }: Evidence): boolean => confirmed.length + altered.size > 0 || isAhead;
   if (agrees(evidence) || evidence.outdated.length + evidence.missing.length === 0) return false;
   return isIntact(tree) && tree.history.length > 0 && !agrees(yield* evidenceOf(work, log, pages));
 }

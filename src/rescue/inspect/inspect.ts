@@ -62,12 +62,13 @@ export async function inspectDataDirs(
     return { ...member, nextSteps: steps };
   });
   if (new Set(members.flatMap(({ clusterId }) => clusterId ?? [])).size > 1) return { members, furthest: [] };
-  // As in an election: a longer log of an earlier term ends with entries that were never committed.
-  const isBehind = (a: Inspection, b: Inspection): boolean =>
-    a.term && b.term && a.term !== b.term ? a.term < b.term : a.index < b.index;
   const furthest = members.filter((member) => !members.some((other) => isBehind(member, other)));
   return { members, furthest: furthest.map(({ dataDir }) => dataDir) };
 }
+
+/** As in an election: a longer log of an earlier term ends with entries that were never committed. */
+const isBehind = (a: Inspection, b: Inspection): boolean =>
+  a.term && b.term && a.term !== b.term ? a.term < b.term : a.index < b.index;
 
 type Inspected = Omit<Inspection, 'nextSteps'> & { readonly situation: Situation };
 
