@@ -5,6 +5,7 @@ import {
   connectToAny,
   type MemberDirectory,
   type MemberState,
+  type MetricsDependencies,
   observePeers,
   peersIn,
   readStatus,
@@ -12,7 +13,6 @@ import {
   surveyMembers,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import type { DoctorDependencies } from './facts.ts';
 import type { Observation } from './finding.ts';
 import { bestWitness, type MemberMetrics } from './reach.ts';
 
@@ -56,7 +56,7 @@ export interface HiddenPeer {
 
 /** Returns undefined without metrics. */
 export async function findHiddenPeers(
-  deps: DoctorDependencies,
+  deps: MetricsDependencies,
   members: readonly Member[],
   metrics: readonly MemberMetrics[],
 ): Promise<HiddenPeer[] | undefined> {

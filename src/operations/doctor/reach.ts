@@ -7,10 +7,10 @@ import {
   memberName,
   type MemberState,
   type MissingMetrics,
+  type MetricsDependencies,
   observePeers,
   type Witness,
 } from '../cluster/index.ts';
-import type { DoctorDependencies } from './facts.ts';
 
 /** The state of a member. For one that could not be asked, it has what the metrics of another say, if they do. */
 export type KnownMember = MemberState & {
@@ -35,7 +35,7 @@ export function isRouteIndirect(states: readonly MemberState[]): boolean {
 
 /** Adds to each member that could not be asked whether another one hears from it. */
 export async function withConnections(
-  deps: DoctorDependencies,
+  deps: MetricsDependencies,
   states: readonly MemberState[],
   metrics: () => Promise<readonly MemberMetrics[]>,
 ): Promise<readonly KnownMember[]> {
