@@ -18,6 +18,9 @@ export interface EncryptionConfig {
 const keyLengths = { aescbc: [16, 24, 32], aesgcm: [16, 24, 32], secretbox: [32] } as const;
 export type KeyProvider = keyof typeof keyLengths;
 
+/** YAML aliases let a small file list any number of them. */
+const MAX_ENTRIES = 10_000;
+
 /** `identity` does not encrypt; the keys of `kms` are in a plugin. */
 const withoutKeys: ReadonlySet<string> = new Set(['identity', 'kms']);
 
@@ -32,9 +35,16 @@ export async function parseEncryptionConfig(bytes: Uint8Array): Promise<Encrypti
     const found = typeof kind === 'string' ? `its kind is ${quote(kind)}` : 'it has no kind';
     throw new TextError(`this is no EncryptionConfiguration: ${found}`);
   }
-  const keys = listOf(root, 'resources', '').flatMap(([resource, path]) =>
-    listOf(resource, 'providers', `${path}.`).flatMap(([provider, at]) => keysOf(provider, at)),
-  );
+  const keys: EncryptionKey[] = [];
+  let entries = 0;
+  for (const [resource, path] of listOf(root, 'resources', '')) {
+    for (const [provider, at] of listOf(resource, 'providers', `${path}.`)) {
+      const found = keysOf(provider, at);
+      entries += 1 + found.length;
+      if (entries > MAX_ENTRIES) throw new TextError(`the file has more than ${MAX_ENTRIES} providers and keys`);
+      keys.push(...found);
+    }
+  }
   return { keys };
 }
 

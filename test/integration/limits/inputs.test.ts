@@ -187,6 +187,12 @@ it.each([
   expect(await capped(line)).toEqual({ code: expect.toBeOneOf([1, 3]), text: expect.stringContaining(message) });
 });
 
+it('the output of kubectl is refused if it is endless', async () => {
+  writeFileSync(join(place.path, 'kubectl'), '#!/bin/sh\nexec cat /dev/zero\n', { mode: 0o755 });
+  const { code, text } = await capped('unset ETCDCTL_ENDPOINTS; etcdctl --kube-pod=kube-system/etcd get k');
+  expect({ isOk: code === 0, text }).toEqual({ isOk: false, text: expect.stringContaining('larger than 64 MiB') });
+});
+
 it('a snapshot on stdin is read if only its second meta page is valid', async () => {
   const database = readFileSync(join(place.path, 's.db')).subarray(0, -32);
   const padded = Buffer.concat([database.fill(0, 0, 4096), Buffer.alloc(128 * KIB)]);

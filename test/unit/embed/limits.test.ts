@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { Channel } from '../../../src/grpc/index.ts';
+import { ResponseStream } from '../../../src/grpc/server/responses.ts';
 import type { Init, TxnRequest } from '../../../src/wire/index.ts';
 import { kv } from '../../../src/wire/services/kv.ts';
+import { watch } from '../../../src/wire/services/watch.ts';
 
 describe('the file of the option data', () => {
   const directory = mkdtempSync(join(tmpdir(), 'limits-'));
@@ -48,4 +50,19 @@ it('transactions may be nested as deeply as --max-txn-ops allows', async () => {
   expect(await channel.unary(kv.range, { key: Buffer.from('deep') })).toMatchObject({ count: 1n });
   await expect(channel.unary(kv.txn, nested(129))).rejects.toThrow('too many operations');
   await expect(channel.unary(kv.txn, nested(600))).rejects.toThrow('recursion limit');
+});
+
+it('watchers count towards the memory of their stream', async () => {
+  const cluster = await startCluster();
+  const { hostname: host, port } = new URL(cluster.endpoints[0]!);
+  const channel = new Channel({ kind: 'tcp', host, port: Number(port) }, {});
+  const report = vi.spyOn(ResponseStream.prototype, 'reportMemory');
+  onTestFinished(async () => {
+    report.mockRestore();
+    channel.close();
+    await cluster.stop();
+  });
+  const call = channel.open(watch.watch);
+  await call.write({ create_request: { key: Buffer.alloc(100_000, 'k') } });
+  await vi.waitFor(() => expect(report.mock.calls.at(-1)?.[0]()).toBeGreaterThan(100_000), 20_000);
 });

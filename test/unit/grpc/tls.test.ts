@@ -6,7 +6,7 @@ import tls from 'node:tls';
 import { inspect } from 'node:util';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { StatusCode, type TlsOptions } from '../../../src/grpc/index.ts';
+import { connectTls, StatusCode, type TlsOptions } from '../../../src/grpc/index.ts';
 import { type Authority, type CertificatePair, issueAuthority } from '../../support/pki.ts';
 import { portOf } from '../../support/ports.ts';
 import { serveTcp } from './bad-server.ts';
@@ -280,3 +280,23 @@ function tellName(socket: tls.TLSSocket): void {
   socket.on('error', () => {});
   socket.end(Buffer.concat([settings, goAway, name]));
 }
+
+it('sends a host name without its final dot as SNI', async () => {
+  const names: string[] = [];
+  const listener = tls.createServer({ cert: server.cert, key: server.key }, (socket) => {
+    names.push(String(Reflect.get(socket, 'servername')));
+    socket.destroy();
+  });
+  await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
+  const options = { ca: authority.cert, serverName: 'etcd.example.' };
+  const address = { kind: 'tcp', host: '127.0.0.1', port: portOf(listener) } as const;
+  const socket = connectTls({ ...address, ALPNProtocols: [] }, address, options);
+  await new Promise((resolve) =>
+    socket
+      .on('error', () => {})
+      .on('close', resolve)
+      .resume(),
+  );
+  await new Promise((resolve) => listener.close(resolve));
+  expect(names).toEqual(['etcd.example']);
+});

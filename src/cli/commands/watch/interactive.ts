@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../wire/releases.ts';
@@ -11,6 +12,8 @@ import { follow } from './follow.ts';
 import { InvalidRange, watchFlags, type WatchOrder, watchOrder } from './request.ts';
 
 const MAX_WATCHES = 10_000;
+const PROGRESS_BATCH = 100;
+const PROGRESS_PAUSE_MS = 100;
 
 /**
  * Reads `watch …` and `progress` lines. Watches run in parallel while further lines are read. Like
@@ -19,6 +22,7 @@ const MAX_WATCHES = 10_000;
 export function watchInteractively(context: Context, watch: WatchApi, printer: UpdatePrinter): Promise<never> {
   const lines = new LineReader(context.io.stdin, inputLimits.watchLine);
   let watches = 0;
+  let progressLines = 0;
   let hasFailed = false;
   return new Promise((_, reject) => {
     const fail = (error: unknown): void => {
@@ -31,6 +35,8 @@ export function watchInteractively(context: Context, watch: WatchApi, printer: U
         if (hasFailed) return;
         if (line === undefined) throw invalidInput('error reading watch request line: EOF');
         const order = readLine(context, watch, line);
+        // Progress requests are not awaited, so endless input would queue them faster than they are sent.
+        if (line.includes('progress') && ++progressLines % PROGRESS_BATCH === 0) await sleep(PROGRESS_PAUSE_MS);
         if (order === undefined) continue;
         if (++watches > MAX_WATCHES) throw invalidInput(`the input has more than ${MAX_WATCHES} watch requests`);
         // A watch that the server cancelled does not end the session.
