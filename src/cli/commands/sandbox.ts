@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { isPowerShell, shellWord } from '../../base/index.ts';
+import { etcdctl, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -149,7 +149,7 @@ Without a command, a terminal gets a shell; elsewhere the cluster runs until SIG
     offline: true,
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
-        throw badArgs('sandbox command takes the command to run behind --, as in: etcdctl sandbox -- npm test');
+        throw badArgs(`sandbox command takes the command to run behind --, as in: ${etcdctl`sandbox -- npm test`}`);
       }
       if (size < 1 || size > LARGEST_SIZE) throw badArgs(`--size is 1 to ${LARGEST_SIZE} members, not ${size}`);
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {

@@ -73,7 +73,8 @@ const clusterCauses = (): Readonly<Record<string, Explanation>> => ({
 
 const requestCauses = (): Readonly<Record<string, Explanation>> => ({
   'mvcc: database space exceeded': {
-    cause: 'the database has reached its quota, and a NOSPACE alarm stops all writes',
+    cause:
+      'the database has reached its quota, and a NOSPACE alarm stops all writes; resolving it compacts the history',
     hint: etcdctl`alarm resolve`,
   },
   'too many requests': { cause: 'the server has too many requests waiting', hint: 'try again with fewer at a time' },
