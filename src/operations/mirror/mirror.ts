@@ -100,5 +100,5 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   const destination = await open('destination', options.destPrefix);
   const source = await open('source', options.prefix);
   const rename = await checkedRename(source, destination, hasCheckpoint);
-  return { source, destination, rename, maxTxnOps: options.maxTxnOps, progress, sleep };
+  return { source, destination, rename, maxTxnOps: options.maxTxnOps, progress, sleep, onWarning };
 }

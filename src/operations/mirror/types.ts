@@ -42,7 +42,7 @@ export interface MirrorDependencies {
 }
 
 /** A mirror that is connected to both clusters. */
-export interface Mirror extends Pick<MirrorDependencies, 'progress' | 'sleep'> {
+export interface Mirror extends Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
   readonly source: Side;
   readonly destination: Side;
   readonly rename: Rename;

@@ -11,10 +11,11 @@ import type { Mirror } from './types.ts';
 
 /** How often a watch is opened again because its member is behind. Then it waits for that member. */
 const MAX_REOPENINGS = 5;
+const REOPEN_MS = 100;
 
 /** Watches the source's prefix from a revision on. Of the updates that confirm a watch, yields only resumed ones. */
 export async function* watchSource(
-  { source }: Mirror,
+  { source, sleep, onWarning }: Mirror,
   startRevision: bigint,
   options: Parameters<WatchApi['watch']>[1],
 ): AsyncGenerator<WatchUpdate, undefined> {
@@ -33,7 +34,11 @@ export async function* watchSource(
     })) {
       const isConfirmation = isFirst && update.created && !update.canceled;
       isFirst = false;
-      if (isConfirmation && isBehind(update, source.revision) && reopenings++ < MAX_REOPENINGS) return true;
+      if (isConfirmation && isBehind(update, source.revision)) {
+        if (reopenings++ < MAX_REOPENINGS) return sleep(reopenings * REOPEN_MS).then(() => true);
+        const behind = `at revision ${update.header?.revision}, not ${source.revision}`;
+        onWarning(`the source is watched at a member that is ${behind}: nothing is copied until it catches up`);
+      }
       if (isConfirmation) continue;
       yield update;
       if (!isUnfinished(update)) continue;

@@ -77,6 +77,13 @@ describe('a mirror', () => {
     expect(to.keys()).toEqual({ ...copied, 'q/d': '4' });
   });
 
+  it('warns if every watch goes to a member that is behind', async () => {
+    const { from, follow, warnings } = await afterFirstRun();
+    from.watchRevisions = Array.from({ length: 9 }, () => 2n);
+    await follow();
+    expect(warnings).toEqual([expect.stringContaining('watched at a member that is at revision 2, not 4')]);
+  });
+
   it('adds a key between two others, and deletes the first', async () => {
     const { from, to, run } = await afterFirstRun();
     from.put({ 'p/aa': '2' });
