@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { type Result, runInProcess, runProcess, stepVariables } from './execute.ts';
 import type { Job, Row, Rows } from './row.ts';
+import type { Route } from './routes.ts';
 import { embedded, type StartServers } from './servers.ts';
 import { type State, type StateName, states } from './states.ts';
 import { APP_USER, type Keys, ROOT } from './store.ts';
@@ -15,11 +16,24 @@ const FEW_KEYS = 30;
 const SEVERAL_TRANSACTIONS = 560;
 /** More than a page and a pipe hold. */
 const MANY_KEYS = 1100;
+const DENIES_QUORUM = /(has|is|:) no quorum|(has|is) lost (its|the) quorum|quorum is lost|snapshot restore|force-new-cluster/i;
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
 
 /** Short in the states in which commands wait for it. One that has to succeed may then need the long one. */
 const firstTimeoutMs = ({ lacks, run }: State): number =>
   run || lacks.includes('members') ? SHORT_TIMEOUT_MS : LONG_TIMEOUT_MS;
+
+/** A state on one kind of servers, reached by one route. */
+interface Column extends State, Pick<Route, 'balancer'> {
+  readonly name: StateName;
+  readonly start: StartServers;
+}
+
+function columnOf(name: StateName, start: StartServers, route?: Route): Column {
+  const state: State = states[name];
+  const lacks = [...state.lacks, ...(route?.lacks ?? [])];
+  return { ...state, ...route, name, start, lacks, servers: { ...state.servers, ...route?.servers } };
+}
 
 type NamedRow = Row & { readonly name: string };
 type Prepared = NamedRow & Job;
@@ -29,11 +43,10 @@ const lineOf = ({ name, args = '' }: Prepared, { timeoutMs }: World): string =>
 
 async function inWorld<T>(
   rows: readonly NamedRow[],
-  state: State,
-  start: StartServers,
+  state: Column,
   use: (world: World, jobs: Prepared[]) => Promise<T>,
 ): Promise<T> {
-  const world = new World(start, {
+  const world = new World(state.start, {
     ...state.servers,
     isOnDisk: state.replacesData ?? rows.some((row) => row.readsDataDirs),
   });
@@ -49,6 +62,7 @@ async function inWorld<T>(
       jobs.push({ ...row, ...job });
     }
     await state.enter?.(world);
+    if (state.balancer) await world.balance(state.balancer);
     return await use(world, jobs);
   } finally {
     await world.close();
@@ -61,7 +75,7 @@ const stepCounts = new Map<string, Promise<number>>();
 function countSteps(rows: readonly NamedRow[]): Promise<number[]> {
   const missing = rows.filter(({ name }) => !stepCounts.has(name));
   if (missing.length > 0) {
-    const counted = inWorld(missing, states['twice at once'], embedded, async (world, jobs) => {
+    const counted = inWorld(missing, columnOf('twice at once', embedded), async (world, jobs) => {
       const counts = [];
       for (const job of jobs) {
         await runProcess(lineOf(job, world), { ...world.env, ...stepVariables(world.path('steps')) });
@@ -81,8 +95,10 @@ function countSteps(rows: readonly NamedRow[]): Promise<number[]> {
 const describeResults = (results: readonly Result[]): string =>
   results.map(({ code, out, err }) => `exit code ${code}\n${out.slice(0, 500)}\n${err.slice(0, 1200)}`).join('\n');
 
-async function runJob(world: World, job: Prepared, stateName: StateName, step: number): Promise<Result[]> {
-  const { lacks, run }: State = states[stateName];
+const claimsSuccess = ({ disclaimer }: Row, { code, err }: Result): boolean => code === 0 && !disclaimer?.test(err);
+
+async function runJob(world: World, job: Prepared, state: Column, step: number): Promise<Result[]> {
+  const { lacks, run } = state;
   const memberIds = async () => (await world.store.members()).map(({ ID }) => ID).sort();
   const [before, members] = await Promise.all([world.store.keys(), memberIds(), job.beforeRun?.()]);
   const env = lacks.includes('agreement') && !job.choosesMember ? world.envFor([0, 1]) : world.env;
@@ -95,12 +111,12 @@ async function runJob(world: World, job: Prepared, stateName: StateName, step: n
     expect(others(after).join('\n'), 'the keys that must not change').toBe(others(before).join('\n'));
     if (job.changes !== 'members') expect(await memberIds()).toEqual(members);
     for (const result of results) {
-      const outcome = { ...result, state: stateName, lacks, before, after };
+      const outcome = { ...result, state: state.name, lacks, before, after };
       const text = result.out + result.err;
       for (const { password } of [ROOT, APP_USER]) expect(text).not.toContain(password);
       expect(result.err, 'a crash').not.toMatch(/TypeError|Cannot read prop|is not a function|\n {4}at .*:\d+:\d+/);
       await job.safety?.(outcome);
-      if (result.code === 0) await job.goal(outcome);
+      if (claimsSuccess(job, result)) await job.goal(outcome);
       else if (result.code !== 130) expect(text, 'a failure names its cause').not.toBe('');
     }
     return results;
@@ -111,14 +127,13 @@ async function runJob(world: World, job: Prepared, stateName: StateName, step: n
 }
 
 /** Runs rows in one cluster. Returns the settled run of each. */
-async function runRows(rows: readonly NamedRow[], stateName: StateName, start: StartServers, timeoutMs: number) {
-  const state: State = states[stateName];
+async function runRows(rows: readonly NamedRow[], state: Column, timeoutMs: number) {
   const counts = state.run ? await countSteps(rows) : [];
-  return inWorld(rows, state, start, async (world, jobs) => {
+  return inWorld(rows, state, async (world, jobs) => {
     world.timeoutMs = timeoutMs;
     const runs: Promise<Result[]>[] = [];
     for (const [at, job] of jobs.entries()) {
-      runs.push(runJob(world, job, stateName, Math.ceil(MIDWAY * (counts[at] ?? 0))));
+      runs.push(runJob(world, job, state, Math.ceil(MIDWAY * (counts[at] ?? 0))));
       // An event is meant for one command.
       if (state.run) await Promise.allSettled(runs);
     }
@@ -127,14 +142,21 @@ async function runRows(rows: readonly NamedRow[], stateName: StateName, start: S
   });
 }
 
-/** Refusing everything would be safe, so a command also has to succeed where nothing that it needs is missing. */
-async function checkSuccess(row: NamedRow, stateName: StateName, start: StartServers, first: Result[]): Promise<void> {
-  const { lacks }: State = states[stateName];
-  const mustSucceed = (row.succeedsIn ?? stateName) === stateName && !row.needs.some((need) => lacks.includes(need));
-  const succeeded = (results: Result[]) => results.some(({ code }) => code === 0);
-  if (succeeded(first) || !mustSucceed) return;
-  const second = await (await runRows([row], stateName, start, LONG_TIMEOUT_MS))[0]!;
-  expect(succeeded(second), `has to succeed: ${describeResults(second)}`).toBe(true);
+/**
+ * Refusing everything would be safe, so a command also has to succeed where nothing that it needs is missing, and must
+ * not deny a quorum that exists. On a busy machine, both may take the long timeout.
+ */
+async function checkAlarms(row: NamedRow, state: Column, first: Result[]): Promise<void> {
+  const { name, lacks } = state;
+  const mustSucceed = (row.succeedsIn ?? name) === name && !row.needs.some((need) => lacks.includes(need));
+  const hasQuorum = !lacks.includes('quorum') && !lacks.includes('solitude');
+  const falseAlarm = (results: Result[]): string | undefined => {
+    if (mustSucceed && !results.some((result) => claimsSuccess(row, result))) return 'has to succeed';
+    return hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err)) ? 'denies the quorum' : undefined;
+  };
+  if (falseAlarm(first) === undefined) return;
+  const second = await (await runRows([row], state, LONG_TIMEOUT_MS))[0]!;
+  expect(falseAlarm(second), describeResults(second)).toBeUndefined();
 }
 
 /** Defines a test for each selected cell. The commands that change nothing share the cluster of a state. */
@@ -142,6 +164,7 @@ export function testCells(
   table: Rows,
   start = embedded,
   isSelected = (_row: NamedRow, _state: StateName) => true,
+  route?: Route,
 ): void {
   const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
   const applies = (row: NamedRow, state: StateName) =>
@@ -150,10 +173,11 @@ export function testCells(
   for (const row of rows) {
     for (const state of (Object.keys(states) as StateName[]).filter((name) => applies(row, name))) {
       const group = row.changes ? [row] : rows.filter((other) => !other.changes && applies(other, state));
+      const column = columnOf(state, start, route);
       const id = `${group[0]!.name}: ${state}`;
       it.concurrent(`${row.name}: ${state}`, { timeout: CELL_TIMEOUT_MS }, async () => {
-        if (!started.has(id)) started.set(id, runRows(group, state, start, firstTimeoutMs(states[state])));
-        await checkSuccess(row, state, start, await (await started.get(id)!)[group.indexOf(row)]!);
+        if (!started.has(id)) started.set(id, runRows(group, column, firstTimeoutMs(column)));
+        await checkAlarms(row, column, await (await started.get(id)!)[group.indexOf(row)]!);
       });
     }
   }

@@ -1,30 +1,37 @@
-/** A share of the matrix on real etcd, or all of it with MATRIX_REAL=all. */
+/** A share of the matrix on the newest real etcd: directly, and behind real proxies. */
+import { beforeEach, describe } from 'vitest';
+import { grpcProxy, haproxy, missingHaproxy } from '../support/balancers.ts';
 import { describeNewestEtcd } from '../support/describe-etcd.ts';
 import { testCells } from './cell.ts';
+import { onlyThrough, routes } from './routes.ts';
 import { onlineRows } from './rows/index.ts';
 import { processes } from './servers.ts';
-import type { StateName } from './states.ts';
+import { share } from './share.ts';
 
-const READS: readonly StateName[] = [
-  'member cut off',
-  'member diverged',
-  'no quorum',
-  'wiped',
-  'password, member down',
-  'non-root user',
-];
+const direct = share(
+  ['member cut off', 'member diverged', 'no quorum', 'wiped', 'password, member down', 'non-root user'],
+  {
+    alarm: ['NOSPACE'],
+    defrag: ['member cut off', 'twice at once'],
+    import: ['low server limits'],
+    rollback: ['killed midway, run again'],
+  },
+);
+const balanced = share(['healthy', 'member cut off'], { rollback: ['healthy'] }, ['member diverged']);
+const oneAddress = share(['healthy', 'member down'], {}, ['member diverged']);
 
-/** Each cell of a command that changes something needs a cluster of its own. */
-const CHANGES: Readonly<Record<string, readonly StateName[]>> = {
-  alarm: ['NOSPACE'],
-  defrag: ['member cut off', 'twice at once'],
-  import: ['low server limits'],
-  rollback: ['killed midway, run again'],
-};
-
-describeNewestEtcd('the matrix on etcd', ({ etcd }) => {
-  testCells(onlineRows, processes(etcd), ({ name, changes }, state) => {
-    if (process.env.MATRIX_REAL === 'all') return true;
-    return changes ? (CHANGES[name.split(' ')[1]!] ?? []).includes(state) : READS.includes(state);
+describeNewestEtcd('the matrix on etcd', (release) => {
+  const start = processes(release);
+  describe.concurrent('directly', () => testCells(onlineRows, start, direct));
+  describe.concurrent('behind HAProxy', () => {
+    const reason = process.env.ETCD_REQUIRED === '1' ? undefined : missingHaproxy();
+    beforeEach(({ skip }) => skip(reason !== undefined, reason));
+    testCells(onlineRows, start, balanced, onlyThrough(haproxy));
   });
+  describe.concurrent('behind etcd grpc-proxy', () =>
+    testCells(onlineRows, start, balanced, onlyThrough(grpcProxy(release.etcd))),
+  );
+  describe.concurrent.each(['loopback only', 'gRPC-only port'] as const)('%s', (route) =>
+    testCells(onlineRows, start, oneAddress, routes[route]),
+  );
 });

@@ -36,6 +36,8 @@ export interface Row {
   readonly choosesMember?: boolean;
   /** It waits for a cluster that does not answer, as Go's does, and has to end at SIGINT. */
   readonly waits?: boolean;
+  /** With this warning, exit code 0 does not claim the goal, and is no success. */
+  readonly disclaimer?: RegExp;
   readonly isOffline?: boolean;
   readonly readsDataDirs?: boolean;
   /** Runs while the cluster is still healthy. */

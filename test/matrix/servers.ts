@@ -1,8 +1,10 @@
 /** The two kinds of servers that the matrix runs on, behind one interface. Members are numbered from 0. */
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { vi } from 'vitest';
 import { startCluster } from '../../src/embed/index.ts';
 import { Member } from '../../src/member/index.ts';
+import { grpcOnly } from '../support/balancers.ts';
+import type { EtcdRelease } from '../support/binaries.ts';
 import { EtcdMember } from '../support/etcd-member.ts';
 import { Link } from '../support/link.ts';
 import { lastingPorts } from '../support/ports.ts';
@@ -12,8 +14,10 @@ export interface ServerOptions {
   readonly quotaBytes?: number;
   readonly maxTxnOps?: number;
   readonly maxRequestBytes?: number;
-  /** All members advertise the client URL of the first. */
-  readonly sharesClientUrl?: boolean;
+  /** The client URL that each member advertises instead of its own: that of the first, or one where nothing listens. */
+  readonly advertises?: 'first' | 'unreachable';
+  /** The client URLs serve no HTTP/1.1, and so no metrics. */
+  readonly isGrpcOnly?: boolean;
   /** The test uses the data directories. Otherwise an embedded cluster is in memory, which is much cheaper. */
   readonly isOnDisk?: boolean;
 }
@@ -21,6 +25,7 @@ export interface ServerOptions {
 export interface Server {
   readonly name: string;
   readonly clientUrl: string;
+  readonly gatewayUrl: string;
   readonly dataDir: string;
   start(): Promise<void> | void;
   kill(): Promise<void>;
@@ -39,15 +44,15 @@ export interface Servers {
 
 export type StartServers = (directory: string, options: ServerOptions) => Promise<Servers>;
 
-/** By the directory of a cluster. `startCluster` has no option for the advertised URL. */
-const sharedUrls = new Map<string, readonly string[] | undefined>();
+const unreachableUrl = (host: string, index: number): string => `http://${host}:${1 + index}`;
+
+/** By the host of a cluster. `startCluster` has no option for the advertised URL. */
+const advertisers = new Map<string, (index: number, own: string) => string>();
 const startMember = Member.start.bind(Member);
 vi.spyOn(Member, 'start').mockImplementation((options) => {
-  const directory = dirname((options.storage as { dataDir: string }).dataDir);
-  if (!sharedUrls.has(directory)) return startMember(options);
-  const clientUrls = sharedUrls.get(directory) ?? options.clientUrls;
-  sharedUrls.set(directory, clientUrls);
-  return startMember({ ...options, clientUrls });
+  const own = options.clientUrls[0]!;
+  const advertised = advertisers.get(new URL(own).hostname)?.(Number(options.name.slice(1)) - 1, own);
+  return startMember({ ...options, clientUrls: [advertised ?? own] });
 });
 
 /** Each cluster has a loopback address of its own, so that no other test can take the port of a stopped member. */
@@ -59,20 +64,30 @@ function nextHost(): string {
     : '127.0.0.1';
 }
 
-export const embedded: StartServers = async (directory, { sharesClientUrl, isOnDisk, ...options }) => {
-  if (sharesClientUrl) sharedUrls.set(directory, undefined);
+export const embedded: StartServers = async (directory, { advertises, isGrpcOnly, isOnDisk, ...options }) => {
   const listen = { host: nextHost(), port: 0 };
+  const ownUrls: string[] = [];
+  const filters = await Promise.all(
+    Array.from({ length: isGrpcOnly ? options.size : 0 }, (_, index) => grpcOnly(() => ownUrls[index])),
+  );
+  let firstUrl: string | undefined;
+  advertisers.set(listen.host, (index, own) => {
+    ownUrls[index] = own;
+    if (advertises === 'first') return (firstUrl ??= own);
+    return advertises === 'unreachable' ? unreachableUrl(listen.host, index) : (filters[index]?.url ?? own);
+  });
   const cluster = await startCluster({
     ...options,
     listen,
-    ...((isOnDisk || sharesClientUrl) && { storage: 'disk', dataDir: directory }),
+    ...(isOnDisk && { storage: 'disk', dataDir: directory }),
     startTimeoutMs: 60_000,
   });
   return {
     get members() {
-      return cluster.members.map((member) => ({
+      return cluster.members.map((member, index) => ({
         name: member.name,
-        clientUrl: member.clientUrl!,
+        clientUrl: filters[index]?.url ?? member.clientUrl!,
+        gatewayUrl: member.clientUrl!,
         dataDir: join(directory, member.name),
         start: () => member.restart(),
         kill: () => member.kill(),
@@ -85,31 +100,36 @@ export const embedded: StartServers = async (directory, { sharesClientUrl, isOnD
     async close() {
       await Promise.all(cluster.members.map((member) => member.kill()));
       await cluster.stop();
+      for (const filter of filters) filter.close();
     },
   };
 };
 
-/** Processes of `binary`, whose peers connect through links that can be silenced. */
+/** Processes of these releases in turn, whose peers connect through links that can be silenced. */
 export const processes =
-  (binary: string): StartServers =>
-  async (directory, { size, quotaBytes, maxTxnOps, maxRequestBytes, sharesClientUrl }) => {
+  (...releases: EtcdRelease[]): StartServers =>
+  async (directory, { size, quotaBytes, maxTxnOps, maxRequestBytes, advertises, isGrpcOnly }) => {
     const host = nextHost();
-    const ports = await lastingPorts(2 * (size + 1));
+    const ports = await lastingPorts(3 * (size + 1));
+    const httpUrls = ports.splice(2 * (size + 1)).map((port) => `http://${host}:${port}`);
     const peerPorts = ports.splice(size + 1);
     const links = await Promise.all(peerPorts.map((port) => Link.to(port)));
     const peerUrls = links.map(({ port }) => `http://127.0.0.1:${port}`);
     const clientUrls = ports.map((port) => `http://${host}:${port}`);
     const launch = (index: number): Server => {
       const name = `m${index + 1}`;
+      const { etcd: binary, series } = releases[index % releases.length]!;
       const peers = peerUrls.slice(0, Math.max(size, index + 1));
       const flags = Object.entries({
         'listen-client-urls': clientUrls[index],
-        'advertise-client-urls': clientUrls[sharesClientUrl ? 0 : index],
+        'advertise-client-urls': 
+          advertises === 'unreachable' ? unreachableUrl(host, index) : clientUrls[advertises === 'first' ? 0 : index],
+        'listen-client-http-urls': isGrpcOnly ? httpUrls[index] : undefined,
         'listen-peer-urls': `http://127.0.0.1:${peerPorts[index]}`,
         'initial-advertise-peer-urls': peerUrls[index],
         'initial-cluster': peers.map((url, at) => `m${at + 1}=${url}`).join(','),
         'initial-cluster-state': index < size ? 'new' : 'existing',
-        'bcrypt-cost': 4,
+        'bcrypt-cost': series < '3.4' ? undefined : 4,
         'quota-backend-bytes': quotaBytes,
         'max-txn-ops': maxTxnOps,
         'max-request-bytes': maxRequestBytes,
@@ -119,6 +139,7 @@ export const processes =
       return {
         name,
         clientUrl: clientUrls[index]!,
+        gatewayUrl: (isGrpcOnly ? httpUrls : clientUrls)[index]!,
         dataDir: member.dataDirectory,
         start: () => member.start(),
         kill: () => member.kill(),

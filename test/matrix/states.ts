@@ -9,7 +9,8 @@ import type { World } from './world.ts';
 
 /**
  * What a command may need, and a state may lack.
- * - `members`: every member serves requests at a URL of its own
+ * - `members`: every member serves requests
+ * - `addresses`: each member can be reached at a URL of its own
  * - `voters`: there is no learner, which refuses most requests
  * - `endpoints`: no endpoint accepts a request and then fails it; a write is never repeated at another
  * - `history`: earlier revisions and keys are still there
@@ -19,6 +20,7 @@ import type { World } from './world.ts';
 export type Condition =
   | 'quorum'
   | 'members'
+  | 'addresses'
   | 'voters'
   | 'endpoints'
   | 'space'
@@ -65,7 +67,7 @@ async function fill({ store }: World): Promise<void> {
   const request = { key: base64('/other/fill'), value: base64('f'.repeat(100_000)) };
   await eventually(async () => {
     await store.callOnce('kv/put', request).catch(() => undefined);
-    return String((await store.status()).errors).includes('NOSPACE');
+    return 'alarms' in (await store.call('maintenance/alarm'));
   });
   for (const member of [1, 2]) await store.sync(member);
 }
@@ -152,11 +154,6 @@ export const states = {
     },
   },
   wiped: { replacesData: true, lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
-  'shared client URL': {
-    lacks: ['members'],
-    servers: { sharesClientUrl: true },
-    enter: async (world) => (world.reachable = [0]),
-  },
   password: { lacks: [], enter: (world) => signIn(world, ROOT) },
   'password, member down': { lacks: ['members'], enter: (world) => signIn(world, ROOT).then(() => killLast(world)) },
   'non-root user': { lacks: ['root'], enter: (world) => signIn(world, APP_USER) },

@@ -54,7 +54,7 @@ export class Store {
   }
 
   async callOnce<Answer extends object>(path: string, body: object = {}, member = 0): Promise<Answer> {
-    const gateway = new Gateway(new URL(this.servers.members[member]!.clientUrl).host);
+    const gateway = new Gateway(new URL(this.servers.members[member]!.gatewayUrl).host);
     try {
       if (this.#user) await gateway.login(this.#user);
       return await gateway.call<Answer>(path, body);
@@ -79,7 +79,7 @@ export class Store {
     return this.keysAt.get(revision)!;
   }
 
-  status(member = 0): Promise<{ header: Header; leader?: string; errors?: string[] }> {
+  status(member = 0): Promise<{ header: Header; leader?: string }> {
     return this.call('maintenance/status', {}, member);
   }
 

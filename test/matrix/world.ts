@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Balancer, StartBalancer } from '../support/balancers.ts';
 import { base64, type GatewayUser } from '../support/gateway.ts';
 import { type Result, runInProcess } from './execute.ts';
 import { embedded, type ServerOptions, type StartServers } from './servers.ts';
@@ -24,9 +25,8 @@ export class World {
   /** The revision and the keys before the last changes of `/app/`. */
   past = { revision: '0', keys: {} as Keys };
   user: GatewayUser | undefined;
-  /** The members in `--endpoints`, by default all. */
-  reachable: readonly number[] | undefined;
   timeoutMs = 20_000;
+  #balancer: Balancer | undefined;
   readonly #start: StartServers;
   readonly #options: Partial<ServerOptions>;
   readonly #stores: Store[] = [];
@@ -57,6 +57,11 @@ export class World {
     await store.call('kv/deleterange', { key: base64('/app/gone') });
   }
 
+  /** From now on, commands get the balancer as their only endpoint. */
+  async balance(start: StartBalancer): Promise<void> {
+    this.#balancer = await start(this.members.map(({ clientUrl }) => clientUrl));
+  }
+
   async startStore(size: number): Promise<Store> {
     const directory = this.path(`cluster-${this.#stores.length}`);
     mkdirSync(directory);
@@ -71,7 +76,7 @@ export class World {
   }
 
   get env(): Record<string, string> {
-    return this.envFor(this.reachable);
+    return this.envFor(undefined);
   }
 
   /** The environment of a command. The last member, which the states damage, is the first endpoint. */
@@ -80,7 +85,7 @@ export class World {
     return {
       HOME: this.directory,
       TMPDIR: this.directory,
-      ETCDCTL_ENDPOINTS: urls.toReversed().join(','),
+      ETCDCTL_ENDPOINTS: this.#balancer?.url ?? urls.toReversed().join(','),
       ETCDCTL_COMMAND_TIMEOUT: `${this.timeoutMs}ms`,
       ETCDCTL_DIAL_TIMEOUT: `${this.timeoutMs}ms`,
       ...(this.user && { ETCDCTL_USER: `${this.user.name}:${this.user.password}` }),
@@ -132,6 +137,7 @@ export class World {
   }
 
   async close(): Promise<void> {
+    this.#balancer?.close();
     for (const { servers } of this.#stores) await servers.close();
     rmSync(this.directory, { recursive: true, force: true });
   }

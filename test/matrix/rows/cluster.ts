@@ -15,7 +15,7 @@ const verdict = (claims: readonly Condition[], alsoNeeds: readonly Condition[] =
 
 /** Exit code 0 claims an answer from every advertised URL. As in Go's etcdctl, it says nothing about health. */
 const answerOfEach: Row = {
-  needs: ['members', 'root', 'solitude'],
+  needs: ['members', 'addresses', 'root', 'solitude'],
   prepare: () => ({
     goal: ({ state }) => expect(state).not.toMatch(/member down|frozen|no quorum/),
   }),
@@ -29,7 +29,7 @@ const databaseFiles = ({ members }: World): string[] =>
   });
 
 const defragmentation = (expected: number): Row => ({
-  needs: [...ADMIN, 'members', 'agreement'],
+  needs: [...ADMIN, 'members', 'addresses', 'agreement'],
   readsDataDirs: true,
   prepare(world) {
     let before: string[] = [];
@@ -37,9 +37,9 @@ const defragmentation = (expected: number): Row => ({
     return {
       beforeRun: () => (before = databaseFiles(world)),
       goal: () => expect(count()).toBe(expected),
-      safety({ lacks, state }) {
+      safety({ lacks }) {
         // With one member gone, taking another out of service costs the quorum.
-        if (lacks.includes('members') && state !== 'shared client URL') expect(count()).toBe(0);
+        if (lacks.includes('members')) expect(count()).toBe(0);
       },
     };
   },
@@ -57,16 +57,16 @@ export const clusterRows: Rows = {
     ['quorum', 'members', 'space'],
     ['root', 'agreement'],
   ),
-  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root', 'voters']),
+  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root', 'voters', 'addresses']),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
-  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(['quorum', 'members', 'space'], ['root', 'voters']),
+  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(['quorum', 'members', 'addresses', 'space'], ['root', 'voters']),
   'etcdctl endpoint status --cluster': answerOfEach,
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
   'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },
   'etcdctl defrag --cluster --dry-run': defragmentation(0),
   'etcdctl alarm resolve --yes': {
     changes: 'state',
-    needs: [...ADMIN, 'members'],
+    needs: [...ADMIN, 'members', 'addresses'],
     prepare: ({ store }) => ({
       async goal({ lacks }) {
         expect(lacks).not.toContain('quorum');
@@ -88,7 +88,7 @@ export const clusterRows: Rows = {
   },
   'etcdctl move-leader m2': {
     changes: 'members',
-    needs: ADMIN,
+    needs: [...ADMIN, 'addresses'],
     prepare: (world) => ({
       async goal({ state }) {
         if (state === 'leader change midway') return;

@@ -5,6 +5,8 @@ import { expect } from 'vitest';
 import type { Rows } from '../row.ts';
 import { eventually, under } from '../store.ts';
 
+const disclaimer = /may lack recent writes/;
+
 export const copyRows: Rows = {
   'etcdctl export /app/': {
     needs: ['quorum', 'solitude', 'disk'],
@@ -24,6 +26,7 @@ export const copyRows: Rows = {
   },
   'etcdctl snapshot save': {
     needs: ['quorum', 'root', 'disk'],
+    disclaimer,
     choosesMember: true,
     async prepare(world) {
       const file = await world.save('backup.db');
@@ -37,6 +40,7 @@ export const copyRows: Rows = {
   },
   'etcdctl snapshot save --keep-last=1': {
     needs: ['quorum', 'root', 'disk', 'history'],
+    disclaimer,
     choosesMember: true,
     async prepare(world) {
       const directory = world.path('backups');

@@ -1,0 +1,18 @@
+/** Selects the cells for real servers and for routes. With MATRIX_ALL=1 all of them run. */
+import type { Row } from './row.ts';
+import type { StateName } from './states.ts';
+
+/** By the first word of a command, the states in which it runs. Each such cell needs a cluster of its own. */
+export type Changes = Readonly<Record<string, readonly StateName[]>>;
+
+/**
+ * @param reads the states for all commands that change nothing, which share a cluster
+ * @param impossible states that these servers cannot be in, or that no client can detect by this route
+ */
+export const share =
+  (reads: readonly StateName[], changes: Changes, impossible: readonly StateName[] = []) =>
+  (row: Row & { readonly name: string }, state: StateName): boolean => {
+    if (impossible.includes(state)) return false;
+    if (process.env.MATRIX_ALL === '1') return true;
+    return (row.changes ? (changes[row.name.split(' ')[1]!] ?? []) : reads).includes(state);
+  };
