@@ -62,7 +62,7 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
 const otherEntries = [
   // What `get` and other short commands do not need.
   '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
-  '^src/client/(discovery|foreign-pem|pages|tls|concurrency/index|inspect/index)\\.ts$',
+  '^src/client/(discovery|foreign-pem|pages|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
   '^src/(base/spool|client/(range-windows|read-ahead|round-trip)|snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',

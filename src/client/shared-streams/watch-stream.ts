@@ -1,5 +1,6 @@
 import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../wire/index.ts';
 import type { DuplexStream } from '../stream-source.ts';
+import { isUnfinished } from '../watch/gaps.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Substream } from './substream.ts';
 import { type IsProgressOrdered, WatchProgress } from './watch-progress.ts';
@@ -22,7 +23,8 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   readonly #watches = new Map<bigint, Watch>();
   readonly #ids = new Map<Watch, bigint>();
   #lastId = 0n;
-  #maxCreating = 1;
+  /** etcd uses our IDs and responds in order. Its gRPC proxy does neither, and before 3.5 a progress request crashes it. */
+  #isMember = false;
   readonly #progress: WatchProgress<Watch>;
 
   constructor(
@@ -53,7 +55,14 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   protected receive(response: WatchResponse): void {
     if (response.created) this.#receiveCreated(response);
     else if (response.watch_id === ALL_WATCHES) this.#receiveProgress(response);
-    else deliver(this.#watches.get(response.watch_id), response);
+    else this.#receiveEvents(response);
+  }
+
+  #receiveEvents(response: WatchResponse): void {
+    const watch = this.#watches.get(response.watch_id);
+    deliver(watch, response);
+    // Its reader resumes after these events.
+    if (!this.#isMember && isUnfinished(response)) watch?.end();
   }
 
   #receiveProgress(response: WatchResponse): void {
@@ -67,12 +76,11 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
     const request = this.#creating.shift();
     if (request === undefined) return;
     const { watch, id } = request;
-    // etcd uses our IDs and responds in order. Its gRPC proxy does neither, so it gets one request at a time.
-    if (response.watch_id === id) this.#maxCreating = MAX_CREATES_IN_FLIGHT;
+    this.#isMember ||= response.watch_id === id;
     if (!response.canceled) {
       this.#watches.set(response.watch_id, watch);
       this.#ids.set(watch, response.watch_id);
-      this.#progress.add(watch, response.header);
+      if (this.#isMember) this.#progress.add(watch, response.header);
     }
     if (watch.hasEnded) this.remove(watch);
     else watch.push(response);
@@ -81,7 +89,7 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
 
   #sendCreates(): void {
     for (const [watch, request] of this.#unsent) {
-      if (this.#creating.length >= this.#maxCreating) return;
+      if (this.#creating.length >= (this.#isMember ? MAX_CREATES_IN_FLIGHT : 1)) return;
       this.#unsent.delete(watch);
       this.#lastId += 1n;
       this.#creating.push({ watch, id: this.#lastId });

@@ -9,7 +9,8 @@ import { isBeforeEnd } from '../../client/range-windows.ts';
 import type { Event, KeyValue } from '../../wire/index.ts';
 import { supports } from '../../wire/releases.ts';
 import { OperationError } from '../errors.ts';
-import { isBehind, isUnfinished, prefixRange } from '../keys/index.ts';
+import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
+import { prefixRange } from '../keys/index.ts';
 import { Poller } from './poller.ts';
 import type { KeyRange, Store } from './store.ts';
 

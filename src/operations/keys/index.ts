@@ -3,4 +3,3 @@ export { isTransient } from '../cluster/index.ts';
 export { forEachParallel } from './parallel.ts';
 export { hasPrefix, prefixRange } from './prefix.ts';
 export { connectToCurrent, KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';
-export { isBehind, isUnfinished } from './watch-gaps.ts';

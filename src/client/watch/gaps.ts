@@ -1,5 +1,5 @@
 /** How a watch through a proxy can miss events without an error. */
-import type { WatchUpdate } from '../../client/index.ts';
+import type { WatchUpdate } from '../api.ts';
 
 /** etcd sends a watch that is behind at most this many revisions at a time. */
 const BATCH_REVISIONS = 1000;
@@ -15,7 +15,7 @@ export function isBehind({ header }: WatchUpdate, revision: bigint): boolean {
  * Whether an update is a full batch that ends before the member's revision. Read the rest with a new watch: after one
  * batch, etcd's gRPC proxy merges a watch with the others of its range, which are at the latest revision.
  */
-export function isUnfinished({ header, events }: WatchUpdate): boolean {
+export function isUnfinished({ header, events }: Pick<WatchUpdate, 'header' | 'events'>): boolean {
   if (events.length < BATCH_REVISIONS) return false;
   const revisions = new Set(events.map(({ kv }) => kv?.mod_revision));
   return revisions.size >= BATCH_REVISIONS && (events.at(-1)?.kv?.mod_revision ?? 0n) < (header?.revision ?? 0n);
