@@ -16,7 +16,8 @@ const FEW_KEYS = 30;
 const SEVERAL_TRANSACTIONS = 560;
 /** More than a page and a pipe hold. */
 const MANY_KEYS = 1100;
-const DENIES_QUORUM = /(has|is|:) no quorum|(has|is) lost (its|the) quorum|quorum is lost|snapshot restore|force-new-cluster/i;
+const DENIES_QUORUM =
+  /(has|is|:) no quorum|(has|is) lost (its|the) quorum|quorum is lost|snapshot restore|force-new-cluster/i;
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
 
 /** Short in the states in which commands wait for it. One that has to succeed may then need the long one. */

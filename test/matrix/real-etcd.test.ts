@@ -29,8 +29,7 @@ describeNewestEtcd('the matrix on etcd', (release) => {
     testCells(onlineRows, start, balanced, onlyThrough(haproxy));
   });
   describe.concurrent('behind etcd grpc-proxy', () =>
-    testCells(onlineRows, start, balanced, onlyThrough(grpcProxy(release.etcd))),
-  );
+    testCells(onlineRows, start, balanced, onlyThrough(grpcProxy(release.etcd))));
   describe.concurrent.each(['loopback only', 'gRPC-only port'] as const)('%s', (route) =>
     testCells(onlineRows, start, oneAddress, routes[route]),
   );

@@ -18,7 +18,11 @@ const CLUSTERS = [
       ['learner'],
     ),
   },
-  { series: ['3.3'], route: 'one tunnel', isSelected: share(['healthy', 'member down'], {}, ['learner', 'member diverged']) },
+  {
+    series: ['3.3'],
+    route: 'one tunnel',
+    isSelected: share(['healthy', 'member down'], {}, ['learner', 'member diverged']),
+  },
   { series: ['3.4'], isSelected: share(['healthy', 'NOSPACE'], CHANGES) },
   { series: ['3.4', '3.3'], isSelected: share(['healthy', 'NOSPACE'], CHANGES, ['learner']) },
 ] as const;

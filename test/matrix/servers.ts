@@ -122,7 +122,7 @@ export const processes =
       const peers = peerUrls.slice(0, Math.max(size, index + 1));
       const flags = Object.entries({
         'listen-client-urls': clientUrls[index],
-        'advertise-client-urls': 
+        'advertise-client-urls':
           advertises === 'unreachable' ? unreachableUrl(host, index) : clientUrls[advertises === 'first' ? 0 : index],
         'listen-client-http-urls': isGrpcOnly ? httpUrls[index] : undefined,
         'listen-peer-urls': `http://127.0.0.1:${peerPorts[index]}`,

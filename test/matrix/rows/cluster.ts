@@ -57,9 +57,15 @@ export const clusterRows: Rows = {
     ['quorum', 'members', 'space'],
     ['root', 'agreement'],
   ),
-  'etcdctl doctor --hash --only=members,hash': verdict(['quorum', 'members', 'agreement'], ['root', 'voters', 'addresses']),
+  'etcdctl doctor --hash --only=members,hash': verdict(
+    ['quorum', 'members', 'agreement'],
+    ['root', 'voters', 'addresses'],
+  ),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
-  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(['quorum', 'members', 'addresses', 'space'], ['root', 'voters']),
+  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(
+    ['quorum', 'members', 'addresses', 'space'],
+    ['root', 'voters'],
+  ),
   'etcdctl endpoint status --cluster': answerOfEach,
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
   'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },
