@@ -1,4 +1,5 @@
 import { readdirSync, readlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { builtins, inputLimits, readLimitedFile } from '../base/index.ts';
 import type { AuthorityPaths } from './types.ts';
 
@@ -15,11 +16,14 @@ const usualFiles = [
 /** Default directories of CA certificates. All files in them are read, in addition to the bundle. */
 const usualDirectories = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 
+/** On Windows, any user can create these paths. */
+const usual = (paths: string[]): string[] => (process.platform === 'win32' ? [] : paths);
+
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
  * Reads the system's trusted CA certificates in PEM, from the same places as Go's crypto/x509: a bundle, and the files
- * in some directories.
+ * in some directories, or the store of Windows and macOS.
  * @returns undefined if there are none and no location was given
  */
 export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}): Buffer | [] | undefined {
@@ -29,18 +33,29 @@ export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}
     for (const certificate of text?.match(CERTIFICATE) ?? []) certificates.add(certificate);
     return text !== undefined;
   };
-  (file === undefined ? usualFiles : [file]).some(add);
-  for (const directory of directories?.split(':') ?? usualDirectories) {
-    for (const name of namesIn(directory)) add(`${directory}/${name}`);
+  (file === undefined ? usual(usualFiles) : [file]).some(add);
+  for (const directory of directories?.split(delimiter) ?? usual(usualDirectories)) {
+    for (const name of namesIn(directory)) add(join(directory, name));
   }
+  if (file === undefined) for (const certificate of storedAuthorities()) certificates.add(certificate);
   if (certificates.size > 0) return Buffer.from([...certificates, ''].join('\n'), 'latin1');
   return file === undefined && directories === undefined ? undefined : [];
 }
 
+/** The function is there since Node.js 22.15. */
+type Tls = typeof builtins.tls & { getCACertificates?: (source?: 'system') => string[] };
+
+/** Both systems need the built-in roots too: Windows downloads most on demand, and Node.js leaves out those of Apple. */
+function storedAuthorities(): string[] {
+  if (process.platform !== 'win32' && process.platform !== 'darwin') return [];
+  const tls: Tls = builtins.tls;
+  return [...(tls.getCACertificates?.('system') ?? []), runtimeAuthorities()];
+}
+
 /** What `node:tls` trusts by default, in PEM: its built-in certificates and those of NODE_EXTRA_CA_CERTS. */
 export function runtimeAuthorities(): string {
-  // Since Node.js 22.15. It also knows --use-system-ca, and certificates that the program has set.
-  const tls: typeof builtins.tls & { getCACertificates?: () => string[] } = builtins.tls;
+  // getCACertificates also knows --use-system-ca, and certificates that the program has set.
+  const tls: Tls = builtins.tls;
   if (tls.getCACertificates !== undefined) return tls.getCACertificates().join('\n');
   const path = process.env['NODE_EXTRA_CA_CERTS'];
   const extra = path ? attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1')) : undefined;

@@ -64,6 +64,18 @@ const files = {
   'failing.cjs': `const { after, afterEach, before, test } = require('node:test');
     const { useCluster } = require('etcdctl');
     ${fails('{ beforeAll: before, afterEach, afterAll: after }')}`,
+  'commands.cjs': `${requires}
+    const execFile = require('node:util').promisify(require('node:child_process').execFile);
+    const run = (tool, ...args) => execFile(process.execPath, ['node_modules/etcdctl/bin/' + tool + '.js', ...args]);
+    startCluster().then(async (cluster) => {
+      const endpoints = '--endpoints=' + cluster.endpoints;
+      await run('etcdctl', endpoints, 'put', 'key', 'value');
+      process.stdout.write((await run('etcdctl', endpoints, 'get', 'key')).stdout);
+      await run('etcdctl', endpoints, 'snapshot', 'save', 'backup.db');
+      await run('etcdutl', 'snapshot', 'restore', 'backup.db', '--data-dir=restored-' + process.pid);
+      await run('etcd', '--version');
+      await cluster.stop();
+    });`,
   'program.mjs': BUNDLED_PROGRAM,
   'jwt.test.cjs': `${requires}
     test('a token', async () => {
@@ -166,7 +178,7 @@ describe.runIf(wanted)('the package', () => {
 
   /** Each release follows another, whose code cache it must not read. */
   it.for(['writable', 'read-only'])(
-    'runs the tour and the server on each release in turn, in a %s folder',
+    'runs a cluster and the commands on each release in turn, in a %s folder',
     { timeout: 600_000 },
     (folder, { skip }) => {
       const installed = join(project.directory, 'node_modules/etcdctl');
@@ -183,11 +195,9 @@ describe.runIf(wanted)('the package', () => {
       const [command = '', ...prefix] = folder === 'writable' ? ['env'] : mount;
       skip(project.run(command, [...prefix, 'true']).status !== 0, 'no mount namespace can be made here');
       for (const release of RELEASES) {
-        for (const args of [['dist/tour.js'], ['bin/etcd.js', '--version']]) {
-          const words = [...prefix, nodeOf(release), join(installed, args[0]!), ...args.slice(1)];
-          const { status, output } = project.run(command, words, { XDG_CACHE_HOME: project.directory });
-          expect(status, `Node ${release}: ${output}`).toBe(0);
-        }
+        const words = [...prefix, nodeOf(release), 'commands.cjs'];
+        const result = project.run(command, words, { XDG_CACHE_HOME: project.directory });
+        expect(result, `Node ${release}`).toEqual({ status: 0, output: 'key\nvalue\n' });
       }
     },
   );

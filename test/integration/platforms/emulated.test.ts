@@ -40,7 +40,7 @@ async function outputOf([file = '', ...args]: readonly string[], env: NodeJS.Pro
   return text;
 }
 
-describe.runIf(hasWine)('Node.js for Windows', { timeout: TIMEOUT_MS }, () => {
+describe.runIf(hasWine).concurrent('Node.js for Windows', { timeout: TIMEOUT_MS }, () => {
   const node = [wine, join(nodeDirectory, 'node.exe')];
   // Wine passes on variables such as SHELL, which Windows does not have.
   const env = { PATH: process.env.PATH, LANG: 'C.UTF-8', WINEPATH: `Z:${nodeDirectory}` };
@@ -60,7 +60,7 @@ describe.runIf(hasWine)('Node.js for Windows', { timeout: TIMEOUT_MS }, () => {
   });
 });
 
-it.runIf(qemu !== '')('the file for linux-arm64 runs the main job', { timeout: TIMEOUT_MS }, async () => {
+it.runIf(qemu !== '').concurrent('the file for linux-arm64 runs the main job', { timeout: TIMEOUT_MS }, async () => {
   const tools = join(directory, 'linux-arm64');
   buildStandalone({ target: 'linux-arm64', directory: tools });
   expect(await outputOf([process.execPath, mainJob, tools, qemu], process.env)).toMatch(/# pass [1-9]/);

@@ -1,10 +1,12 @@
 /** What differs on Windows and macOS, as far as Linux can show it. test/integration/platforms runs the rest. */
 import fs from 'node:fs';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import tls from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { tryLockFile } from '../../../src/base/file-lock.ts';
 import { shellWord } from '../../../src/base/index.ts';
 import { configFolder } from '../../../src/cli/contexts/choose.ts';
 import { powerShellLines } from '../../../src/embed/sandbox/variables.ts';
+import { readSystemAuthorities } from '../../../src/grpc/system-authorities.ts';
 
 function runOn(platform: NodeJS.Platform, shell?: string): void {
   vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
@@ -48,6 +50,32 @@ describe('on Windows', () => {
 
   it("the sandbox's script sets and removes variables", () => {
     expect(powerShellLines({ A: "it's $a", B: undefined })).toBe("\ufeff$env:A = 'it''s $a'\r\n$env:B = $null\r\n");
+  });
+});
+
+describe("the system's authorities", () => {
+  const STORED = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
+  const original = Object.getOwnPropertyDescriptor(tls, 'getCACertificates');
+
+  beforeEach(() => {
+    const value = (source?: string): string[] => (source === 'system' ? [STORED] : []);
+    Object.defineProperty(tls, 'getCACertificates', { value, configurable: true });
+  });
+
+  afterEach(() => {
+    Reflect.deleteProperty(tls, 'getCACertificates');
+    if (original) Object.defineProperty(tls, 'getCACertificates', original);
+  });
+
+  it('are those of the store on Windows, and none from /etc', () => {
+    runOn('win32');
+    expect(readSystemAuthorities()?.toString().trim()).toBe(STORED);
+  });
+
+  it('include the keychain on macOS, unless a file is named', () => {
+    runOn('darwin');
+    expect(readSystemAuthorities()?.toString()).toContain(STORED);
+    expect(readSystemAuthorities({ file: 'missing' })?.toString()).not.toContain(STORED);
   });
 });
 
