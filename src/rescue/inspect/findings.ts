@@ -2,11 +2,12 @@ import { join } from 'node:path';
 import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { BboltError, Checker, Database } from '../../bbolt/index.ts';
-import { type DataDirPaths, snapDatabaseName } from '../../schema/index.ts';
+import { type DataDirPaths, isSnapFileName, snapDatabaseName } from '../../schema/index.ts';
 import {
   EMPTY_SNAPSHOT,
   readLog,
   readNewestSnapFile,
+  readSnapFile,
   readSnapshotMarks,
   type SnapshotMark,
   WalError,
@@ -55,7 +56,7 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
     return [...findings, finding('log', 'unsafe', message)];
   }
   try {
-    const start = findStart(subject, findings);
+    const start = findStartAfterDamage(subject, findings) ?? findStart(subject, findings);
     findings.push(...checkLog(subject, start));
     if (!database?.damaged.has('meta')) findings.push(...checkPositions(subject, start));
     findings.push(...checkV2Keys(subject));
@@ -153,6 +154,26 @@ function findStart({ work: { files }, paths, database, log }: Subject, findings:
     ),
   );
   return start;
+}
+
+/** By minor release, the first patch that reads all segments. The files do not show which patch wrote them. */
+const READS_ALL_SEGMENTS: Readonly<Record<number, string>> = { 3: '3.3.21', 4: '3.4.8' };
+
+/** Older patches start from the newest .snap file, so damage in the segments before it does not stop them. */
+function findStartAfterDamage({ work: { files }, paths, database, log }: Subject, findings: Finding[]): SnapshotMark | undefined {
+  const patch = READS_ALL_SEGMENTS[minorOf(database)];
+  const name = files.stat(paths.snapDir) && files.list(paths.snapDir).findLast(isSnapFileName);
+  if (!patch || !name || log.damages.length === 0) return undefined;
+  try {
+    readSnapshotMarks(files, paths.walDir);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof WalError)) throw error;
+    const start = readSnapFile(files, join(paths.snapDir, name));
+    readLog(files, paths.walDir, start);
+    findings.push(finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if it is older than ${patch}`));
+    return start;
+  }
 }
 
 function checkLog({ work, paths, log }: Subject, start: SnapshotMark): Finding[] {

@@ -18,7 +18,7 @@ const SEED = Number(process.env.RESCUE_SEED ?? 1);
 const ROUNDS = Number(process.env.RESCUE_ROUNDS ?? 1);
 const TIMEOUT_MS = 300_000 * ROUNDS;
 /** On some damage, etcd neither ends nor serves. */
-const FAILING_START_MS = 3000;
+const FAILING_START_MS = 1500;
 /** Of the whole test process, with its copies of the data directories. */
 const MAX_MEMORY_KIB = 1024 * 1024;
 const PAIRS = Object.entries(DATABASE_DAMAGES).flatMap((database) =>

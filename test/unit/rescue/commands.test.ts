@@ -11,6 +11,9 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { nodeFiles } from '../../../src/base/index.ts';
+import { segmentFileName } from '../../../src/schema/index.ts';
+import { writeSnapFile } from '../../../src/wal/index.ts';
 import { runOffline } from '../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../support/printed-commands.ts';
 import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
@@ -137,10 +140,33 @@ describe('etcdutl', () => {
     expect((await etcdutl('salvage', `${directory}.log/db`, `--output=${directory}.2`)).code).toBe(0);
   });
 
+  it.each([
+    ['3.3.0', 'starts only if it is older than 3.3.21'],
+    ['3.5.0', 'will not start'],
+  ])('inspect judges damage in a segment before the snapshot by the release (%s)', async (ver, expected) => {
+    const log = new Log().add({ cluster_version_set: { ver } }, put('a')).commit();
+    const directory = await dataDir(log);
+    const first = log.cut();
+    first.write('!', first.indexOf('value of a'));
+    writeFileSync(segmentOf(directory), first);
+    writeFileSync(join(directory, 'member/wal', segmentFileName(1n, 4n)), log.add({ range: {} }).commit().snapshot().bytes());
+    const confState = { voters: [1n], learners: [], voters_outgoing: [], learners_next: [] };
+    writeSnapFile(nodeFiles, join(directory, 'member/snap'), { index: 4n, term: 2n, confState, data: new Uint8Array(0) });
+    expect((await etcdutl('inspect', directory)).out).toContain(expected);
+  });
+
   it('inspect accepts a missing database if the log has no snapshot', async () => {
     const directory = await dataDir(new Log().add(put('a')));
     rmSync(join(directory, 'member/snap/db'));
     expect(await etcdutl('inspect', directory)).toMatchObject({ code: 0, out: expect.stringContaining('rebuilds') });
+  });
+
+  it('inspect accepts a log that lacks only as many entries as etcd writes when it starts', async () => {
+    const directory = await dataDir(new Log().add(put('a'), put('b'), put('c')).commit());
+    for (const [log, code] of [[new Log().add(put('a')), 0], [new Log(), 1]] as const) {
+      writeFileSync(segmentOf(directory), log.commit().bytes());
+      expect((await etcdutl('inspect', directory)).code).toBe(code);
+    }
   });
 
   it('inspect orders directories by term and index, within one cluster', async () => {

@@ -73,6 +73,18 @@ export class Log {
     return this;
   }
 
+  snapshot(): this {
+    this.#record(RecordType.SNAPSHOT, encodeSnapshotMark({ index: this.index, term: this.term }));
+    return this;
+  }
+
+  /** Returns the segment so far, and starts the next one. */
+  cut(): Buffer {
+    const segment = Buffer.concat(this.#frames.splice(0));
+    this.#record(RecordType.CRC);
+    return segment;
+  }
+
   bytes(): Buffer {
     return Buffer.concat([...this.#frames, Buffer.alloc(64)]);
   }

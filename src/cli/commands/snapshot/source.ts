@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { messageOf, nodeFiles } from '../../../base/index.ts';
 import type { SnapshotSource } from '../../../snapshot/index.ts';
 import type { Context } from '../../context.ts';
@@ -75,7 +76,7 @@ export async function withSource<T>(
   return orInterrupted(signal, async () => {
     const source = await openSource(snapshotSource(io, path), {
       lockTimeoutMs: lockTimeoutMs(timeout),
-      temporaryDirectory: io.env['TMPDIR'] || '/tmp',
+      temporaryDirectory: io.env['TMPDIR'] || tmpdir(),
       signal,
     });
     try {
