@@ -160,7 +160,10 @@ function findStart({ work: { files }, paths, database, log }: Subject, findings:
 const READS_ALL_SEGMENTS: Readonly<Record<number, string>> = { 3: '3.3.21', 4: '3.4.8' };
 
 /** Older patches start from the newest .snap file, so damage in the segments before it does not stop them. */
-function findStartAfterDamage({ work: { files }, paths, database, log }: Subject, findings: Finding[]): SnapshotMark | undefined {
+function findStartAfterDamage(
+  { work: { files }, paths, database, log }: Subject,
+  findings: Finding[],
+): SnapshotMark | undefined {
   const patch = READS_ALL_SEGMENTS[minorOf(database)];
   const name = files.stat(paths.snapDir) && files.list(paths.snapDir).findLast(isSnapFileName);
   if (!patch || !name || log.damages.length === 0) return undefined;
@@ -171,7 +174,9 @@ function findStartAfterDamage({ work: { files }, paths, database, log }: Subject
     if (!(error instanceof WalError)) throw error;
     const start = readSnapFile(files, join(paths.snapDir, name));
     readLog(files, paths.walDir, start);
-    findings.push(finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if it is older than ${patch}`));
+    findings.push(
+      finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if it is older than ${patch}`),
+    );
     return start;
   }
 }

@@ -35,7 +35,10 @@ export interface Trace {
   lastEqual?: Position | undefined;
   /** Of the other puts since `refutation` with the length of that value, the one with the fewest different bytes. */
   closest?: (PutPosition & { readonly differentBytes: number }) | undefined;
-  /** For a key without a record: its puts since it can last have been deleted. An update requires a revision. */
+  /**
+   * For a key without a record: its puts since it can last have been deleted, if their entry makes a revision only with
+   * them. An update requires a revision of the key.
+   */
   puts?: { readonly position: Position; readonly isUpdate: boolean }[] | undefined;
   /** Whether a put with `ignore_value` may have written the record. */
   mayKeepValue: boolean;
@@ -176,12 +179,14 @@ export class Traces {
     const id = this.#records.idOf(put.key);
     const trace = this.#trace(id);
     if (put.lease !== 0n) this.#attach(put.lease, id);
-    const conditions = request?.txn?.success.some((op) => op.request_put === put) ? request.txn.compare : [];
+    const txn = request?.txn?.success.some((op) => op.request_put === put) ? request.txn : undefined;
+    const conditions = txn?.compare ?? [];
     if (trace.row === undefined) {
       const mayFail = !isAdmitted || this.#admission.mayFail({ request_put: put });
       const isUpdate = !mayFail && conditions.some((each) => requiredRevision(each) && equalBytes(each.key, put.key));
+      const isOnlyOutcome = request?.put !== undefined || txn?.failure.every((op) => op.request_range) === true;
       // With `ignore_lease`, the key may keep a lease that the log does not show.
-      if (!put.ignore_lease) (trace.puts ??= []).push({ position: this.position, isUpdate });
+      if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push({ position: this.position, isUpdate });
       return;
     }
     if (put.ignore_value) {

@@ -149,9 +149,17 @@ describe('etcdutl', () => {
     const first = log.cut();
     first.write('!', first.indexOf('value of a'));
     writeFileSync(segmentOf(directory), first);
-    writeFileSync(join(directory, 'member/wal', segmentFileName(1n, 4n)), log.add({ range: {} }).commit().snapshot().bytes());
+    writeFileSync(
+      join(directory, 'member/wal', segmentFileName(1n, 4n)),
+      log.add({ range: {} }).commit().snapshot().bytes(),
+    );
     const confState = { voters: [1n], learners: [], voters_outgoing: [], learners_next: [] };
-    writeSnapFile(nodeFiles, join(directory, 'member/snap'), { index: 4n, term: 2n, confState, data: new Uint8Array(0) });
+    writeSnapFile(nodeFiles, join(directory, 'member/snap'), {
+      index: 4n,
+      term: 2n,
+      confState,
+      data: new Uint8Array(0),
+    });
     expect((await etcdutl('inspect', directory)).out).toContain(expected);
   });
 
@@ -163,7 +171,10 @@ describe('etcdutl', () => {
 
   it('inspect accepts a log that lacks only as many entries as etcd writes when it starts', async () => {
     const directory = await dataDir(new Log().add(put('a'), put('b'), put('c')).commit());
-    for (const [log, code] of [[new Log().add(put('a')), 0], [new Log(), 1]] as const) {
+    for (const [log, code] of [
+      [new Log().add(put('a')), 0],
+      [new Log(), 1],
+    ] as const) {
       writeFileSync(segmentOf(directory), log.commit().bytes());
       expect((await etcdutl('inspect', directory)).code).toBe(code);
     }

@@ -130,6 +130,12 @@ describe('a log without its start', () => {
     });
   });
 
+  it('raises no doubt about the put of a transaction whose other branch made the revision', async () => {
+    const txn = { ...update('x', 2, 'new').txn, failure: [{ request_put: put('c').put }] };
+    const files = await member([put('a'), { txn }, put('b'), put('c', 'last')]);
+    expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });
+  });
+
   const alarm = (action: 1 | 2): Request => ({ alarm: { action, memberID: 1n, alarm: 1 } });
 
   it.each<[string, Request[], Request[]]>([
