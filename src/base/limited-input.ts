@@ -24,7 +24,7 @@ export const inputLimits = {
   configFile: { name: 'the file', maxBytes: MIB },
   kubectlOutput: { name: 'the output', maxBytes: 64 * MIB },
   exportHeader: { name: 'the first line', maxBytes: MIB },
-  exportLine: { name: 'the line', maxBytes: 64 * MIB },
+  exportLine: { name: 'the line', maxBytes: 32 * MIB },
   export: { name: 'the export', maxBytes: 64 * GIB },
   testData: { name: 'the file', maxBytes: 64 * MIB },
   testSnapshot: { name: 'the snapshot', maxBytes: 2 * GIB },

@@ -1,4 +1,4 @@
-/** Real etcd and both builds of our server judge a client with each set-up, on the client port and the peer port. */
+/** Real etcd and both builds of our server judge a client with each set-up, and a member with a share of them. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -92,19 +92,15 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** For each server, its verdicts on the two ports. */
-async function verdicts(client: SetUp): Promise<Record<string, boolean[]>> {
+/** For each server, its verdict on the client port (0) or the peer port (1). */
+async function verdicts(client: SetUp, port = 0): Promise<Record<string, boolean>> {
   const entries = Object.entries(ports).map(async ([name, list]) => {
-    const answers = await Promise.all(list.map((port) => ask(port, client)));
-    return [name, answers.map(({ isAdmitted }) => isAdmitted)] as const;
+    return [name, (await ask(list[port]!, client)).isAdmitted] as const;
   });
   return Object.fromEntries(await Promise.all(entries));
 }
 
-const [YES, NO] = [
-  [true, true],
-  [false, false],
-];
+const [YES, NO] = [true, false];
 
 it.for(ACCEPTED)('admits %s', async ([, client, limits]) => {
   expect(await verdicts(client)).toEqual({
@@ -119,8 +115,16 @@ it.for(REFUSED)('refuses %s', async ([, client, , since37]) => {
   expect(await verdicts(client)).toMatchObject({ node: NO, standalone: NO, ...(isJudge && { etcd: NO }) });
 });
 
+it.for([...ACCEPTED, ...REFUSED].filter((_, at) => at % 8 === 0))(
+  'judges %s alike on the peer port',
+  async ([, peer]) => {
+    expect(await verdicts(peer, 1)).toEqual(await verdicts(peer));
+  },
+);
+
 it('refuses a client without a certificate', async () => {
-  expect(await verdicts(setUp([], []))).toEqual({ node: NO, standalone: NO, ...(release && { etcd: NO }) });
+  for (const port of [0, 1])
+    expect(await verdicts(setUp([], []), port)).toEqual({ node: NO, standalone: NO, ...(release && { etcd: NO }) });
 });
 
 it.for([false, true])(

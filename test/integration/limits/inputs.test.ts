@@ -124,7 +124,7 @@ const INPUTS: Readonly<Record<string, Input>> = {
   },
   'a line of an import': {
     command: 'etcdctl import - <input',
-    maxBytes: 64 * MIB,
+    maxBytes: 32 * MIB,
     start: '{"end":0}',
     around: ['{"etcdctl":1}\n', '\n'],
     read: '+ 0',
@@ -178,7 +178,7 @@ it.each([
   ['yes | etcdctl import -', 'not a valid export file'],
   [`yes '' | etcdctl import -`, 'more than 100000 empty lines'],
   [`(echo '{"etcdctl":1}'; yes) | etcdctl import -`, 'line 2 of the export is damaged'],
-  [`(echo '{"etcdctl":1}'; cat /dev/zero) | etcdctl import -`, 'line 2: the line is larger than 64 MiB'],
+  [`(echo '{"etcdctl":1}'; cat /dev/zero) | etcdctl import -`, 'line 2: the line is larger than 32 MiB'],
   [`(printf '\\377\\376'; yes | tr -d '\\n') | etcdctl import -`, 'the first line is larger than 1 MiB'],
   ['yes | etcdutl snapshot status -', 'does not start with a valid meta page'],
   ['etcdutl snapshot restore /dev/zero --data-dir=restored', 'does not start with a valid meta page'],
