@@ -14,7 +14,7 @@ const HEAD_START_MS = 50;
 const CERTIFICATE_PATIENCE_MS = 1000;
 const FIRST_WAIT_MS = 25;
 const LONGEST_WAIT_MS = 1000;
-/** After so many seconds without a first connection, a wait without a deadline is reported. */
+/** After so many seconds, a wait without a deadline may be reported. */
 const SECONDS_BEFORE_NOTICE = 5;
 
 /** A connection attempt shared by several calls. It is aborted when no call waits for it any more. */
@@ -30,10 +30,10 @@ export interface BalancerListener {
   readonly roundFailed?: () => void;
   readonly connected?: () => void;
   /**
-   * A wait without a deadline has lasted long, and there has never been a connection. With this callback, such a wait
-   * also ends if every endpoint has a certificate error. After a first connection it goes on: certificates get renewed.
+   * A wait without a deadline has lasted long, before the first connection or because of certificates. With this callback,
+   * it ends if both are the case. After a first connection it goes on: certificates get renewed.
    */
-  readonly neverConnected?: (() => void) | undefined;
+  readonly longWait?: (() => void) | undefined;
 }
 
 /**
@@ -47,6 +47,7 @@ export class Balancer {
   #race: Race | undefined;
   #isClosed = false;
   #hasConnected = false;
+  #isWaitReported = false;
 
   /** @param first index of the endpoint to try first */
   constructor(nodes: readonly Node[], first: number, listener: BalancerListener = {}) {
@@ -58,6 +59,7 @@ export class Balancer {
   /** Called when any endpoint has got a connection, also one that a call has opened by itself. */
   noteConnection(): void {
     this.#hasConnected = true;
+    this.#isWaitReported = false;
   }
 
   get nodes(): readonly Node[] {
@@ -122,19 +124,23 @@ export class Balancer {
   }
 
   async #waitWithoutDeadline(winner: Promise<Node>, bounds: CallBounds): Promise<Node> {
-    const { neverConnected } = this.#listener;
-    if (neverConnected === undefined) return within(winner, bounds);
-    for (let seconds = 1; !this.#hasConnected; seconds++) {
+    const { longWait } = this.#listener;
+    if (longWait === undefined) return within(winner, bounds);
+    for (let seconds = 1; ; seconds++) {
       const next = Deadline.after(CERTIFICATE_PATIENCE_MS);
       try {
         return await within(winner, { ...bounds, deadline: next });
       } catch (error) {
         if (!next.hasPassed || boundsError(bounds) !== undefined) throw error;
-        if (this.nodes.every(({ failure }) => needsOtherCertificate(failure))) throw misconfigured();
-        if (seconds === SECONDS_BEFORE_NOTICE) neverConnected();
+        if (this.#isClosed) throw clientClosed();
+      }
+      const isCertificate = this.nodes.every(({ failure }) => needsOtherCertificate(failure));
+      if (isCertificate && !this.#hasConnected) throw misconfigured();
+      if (seconds >= SECONDS_BEFORE_NOTICE && (isCertificate || !this.#hasConnected) && !this.#isWaitReported) {
+        this.#isWaitReported = true;
+        longWait();
       }
     }
-    return within(winner, bounds);
   }
 
   /** Records the failure and, if this is the current endpoint, moves to the next one. */

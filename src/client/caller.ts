@@ -29,6 +29,8 @@ const MAX_AUTH_RETRIES = 5;
 const MIN_OVERDUE_MS = 50;
 const MAX_OVERDUE_MS = 1000;
 const MAX_TOKEN_WAIT_MS = 10_000;
+/** Few, because commands also address learners on purpose. */
+const LEARNER_ATTEMPTS = 3;
 /** During an election no member has a leader, so connections are not replaced for that more often. */
 const LEADERLESS_RECONNECT_MS = 500;
 
@@ -40,12 +42,14 @@ export class Caller {
   readonly #balancer: Balancer;
   readonly #token: Token;
   readonly #debug: (text: string) => void;
+  readonly #learnerAttempts: number;
   readonly #probed = new Set<Node>();
   /** The simple token that was in use when a connection was lost, until a server accepts it again. */
   #unconfirmedToken: string | undefined;
   #nextReconnect = Deadline.after(0);
 
-  constructor(balancer: Balancer, token: Token, debug: (text: string) => void) {
+  constructor(balancer: Balancer, token: Token, debug: (text: string) => void, learnerAttempts = LEARNER_ATTEMPTS) {
+    this.#learnerAttempts = learnerAttempts;
     this.#balancer = balancer;
     this.#token = token;
     this.#debug = debug;
@@ -89,7 +93,7 @@ export class Caller {
         // The new token may expire too while the call waits for a member.
         renewals = 0;
         this.failed(node, error);
-        if (this.isClosed || !attempts.mayGoOnAfter(error, this.endpointCount)) throw error;
+        if (this.isClosed || !attempts.mayGoOnAfter(error, this.maxLearnerRefusals)) throw error;
         // The server took seconds to answer this, and a call without a deadline may go on for minutes.
         if (deadline?.isFinite !== true && lacksAgreement(error)) this.stalled();
         // Wait briefly after each round over all endpoints.
@@ -156,6 +160,11 @@ export class Caller {
 
   get isClosed(): boolean {
     return this.#balancer.isClosed;
+  }
+
+  /** A single endpoint may be a balancer. It is taken for a learner's own after so many connections have reached one. */
+  get maxLearnerRefusals(): number {
+    return this.endpointCount > 1 ? Number.POSITIVE_INFINITY : this.#learnerAttempts;
   }
 
   get endpointCount(): number {

@@ -23,6 +23,8 @@ export interface ClientDeps extends StreamSettings {
   readonly signal?: AbortSignal;
   /** How long the requests that explain a failure may delay its error. By default they take up to about a second. */
   readonly diagnosisTimeoutMs?: number;
+  /** See Caller.maxLearnerRefusals. */
+  readonly learnerAttempts?: number;
   /** Called for each failed attempt of a call. */
   readonly debug?: (text: string) => void;
   /**
@@ -31,10 +33,10 @@ export interface ClientDeps extends StreamSettings {
    */
   readonly onRetry?: (explanations: readonly Explanation[]) => void;
   /**
-   * Called with the reasons when a call without a deadline has waited long for the first connection. With this callback,
-   * such a call fails if every endpoint has a certificate error.
+   * Called with the reasons when a call without a deadline waits long for the first connection, or because of
+   * certificates. With this callback, it fails if both are the case.
    */
-  readonly onNeverConnected?: (explanations: readonly Explanation[]) => void;
+  readonly onLongWait?: (explanations: readonly Explanation[]) => void;
   /** Called when a connection has been established or has ended. */
   readonly onConnectivity?: () => void;
   /**
@@ -73,14 +75,14 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   });
   const notify = deps.onRetry && new WaitingNotice(situation, deps.onRetry);
   const prepared = await config.tunnel?.prepare(nodes.map(({ endpoint }) => endpoint.address));
-  const { onNeverConnected } = deps;
+  const { onLongWait } = deps;
   const balancer: Balancer = new Balancer(nodes, prepared ?? firstOf(nodes, deps.random ?? Math.random), {
     roundFailed: () => void notify?.update(),
     connected: () => notify?.reset(),
-    neverConnected: onNeverConnected && (() => void new WaitingNotice(situation, onNeverConnected).update()),
+    longWait: onLongWait && (() => void new WaitingNotice(situation, onLongWait).update()),
   });
   const token: Token = new Token(config, async (request, bounds) => authenticate(caller, request, bounds));
-  const caller: Caller = new Caller(balancer, token, deps.debug ?? (() => undefined));
+  const caller: Caller = new Caller(balancer, token, deps.debug ?? (() => undefined), deps.learnerAttempts);
   const fail: Fail = async (error, bounds, rpc) => {
     if (!(error instanceof GrpcError)) return error;
     const { askQuorum, askRevisions, explainCall, mayLackQuorum, withPeerPorts } = await import('./explain/index.ts');

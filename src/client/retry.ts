@@ -9,8 +9,6 @@ export const MAX_ATTEMPTS = 100;
  * The maximum number of attempts whose stream ended without a response. So many in a row are not caused by a restart.
  */
 const MAX_UNANSWERED = 10;
-/** A single endpoint may be a balancer. It is taken for a learner's own after so many connections have reached one. */
-const MAX_LEARNER_REFUSALS = 3;
 
 /**
  * Reads, and other calls that are safe to repeat. Any other call is retried only if the server certainly did not
@@ -44,10 +42,6 @@ export const isRepeatable = (path: string): boolean => repeatable.has(path.slice
 
 /** A learner rejects the request without processing it. */
 export const isLearnerRefusal = ({ details }: GrpcError): boolean => hasReason(details, 'learner');
-
-/** Whether another attempt may reach a voting member, after so many refusals by a learner. */
-export const mayReachVoter = (refusals: number, endpointCount: number): boolean =>
-  endpointCount > 1 || refusals < MAX_LEARNER_REFUSALS;
 
 /** The server found no leader, or no agreement in time. */
 export const lacksAgreement = ({ details }: GrpcError): boolean => hasReason(details, 'no-leader', 'timed-out');
@@ -117,12 +111,12 @@ export class Attempts {
     this.#bounds = bounds;
   }
 
-  mayGoOnAfter(error: GrpcError, endpointCount: number): boolean {
+  mayGoOnAfter(error: GrpcError, maxLearnerRefusals: number): boolean {
     if (!isTransportError(error) || !error.unprocessed) this.#answers += 1;
     if (isUnanswered(error) && !isGivenUp(error)) this.#unanswered += 1;
     if (this.#answers >= MAX_ATTEMPTS || this.#unanswered >= MAX_UNANSWERED) return false;
     if (isGivenUp(error) && boundsError(this.#bounds) !== undefined) return false;
-    if (isLearnerRefusal(error)) return mayReachVoter(++this.#learnerRefusals, endpointCount);
+    if (isLearnerRefusal(error)) return ++this.#learnerRefusals < maxLearnerRefusals;
     return mayRepeat(this.#path, error);
   }
 }

@@ -2,7 +2,7 @@ import { GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import { boundsError, jittered, pause } from './pause.ts';
-import { clientClosed, isLearnerRefusal, isTemporary, isUnavailable, mayBeLost, mayReachVoter } from './retry.ts';
+import { clientClosed, isLearnerRefusal, isTemporary, isUnavailable, mayBeLost } from './retry.ts';
 
 const FIRST_WAIT_MS = 2;
 const LONGEST_WAIT_MS = 100;
@@ -13,7 +13,7 @@ const MAX_UNEXPECTED_FAILURES = 10;
  */
 const FAILURES_BEFORE_NOTICE = 50;
 
-type PolicyCaller = Pick<Caller, 'renewToken' | 'isClosed' | 'stalled' | 'endpointCount' | 'beforeRetry'>;
+type PolicyCaller = Pick<Caller, 'renewToken' | 'isClosed' | 'stalled' | 'maxLearnerRefusals' | 'beforeRetry'>;
 
 /**
  * Decides whether to open a new stream after one has ended, for watches, lease renewals and streamed reads. Like
@@ -95,11 +95,7 @@ export class StreamRetryPolicy {
   /** Whether the connection, a proxy or this member caused the error, and not the request. */
   #isPassing(error: GrpcError): boolean {
     if (isUnavailable(error)) return true;
-    if (
-      isLearnerRefusal(error) &&
-      !this.#hasWorked &&
-      !mayReachVoter(++this.#learnerRefusals, this.#caller.endpointCount)
-    )
+    if (isLearnerRefusal(error) && !this.#hasWorked && ++this.#learnerRefusals >= this.#caller.maxLearnerRefusals)
       return false;
     // The request worked before, so a response that is not gRPC (a web page, a 404) now comes from a proxy whose
     // backends are down.

@@ -15,7 +15,7 @@ import type {
   GrantedLease,
   Held,
   Leadership,
-  LiveMap,
+  OpenedLiveMap,
   LiveMapOptions,
   Lock,
   Registration,
@@ -101,7 +101,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /** Watches keys; with `initial`, begins with a `put` for each existing key. */
   watch(keys: KeyRange, options?: WatchOptions): Promise<AsyncIterableIterator<Change<Value>>>;
   /** Resolves when a range is loaded, with a map that follows it through outages, compactions and restores. */
-  liveMap(keys: KeyRange, options?: LiveMapOptions<Value>): Promise<LiveMap<Value>>;
+  liveMap(keys: KeyRange, options?: LiveMapOptions<Value>): Promise<OpenedLiveMap<Value>>;
 
   /** Grants a lease and keeps it alive. @param ttlSeconds how long it outlives this process */
   lease(ttlSeconds: number, options?: CallOptions): Promise<GrantedLease>;

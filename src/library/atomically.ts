@@ -9,7 +9,7 @@ import {
   type RangeResponse,
 } from '../wire/index.ts';
 import { CALL, check, checkFields, FUNCTION } from './check.ts';
-import type { Draft, Expiry, Key, KeyRange } from './data.ts';
+import type { Draft, LeaseOrTtl, Key, KeyRange } from './data.ts';
 import { EtcdError, invalid, toEtcdError } from './errors.ts';
 import { ExpiringPuts } from './expiring.ts';
 import { contains, type WireRange } from './keys.ts';
@@ -101,7 +101,10 @@ class Attempt<Value> implements Draft<Value> {
   readonly #scope: Scope<Value>;
   readonly #limits: () => CallOptions;
   readonly #reads = new Map<string, { readonly key: Uint8Array; readonly response: Promise<RangeResponse> }>();
-  readonly #puts = new Map<string, { readonly key: Uint8Array; readonly value: Uint8Array; readonly expiry: Expiry }>();
+  readonly #puts = new Map<
+    string,
+    { readonly key: Uint8Array; readonly value: Uint8Array; readonly expiry: LeaseOrTtl }
+  >();
   #deletes: WireRange[] = [];
   #isOver = false;
 
@@ -121,13 +124,13 @@ class Attempt<Value> implements Draft<Value> {
     return found && this.#scope.decodeExactly(key, found.value);
   }
 
-  put(name: Key, value: Value, options: Expiry = {}): void {
+  put(name: Key, value: Value, options: LeaseOrTtl = {}): void {
     this.#checkOpen();
     checkFields('options', options, EXPIRY);
     checkExpiry(options);
     const key = this.#scope.key(name);
     const encoded = this.#scope.encode(key, value);
-    const kept: Expiry = this.#isDeleted(key) ? {} : (this.#puts.get(rawText(key))?.expiry ?? { lease: 'keep' });
+    const kept: LeaseOrTtl = this.#isDeleted(key) ? {} : (this.#puts.get(rawText(key))?.expiry ?? { lease: 'keep' });
     this.#deletes = this.#deletes.filter((range) => range.range_end !== undefined || !contains(range, key));
     if (this.#isDeleted(key)) throw invalid('etcd cannot put a key in a range that the same transaction deletes');
     const keepsLease = (options.lease ?? 'keep') === 'keep' && options.ttlSeconds === undefined;

@@ -25,6 +25,12 @@ export type Expiry =
   | { readonly lease?: LeaseChoice; readonly ttlSeconds?: never }
   | { readonly ttlSeconds: number; readonly lease?: never };
 
+/** Like `Expiry`, but only the call rejects both together, so that programs can add `lease` to any operation. */
+export interface LeaseOrTtl {
+  readonly lease?: LeaseChoice;
+  readonly ttlSeconds?: number;
+}
+
 /** A key with its value, and which revisions of the store created and changed it. */
 export interface Entry<Value = string> {
   readonly key: string;
@@ -61,8 +67,8 @@ type Exclusive<Union, Names extends string> = Union extends unknown
 
 /** `touch` gives an existing key a new revision with the same value, and by default the same lease. */
 export type Operation<Value> =
-  | ({ readonly put: Key; readonly value: Value; readonly previous?: boolean } & Expiry)
-  | ({ readonly touch: Key } & Expiry)
+  | ({ readonly put: Key; readonly value: Value; readonly previous?: boolean } & LeaseOrTtl)
+  | ({ readonly touch: Key } & LeaseOrTtl)
   | { readonly delete: KeyRange; readonly previous?: boolean }
   | ({ readonly get: KeyRange } & Omit<ListOptions, keyof CallOptions>)
   | { readonly transaction: Transaction<Value> };
@@ -92,7 +98,7 @@ export interface TransactionResult<Value> {
 export interface Draft<Value> {
   get(key: Key): Promise<Value | undefined>;
   /** The key keeps its lease unless `lease` or `ttlSeconds` is given. */
-  put(key: Key, value: Value, options?: Expiry): void;
+  put(key: Key, value: Value, options?: LeaseOrTtl): void;
   delete(keys: KeyRange): void;
 }
 

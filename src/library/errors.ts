@@ -48,6 +48,11 @@ Object.defineProperty(EtcdError, Symbol.hasInstance, {
 export const isOutage = (error: unknown): boolean =>
   error instanceof EtcdError && (error.reason === 'timeout' || error.reason === 'unavailable');
 
+/** For the end of an `await using` block: what could not be revoked expires, which need not fail a shutdown. */
+export function ignoreOutage(error: unknown): void {
+  if (!isOutage(error)) throw error;
+}
+
 /** Tells the program of a failure that no call waits for. */
 export function reportError(failure: unknown, onError?: (error: Error) => void): void {
   const error = failure instanceof Error ? failure : new Error(String(failure));

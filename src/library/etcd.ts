@@ -20,7 +20,7 @@ import type {
   GrantedLease,
   Held,
   Leadership,
-  LiveMap,
+  OpenedLiveMap,
   LiveMapOptions,
   Lock,
   Registration,
@@ -136,7 +136,7 @@ export class EtcdClient<Value> implements Etcd<Value> {
     return watch(this.#scope, keys, options);
   }
 
-  liveMap(keys: KeyRange, options: LiveMapOptions<Value> = {}): Promise<LiveMap<Value>> {
+  liveMap(keys: KeyRange, options: LiveMapOptions<Value> = {}): Promise<OpenedLiveMap<Value>> {
     return openLiveMap(this.#scope, keys, options);
   }
 

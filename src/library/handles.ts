@@ -35,7 +35,7 @@ export interface GrantedLease extends Lease {
 export interface Registration extends AsyncDisposable {
   /** False from when the key is known to be lost until it has been written again, and after `close`. */
   readonly isRegistered: boolean;
-  /** Deletes the key. If that fails, the call rejects, and the key expires. */
+  /** Deletes the key, unless somebody else has written it since. If that fails, the call rejects, and the key expires. */
   close(options?: CallOptions): Promise<void>;
 }
 
@@ -63,9 +63,12 @@ export interface LiveMap<Value = string> extends ReadonlyMap<string, Value>, Asy
   readonly revision: bigint;
   /** False from when the watch is known to be interrupted until the range has been loaded again, and after `close`. */
   readonly isCurrent: boolean;
+  close(): Promise<void>;
+}
+
+export interface OpenedLiveMap<Value = string> extends LiveMap<Value> {
   /** Resolves when the map has all changes up to a revision, such as that of a write. */
   waitForRevision(revision: bigint, options?: CallOptions): Promise<void>;
-  close(): Promise<void>;
 }
 
 export interface LiveMapOptions<Value> {

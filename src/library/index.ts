@@ -34,6 +34,7 @@ export type {
   LiveMap,
   LiveMapOptions,
   Lock,
+  OpenedLiveMap,
   Registration,
   RegistrationOptions,
 } from './handles.ts';

@@ -3,7 +3,7 @@ import { openSession } from '../client/concurrency/index.ts';
 import { ClientError, hasReason } from '../client/index.ts';
 import { CALL, check, checkFields, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
-import { isOutage } from './errors.ts';
+import { ignoreOutage, isOutage } from './errors.ts';
 import type { GrantedLease } from './handles.ts';
 import type { CallOptions } from './options.ts';
 
@@ -49,5 +49,11 @@ export async function grantLease(
       if (!session.lost.aborted || !isOutage(error)) throw error;
     }
   }
-  return { id: session.lease, lost: session.lost, revoke, stopRenewing, [Symbol.asyncDispose]: () => revoke() };
+  return {
+    id: session.lease,
+    lost: session.lost,
+    revoke,
+    stopRenewing,
+    [Symbol.asyncDispose]: () => revoke().catch(ignoreOutage),
+  };
 }

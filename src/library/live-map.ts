@@ -3,7 +3,7 @@ import { pause } from '../client/index.ts';
 import { BOOLEAN, CALL, check, checkFields, FUNCTION, int64, REVISION } from './check.ts';
 import type { Change, KeyRange } from './data.ts';
 import { EtcdError, invalid, isOutage, reportError, runCallback } from './errors.ts';
-import type { LiveMap, LiveMapOptions } from './handles.ts';
+import type { OpenedLiveMap, LiveMapOptions } from './handles.ts';
 import type { WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
 import { Replica } from './replica.ts';
@@ -19,7 +19,7 @@ export async function openLiveMap<Value>(
   scope: Scope<Value>,
   keys: KeyRange,
   options: LiveMapOptions<Value>,
-): Promise<LiveMap<Value>> {
+): Promise<OpenedLiveMap<Value>> {
   checkFields('options', options, {
     ...CALL,
     onChange: FUNCTION,
@@ -32,7 +32,7 @@ export async function openLiveMap<Value>(
   return map;
 }
 
-class ReplicatedMap<Value> extends Map<string, Value> implements LiveMap<Value> {
+class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<Value> {
   readonly #scope: Scope<Value>;
   readonly #replica: Replica;
   readonly #options: LiveMapOptions<Value>;

@@ -4,7 +4,7 @@ import { type CallBounds, ClientError, pause } from '../client/index.ts';
 import { CALL, checkFields, FUNCTION, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Key } from './data.ts';
-import { reportError, toEtcdError } from './errors.ts';
+import { ignoreOutage, reportError, toEtcdError } from './errors.ts';
 import type { Registration, RegistrationOptions } from './handles.ts';
 import { isLeaseGone, revokeLease } from './lease.ts';
 import type { CallOptions } from './options.ts';
@@ -78,7 +78,7 @@ class RenewedKey implements Registration {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
+    return this.close().catch(ignoreOutage);
   }
 
   async #keep(first: Written): Promise<void> {

@@ -1,4 +1,5 @@
 import { childController, equalBytes, rawText } from '../base/index.ts';
+import { untilAnswered } from '../client/concurrency/index.ts';
 import { hasReason, pause } from '../client/index.ts';
 import { Event_EventType, type KeyValue } from '../wire/index.ts';
 import type { Connection } from './connection.ts';
@@ -10,6 +11,7 @@ import { type KeyEvent, openWatch, putEvent } from './watch.ts';
 
 const FIRST_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 2000;
+const PROXY_CHECK_MS = 3000;
 
 type Batches = AsyncGenerator<readonly KeyEvent[], undefined, undefined>;
 
@@ -72,13 +74,41 @@ export class Replica {
    * @throws EtcdError
    */
   async advanceIfEqual(options: CallOptions): Promise<bigint | undefined> {
+    const { storeRevision, isEqual } = await this.#compare(options);
+    if (!isEqual || !this.isCurrent || storeRevision <= this.revision) return undefined;
+    this.revision = storeRevision;
+    return storeRevision;
+  }
+
+  async #compare(options: CallOptions): Promise<{ readonly storeRevision: bigint; readonly isEqual: boolean }> {
     const { revision } = this;
     const request = { ...this.#range, min_mod_revision: revision + 1n, keys_only: true, limit: 1n };
     const { header, kvs, count } = await read(this.#connection, request, options);
     const isEqual = this.revision === revision && kvs.length === 0 && count === BigInt(this.stored.size);
-    if (!isEqual || !this.isCurrent || header === undefined || header.revision <= revision) return undefined;
-    this.revision = header.revision;
-    return this.revision;
+    return { storeRevision: header?.revision ?? 0n, isEqual };
+  }
+
+  /**
+   * `etcd grpc-proxy` keeps a watch open while the cluster is down or is restored, so there the copy is compared regularly.
+   * @returns whether the copy is out of date; false as soon as the endpoint is known to be no proxy
+   */
+  async #fallsBehindProxy(signal: AbortSignal): Promise<boolean> {
+    await pause(PROXY_CHECK_MS, { signal });
+    const { client } = this.#connection;
+    const list = () => client.cluster.memberList({ linearizable: false }, { signal });
+    // The proxy lists itself, without a header, and refuses nobody.
+    const isProxy = await untilAnswered(list, { signal }).then(
+      ({ header }) => !header?.cluster_id,
+      () => false,
+    );
+    if (!isProxy) return false;
+    for (let differedAt: bigint | undefined; ; await pause(PROXY_CHECK_MS, { signal })) {
+      const { revision } = this;
+      const { storeRevision, isEqual } = await this.#compare({ signal, timeoutMs: PROXY_CHECK_MS });
+      if (storeRevision < revision || differedAt === this.revision) return true;
+      // The events for a difference may be on their way.
+      differedAt = isEqual ? undefined : revision;
+    }
   }
 
   async *#loadAndWatch(options: CallOptions & { readonly signal: AbortSignal }, interrupt: () => void): Batches {
@@ -99,6 +129,7 @@ export class Replica {
       differences.push({ type: Event_EventType.DELETE, kv: { ...kv, mod_revision: revision }, prev_kv: undefined });
     }
     this.isCurrent = true;
+    this.#fallsBehindProxy(options.signal).then((isBehind) => isBehind && interrupt(), interrupt);
     yield this.#apply(differences, revision);
     for await (const events of batches) {
       const newer = events.filter(

@@ -10,6 +10,8 @@ import { withVariables } from './variables.ts';
 const KEEP_ALIVE_TIME_MS = 10_000;
 const KEEP_ALIVE_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 5000;
+/** Behind a balancer, the connections of other clients decide which member the next one reaches. */
+const LEARNER_ATTEMPTS = 30;
 const DIAGNOSIS_TIMEOUT_MS = 25;
 
 const CONNECT: Rules = {
@@ -61,9 +63,10 @@ export function readSettings(given: ConnectOptions<unknown>): Settings {
   const deps = {
     ...sharedSignal(signal),
     shareStreams: true,
+    learnerAttempts: LEARNER_ATTEMPTS,
     diagnosisTimeoutMs: DIAGNOSIS_TIMEOUT_MS,
     debug: (message: string) => publish({ type: 'attempt-failed', message }),
-    onNeverConnected: (explanations: readonly Explanation[]) =>
+    onLongWait: (explanations: readonly Explanation[]) =>
       process.emitWarning(new EtcdError('unavailable', 'still waiting for etcd', causesOf(explanations))),
     onRenewal: (lease: bigint) => publish({ type: 'lease-renewed', lease }),
   };

@@ -26,7 +26,7 @@ export function withVariables(options: ConnectOptions<unknown>, env: Variables):
   const isPlaintext = String(urls)
     .split(',')
     .every((url) => /^\s*http:/i.test(url));
-  const tls = options.tls ?? (Object.keys(files).length > 0 && !isPlaintext ? files : undefined);
+  const tls = Object.keys(files).length > 0 && !isPlaintext ? { ...files, ...options.tls } : options.tls;
   const hasLogin = options.user !== undefined || options.token !== undefined;
   return { ...options, endpoints: urls, ...(tls && { tls }), ...(!hasLogin && loginOf(read)) };
 }

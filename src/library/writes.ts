@@ -1,6 +1,6 @@
 import type { Init, PutRequest } from '../wire/index.ts';
 import { BOOLEAN, CALL, checkFields, LEASE_CHOICE, type Rules, TTL } from './check.ts';
-import type { Entry, Expiry, Key, KeyRange, LeaseChoice, PutOptions } from './data.ts';
+import type { Entry, LeaseOrTtl, Key, KeyRange, LeaseChoice, PutOptions } from './data.ts';
 import { invalid } from './errors.ts';
 import { ExpiringPuts } from './expiring.ts';
 import type { CallOptions } from './options.ts';
@@ -20,7 +20,7 @@ export const leaseFields = (lease: LeaseChoice = 0n): Init<PutRequest> =>
   lease === 'keep' ? { ignore_lease: true } : { lease: leaseId(lease) };
 
 /** @throws EtcdError */
-export function checkExpiry({ lease, ttlSeconds }: Expiry): void {
+export function checkExpiry({ lease, ttlSeconds }: LeaseOrTtl): void {
   if (lease !== undefined && ttlSeconds !== undefined) throw invalid('lease and ttlSeconds cannot be used together');
 }
 

@@ -81,12 +81,12 @@ describe('which calls may be made twice', () => {
     'leaves a learner that answers with status %d',
     (code) => {
       const learner = new GrpcError(code, 'etcdserver: rpc not supported for learner');
-      const decisions = (endpointCount: number) => {
+      const decisions = (maxRefusals: number) => {
         const attempts = new Attempts(kv.put.path, {});
-        return [1, 2, 3].map(() => attempts.mayGoOnAfter(learner, endpointCount));
+        return [1, 2, 3].map(() => attempts.mayGoOnAfter(learner, maxRefusals));
       };
-      expect(decisions(2)).toEqual([true, true, true]);
-      expect(decisions(1)).toEqual([true, true, false]);
+      expect(decisions(Number.POSITIVE_INFINITY)).toEqual([true, true, true]);
+      expect(decisions(3)).toEqual([true, true, false]);
     },
   );
 

@@ -14,7 +14,7 @@ async function* play(items: readonly (number | Error)[]): AsyncGenerator<number,
 
 async function read(...streams: readonly (number | Error)[][]) {
   const recovery = new StreamRetryPolicy(
-    { renewToken: async () => false, isClosed: false, stalled: () => {}, endpointCount: 1, beforeRetry: () => {} },
+    { renewToken: async () => false, isClosed: false, stalled: () => {}, maxLearnerRefusals: 3, beforeRetry: () => {} },
     false,
   );
   const open = vi.fn(async () => play(streams[open.mock.calls.length - 1] ?? []));

@@ -23,7 +23,7 @@ function recoveryOf({ isLasting = true, isClosed = false, renews = false } = {})
   const stalled = vi.fn();
   return {
     recovery: new StreamRetryPolicy(
-      { renewToken, isClosed, stalled, endpointCount: 1, beforeRetry: () => {} },
+      { renewToken, isClosed, stalled, maxLearnerRefusals: 3, beforeRetry: () => {} },
       isLasting,
     ),
     renewToken,

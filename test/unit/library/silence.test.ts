@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { keyRange, PermissionType } from '../../../src/library/index.ts';
 import { byConnection, byRequest, recodingProxy } from '../../support/balancers.ts';
+import { lastingPorts } from '../../support/ports.ts';
 import { eventually, linkTo, open, setUp } from './support.ts';
 
 /** A user who may use the keys under `app/`. */
@@ -30,6 +31,13 @@ describe('revoke', () => {
     await root.delete('other');
     await lease.revoke();
     expect(await root.count('app/1')).toBe(0n);
+  });
+
+  it('does not fail the end of a block after the client was closed', async () => {
+    const { etcd } = await setUp();
+    const lease = await etcd.lease(600);
+    await etcd.close();
+    await expect(lease[Symbol.asyncDispose]()).resolves.toBeUndefined();
   });
 
   it('rejects when etcd cannot be reached', async () => {
@@ -109,7 +117,26 @@ it('a wait that has never had a connection warns with the cause', async () => {
   await eventually(() => expect(String(warn.mock.lastCall?.[0])).toMatch(/still waiting for etcd.*probably wants TLS/));
 });
 
+it('an open watch warns when the server comes back with another CA', async () => {
+  const options = { tls: true, listen: { port: (await lastingPorts(1))[0]! } };
+  const { cluster, etcd } = await setUp(options);
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  void (await etcd.watch('a')).next();
+  await cluster.stop();
+  await setUp(options);
+  await eventually(() => expect(String(warn.mock.lastCall?.[0])).toMatch(/still waiting for etcd.*certificate/));
+});
+
 describe('behind one address', () => {
+  it('a call outlasts many connections that reach a learner', async () => {
+    const { cluster } = await setUp();
+    const learner = await cluster.addLearner();
+    const balancer = await byConnection([...Array<string>(6).fill(learner.clientUrl!), cluster.endpoints[0]!]);
+    onTestFinished(() => balancer.close());
+    expect(await (await open({ endpoints: balancer.url })).put('a', '')).toBe(2n);
+  });
+
   it.each([
     ['connection', byConnection],
     ['request', recodingProxy],
