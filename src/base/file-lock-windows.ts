@@ -8,11 +8,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileError } from './node-files.ts';
-
-/** Flags of libuv that Node does not export. */
-const UV_FS_O_EXLOCK = 0x1000_0000;
-/** Deletes the file when it is closed, also if the process is killed. */
-const UV_FS_O_TEMPORARY = 0x40;
+import { openUnshared } from './open-unshared.ts';
 
 const NOT_HELD = { held: false, release: (): void => undefined };
 
@@ -23,11 +19,9 @@ export function tryLockOnWindows(path: string, isShared: boolean): { held: boole
   if (basename(realPath) === 'db' && isOpen(path)) return undefined;
   const lockPath = join(tmpdir(), `etcdctl-${createHash('sha256').update(realPath).digest('hex')}.lock`);
   if (isShared) return isOpen(lockPath) ? undefined : NOT_HELD;
-  const fd = openUnshared(lockPath, fs.constants.O_CREAT | UV_FS_O_TEMPORARY);
-  if (fd === 'busy') return undefined;
-  if (fd === 'failed') return NOT_HELD;
-  // A runtime that ignores the flag opens the file a second time.
-  return { held: isOpen(lockPath), release: () => fs.closeSync(fd) };
+  const release = openUnshared(lockPath, true);
+  if (release === 'busy') return undefined;
+  return release === 'failed' ? NOT_HELD : { held: true, release };
 }
 
 function realPathOf(path: string): string {
@@ -39,15 +33,7 @@ function realPathOf(path: string): string {
 }
 
 function isOpen(path: string): boolean {
-  const fd = openUnshared(path, 0);
-  if (typeof fd === 'number') fs.closeSync(fd);
-  return fd === 'busy';
-}
-
-function openUnshared(path: string, flags: number): number | 'busy' | 'failed' {
-  try {
-    return fs.openSync(path, UV_FS_O_EXLOCK | flags);
-  } catch (error) {
-    return fileError('open', path, error).code === 'EBUSY' ? 'busy' : 'failed';
-  }
+  const close = openUnshared(path, false);
+  if (typeof close === 'function') close();
+  return close === 'busy';
 }

@@ -1,8 +1,8 @@
 /** The part of Bun's foreign function interface that this project uses. */
 declare module 'bun:ffi' {
   interface Signature {
-    readonly args: readonly ('i32' | 'u32' | 'u64' | 'ptr')[];
-    readonly returns: 'i32' | 'i64';
+    readonly args: readonly ('i32' | 'u32' | 'i64' | 'u64' | 'ptr')[];
+    readonly returns: 'i32' | 'u32' | 'i64';
   }
   export function dlopen<Functions>(
     library: string,

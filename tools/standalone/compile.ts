@@ -15,6 +15,8 @@ const ALIASES = new Map([
   [resolve(root, 'src/grpc/dialer.ts'), resolve(root, 'src/standalone/dialer.ts')],
   [resolve(root, 'src/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
 ]);
+if (target.includes('windows'))
+  ALIASES.set(resolve(root, 'src/base/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));
 
 const aliases: BunPlugin = {
   name: 'aliases',

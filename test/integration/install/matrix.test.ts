@@ -161,7 +161,10 @@ describe.runIf(wanted)('the package', () => {
         output: { path: alone.directory, filename, library: { type }, ...(isModule && { chunkFormat: 'module' }) },
       };
       const code = `require('webpack')(${JSON.stringify(config)}, (error, stats) => console.log(error ?? stats.toString('errors-warnings')))`;
-      expect(project.run(process.execPath, ['--eval', code])).toEqual({ status: 0, output: '\n' });
+      expect(project.run(process.execPath, ['--eval', code])).toEqual({
+        status: 0,
+        output: 'webpack compiled successfully\n',
+      });
       expect(runBundled(project, join(alone.directory, filename))).toEqual({ status: 0, output: 'true 1 true\n' });
     },
     300_000,

@@ -18,17 +18,19 @@ const KEY = 'clé 鍵';
 const TIMEOUTS = ['--dial-timeout=60s', '--command-timeout=60s'];
 
 const at = (...names: string[]): string => join(directory, ...names);
+const DATA_DIR = `--data-dir=${at('data')}`;
+
 const etcdctl = (...args: string[]): string => succeed('etcdctl', [...TIMEOUTS, ...args]);
 const etcdutl = (...args: string[]): string => succeed('etcdutl', args);
 
 let server: ChildProcess | undefined;
 let endpoint = '';
 
-async function serve(dataDir: string): Promise<void> {
+async function serve(): Promise<void> {
   const [client, peer] = await lastingPorts(2);
   endpoint ||= `https://127.0.0.1:${client}`;
   server = await startServer([
-    `--data-dir=${dataDir}`,
+    DATA_DIR,
     `--listen-client-urls=${endpoint}`,
     `--advertise-client-urls=${endpoint}`,
     `--listen-peer-urls=http://127.0.0.1:${peer}`,
@@ -49,12 +51,12 @@ void it('sandbox runs npm test beside a cluster with TLS, and passes on its exit
   const test = `require('node:child_process').execFileSync(...${JSON.stringify([file, words])}); process.exitCode = 7;`;
   writeFileSync(at('test.cjs'), test);
   writeFileSync(at('package.json'), JSON.stringify({ scripts: { test: 'node test.cjs' } }));
-  const { status, output } = run('etcdctl', ['sandbox', '--tls', '--data-dir=kept', '--', 'npm', 'test']);
+  const { status, output } = run('etcdctl', ['sandbox', '--tls', `--data-dir=${at('kept')}`, '--', 'npm', 'test']);
   assert.equal(status, 7, output);
 });
 
 void it('a context with mutual TLS writes and reads a key', async () => {
-  await serve('data');
+  await serve();
   const [cert, key] = ['crt', 'key'].map((extension) => join('~', PKI, `healthcheck-client.${extension}`));
   succeed('etcdctl', [
     'context',
@@ -99,29 +101,29 @@ void it('backups replace a file, and are rotated', () => {
   mkdirSync(at('backups'));
   for (const value of ['second', 'third']) {
     etcdctl('put', KEY, value);
-    etcdctl('snapshot', 'save', '--dir=backups', '--keep-last=1');
+    etcdctl('snapshot', 'save', `--dir=${at('backups')}`, '--keep-last=1');
   }
   assert.equal(readdirSync(at('backups')).length, 1);
 });
 
 void it('a running member defragments its database, and nobody else changes it', () => {
   etcdctl('defrag');
-  const defrag = run('etcdutl', ['defrag', '--data-dir=data', '--timeout=100ms']);
+  const defrag = run('etcdutl', ['defrag', DATA_DIR, '--timeout=100ms']);
   assert.match(defrag.output, /another process has it open/);
-  const restore = run('etcdutl', ['snapshot', 'restore', 'backup.db', '--data-dir=data', '--as=default', '--replace']);
+  const restore = run('etcdutl', ['snapshot', 'restore', 'backup.db', DATA_DIR, '--as=default', '--replace']);
   assert.match(restore.output, /etcd runs on data-dir/);
 });
 
 void it('a killed member keeps its keys through an offline defrag', async () => {
   await kill(server);
-  assert.doesNotMatch(etcdutl('defrag', '--data-dir=data'), /cannot lock/);
-  await serve('data');
+  assert.doesNotMatch(etcdutl('defrag', DATA_DIR), /cannot lock/);
+  await serve();
   assert.equal(etcdctl('get', KEY, '--print-value-only'), 'third\n');
 });
 
 void it('a backup replaces the data of a stopped member', async () => {
   await kill(server);
-  etcdutl('snapshot', 'restore', 'backup.db', '--data-dir=data', '--as=default', '--replace');
-  await serve('data');
+  etcdutl('snapshot', 'restore', 'backup.db', DATA_DIR, '--as=default', '--replace');
+  await serve();
   assert.equal(etcdctl('get', KEY, '--print-value-only'), 'first\n');
 });

@@ -1,10 +1,12 @@
 /** What differs on Windows and macOS, as far as Linux can show it. test/integration/platforms runs the rest. */
 import fs from 'node:fs';
+import { Readable } from 'node:stream';
 import tls from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { tryLockFile } from '../../../src/base/file-lock.ts';
 import { shellWord } from '../../../src/base/index.ts';
 import { configFolder } from '../../../src/cli/contexts/choose.ts';
+import { readSecret } from '../../../src/cli/secret.ts';
 import { powerShellLines } from '../../../src/embed/sandbox/variables.ts';
 import { readSystemAuthorities } from '../../../src/grpc/system-authorities.ts';
 
@@ -46,6 +48,13 @@ describe('on Windows', () => {
     expect(configFolder({ USERPROFILE: '/profile' })).toBeUndefined();
     runOn('win32');
     expect(configFolder({ USERPROFILE: '/profile' })).toBe('/profile/.config/etcdctl');
+  });
+
+  it('a password from a pipe ends before CRLF', async () => {
+    const input = Readable.from([Buffer.from('secret\r\n')], { objectMode: false });
+    vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as typeof process.stdin);
+    vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+    expect(await readSecret('Password: ')).toBe('secret');
   });
 
   it("the sandbox's script sets and removes variables", () => {
