@@ -92,13 +92,14 @@ export class Traces {
       trace.replacedAt = entry.index;
       trace.mayKeepValue = false;
     };
+    for (const { key } of puts) check(this.#records.idOf(key), key);
+    // An entry that would have created a missing key can also have deleted it, in its other branch.
     for (const { key, range_end } of deletes) {
       this.#records.eachIdIn(key, range_end, (id) => {
         if (this.#row(id) !== undefined) check(id, this.#records.keyOf(id));
         else if (this.byKey.has(id)) mayBeDeleted(this.#trace(id));
       });
     }
-    for (const { key } of puts) check(this.#records.idOf(key), key);
     for (const [place, put] of puts.entries()) this.#put(entry, put, place, isAdmitted);
   }
 

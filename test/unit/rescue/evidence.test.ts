@@ -4,7 +4,9 @@ import { inspectDataDirs } from '../../../src/rescue/index.ts';
 import { liveKeys } from '../../../src/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../src/wire/index.ts';
 import type { MemoryFiles } from '../../support/memory-files.ts';
+import { Random } from '../../support/random.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+import { randomRequests } from './random-requests.ts';
 
 /** A write as Kubernetes sends it: only if the key has this revision. */
 const ifAt = (key: string, revision: number, success: object): Request => ({
@@ -135,6 +137,23 @@ describe('a log without its start', () => {
     const files = await member([put('a'), { txn }, put('b'), put('c', 'last')]);
     expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });
   });
+
+  it('finds nothing wrong with the intact databases of random requests', async () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const random = new Random(seed);
+      const all = randomRequests(random, 10 + random.below(30), seed % 2 === 0 ? 1e6 : 3);
+      const first = random.below(all.length);
+      const files = await member(
+        all.map((request, i) => (i < first ? NOTHING : request)),
+        all,
+      );
+      const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
+      expect(
+        members[0]?.findings.filter(({ part }) => part === 'database'),
+        `seed ${seed}`,
+      ).toEqual([]);
+    }
+  }, 60_000);
 
   const alarm = (action: 1 | 2): Request => ({ alarm: { action, memberID: 1n, alarm: 1 } });
 
