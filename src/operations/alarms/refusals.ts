@@ -1,6 +1,6 @@
 import { etcdctl, etcdutl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { FORMER_MEMBER_FIX, memberName } from '../cluster/index.ts';
+import { formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
 import { OperationError } from '../errors.ts';
 import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.ts';
@@ -10,7 +10,7 @@ export function corruptError({ member, id }: ActiveAlarm, isMember: boolean): Op
   const isKnown = id !== 0n;
   if (isKnown && !isMember) {
     return new OperationError('corrupt', `the former member ${formatId(id)} has left a CORRUPT alarm`, {
-      details: [`hint: ${FORMER_MEMBER_FIX}`],
+      details: [`hint: ${formerMemberFix()}`],
     });
   }
   const text = isKnown

@@ -19,7 +19,7 @@ export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
-export { corruptIds, FORMER_MEMBER_FIX } from './status-alarms.ts';
+export { corruptIds, formerMemberFix } from './status-alarms.ts';
 export {
   type AnsweringMember,
   type ClusterView,

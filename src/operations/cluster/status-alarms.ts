@@ -1,3 +1,4 @@
+import { etcdctl } from '../../base/index.ts';
 import type { MemberStatus } from './status.ts';
 
 /** The member IDs of the CORRUPT alarms that are known. */
@@ -5,7 +6,8 @@ export const corruptIds = (status: MemberStatus | undefined): bigint[] =>
   (status?.alarms ?? []).flatMap(({ id, alarm }) => (alarm === 'CORRUPT' ? [id] : []));
 
 /** A CORRUPT alarm stays when its member is replaced or the cluster is restored. */
-export const FORMER_MEMBER_FIX = 'if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm';
+export const formerMemberFix = (): string =>
+  `if \`${etcdctl`doctor --only=hash`}\` finds no difference: ${etcdctl`alarm disarm`}`;
 
 /** Whether a CORRUPT alarm names the member that sent this status. */
 export const hasOwnCorruptAlarm = (status: MemberStatus | undefined): boolean =>

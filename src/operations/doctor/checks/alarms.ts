@@ -1,6 +1,6 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { FORMER_MEMBER_FIX, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus } from '../../cluster/index.ts';
+import { formerMemberFix, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
 import { measured, memberName, notCheckedInReach } from '../finding.ts';
 import type { Finding } from '../report.ts';
@@ -40,7 +40,7 @@ function findingOf({ id, alarm }: Alarm, { members, isBehindProxy }: Facts): Fin
     return { ...common, code: 'alarm-other', text: `alarm ${alarm}: writes may be refused`, fix: etcdctl`alarm list` };
   if (id !== 0n && member === undefined && !isBehindProxy) {
     const text = 'alarm CORRUPT of a former member: writes are refused';
-    return { ...common, code: 'alarm-corrupt', text, fix: FORMER_MEMBER_FIX };
+    return { ...common, code: 'alarm-corrupt', text, fix: formerMemberFix() };
   }
   const fix = `remove the member that differs, and add it again without data; to find it: ${etcdctl`endpoint hashkv --cluster`}`;
   return { ...common, code: 'alarm-corrupt', text: 'alarm CORRUPT: the data of the members differ', fix };

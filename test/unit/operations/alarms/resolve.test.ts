@@ -215,7 +215,7 @@ describe('resolveAlarms', () => {
       'no change',
       'not ok, found [], 1 left',
       'corrupt: the former member 1a has left a CORRUPT alarm',
-      'hint: if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm',
+      'hint: if `etcdctl doctor --only=hash` finds no difference: etcdctl alarm disarm',
     ]);
   });
 

@@ -21,7 +21,7 @@ describe('the fix and the figures', () => {
       'etcdctl alarm resolve',
       'alarm NOSPACE',
       'fail alarm-corrupt 1a: alarm CORRUPT of a former member: writes are refused',
-      'if etcdctl doctor --only=hash finds no difference: etcdctl alarm disarm',
+      'if `etcdctl doctor --only=hash` finds no difference: etcdctl alarm disarm',
       'alarm CORRUPT',
       'fail alarm-corrupt m1: alarm CORRUPT: the data of the members differ',
       'remove the member that differs, and add it again without data; to find it: etcdctl endpoint hashkv --cluster',
