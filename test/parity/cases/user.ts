@@ -1,7 +1,7 @@
 import type { Case } from '../harness/case.ts';
 import { inEveryFormat } from '../harness/formats.ts';
 
-const USER = 'etcdctl user add u1 --new-user-password pw1';
+const USER = 'etcdctl user add u1:pw1';
 const ROLES = `${USER}; etcdctl role add r1; etcdctl role add r2`;
 const GRANTED = `${ROLES}; etcdctl user grant-role u1 r1; etcdctl user grant-role u1 r2`;
 const PERMITTED = `${GRANTED}; etcdctl role grant-permission r1 read foo --prefix; etcdctl role grant-permission r2 write k`;

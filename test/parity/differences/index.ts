@@ -10,6 +10,7 @@ import { failures } from './failures.ts';
 import { formats } from './formats.ts';
 import { mended } from './mended.ts';
 import { besideNewest } from './newest.ts';
+import { SAME_AS_33 } from './release-33.ts';
 import { colour, progress } from './terminal.ts';
 
 export type { DeliberateDifference } from './difference.ts';
@@ -26,7 +27,7 @@ export const differences: readonly DeliberateDifference[] = [
 
 /** The differences that are listed for the case of this name beside this peer; there should be one at most. */
 export function claimants(name: string, series: Series): readonly DeliberateDifference[] {
-  return differences.filter(
+  return differences.filter(({ id }) => series !== '3.3' || !SAME_AS_33.includes(id)).filter(
     ({ cases, peers = [series] }) => peers.includes(series) && cases.some((pattern) => means(pattern, name)),
   );
 }

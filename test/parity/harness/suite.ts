@@ -5,6 +5,7 @@ import { describeReleases } from '../../support/describe-etcd.ts';
 import { subject } from '../../support/subject.ts';
 import { suites, type SuiteName } from '../cases/index.ts';
 import { claimants, type DeliberateDifference } from '../differences/index.ts';
+import { as34, isLackingIn33 } from '../differences/release-33.ts';
 import { nameOf, type Case } from './case.ts';
 import {
   compare,
@@ -74,6 +75,7 @@ async function judge(twins: Twins, release: EtcdRelease, parityCase: Case): Prom
   const { series } = release;
   const { since, expected } = parityCase;
   if (parityCase.server !== undefined && olderThan(series, parityCase.server)) return 'skipped';
+  if (series === '3.3' && isLackingIn33(parityCase)) return 'skipped';
   const tooOld = since !== undefined && olderThan(series, since);
   if (tooOld && (!expected || (hasOtherServer && parityCase.expectsOldServer))) return 'skipped';
   const outcomes = await twins.run(parityCase, tooOld ? ['ours'] : ['theirs', 'ours']);
@@ -83,7 +85,8 @@ async function judge(twins: Twins, release: EtcdRelease, parityCase: Case): Prom
     return side === 'theirs' ? withoutApiWarning(seen) : seen;
   };
   const ours = view('ours');
-  const theirs = tooOld ? undefined : view('theirs');
+  const peer = tooOld ? undefined : view('theirs');
+  const theirs = peer && series === '3.3' ? as34(parityCase, peer, ours) : peer;
   const found = theirs ? compare(parityCase, series, theirs, ours) : compareExpected(expected ?? {}, ours);
   if (parityCase.effectOnly) {
     expectNone(found.filter(({ aspect }) => aspect === 'exitCode' || aspect === 'after'));

@@ -124,8 +124,13 @@ export class World {
       `exec 1>&3 2>&4 ${parityCase.closedStdin ? '0<&-' : '0<&5'} 3>&- 4>&- 5<&-`,
       `PATH=${shellQuote(this.#path('bin'))}`,
       ...exported.map(([variable, value]) => `export ${variable}=${shellQuote(value)}`),
+      ...(this.#is33 && this.#isOurs ? ['export ETCDCTL_LAYOUT=3.3'] : []),
       parityCase.line,
     ].join('\n');
+  }
+
+  get #is33(): boolean {
+    return this.cluster.options.release.series === '3.3';
   }
 
   /** Go's etcdctl knows no contexts. */
@@ -209,11 +214,8 @@ export class World {
     return {
       PATH: this.#path(tools),
       HOME: this.#home,
-      // etcdctl 3.3 speaks v2 without the first.
-      ...(this.cluster.options.release.series === '3.3' && {
-        ETCDCTL_API: '3',
-        ...(this.#isOurs && { ETCDCTL_LAYOUT: '3.3' }),
-      }),
+      // etcdctl 3.3 speaks v2 without it.
+      ...(this.#is33 && { ETCDCTL_API: '3' }),
       TOKEN: this.cluster.gateway.token ?? '',
       ETCD: this.cluster.options.release.etcd,
       CLUSTER: this.cluster.directory,

@@ -1,0 +1,64 @@
+/**
+ * Where etcd 3.3 and its etcdctl cannot be compared, or differ from all later releases. These cases are compared whole
+ * beside the other releases.
+ */
+import { type Case, nameOf } from '../harness/case.ts';
+import type { Aspect, View } from '../harness/view.ts';
+
+/** Matched against a case's setup and line. */
+const LACKING = [
+  /--learner|member promote/,
+  /defrag --cluster/,
+  /check datascale/,
+  /--(new-user-|no-)?password|ETCDCTL_PASSWORD/,
+  /--discovery-srv-name|ETCDCTL_DISCOVERY_SRV_NAME/,
+];
+
+interface Change {
+  readonly reason: string;
+  /** Matched against the name of a case. */
+  readonly cases: RegExp;
+  /** What is not compared. Without it, the case is not run. */
+  readonly aspects?: readonly Aspect[];
+}
+
+const CHANGES: readonly Change[] = [
+  { reason: 'it does not end', cases: /^etcdctl (snapshot save s.db --endpoints=\$DEAD|watch w1 --rev=-1)/ },
+  { reason: 'it has no progress request', cases: /^watch -i with (progress|lines that make no sense)$/ },
+  { reason: 'the case expects later columns', cases: /^(the ninth column of status|etcdctl member list --consistency=s)$/ },
+  { reason: 'it does not trim endpoints', cases: /^etcdctl --endpoints="\$DEAD, \$EP" get foo$/ },
+  {
+    reason: 'a snapshot is readable by all',
+    cases: /^(etcdctl snapshot save s.db -w \w+|snapshot save over mTLS)$/,
+    aspects: ['after'],
+  },
+  {
+    reason: 'a failed snapshot has other exit codes, and leaves its .part file',
+    cases: /^etcdctl snapshot save (\/nonexistent\/x.db|s.db --user root:rootpw)$/,
+    aspects: ['exitCode', 'after'],
+  },
+  {
+    reason: 'other wording',
+    cases: /^(etcdctl (--command-timeout=5 get x|member add x \S+|--debug get foo)|ETCDCTL_DEBUG=true etcdctl get foo)$/,
+    aspects: ['messages'],
+  },
+];
+
+/** Deliberate differences that do not show: 3.3 does the same as ours, or ours with the layout as 3.3. */
+export const SAME_AS_33 = ['flag-over-variable', 'snapshot-of-several', 'row-of-a-dead-endpoint'];
+
+const changesOf = (parityCase: Case): Change[] => CHANGES.filter(({ cases }) => cases.test(nameOf(parityCase)));
+
+export const isLackingIn33 = (parityCase: Case): boolean =>
+  LACKING.some((pattern) => pattern.test(`${parityCase.setup}\n${parityCase.line}`)) ||
+  changesOf(parityCase).some(({ aspects }) => aspects === undefined);
+
+/** Returns the view of etcdctl 3.3 without the full stop of its errors, and with our side of the known changes. */
+export function as34(parityCase: Case, theirs: View, ours: View): View {
+  const changed = changesOf(parityCase).flatMap(({ aspects = [] }) => aspects);
+  return {
+    ...theirs,
+    messages: theirs.messages.map((line) => (ours.messages.includes(line) ? line : line.replace(/^(Error: .*)\.$/, '$1'))),
+    ...Object.fromEntries(changed.map((aspect) => [aspect, ours[aspect]])),
+  };
+}
