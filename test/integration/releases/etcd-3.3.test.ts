@@ -1,5 +1,5 @@
 /** An operator's alias against three members of etcd 3.3 with mutual TLS. The tests share the cluster, in their order. */
-import { readdir } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { connect } from '../../../src/library/index.ts';
@@ -66,11 +66,12 @@ describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', {
   });
 
   it('removes no backup during a CORRUPT alarm', async () => {
-    expect(await cluster.ours('snapshot save --dir=backups --keep=1')).toMatchObject({ code: 0 });
+    await mkdir(join(cluster.directory, 'backups'));
+    expect(await cluster.ours('snapshot save --dir=backups --keep-last=1')).toMatchObject({ code: 0 });
     const [good] = await readdir(join(cluster.directory, 'backups'));
     await put('later', '1');
     await cluster.gateways[0]!.call('maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'CORRUPT' });
-    expect((await cluster.ours('snapshot save --dir=backups --keep=1')).err).toContain('CORRUPT');
+    expect((await cluster.ours('snapshot save --dir=backups --keep-last=1')).err).toContain('CORRUPT');
     await cluster.theirs('alarm disarm');
     expect(await readdir(join(cluster.directory, 'backups'))).toContain(good);
   });
