@@ -49,6 +49,8 @@ export class Replica {
           backoffMs = FIRST_BACKOFF_MS;
         } catch (failure) {
           if (stop.signal.aborted) return;
+          // The watch was interrupted during the load, which has to begin again.
+          if (round.signal.aborted && failure === round.signal.reason) continue;
           const error = toEtcdError(failure);
           if (!(error instanceof EtcdError)) throw error;
           const isHistoryGone = error.reason === 'compacted' || hasReason(error.message, 'future-revision');
