@@ -2,6 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Series } from './binaries.ts';
 import type { Transport } from './etcd-server.ts';
 import type { GatewayTls } from './gateway.ts';
 import { issueAuthority, writePair, type CertificatePair } from './pki.ts';
@@ -50,11 +51,13 @@ export async function makeCredentials(clusterDirectory: string): Promise<Credent
   };
 }
 
-export function serverTlsFlags(credentials: Credentials, transport: Transport, jwt: boolean): string[] {
+export function serverTlsFlags(credentials: Credentials, transport: Transport, jwt: boolean, series?: Series): string[] {
+  // The tokens of 3.3 do not expire.
+  const ttl = series === '3.3' ? '' : ',ttl=10m';
   const { server, caFile, jwtKeys } = credentials;
   return [
     ...(transport === 'plain' ? [] : [`--cert-file=${server.cert}`, `--key-file=${server.key}`]),
     ...(transport === 'mtls' ? ['--client-cert-auth', `--trusted-ca-file=${caFile}`] : []),
-    ...(jwt ? [`--auth-token=jwt,pub-key=${jwtKeys.cert},priv-key=${jwtKeys.key},sign-method=RS256,ttl=10m`] : []),
+    ...(jwt ? [`--auth-token=jwt,pub-key=${jwtKeys.cert},priv-key=${jwtKeys.key},sign-method=RS256${ttl}`] : []),
   ];
 }

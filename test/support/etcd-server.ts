@@ -136,7 +136,7 @@ export class EtcdCluster {
         `--advertise-client-urls=${clientUrl}`,
         ...(release.series === '3.3' ? [] : ['--bcrypt-cost=4']),
         ...(quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`]),
-        ...(this.credentials ? serverTlsFlags(this.credentials, transport, jwt) : []),
+        ...(this.credentials ? serverTlsFlags(this.credentials, transport, jwt, release.series) : []),
         ...flags,
       ],
     });

@@ -45,8 +45,9 @@ export class Gateway {
   /** Posts to /v3/<path> and returns the answer; throws with the server's message on failure. */
   async call<Answer extends object = object>(path: string, body: object = {}): Promise<Answer> {
     const api = this.#api;
-    const { status, text } = await this.#send('POST', `/${api}/${path}`, JSON.stringify(body));
-    // etcd 3.3 has the gateway at /v3beta only.
+    const route = api === 'v3beta' ? path.replace(/^lease\/(leases|revoke|timetolive)/, 'kv/$&') : path;
+    const { status, text } = await this.#send('POST', `/${api}/${route}`, JSON.stringify(body));
+    // etcd 3.3 has the gateway at /v3beta only, with other paths for leases.
     if (api === 'v3' && text.startsWith('404 page not found')) {
       this.#api = 'v3beta';
       return this.call(path, body);

@@ -26,6 +26,7 @@ const CHANGES: readonly Change[] = [
   { reason: 'it does not end', cases: /^etcdctl (snapshot save s.db --endpoints=\$DEAD|watch w1 --rev=-1)/ },
   { reason: 'it has no progress request', cases: /^watch -i with (progress|lines that make no sense)$/ },
   { reason: 'the case expects later columns', cases: /^(the ninth column of status|etcdctl member list --consistency=s)$/ },
+  { reason: 'it has fewer variables to list', cases: /^(etcdctl --debug|ETCDCTL_DEBUG=true etcdctl) get foo$/ },
   { reason: 'it does not trim endpoints', cases: /^etcdctl --endpoints="\$DEAD, \$EP" get foo$/ },
   {
     reason: 'a snapshot is readable by all',
@@ -39,7 +40,7 @@ const CHANGES: readonly Change[] = [
   },
   {
     reason: 'other wording',
-    cases: /^(etcdctl (--command-timeout=5 get x|member add x \S+|--debug get foo)|ETCDCTL_DEBUG=true etcdctl get foo)$/,
+    cases: /^etcdctl (--command-timeout=5 get x|member add x \S+)$/,
     aspects: ['messages'],
   },
 ];
