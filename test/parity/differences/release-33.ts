@@ -54,11 +54,15 @@ export const isLackingIn33 = (parityCase: Case): boolean =>
   LACKING.some((pattern) => pattern.test(`${parityCase.setup}\n${parityCase.line}`)) ||
   changesOf(parityCase).some(({ aspects }) => aspects === undefined);
 
+/** Our `endpoint health` lists the alarms, which takes an entry of the log. */
+const withoutIndex = (text: string): string => text.replace(/((?:true|false)(, | \| )\d+\2)\d+$/gm, '$1');
+
 /** Returns the view of etcdctl 3.3 without the full stop of its errors, and with our side of the known changes. */
 export function as34(parityCase: Case, theirs: View, ours: View): View {
   const changed = changesOf(parityCase).flatMap(({ aspects = [] }) => aspects);
   return {
     ...theirs,
+    stdout: withoutIndex(theirs.stdout) === withoutIndex(ours.stdout) ? ours.stdout : theirs.stdout,
     messages: theirs.messages.map((line) => (ours.messages.includes(line) ? line : line.replace(/^(Error: .*)\.$/, '$1'))),
     ...Object.fromEntries(changed.map((aspect) => [aspect, ours[aspect]])),
   };
