@@ -15,6 +15,8 @@ const SINCE = {
   onlyPeersWithLearners: ['3.5.0'],
   /** Older servers ignore the option, and add a user whose password is empty. */
   usersWithoutPassword: ['3.4.0'],
+  /** Older servers crash when they apply a role without a name. */
+  roleNameCheck: ['3.4.0'],
   /** Status has `raftAppliedIndex`. Before, `raftIndex` is the applied index, not the committed one. */
   statusAppliedIndex: ['3.4.0'],
   /** Status has `dbSizeInUse`. */

@@ -51,7 +51,12 @@ export async function makeCredentials(clusterDirectory: string): Promise<Credent
   };
 }
 
-export function serverTlsFlags(credentials: Credentials, transport: Transport, jwt: boolean, series?: Series): string[] {
+export function serverTlsFlags(
+  credentials: Credentials,
+  transport: Transport,
+  jwt: boolean,
+  series?: Series,
+): string[] {
   // The tokens of 3.3 do not expire.
   const ttl = series === '3.3' ? '' : ',ttl=10m';
   const { server, caFile, jwtKeys } = credentials;

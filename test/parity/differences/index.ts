@@ -27,9 +27,9 @@ export const differences: readonly DeliberateDifference[] = [
 
 /** The differences that are listed for the case of this name beside this peer; there should be one at most. */
 export function claimants(name: string, series: Series): readonly DeliberateDifference[] {
-  return differences.filter(({ id }) => series !== '3.3' || !SAME_AS_33.includes(id)).filter(
-    ({ cases, peers = [series] }) => peers.includes(series) && cases.some((pattern) => means(pattern, name)),
-  );
+  return differences
+    .filter(({ id }) => series !== '3.3' || !SAME_AS_33.includes(id))
+    .filter(({ cases, peers = [series] }) => peers.includes(series) && cases.some((pattern) => means(pattern, name)));
 }
 
 function means(pattern: string | RegExp, name: string): boolean {

@@ -25,8 +25,12 @@ interface Change {
 const CHANGES: readonly Change[] = [
   { reason: 'it does not end', cases: /^etcdctl (snapshot save s.db --endpoints=\$DEAD|watch w1 --rev=-1)/ },
   { reason: 'it has no progress request', cases: /^watch -i with (progress|lines that make no sense)$/ },
-  { reason: 'the case expects later columns', cases: /^(the ninth column of status|etcdctl member list --consistency=s)$/ },
+  {
+    reason: 'the case expects later columns',
+    cases: /^(the ninth column of status|etcdctl member list --consistency=s)$/,
+  },
   { reason: 'it has fewer variables to list', cases: /^(etcdctl --debug|ETCDCTL_DEBUG=true etcdctl) get foo$/ },
+  { reason: 'the server crashes', cases: /^etcdctl role add ""$/ },
   { reason: 'it does not trim endpoints', cases: /^etcdctl --endpoints="\$DEAD, \$EP" get foo$/ },
   {
     reason: 'a snapshot is readable by all',
@@ -40,7 +44,7 @@ const CHANGES: readonly Change[] = [
   },
   {
     reason: 'other wording',
-    cases: /^etcdctl (--command-timeout=5 get x|member add x \S+)$/,
+    cases: /^etcdctl (get|--command-timeout=5 get x|member add x \S+)$/,
     aspects: ['messages'],
   },
 ];
@@ -63,7 +67,9 @@ export function as34(parityCase: Case, theirs: View, ours: View): View {
   return {
     ...theirs,
     stdout: withoutIndex(theirs.stdout) === withoutIndex(ours.stdout) ? ours.stdout : theirs.stdout,
-    messages: theirs.messages.map((line) => (ours.messages.includes(line) ? line : line.replace(/^(Error: .*)\.$/, '$1'))),
+    messages: theirs.messages.map((line) =>
+      ours.messages.includes(line) ? line : line.replace(/^(Error: .*)\.$/, '$1'),
+    ),
     ...Object.fromEntries(changed.map((aspect) => [aspect, ours[aspect]])),
   };
 }

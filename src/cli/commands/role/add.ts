@@ -1,4 +1,6 @@
 import { defineCommand } from '../../command.ts';
+import { CliError } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
 import { only } from '../arguments.ts';
 
 export const command = defineCommand({
@@ -9,6 +11,11 @@ export const command = defineCommand({
   prints: () => ['roleAdd'],
   options: (_flags, invocation) => only(invocation, 'role add command requires role name as its argument'),
   run: async (context, name) => {
+    if (name === '') {
+      const { versionWithout } = await import('../server-version.ts');
+      if ((await versionWithout(context, 'roleNameCheck')) !== undefined)
+        throw new CliError(ExitCode.Error, 'etcdserver: role name is empty');
+    }
     const { auth } = await context.client();
     context.print.roleAdd(name, await auth.roleAdd({ name }, context.bounds));
   },

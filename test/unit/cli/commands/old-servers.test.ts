@@ -54,6 +54,14 @@ it.each([
   });
 });
 
+it('role add sends no empty name to 3.3, which would crash', async () => {
+  const client = fakeClient({ maintenance: { status: statusOf('3.3.15') } });
+  expect(await runCli(['role', 'add', ''], client)).toMatchObject({
+    code: 1,
+    err: 'Error: etcdserver: role name is empty\n',
+  });
+});
+
 describe('endpoint status of 3.3', () => {
   const columns = 'endpoint status --columns=applied,errors';
 
