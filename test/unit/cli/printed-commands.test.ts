@@ -60,7 +60,37 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
   return built.flatMap((node, at) => (found[at] === undefined ? [] : `${placeOf(node)}: ${found[at]}`));
 }
 
+/** Help is written for no cluster in particular, and the builder itself names the tools. */
+const isExempt = (node: ts.Node): boolean =>
+  /^src\/(tour\/|base\/printed-command|cli\/(globals|commands\/help-topics)\.ts)/.test(node.getSourceFile().fileName) ||
+  ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==
+    undefined;
+
+const commandNames = [etcdctlTree, etcdutlTree].flatMap(({ children = [] }) => children.map(({ name }) => name));
+/** A tool's name before a command, a flag or a value. */
+const commandText = new RegExp(`(?<!this )\\betcd[cu]tl ($|--|(${commandNames.join('|')})\\b)`);
+
+/** Texts and lists of words that spell a command without the builder. */
+const spelledOut = (among: readonly ts.Node[]): string[] =>
+  among
+    .filter((node) =>
+      ts.isArrayLiteralExpression(node)
+        ? /^\[\s*'etcd[cu]tl',(?! 'etcdutl')/.test(node.getText())
+        : (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) && commandText.test(node.text),
+    )
+    .filter((node) => !isExempt(node))
+    .map(placeOf);
+
 describe('printed commands', () => {
+  it('are all made by the builder', () => {
+    expect(spelledOut(nodes)).toEqual([]);
+  });
+
+  it.each(["'hint: etcdctl doctor'", '`run etcdutl ${verb}`', "['etcdctl', 'get', key].join(' ')"])(
+    'the search finds %s',
+    (source) => expect(spelledOut(parse('x.ts', source))).toHaveLength(1),
+  );
+
   it('name commands and flags that exist', async () => {
     expect(nodes.filter(isBuilt).length).toBeGreaterThan(0);
     expect(await problems(nodes)).toEqual([]);
