@@ -67,6 +67,11 @@ export class Buckets {
     return this.number('meta', META.consistentIndex);
   }
 
+  /** The term of that entry; 0 before 3.5. Those releases keep the term that a restore wrote, and never update it. */
+  get term(): bigint {
+    return /^3\.[0-4]\./.test(this.clusterVersion ?? '') ? 0n : this.number('meta', META.term);
+  }
+
   /** 0 if nothing was compacted. */
   get compactRevision(): bigint {
     const values = [META.scheduledCompaction, META.finishedCompaction].map((key) => this.get('meta', key));

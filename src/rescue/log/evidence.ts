@@ -1,6 +1,6 @@
 /** What a log shows about a database without being replayed. Entries have no revisions, so they are matched by content. */
 import { equalBytes, maxInt64 } from '../../base/index.ts';
-import { type BucketName, META } from '../../schema/index.ts';
+import type { BucketName } from '../../schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
 import { clipRanges, max, type RevisionRange } from '../ranges.ts';
 import type { Records, Row } from '../records.ts';
@@ -72,7 +72,7 @@ export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Te
   const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
   const isUnexplained = hasPuts && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
   // Before 3.5, which also stores the term, only entries that write keys advance the stored index.
-  const mayIncludeLater = index !== buckets.index || buckets.number('meta', META.term) === 0n;
+  const mayIncludeLater = index !== buckets.index || buckets.term === 0n;
   let isAhead = false;
   for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
     if (work.step()) yield;

@@ -36,7 +36,7 @@ export function* fromBase(job: Job, base: Remains, source: Remains | undefined):
   const evidence = yield* compareWithLog(work, log, { ...base, index: buckets.index });
   const { confirmed } = evidence;
   const [entry] = log.entries(buckets.index, buckets.index);
-  const term = buckets.number('meta', META.term);
+  const { term } = buckets;
   let contradicted = contradictedKeys(records, evidence);
   const isForeign = contradicted.length > confirmed.length || (entry !== undefined && term > 0n && entry.term !== term);
   // It may be the snapshot that the cluster was restored from. The log then has everything since, and the new members.

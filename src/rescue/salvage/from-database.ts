@@ -1,6 +1,5 @@
 import { encodeUint64, maxInt64 } from '../../base/index.ts';
 import { OperationError } from '../../operations/index.ts';
-import { META } from '../../schema/index.ts';
 import { LeaseRecord } from '../../wire/disk.ts';
 import { salvageCommand } from '../advice.ts';
 import type { Buckets } from '../database/buckets.ts';
@@ -179,7 +178,7 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
       if (id !== undefined) existed.set(id, grant !== undefined);
       continue;
     }
-    const isStored = entry.index <= buckets.index || buckets.number('meta', META.term) === 0n;
+    const isStored = entry.index <= buckets.index || buckets.term === 0n;
     const used = isLost ? operationsOf(entry).puts.map(({ lease }) => lease) : [];
     for (const lease of id !== undefined && (isLost || isStored) ? [id] : used) {
       if (settled.has(lease)) continue;
