@@ -38,9 +38,9 @@ const CHANGES: readonly Change[] = [
     aspects: ['after'],
   },
   {
-    reason: 'a failed snapshot has other exit codes, and leaves its .part file',
-    cases: /^etcdctl snapshot save (\/nonexistent\/x.db|s.db --user root:rootpw)$/,
-    aspects: ['exitCode', 'after'],
+    reason: 'a failed snapshot has another exit code',
+    cases: /^etcdctl snapshot save \/nonexistent\/x.db$/,
+    aspects: ['exitCode'],
   },
   {
     reason: 'other wording',
