@@ -46,7 +46,7 @@ describe.each(members)('a rollback that does not fit on %s', (_name, start) => {
       const { kvs } = await client.kv.range(all);
       expect(kvs.map(({ value }) => value.length)).toEqual([5, ...Array(KEY_COUNT - 1).fill(VALUE_BYTES)]);
     };
-    return { client, argv, follow };
+    return { client, argv, follow, cwd };
   }
 
   it('is refused without an alarm, and its advice brings the keys back', async () => {
@@ -54,6 +54,17 @@ describe.each(members)('a rollback that does not fit on %s', (_name, start) => {
     const { code, err } = await runCli(argv, openClient);
     expect([code, err]).toEqual([1, expect.stringContaining('no space for the rollback: nothing was changed')]);
     expect((await client.maintenance.alarm({})).alarms).toEqual([]);
+    await follow(err);
+  });
+
+  it('keeps the saved history when its advice is run again after the compaction', async () => {
+    const { argv, follow, cwd } = await accident();
+    const { err } = await runCli(argv, openClient);
+    const unconfirmed = await runPrinted(printedCommands(err).at(-1)!, { cwd, timeoutMs: 60_000 });
+    expect(unconfirmed).toMatchObject({
+      out: expect.stringContaining('compacted revision'),
+      err: expect.stringContaining('not confirmed'),
+    });
     await follow(err);
   });
 

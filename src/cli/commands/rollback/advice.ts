@@ -66,7 +66,8 @@ function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = fal
     return [`${cause}: ${steps.join(' && ')}`];
   }
   const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
-  const save = etcdctl`snapshot save ${file}`;
+  // If a later step fails and the line is run again, a new snapshot would replace the only copy of the history.
+  const save = etcdctl`snapshot save ${file} --skip-existing`;
   const free = hasAlarm
     ? [etcdctl`alarm resolve`]
     : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`];

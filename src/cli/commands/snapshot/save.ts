@@ -23,11 +23,11 @@ import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
-import { type FlagValues, string, uint } from '../../flags/index.ts';
+import { bool, type FlagValues, string, uint } from '../../flags/index.ts';
 import { progressBar } from '../../progress.ts';
 import { only } from '../arguments.ts';
 
-const flags = {
+const directoryFlags = {
   dir: string('', 'save to a new file in this directory, and verify it'),
   keepLast: uint(0, 'with --dir: keep the newest N snapshots, and remove those that no rule keeps'),
   keepDaily: uint(0, 'with --dir: keep one snapshot per day for N days'),
@@ -35,16 +35,24 @@ const flags = {
   minFree: string('', 'with --dir: save only if the disk has room left for this many more snapshots (2x)'),
 } as const;
 
+const flags = {
+  ...directoryFlags,
+  skipExisting: bool(false, 'if the file exists, keep it and save nothing'),
+} as const;
+
 interface Options {
   /** A file name, or `-` for stdout; empty with --dir. */
   readonly path: string;
   readonly backup: BackupOptions | undefined;
+  readonly skipExisting: boolean;
 }
 
-async function run(context: Context, { path, backup }: Options): Promise<number> {
+async function run(context: Context, { path, backup, skipExisting }: Options): Promise<number> {
   const signal = context.io.interrupts();
   try {
     if (backup !== undefined) await saveToDirectory(context, backup, signal);
+    else if (skipExisting && nodeFiles.stat(path)?.kind === 'file')
+      context.print.outcome(`${path} exists and is kept: nothing was saved\n`, { path, skipped: true });
     else await (path === '-' ? saveToStdout(context, signal) : saveToFile(context, path, signal));
     return ExitCode.Success;
   } catch (error) {
@@ -157,7 +165,7 @@ function asSaveFailure(error: unknown): Error {
 function backupOptions(values: FlagValues<typeof flags>, given: ReadonlySet<string>): BackupOptions | undefined {
   const { dir, minFree, keepLast, keepDaily, keepWeekly } = values;
   if (!given.has('dir')) {
-    if (Object.keys(flags).some((name) => given.has(name)))
+    if (Object.keys(directoryFlags).some((name) => given.has(name)))
       throw badArgs('--keep-last, --keep-daily, --keep-weekly and --min-free need --dir');
     return undefined;
   }
@@ -187,10 +195,12 @@ snapshots removed, and never those from before the cluster was restored or empti
   prints: ({ backup }) => [backup === undefined ? 'outcome' : 'snapshotSaved'],
   options: (values, invocation): Options => {
     const backup = backupOptions(values, invocation.given);
-    if (backup === undefined)
-      return { path: only(invocation, 'snapshot save expects one argument <filename>'), backup };
-    if (invocation.args.length > 0) throw badArgs('snapshot save takes either a filename or --dir');
-    return { path: '', backup };
+    if (backup !== undefined && invocation.args.length > 0)
+      throw badArgs('snapshot save takes either a filename or --dir');
+    const path = backup === undefined ? only(invocation, 'snapshot save expects one argument <filename>') : '';
+    const { skipExisting } = values;
+    if (skipExisting && (path === '' || path === '-')) throw badArgs('--skip-existing needs a filename');
+    return { path, backup, skipExisting };
   },
   run,
 });

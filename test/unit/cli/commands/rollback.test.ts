@@ -110,7 +110,7 @@ it('counts the transaction that raised NOSPACE, and advises a snapshot before an
   expect(printedCommands(err.replaceAll(/history-\w+/g, 'history'))).toEqual([
     'etcdctl rollback --undo-rev 4 --prefix a',
     'etcdctl alarm disarm',
-    'etcdctl snapshot save history.db',
+    'etcdctl snapshot save history.db --skip-existing',
     'etcdctl rollback --undo-rev 3 --from=history.db',
   ]);
   expect(err).not.toContain('may have been applied');
