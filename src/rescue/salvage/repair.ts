@@ -244,7 +244,9 @@ class Repair {
     const last = history[records.countUpTo(history, modRevision) - 1];
     const stored = last !== undefined && records.main(last) === modRevision ? records.sub(last) + 1 : 0;
     const sub = this.#addedAt.get(modRevision) ?? stored;
-    const row = this.#record(id, value, fields, sub);
+    // The revisions are separate estimates, and must agree with the version.
+    const createRevision = fields.version === 1n ? modRevision : max(min(fields.createRevision, modRevision - 1n), 1n);
+    const row = this.#record(id, value, { ...fields, createRevision }, sub);
     this.#addedAt.set(modRevision, sub + 1);
     this.#added.push(row);
     this.#changedUpTo = max(this.#changedUpTo, modRevision);
