@@ -17,6 +17,7 @@ export { observePeers, peersIn, type Witness } from './peers.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
+export { withResends } from './resend.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
 export { corruptIds, formerMemberFix } from './status-alarms.ts';

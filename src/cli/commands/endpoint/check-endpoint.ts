@@ -22,11 +22,16 @@ export interface Finding extends EndpointHealth {
 /** Clients by endpoint, so that repeated checks open no further connections. */
 export type Clients = Map<string, Client>;
 
+/** Decides how often a request is sent. */
+type Sender = <T>(bounds: CallBounds, request: (bounds: CallBounds) => Promise<T>) => Promise<T>;
+const sendOnce: Sender = (bounds, request) => request(bounds);
+
 export async function checkEndpoint(
   access: ClusterAccess,
   clients: Clients,
   endpoint: string,
   bounds: CallBounds,
+  send: Sender = sendOnce,
 ): Promise<Finding> {
   let client: Client;
   try {
@@ -38,17 +43,17 @@ export async function checkEndpoint(
   }
   const startMs = performance.now();
   // A linearizable read of any key succeeds only if the member reaches a quorum.
-  const read = await client.kv.range({ key: keyBytes('health') }, bounds).catch(asValue);
+  const read = await send(bounds, (each) => client.kv.range({ key: keyBytes('health') }, each)).catch(asValue);
   const tookNs = BigInt(Math.round((performance.now() - startMs) * 1e6));
   // "Permission denied" also proves a quorum, because the server checks permissions after the linearizable read.
   if (read instanceof ClientError && read.message !== 'etcdserver: permission denied')
     return failed(endpoint, read, tookNs);
-  const finding = { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds)) };
+  const finding = { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds, send)) };
   if (!finding.health) return finding;
   if (!(read instanceof ClientError)) return { ...finding, header: read.header ?? finding.header };
   if (finding.header !== undefined) return finding;
   // Before 3.5, the list of alarms has no header.
-  const status = await client.maintenance.status(bounds).catch(asValue);
+  const status = await send(bounds, (each) => client.maintenance.status(each)).catch(asValue);
   return status instanceof ClientError ? finding : { ...finding, header: status.header };
 }
 
@@ -70,9 +75,10 @@ function asValue(error: unknown): ClientError {
 async function alarmsOf(
   client: Client,
   bounds: CallBounds,
+  send: Sender,
 ): Promise<Pick<Finding, 'health' | 'error' | 'failure' | 'hasAlarm' | 'header'>> {
   try {
-    const { alarms, header } = await client.maintenance.alarm({}, bounds);
+    const { alarms, header } = await send(bounds, (each) => client.maintenance.alarm({}, each));
     if (alarms.length === 0) return { health: true, error: '', header };
     const names = alarms.map(({ alarm }) => `${alarmNames[alarm] ?? 'UNKNOWN'} `).join('');
     return { health: false, error: `Active Alarm(s): ${names}`, hasAlarm: true };

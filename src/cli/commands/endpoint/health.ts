@@ -66,11 +66,11 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
 
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
-  const checkOne = (endpoint: string) => checkEndpoint(access, clients, endpoint, access.freshBounds());
-  const check = async (endpoint: string): Promise<void> => void findings.push(await checkOne(endpoint));
+  const check = async (endpoint: string): Promise<void> =>
+    void findings.push(await checkEndpoint(access, clients, endpoint, access.freshBounds()));
   if (options.needsQuorum) {
     const { checkQuorum } = await import('./quorum.ts');
-    return checkQuorum(access, await clusterMembers(access), checkOne);
+    return checkQuorum(access, await clusterMembers(access), clients);
   }
   const targets = await findTargets(context, options.wholeCluster, access);
   await Promise.all(targets.endpoints.map(check));

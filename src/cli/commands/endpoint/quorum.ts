@@ -5,10 +5,11 @@ import {
   memberName,
   unlistedEndpoints,
   votersOf,
+  withResends,
 } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../wire/index.ts';
-import type { Finding } from './check-endpoint.ts';
+import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { isFrom, missedMembers } from './coverage.ts';
 import type { Round } from './rounds.ts';
 
@@ -19,13 +20,17 @@ import type { Round } from './rounds.ts';
 export async function checkQuorum(
   access: ClusterAccess,
   { members, ...cluster }: MemberDirectory,
-  check: (endpoint: string) => Promise<Finding>,
+  clients: Clients,
 ): Promise<Round> {
   const voters = votersOf({ members });
   const directory = { ...cluster, members: voters };
   const needed = majorityOf(voters.length);
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
   const urls = new Set(voters.flatMap(({ clientURLs }) => clientURLs));
+  const check = (endpoint: string): Promise<Finding> =>
+    voters.filter(({ clientURLs }) => clientURLs.includes(endpoint)).length === 1
+      ? checkEndpoint(access, clients, endpoint, access.freshBounds())
+      : checkAnyMember(access, clients, endpoint);
   // Checked at the same time, because URLs that cannot be reached use up all of `--wait`.
   const configured = Promise.all(unlistedEndpoints(access, { ...cluster, members }).map(check));
   configured.catch(() => undefined);
@@ -56,4 +61,23 @@ export async function checkQuorum(
   if (reached.some(({ hasAlarm }) => hasAlarm) && reached.length < needed)
     return { findings: reached, missed: [], isHealthy: false, details: ['the cluster has a quorum, and an alarm'] };
   return round(reached.some(({ endpoint }) => urls.has(endpoint)) ? findings : all);
+}
+
+/**
+ * Checks an address that may lead to another member with each connection or request. One that is cut off or frozen does
+ * not answer, which says nothing about the quorum. So requests are sent again, also on further connections.
+ */
+async function checkAnyMember(access: ClusterAccess, clients: Clients, endpoint: string): Promise<Finding> {
+  let first: Promise<Finding> | undefined;
+  return withResends(access.freshBounds(), async (bounds) => {
+    if (first === undefined) return (first = checkEndpoint(access, clients, endpoint, bounds, withResends));
+    const own: Clients = new Map();
+    try {
+      const finding = await checkEndpoint(access, own, endpoint, bounds, withResends);
+      if (finding.failure !== undefined) throw finding.failure;
+      return finding;
+    } finally {
+      own.get(endpoint)?.close();
+    }
+  });
 }

@@ -116,6 +116,32 @@ describe('endpoint health --quorum', () => {
     );
   });
 
+  describe('behind a balancer, with a member that is cut off', () => {
+    const silent = () => new Promise<never>(() => undefined);
+    const answer = { header: { member_id: 1n } };
+    const list = voters('m1', 'm2', 'm3');
+    const advertised = {
+      cluster: { memberList: { members: [1n, 2n, 3n].map((ID) => ({ ID, clientURLs: ['a'] })) } },
+    };
+    const read: Stubs = { kv: { range: [silent, answer] }, maintenance: { alarm: answer } };
+    const alarms: Stubs = { kv: { range: answer }, maintenance: { alarm: [silent, answer] } };
+    const cutOff: Stubs = { kv: { range: silent } };
+
+    // The first connection lists the members. The last stubs are those of all further connections.
+    it.each<[string, Stubs[]]>([
+      ['the read', [list, read]],
+      ['the request for alarms', [list, alarms]],
+      ['the connection', [list, cutOff, healthyAs(1n)]],
+      ['the connection to a URL that all members advertise', [advertised, cutOff, healthyAs(1n)]],
+    ])('succeeds if that member gets %s', async (_, connections) => {
+      let opened = 0;
+      const run = await runCli(['endpoint', 'health', '--endpoints=a', '--quorum'], ({ endpoints }) =>
+        fakeClient(endpoints[0] === 'a' ? connections[Math.min(opened++, connections.length - 1)] : down),
+      );
+      expect(run).toMatchObject({ code: 0, out: expect.stringMatching(/^a is healthy.*\n$/) });
+    });
+  });
+
   it.each<[string, Stubs, string]>([
     ['no member', healthyAs(9n), '0 of 3 voting members healthy'],
     ['a member without a quorum', hanging, '0 of 3 voting members healthy'],
