@@ -104,7 +104,10 @@ describe('member', () => {
     [['list', '--consistency=s'], 'memberList', { linearizable: false }],
   ])('%j', async (argv, method, request) => {
     const list = { memberList: { header, members } };
-    const client = fakeClient({ cluster: { ...list, [method]: { header, members, member: { ID: 0xb2n } } } });
+    const client = fakeClient({
+      cluster: { ...list, [method]: { header, members, member: { ID: 0xb2n } } },
+      ...(argv.includes('--learner') && { maintenance: { status: { header, version: '3.7.1' } } }),
+    });
     expect(await runCli(['member', ...argv, '-w', 'json'], client)).toMatchObject({ code: 0, err: '' });
     expect(client.requests(`cluster.${method}`)).toEqual([request]);
   });

@@ -103,12 +103,14 @@ describe('selectObjects', () => {
   });
 });
 
-const build = (values: Values, others: Values = {}, isWholeNamespace = false, now?: Values): Promise<Manifests> =>
+const asPrinted = ({ objects, ...rest }: Manifests) => ({ ...rest, objects: objects.map(({ manifest }) => manifest) });
+
+const build = (values: Values, others: Values = {}, isWholeNamespace = false, now?: Values) =>
   buildManifests(
     { store: storeOf({ ...values, ...others }), current: now && storeOf(now), encryption: undefined },
     pairs(values),
     { isWholeNamespace },
-  );
+  ).then(asPrinted);
 const claimObject = object('PersistentVolumeClaim', 'c', {
   metadata: { name: 'c', namespace: 'shop' },
   spec: { volumeName: 'v' },
@@ -214,11 +216,11 @@ describe('manifests of custom resources', () => {
   });
 
   it('keep their version if the definition is unreadable or forbidden', async () => {
-    const failing = (code: number): Promise<Manifests> => {
+    const failing = (code: number) => {
       const store = clusterStore(() => Promise.reject(new ClientError('config', 'failed', { code })), 0n);
       return buildManifests({ store, current: undefined, encryption: undefined }, pairs(mouse), {
         isWholeNamespace: false,
-      });
+      }).then(asPrinted);
     };
     expect((await build(mouse, { [definitionKey]: 'text' })).objects).toEqual(Object.values(mouse));
     expect((await failing(StatusCode.PermissionDenied)).objects).toEqual(Object.values(mouse));
