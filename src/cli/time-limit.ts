@@ -1,4 +1,4 @@
-import { systemClock } from '../base/index.ts';
+import { childController, systemClock } from '../base/index.ts';
 
 /** Runs `work`. After the timeout, aborts its signal and throws `error` without waiting for it. */
 export async function withTimeLimit<T>(
@@ -6,7 +6,7 @@ export async function withTimeLimit<T>(
   error: Error,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const stop = new AbortController();
+  const stop = childController();
   const expired = new Promise<never>((_, reject) => stop.signal.addEventListener('abort', () => reject(error)));
   const cancel = systemClock.after(timeoutMs, () => stop.abort());
   try {
