@@ -24,6 +24,8 @@ export interface LastWrite {
   readonly bounds: RevisionRange;
   /** False if a comparison could not be evaluated, or the request may have been rejected. */
   readonly isLikely: boolean;
+  /** Whether a transaction was assumed to succeed, and the number of revisions around it does not confirm that. */
+  readonly isAssumed: boolean;
   /** Whether entries are missing after it, which may have changed the key again. */
   readonly isBeforeGap: boolean;
 }
@@ -36,6 +38,16 @@ export interface LastRecord {
   readonly version: bigint;
 }
 
+/** For a key that may have existed, but that no entry has changed. */
+export const NO_WRITE: LastWrite = {
+  record: undefined,
+  revision: 0n,
+  bounds: { from: 1n, to: maxInt64 },
+  isLikely: false,
+  isAssumed: false,
+  isBeforeGap: false,
+};
+
 /** Revisions are counted from the start of the log here. */
 interface Simulated {
   readonly index: bigint;
@@ -46,8 +58,11 @@ interface Simulated {
   /** The number of anchors before it. */
   readonly anchors: number;
   isLikely: boolean;
+  readonly isAssumed: boolean;
   readonly live?: Pick<LastRecord, 'value' | 'version'> & { state: KeyState; createCount: number };
 }
+
+type Confidence = Pick<Simulated, 'isLikely'> & { isAssumed: boolean };
 
 /** Returns the last change of each key up to the index of a database, by key id. */
 export function* findLastWrites(
@@ -92,6 +107,11 @@ class Simulation {
   readonly #leased = new Map<bigint, Set<number>>();
   /** The revisions that anchors and comparisons show, by count. */
   readonly #known = new Map<number, bigint>();
+  /** The keys without a record that a failed transaction would have written. They may have existed. */
+  readonly #failed = new Set<number>();
+  /** The count at each anchor so far. */
+  readonly #anchorCounts: number[] = [];
+  #certainAtAnchor = 0;
   #nextAnchor = 0;
   #count = 0;
   #certain = 0;
@@ -127,7 +147,7 @@ class Simulation {
     const next = this.#anchors[this.#nextAnchor];
     const anchor = next?.index === entry.index ? next : undefined;
     const { puts, deletes } = operationsOf(entry);
-    const doubt = { isLikely: isAdmitted || anchor !== undefined || revoked !== undefined };
+    const doubt = { isLikely: isAdmitted || anchor !== undefined || revoked !== undefined, isAssumed: false };
     const ops = this.#choose(requestOps(entry), anchor, doubt);
     const chosen = ops.flatMap((op) => op.request_put ?? []);
     const removed = revoked === undefined ? this.#deletedBy(ops) : this.#keysOfLease(revoked);
@@ -147,6 +167,8 @@ class Simulation {
     if (anchor) {
       this.#known.set(this.#count, anchor.revision);
       this.#minRevision = anchor.revision;
+      this.#anchorCounts.push(this.#count);
+      this.#certainAtAnchor = this.#certain;
       this.#nextAnchor++;
     }
     const change = { index: entry.index, count: this.#count, minRevision, certain: this.#certain, anchors };
@@ -154,7 +176,7 @@ class Simulation {
     for (const put of chosen) {
       const id = this.#records.idOf(put.key);
       const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
-      this.#keys.set(id, { ...change, isLikely, live: this.#written(id, put, puts.indexOf(put)) });
+      this.#keys.set(id, { ...change, ...doubt, isLikely, live: this.#written(id, put, puts.indexOf(put)) });
     }
   }
 
@@ -169,7 +191,8 @@ class Simulation {
       revisions[count] = max(revision, 2n);
     }
     const writes = new Map<number, LastWrite>();
-    for (const [id, { index, count, anchors, isLikely, live }] of this.#keys) {
+    for (const id of this.#failed) writes.set(id, NO_WRITE);
+    for (const [id, { index, count, anchors, isLikely, isAssumed, live }] of this.#keys) {
       const record = live && {
         value: live.value,
         version: live.version,
@@ -181,13 +204,36 @@ class Simulation {
         to: this.#anchors[anchors]?.revision ?? maxInt64,
       };
       const revision = max(revisions[count] ?? 2n, bounds.from + 1n);
-      writes.set(id, { record, revision, bounds, isLikely, isBeforeGap: index <= this.#lastGap });
+      writes.set(id, {
+        record,
+        revision,
+        bounds,
+        isLikely,
+        isAssumed: isAssumed && !this.#isCountExact(anchors, isRevisionKnown),
+        isBeforeGap: index <= this.#lastGap,
+      });
     }
     return writes;
   }
 
+  /** Whether the simulation made as many revisions as the database between this anchor and the one before it. */
+  #isCountExact(next: number, isRevisionKnown: boolean): boolean {
+    const from = this.#anchors[next - 1]?.revision;
+    const to = this.#anchors[next]?.revision ?? (isRevisionKnown ? this.#database.revision : undefined);
+    const count = (this.#anchorCounts[next] ?? this.#count) - (this.#anchorCounts[next - 1] ?? 0);
+    return from !== undefined && to !== undefined && to - from === BigInt(count);
+  }
+
+  /** Whether certain writes made all revisions between two anchors. The last revision of a torn copy is no such limit. */
+  #lacksRevision(): boolean {
+    const previous = this.#anchors[this.#nextAnchor - 1];
+    const next = this.#anchors[this.#nextAnchor];
+    if (!previous || !next) return false;
+    return previous.revision + BigInt(this.#certain - this.#certainAtAnchor) + 1n === next.revision;
+  }
+
   /** The puts and deletions that are executed. */
-  #choose(ops: readonly RequestOp[], anchor: Anchor | undefined, doubt: { isLikely: boolean }): RequestOp[] {
+  #choose(ops: readonly RequestOp[], anchor: Anchor | undefined, doubt: Confidence): RequestOp[] {
     return ops.flatMap((op) => {
       const txn = op.request_txn;
       if (!txn) return op;
@@ -199,10 +245,24 @@ class Simulation {
         });
       const isSuccess =
         isAnchored(txn.success) || (!isAnchored(txn.failure) && allHold(txn.compare.map((each) => this.#holds(each))));
+      if (isSuccess !== false && !anchor && txn.compare.some((each) => this.#isAssumption(each))) {
+        const ids = txn.success.flatMap(({ request_put: put }) => (put ? this.#records.idOf(put.key) : []));
+        // Only for keys without a record: one that the log refutes would be taken for deleted if it had no write.
+        if (ids.length > 0 && !ids.some((id) => this.#rows.has(id) || this.#keys.has(id)) && this.#lacksRevision()) {
+          for (const id of ids) this.#failed.add(id);
+          return this.#choose(txn.failure, anchor, doubt);
+        }
+        doubt.isAssumed = true;
+      }
       if (isSuccess === undefined) doubt.isLikely = false;
       if (isSuccess) for (const compare of txn.compare) this.#learn(compare);
       return this.#choose(isSuccess === false ? txn.failure : txn.success, anchor, doubt);
     });
+  }
+
+  /** A lost record can have made a creation or an update fail. */
+  #isAssumption(compare: Compare): boolean {
+    return requiredRevision(compare) !== undefined && this.#stateOf(this.#records.idOf(compare.key)) !== ABSENT;
   }
 
   #holds(compare: Compare): boolean | undefined {
@@ -215,7 +275,7 @@ class Simulation {
     if (required === undefined) return state && holds(compare, state);
     if (required === 0n) return state === ABSENT || (state === undefined && !this.#wasCreatedBefore(id));
     // A client compares a revision that it has read. It is outdated if the key was written since.
-    const minRevision = simulated ? simulated.minRevision : (state?.modRevision ?? 0n);
+    const minRevision = simulated ? simulated.minRevision : (state?.modRevision ?? 2n);
     const maxRevision = this.#anchors[this.#nextAnchor]?.revision ?? this.#maxRevision;
     return state !== ABSENT && required >= minRevision && required <= maxRevision;
   }

@@ -12,7 +12,7 @@ import { compactedRevisions, unexplainedLoss } from '../database/checked.ts';
 import type { Remains } from '../database/remains.ts';
 import { requiredRevision } from '../log/compare.ts';
 import { compareWithLog, type Evidence } from '../log/evidence.ts';
-import { findLastWrites, type LastWrite } from '../log/last-writes.ts';
+import { findLastWrites, type LastWrite, NO_WRITE } from '../log/last-writes.ts';
 import { operationsOf } from '../log/requests.ts';
 import { clipRanges, isInRanges, max, mergeRanges, min, type RevisionRange } from '../ranges.ts';
 import { Flag, type Row } from '../records.ts';
@@ -29,6 +29,8 @@ const MESSAGES = {
   altered: 'the database has damaged values for these keys; the result has those of the log',
   recovered:
     'these keys were missing or outdated, and were taken from the log: their revisions and versions may differ',
+  assumed:
+    'these keys were taken from transactions in the log that may have failed: the member may never have had these values',
   deleted: 'the database has these keys, but the log deletes them; the result lacks them',
   lacking: 'the log may write these keys, but the result lacks them',
   uncertain: 'the log may have other values for these keys than the result, or delete them',
@@ -69,7 +71,8 @@ export function* repairAndReplay(
       if (work.step()) yield;
       repair.apply(id, write, disproved.has(id), required.get(id));
     }
-    for (const [id, revision] of required) if (!writes.has(id)) repair.addPlaceholder(id, revision);
+    for (const [id, revision] of required)
+      if ((writes.get(id) ?? NO_WRITE) === NO_WRITE) repair.addPlaceholder(id, revision);
   }
   return repair.finish(yield* replay(job, repair.state()));
 }
@@ -158,7 +161,7 @@ class Repair {
     const createRevision = min(record.createRevision, modRevision);
     this.#dropped.add(id);
     this.#add(id, value, { ...record, createRevision, modRevision });
-    this.note('recovered', id);
+    this.note(write.isAssumed || !write.isLikely ? 'assumed' : 'recovered', id);
   }
 
   remove(id: number, revision: bigint): void {

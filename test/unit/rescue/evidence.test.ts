@@ -105,6 +105,43 @@ describe('a log without its start', () => {
     expect(await outcome(between)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@4' } });
   });
 
+  describe('with a transaction on a key whose record is lost', () => {
+    const old = put('~', 'old');
+    /** Revision 2 is the lost record, 3 is `first`, and `applied` stands for what `logged` did after it. */
+    async function salvaged(logged: Request[], applied: Request[], writes: number, later: Request[] = []) {
+      const end = [put('last', 'x'), put('~', 'end'), compact(5 + writes)];
+      const first = put('first', 'x');
+      const files = await member([NOTHING, first, ...logged, ...end], [old, first, ...applied, ...end], later);
+      const { doubts } = await run(files);
+      const about = doubts.filter(({ keys = [] }) => keys.map(String).includes('a'));
+      return { a: (await keysOf(files)).a, message: about.map(({ message }) => message).join() };
+    }
+
+    it('does not apply a creation for which no revision is left', async () => {
+      const { a, message } = await salvaged([update('a', 0, 'rejected')], [NOTHING], 0);
+      expect([a, message]).toEqual([undefined, expect.stringContaining('the result lacks them')]);
+    });
+
+    it('applies the update that follows a failed creation', async () => {
+      const logged = [update('a', 0, 'rejected'), put('b', 'x'), update('a', 2, 'new')];
+      expect((await salvaged(logged, [NOTHING, put('b', 'x'), old], 2)).a).toBe('new@5');
+    });
+
+    it('replays an update after the database, although the creation failed', async () => {
+      expect((await salvaged([update('a', 0, 'rejected')], [NOTHING], 0, [update('a', 2, 'new')])).a).toBe('new@6');
+    });
+
+    it('says that a creation may have failed if there are too few revisions for all', async () => {
+      const { message } = await salvaged([update('a', 0, 'one'), update('b', 0, 'two')], [NOTHING, old], 1);
+      expect(message).toContain('may have failed');
+    });
+
+    it('does not doubt the value if the number of revisions confirms it', async () => {
+      const { a, message } = await salvaged([update('a', 0, 'one')], [old], 1);
+      expect([a, message]).toEqual(['one@4', expect.stringContaining('revisions and versions may differ')]);
+    });
+  });
+
   it('applies later transactions on a key that was lost with its page', async () => {
     const end = [put('b', 'x'), compact(4)];
     const later = [update('old', 2, 'new'), put('c', 'y'), update('c', 6, 'z')];
