@@ -48,6 +48,13 @@ export const NO_WRITE: LastWrite = {
   isBeforeGap: false,
 };
 
+/** By key id. */
+interface LastWrites {
+  readonly writes: ReadonlyMap<number, LastWrite>;
+  /** The `bounds` of the writes after the last change that are in a branch which is assumed not to have run. */
+  readonly rejected: ReadonlyMap<number, RevisionRange>;
+}
+
 /** Revisions are counted from the start of the log here. */
 interface Simulated {
   readonly index: bigint;
@@ -64,14 +71,14 @@ interface Simulated {
 
 type Confidence = Pick<Simulated, 'isLikely'> & { isAssumed: boolean };
 
-/** Returns the last change of each key up to the index of a database, by key id. */
+/** Returns the last change of each key up to the index of a database. */
 export function* findLastWrites(
   work: Workspace,
   log: SurvivingLog,
   database: Tested,
   anchors: readonly Anchor[],
   isRevisionKnown: boolean,
-): Steps<Map<number, LastWrite>> {
+): Steps<LastWrites> {
   let writes = 0n;
   // The leases that may have existed before the log: they still exist, or the log revokes them.
   const olderLeases = new Set(database.buckets.records('lease').map(([id]) => Buffer.from(id).readBigInt64BE()));
@@ -104,6 +111,7 @@ class Simulation {
   readonly #olderLeases: ReadonlySet<bigint>;
   readonly #rows: ReadonlyMap<number, Row>;
   readonly #keys = new Map<number, Simulated>();
+  readonly #rejected = new Map<number, RevisionRange>();
   readonly #leased = new Map<bigint, Set<number>>();
   /** The revisions that anchors and comparisons show, by count. */
   readonly #known = new Map<number, bigint>();
@@ -151,6 +159,7 @@ class Simulation {
     const ops = this.#choose(requestOps(entry), anchor, doubt);
     const chosen = ops.flatMap((op) => op.request_put ?? []);
     const removed = revoked === undefined ? this.#deletedBy(ops) : this.#keysOfLease(revoked);
+    if (!anchor && entry.kind === 'txn') this.#reject([...puts, ...deletes]);
     if (!anchor && chosen.some((put) => this.#fails(put))) return;
     if (!doubt.isLikely) for (const { key } of [...puts, ...deletes]) this.#distrust(key);
 
@@ -172,15 +181,19 @@ class Simulation {
       this.#nextAnchor++;
     }
     const change = { index: entry.index, count: this.#count, minRevision, certain: this.#certain, anchors };
-    for (const id of removed) this.#keys.set(id, { ...change, ...doubt });
+    for (const id of removed) {
+      this.#keys.set(id, { ...change, ...doubt });
+      this.#rejected.delete(id);
+    }
     for (const put of chosen) {
       const id = this.#records.idOf(put.key);
+      this.#rejected.delete(id);
       const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
       this.#keys.set(id, { ...change, ...doubt, isLikely, live: this.#written(id, put, puts.indexOf(put)) });
     }
   }
 
-  finish(isRevisionKnown: boolean): Map<number, LastWrite> {
+  finish(isRevisionKnown: boolean): LastWrites {
     if (this.#index < this.#database.index) this.#lastGap = this.#database.index;
     else if (isRevisionKnown) this.#known.set(this.#count, this.#database.revision);
     const revisions = new BigInt64Array(this.#count + 1);
@@ -199,10 +212,7 @@ class Simulation {
         lease: live.state.lease,
         createRevision: live.state.createRevision ?? revisions[live.createCount] ?? 2n,
       };
-      const bounds = {
-        from: this.#anchors[anchors - 1]?.revision ?? 1n,
-        to: this.#anchors[anchors]?.revision ?? maxInt64,
-      };
+      const bounds = this.#boundsAfter(anchors);
       const revision = max(revisions[count] ?? 2n, bounds.from + 1n);
       writes.set(id, {
         record,
@@ -213,7 +223,20 @@ class Simulation {
         isBeforeGap: index <= this.#lastGap,
       });
     }
-    return writes;
+    return { writes, rejected: this.#rejected };
+  }
+
+  #boundsAfter(anchors: number): RevisionRange {
+    return { from: this.#anchors[anchors - 1]?.revision ?? 1n, to: this.#anchors[anchors]?.revision ?? maxInt64 };
+  }
+
+  /** Takes all keys of a transaction. Those that it changes are removed again. */
+  #reject(operations: readonly { key: Uint8Array }[]): void {
+    const { from, to } = this.#boundsAfter(this.#nextAnchor);
+    for (const { key } of operations) {
+      const id = this.#records.idOf(key);
+      this.#rejected.set(id, { from: this.#rejected.get(id)?.from ?? from, to });
+    }
   }
 
   /** Whether the simulation made as many revisions as the database between this anchor and the one before it. */

@@ -165,7 +165,8 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
   const isLost = damaged.has('lease');
   if (!isLost && index >= buckets.index) return;
   const { records } = work;
-  const leased = records.live(history).filter((row) => records.is(row, Flag.LEASED));
+  // Free pages keep the keys of revoked leases.
+  const leased = records.live(history).filter((row) => records.is(row, Flag.LEASED) && !records.is(row, Flag.UNLINKED));
   const attached = new Set(leased.map((row) => records.read(row).lease));
   const existed = new Map<bigint, boolean>();
   const settled = new Set<bigint>([0n]);
@@ -175,7 +176,7 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
     const { lease_grant: grant, lease_revoke: revoke } = entry.request ?? {};
     const id = (grant ?? revoke)?.ID;
     if (entry.index <= index) {
-      if (id !== undefined) existed.set(id, grant !== undefined);
+      if (id !== undefined && log.reach(entry.index) >= index) existed.set(id, grant !== undefined);
       continue;
     }
     const isStored = entry.index <= buckets.index || buckets.term === 0n;
@@ -184,7 +185,7 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
       if (settled.has(lease)) continue;
       settled.add(lease);
       // A grant fails if the lease exists, and the other requests if it does not.
-      const exists = attached.has(lease) || (existed.get(lease) ?? grant === undefined);
+      const exists = existed.get(lease) ?? (attached.has(lease) || grant === undefined);
       if (!exists) buckets.delete('lease', encodeUint64(lease));
       else if (!buckets.get('lease', encodeUint64(lease))) recreateLease(buckets, lease);
     }

@@ -17,6 +17,7 @@ import { operationsOf } from '../log/requests.ts';
 import { clipRanges, isInRanges, max, mergeRanges, min, type RevisionRange } from '../ranges.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
+import { Outcomes } from './outcomes.ts';
 import { type Job, type MemberState, type Replayed, replay } from './replay.ts';
 import { type Doubt, doubtAbout } from './result.ts';
 
@@ -34,7 +35,10 @@ const MESSAGES = {
   deleted: 'the database has these keys, but the log deletes them; the result lacks them',
   lacking: 'the log may write these keys, but the result lacks them',
   uncertain: 'the log may have other values for these keys than the result, or delete them',
+  unproven: 'the outcome of requests for these keys depends on lost data: they may be outdated, missing, or deleted',
 } as const;
+
+const isCorrection = (kind: keyof typeof MESSAGES): boolean => ['altered', 'recovered', 'deleted'].includes(kind);
 
 /**
  * Corrects a state with the entries up to its index, then applies the later ones.
@@ -55,7 +59,8 @@ export function* repairAndReplay(
   const isWider = unexplainedLoss(evidence, damaged).length > 0;
   const holes = isWider ? mergeRanges([...damaged, ...compactedRevisions(start.buckets)]) : damaged;
   const suspect = [...evidence.unexplained, ...evidence.similar];
-  if (!log.exists || altered.size + outdated.length + missing.length + suspect.length + holes.length === 0)
+  const isComplete = start.index >= database.buckets.index && !database.damaged.has('lease') && holes.length === 0;
+  if (!log.exists || (isComplete && altered.size + outdated.length + missing.length + suspect.length === 0))
     return { ...(yield* replay(job, start)), holes };
 
   const repair = new Repair(job, start, holes);
@@ -63,7 +68,7 @@ export function* repairAndReplay(
   for (const row of suspect) repair.note('uncertain', work.records.keyId(row));
   if (outdated.length + missing.length + holes.length > 0) {
     const disproved = new Set([...missing, ...outdated.map((row) => work.records.keyId(row))]);
-    const writes = yield* findLastWrites(work, log, tested, anchors, holes.at(-1)?.to !== maxInt64);
+    const { writes, rejected } = yield* findLastWrites(work, log, tested, anchors, holes.at(-1)?.to !== maxInt64);
     const required = yield* requiredRevisions(job, start.index);
     // A key whose lease is revoked has no write of its own if its put is older than the log.
     for (const id of disproved) if (!writes.has(id)) repair.remove(id, 0n);
@@ -73,8 +78,12 @@ export function* repairAndReplay(
     }
     for (const [id, revision] of required)
       if ((writes.get(id) ?? NO_WRITE) === NO_WRITE) repair.addPlaceholder(id, revision);
+    for (const [id, bounds] of rejected) repair.noteRejected(id, bounds);
   }
-  return repair.finish(yield* replay(job, repair.state()));
+  const repaired = repair.state();
+  const outcomes = new Outcomes(work.records, database, repaired, holes, repair.keys());
+  const replayed = yield* replay(job, repaired, outcomes);
+  return repair.finish(replayed, outcomes.unproven());
 }
 
 /** For keys that the next entry writes only if they have a certain revision: that revision, by key id. */
@@ -121,6 +130,16 @@ class Repair {
 
   note(kind: keyof typeof MESSAGES, id: number): void {
     this.#noted.set(id, kind);
+  }
+
+  /** By the id of each noted key: true if it is in doubt, false if it was corrected. */
+  keys(): Map<number, boolean> {
+    return new Map(Array.from(this.#noted, ([id, kind]) => [id, !isCorrection(kind)]));
+  }
+
+  /** For a write that is assumed to have failed. Only a database without a hole at its place proves that. */
+  noteRejected(id: number, bounds: RevisionRange): void {
+    if (!this.#noted.has(id) && this.#mayBeLost(bounds, true, this.#live.get(id))) this.note('unproven', id);
   }
 
   replaceValue(row: Row, put: { readonly index: bigint; readonly put: number }): void {
@@ -196,16 +215,19 @@ class Repair {
   }
 
   /** Names the keys whose repair the replay has not made irrelevant. */
-  finish(replayed: Replayed): Repaired {
+  finish(replayed: Replayed, unproven: ReadonlySet<number>): Repaired {
     const { records } = this.#job.work;
     const history = replayed.history.filter((row) => !this.#placeholders.has(row));
     const latest = new Map(records.latest(replayed.history).map((row) => [records.keyId(row), row]));
     const keys = new Map<string, Uint8Array[]>();
-    for (const [id, noted] of this.#noted) {
+    for (const id of new Set([...this.#noted.keys(), ...unproven])) {
+      const noted = this.#noted.get(id) ?? 'unproven';
       const row = latest.get(id);
       const isRewritten = row !== undefined && records.main(row) > max(this.#start.revision, this.#changedUpTo);
-      if (isRewritten && records.is(row, Flag.TOMBSTONE)) continue;
+      const isDeleted = isRewritten && records.is(row, Flag.TOMBSTONE);
+      if (isDeleted && !unproven.has(id)) continue;
       let kind = isRewritten && noted !== 'altered' ? 'recovered' : noted;
+      if (unproven.has(id) && isCorrection(kind)) kind = 'unproven';
       if (row !== undefined && this.#placeholders.has(row))
         kind = this.#placeholders.get(row) === undefined ? 'lacking' : 'uncertain';
       const listed = keys.get(kind) ?? [];

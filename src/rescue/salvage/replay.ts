@@ -40,8 +40,15 @@ export interface Replayed extends MemberState {
   readonly doubts: readonly Doubt[];
 }
 
+/** Is called for each entry that a replay applies to the keys. */
+export interface ReplayObserver {
+  /** May change the entry. */
+  before(entry: LogEntry): void;
+  after(entry: LogEntry, written: readonly Row[]): void;
+}
+
 /** Applies the committed entries after `start`, up to the first gap or the requested revision. */
-export function* replay(job: Job, start: MemberState): Steps<Replayed> {
+export function* replay(job: Job, start: MemberState, observer?: ReplayObserver): Steps<Replayed> {
   const { work, log, options } = job;
   const first = min(start.index, start.buckets.index) + 1n;
   const last = options.allEntries ? log.lastIndex : log.reach(start.index);
@@ -85,9 +92,12 @@ export function* replay(job: Job, start: MemberState): Steps<Replayed> {
     }
     if (entry.kind === 'unknown')
       doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
+    const rows = store.history.length;
+    observer?.before(entry);
     store.takeValues(entry);
     if (entry.index <= bucketsIndex) applyToKeys(member, entry);
     else if (dependsOnRelease(entry, apply(member, entry))) uncertain.push(...keysOf(entry));
+    observer?.after(entry, store.history.slice(rows));
     ({ index, term } = entry);
     entries++;
   }

@@ -149,6 +149,49 @@ describe('a log without its start', () => {
     expect((await outcome(files)).keys).toEqual({ a: 'x@3', b: 'x@4', old: 'new@5', c: 'z@7' });
   });
 
+  describe('with lost records', () => {
+    const grant: Request = { lease_grant: { ID: 5n, TTL: 60n } };
+    const revoke: Request = { lease_revoke: { ID: 5n } };
+    /** Revision 2 is lost, and older than the log. Of revision 3, only the log has the key `a`. */
+    const after = async (...later: Request[]) => {
+      const end = [put('b', 'x'), compact(4)];
+      return outcome(await member([NOTHING, NOTHING, put('a', 'x'), ...end], [grant, TICK, TICK, ...end], later));
+    };
+
+    it('applies transactions whose revisions are shifted by the expiry of a lost key', async () => {
+      const updates = [update('c', 0, 'one'), update('c', 6, 'two'), update('c', 6, 'conflict')];
+      const found = await after(revoke, ...updates, update('d', 0, 'gone'), remove('d', 8));
+      expect([found.keys, found.named]).toEqual([{ a: 'x@3', b: 'x@4', c: 'two@6' }, ['a', 'c', 'd']]);
+    });
+
+    it('names the keys of a transaction that compares a lost key, and of those that depend on it', async () => {
+      const ifExists = (compared: string, key: string): Request => ({
+        txn: {
+          compare: [{ key: Buffer.from(compared), target: Compare_CompareTarget.VERSION, version: 1n }],
+          success: [{ request_put: put(key).put }],
+        },
+      });
+      const found = await after(ifExists('lost', 'c'), ifExists('c', 'd'), ifExists('lost', 'e'), put('e'), put('f'));
+      expect(found.named).toEqual(['a', 'c', 'd']);
+    });
+
+    it('names a key whose update on a lost page is only assumed to have failed', async () => {
+      const end = [put('b', 'x'), compact(4)];
+      const files = await member([put('a', 'x'), update('c', 99, 'new'), ...end], [TICK, TICK, ...end]);
+      expect((await outcome(files)).named).toEqual(['a', 'c']);
+    });
+
+    it('does not take an outdated key for proof that its lease exists', async () => {
+      const start = [grant, leased('lock', 5n)];
+      const end = [put('b', 'x'), leased('rejected', 5n), grant];
+      const files = await member(
+        [...start, revoke, ...end, put('c', 'x')],
+        [...start, TICK, put('b', 'x'), NOTHING, NOTHING, NOTHING],
+      );
+      expect((await outcome(files)).keys).toEqual({ b: 'x@4', c: 'x@5' });
+    });
+  });
+
   it('does not apply entries twice to a database that is ahead of its index', async () => {
     const requests = [put('a', '1'), put('b', '2'), put('c', '3')];
     const files = await member([NOTHING, ...requests], requests);
