@@ -11,6 +11,7 @@ import { Admission } from './admission.ts';
 import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
 import type { Anchor } from './alignment.ts';
 import type { Tested } from './evidence.ts';
+import { findPreconditions, type Preconditions } from './preconditions.ts';
 import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
 import type { SurvivingLog } from './surviving-log.ts';
 
@@ -51,7 +52,7 @@ export const NO_WRITE: LastWrite = {
 /** By key id. */
 interface LastWrites {
   readonly writes: ReadonlyMap<number, LastWrite>;
-  /** The `bounds` of the writes after the last change that are in a branch which is assumed not to have run. */
+  /** The `bounds` of the writes after the last change that are only assumed to have failed. */
   readonly rejected: ReadonlyMap<number, RevisionRange>;
 }
 
@@ -79,22 +80,13 @@ export function* findLastWrites(
   anchors: readonly Anchor[],
   isRevisionKnown: boolean,
 ): Steps<LastWrites> {
-  let writes = 0n;
-  // The leases that may have existed before the log: they still exist, or the log revokes them.
-  const olderLeases = new Set(database.buckets.records('lease').map(([id]) => Buffer.from(id).readBigInt64BE()));
-  const mayLackLeases = database.damaged.has('lease') || database.index !== database.buckets.index;
-  work.begin('following the keys in the log', 2 * Number(database.index - log.firstIndex));
-  for (const entry of log.entries(0n, database.index)) {
-    if (work.step()) yield;
-    const { puts, deletes } = operationsOf(entry);
-    if (puts.length + deletes.length > 0 || entry.kind === 'lease_revoke') writes++;
-    if (entry.request?.lease_revoke) olderLeases.add(entry.request.lease_revoke.ID);
-    if (mayLackLeases) for (const { lease } of puts) olderLeases.add(lease);
-  }
+  work.begin('following the keys in the log', Number(log.lastIndex + database.index - 2n * log.firstIndex));
+  const preconditions = yield* findPreconditions(work, log, database, anchors);
+  const { writes } = preconditions;
   const isWhole = log.reach(log.firstIndex) >= database.index;
   const maxRevision = database.revision + (isRevisionKnown ? 0n : writes);
   const start = isWhole ? max(database.revision - writes, 1n) : 1n;
-  const simulation = new Simulation(work.records, database, anchors, { start, maxRevision, olderLeases });
+  const simulation = new Simulation(work.records, database, anchors, { ...preconditions, start, maxRevision });
   for (const entry of log.entries(0n, database.index)) {
     if (work.step()) yield;
     simulation.take(entry);
@@ -131,11 +123,11 @@ class Simulation {
     records: Records,
     database: Tested,
     anchors: readonly Anchor[],
-    bounds: { readonly start: bigint; readonly maxRevision: bigint; readonly olderLeases: ReadonlySet<bigint> },
+    bounds: Preconditions & { readonly start: bigint; readonly maxRevision: bigint },
   ) {
     this.#records = records;
     this.#database = database;
-    this.#admission = new Admission(database.buckets, !database.damaged.has('auth'));
+    this.#admission = new Admission(database.buckets, bounds.isAuthKnown);
     this.#anchors = anchors;
     this.#minRevision = bounds.start;
     this.#maxRevision = bounds.maxRevision;
@@ -159,7 +151,8 @@ class Simulation {
     const ops = this.#choose(requestOps(entry), anchor, doubt);
     const chosen = ops.flatMap((op) => op.request_put ?? []);
     const removed = revoked === undefined ? this.#deletedBy(ops) : this.#keysOfLease(revoked);
-    if (!anchor && entry.kind === 'txn') this.#reject([...puts, ...deletes]);
+    const hasOlderLease = puts.some(({ lease }) => this.#admission.leaseExists(lease) === undefined);
+    if (!anchor && (entry.kind === 'txn' || hasOlderLease)) this.#reject([...puts, ...deletes]);
     if (!anchor && chosen.some((put) => this.#fails(put))) return;
     if (!doubt.isLikely) for (const { key } of [...puts, ...deletes]) this.#distrust(key);
 
@@ -230,7 +223,7 @@ class Simulation {
     return { from: this.#anchors[anchors - 1]?.revision ?? 1n, to: this.#anchors[anchors]?.revision ?? maxInt64 };
   }
 
-  /** Takes all keys of a transaction. Those that it changes are removed again. */
+  /** Takes all keys of a request. Those that it changes are removed again. */
   #reject(operations: readonly { key: Uint8Array }[]): void {
     const { from, to } = this.#boundsAfter(this.#nextAnchor);
     for (const { key } of operations) {

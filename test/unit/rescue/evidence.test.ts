@@ -181,6 +181,25 @@ describe('a log without its start', () => {
       expect((await outcome(files)).named).toEqual(['a', 'c']);
     });
 
+    it('recovers a key whose first creation failed because its lease was granted later', async () => {
+      const early = ifAt('a', 0, { request_put: { ...put('a', 'rejected').put, lease: 5n } });
+      const end = [put('b', 'x'), compact(3)];
+      const files = await member([early, grant, update('a', 0, 'new'), ...end], [NOTHING, grant, TICK, ...end]);
+      expect((await outcome(files)).keys).toEqual({ a: 'new@2', b: 'x@3' });
+    });
+
+    it('recovers keys if the setting for authentication is lost, and a write without a user has a record', async () => {
+      const end = [put('b', 'x'), compact(3)];
+      // The large value gives the keys a page of their own.
+      const files = await member([put('a', 'x'), ...end], [put('z', 'x'.repeat(2000)), ...end]);
+      const bytes = Buffer.from(files.bytes(DB));
+      bytes.fill(0, 0, 2 * 4096);
+      bytes.write('broken', bytes.indexOf('alarm'));
+      files.put(DB, bytes);
+      await run(files);
+      expect(await keysOf(files)).toMatchObject({ a: 'x@2', b: 'x@3' });
+    });
+
     it('does not take an outdated key for proof that its lease exists', async () => {
       const start = [grant, leased('lock', 5n)];
       const end = [put('b', 'x'), leased('rejected', 5n), grant];
