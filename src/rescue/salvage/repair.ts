@@ -113,6 +113,8 @@ class Repair {
   /** The keys whose rows are dropped, and the rows with a new value. */
   readonly #dropped = new Set<number>();
   readonly #replaced = new Map<Row, Row>();
+  /** For each key with a new value, the index of the entry that has it. */
+  readonly #alteredAt = new Map<number, bigint>();
   readonly #added: Row[] = [];
   readonly #addedAt = new Map<bigint, number>();
   /** Rows that stand for lost ones during the replay. */
@@ -150,6 +152,7 @@ class Repair {
     const replacement = this.#record(id, this.#valueAt(put), fields, records.sub(row));
     this.#replaced.set(row, replacement);
     this.#live.set(id, replacement);
+    this.#alteredAt.set(id, put.index);
     this.note('altered', id);
   }
 
@@ -161,11 +164,13 @@ class Repair {
     const { records } = this.#job.work;
     const { record } = write;
     const row = this.#live.get(id);
-    if (this.#noted.get(id) === 'altered' || (row === undefined && !record && write.isLikely)) return;
+    if (row === undefined && !record && write.isLikely) return;
     // Without proof, the database counts unless the write can have been on a lost page.
     const isLikely = write.isLikely && !write.isBeforeGap;
     const isLost =
       this.#mayBeLost(write.bounds, isLikely, row) || (row !== undefined && records.is(row, Flag.UNLINKED));
+    const alteredAt = this.#alteredAt.get(id);
+    if (alteredAt !== undefined && (!isLost || (record?.value && record.value.index <= alteredAt))) return;
     const isLater = row !== undefined && records.main(row) <= write.bounds.to;
     if (!isDisproved && !isLost && row !== undefined && !(isLater && isLikely)) return;
     const value = record?.value ? this.#valueAt(record.value) : undefined;

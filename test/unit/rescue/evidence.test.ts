@@ -189,15 +189,17 @@ describe('a log without its start', () => {
     });
 
     it('recovers keys if the setting for authentication is lost, and a write without a user has a record', async () => {
-      const end = [put('b', 'x'), compact(3)];
+      const start = [put('first', 'x'), update('a', 0, 'damaged')];
+      const end = [put('b', 'x'), put('c', 'x')];
       // The large value gives the keys a page of their own.
-      const files = await member([put('a', 'x'), ...end], [put('z', 'x'.repeat(2000)), ...end]);
-      const bytes = Buffer.from(files.bytes(DB));
-      bytes.fill(0, 0, 2 * 4096);
-      bytes.write('broken', bytes.indexOf('alarm'));
-      files.put(DB, bytes);
+      const large = put('~', 'x'.repeat(2000));
+      const files = await member([...start, update('a', 3, 'new'), ...end], [...start, large, ...end]);
+      corrupt(files, DB, 'damaged');
+      // Without meta pages, the root is found by the name of its first bucket.
+      corrupt(files, DB, 'alarm');
+      files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 0, 2 * 4096));
       await run(files);
-      expect(await keysOf(files)).toMatchObject({ a: 'x@2', b: 'x@3' });
+      expect(await keysOf(files)).toEqual({ first: 'x@2', a: 'new@4', b: 'x@5', c: 'x@6' });
     });
 
     it('does not take an outdated key for proof that its lease exists', async () => {
