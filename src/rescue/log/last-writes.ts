@@ -29,6 +29,8 @@ export interface LastWrite {
   readonly isAssumed: boolean;
   /** Whether entries are missing after it, which may have changed the key again. */
   readonly isBeforeGap: boolean;
+  /** For the first transaction on the key after missing entries: a record above this revision may have made it fail. */
+  readonly conflictsAbove: bigint | undefined;
 }
 
 export interface LastRecord {
@@ -47,6 +49,7 @@ export const NO_WRITE: LastWrite = {
   isLikely: false,
   isAssumed: false,
   isBeforeGap: false,
+  conflictsAbove: undefined,
 };
 
 /** By key id. */
@@ -67,6 +70,7 @@ interface Simulated {
   readonly anchors: number;
   isLikely: boolean;
   readonly isAssumed: boolean;
+  readonly conflictsAbove: bigint | undefined;
   readonly live?: Pick<LastRecord, 'value' | 'version'> & { state: KeyState; createCount: number };
 }
 
@@ -146,7 +150,7 @@ class Simulation {
     const isAdmitted = this.#admission.take(entry);
     const next = this.#anchors[this.#nextAnchor];
     const anchor = next?.index === entry.index ? next : undefined;
-    const { puts, deletes } = operationsOf(entry);
+    const { puts, deletes, compares } = operationsOf(entry);
     const doubt = { isLikely: isAdmitted || anchor !== undefined || revoked !== undefined, isAssumed: false };
     const ops = this.#choose(requestOps(entry), anchor, doubt);
     const chosen = ops.flatMap((op) => op.request_put ?? []);
@@ -175,14 +179,15 @@ class Simulation {
     }
     const change = { index: entry.index, count: this.#count, minRevision, certain: this.#certain, anchors };
     for (const id of removed) {
-      this.#keys.set(id, { ...change, ...doubt });
+      this.#keys.set(id, { ...change, ...doubt, conflictsAbove: this.#conflictsAbove(id, compares) });
       this.#rejected.delete(id);
     }
     for (const put of chosen) {
       const id = this.#records.idOf(put.key);
       this.#rejected.delete(id);
       const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
-      this.#keys.set(id, { ...change, ...doubt, isLikely, live: this.#written(id, put, puts.indexOf(put)) });
+      const conflictsAbove = this.#conflictsAbove(id, compares);
+      this.#keys.set(id, { ...change, ...doubt, isLikely, conflictsAbove, live: this.#written(id, put, puts.indexOf(put)) });
     }
   }
 
@@ -198,7 +203,7 @@ class Simulation {
     }
     const writes = new Map<number, LastWrite>();
     for (const id of this.#failed) writes.set(id, NO_WRITE);
-    for (const [id, { index, count, anchors, isLikely, isAssumed, live }] of this.#keys) {
+    for (const [id, { index, count, anchors, isLikely, isAssumed, conflictsAbove, live }] of this.#keys) {
       const record = live && {
         value: live.value,
         version: live.version,
@@ -212,11 +217,18 @@ class Simulation {
         revision,
         bounds,
         isLikely,
+        conflictsAbove,
         isAssumed: isAssumed && !this.#isCountExact(anchors, isRevisionKnown),
         isBeforeGap: index <= this.#lastGap,
       });
     }
     return { writes, rejected: this.#rejected };
+  }
+
+  #conflictsAbove(id: number, compares: readonly Compare[]): bigint | undefined {
+    if (compares.length === 0 || this.#lastGap === 0n || (this.#keys.get(id)?.index ?? 0n) > this.#lastGap) return undefined;
+    const compare = compares.find(({ key }) => this.#records.idOf(key) === id);
+    return (compare && requiredRevision(compare)) ?? 0n;
   }
 
   #boundsAfter(anchors: number): RevisionRange {

@@ -108,9 +108,17 @@ function* fromIndex(job: Job, database: Remains, stored: MemberState, evidence?:
   if (hasIndex(database) || !log.exists)
     return { ...(yield* repairAndReplay(job, database, start, database.holes, evidence)), database };
   const holes = mergeRanges([...database.holes, { from: database.revision + 1n, to: maxInt64 }]);
-  const replayed = yield* repairAndReplay(job, database, start, holes);
+  // If the database is newer than the log, the missing entries may have written any key.
+  const index = (yield* mayOutlastLog(job, database)) ? start.index + 1n : start.index;
+  const replayed = yield* repairAndReplay(job, database, { ...start, index }, holes);
   const message = 'the log could not be aligned with the database: it was used for single keys, not replayed';
-  return { ...replayed, database, doubts: [{ kind: 'log', message }, ...replayed.doubts] };
+  return { ...replayed, index: start.index, database, doubts: [{ kind: 'log', message }, ...replayed.doubts] };
+}
+
+/** Whether the log has lost its end, and lacks the newest put of the database. */
+function* mayOutlastLog({ work, log }: Job, { history }: Remains): Steps<boolean> {
+  const newest = history.findLast((row) => !work.records.is(row, Flag.TOMBSTONE));
+  return !log.hasCleanEnd && newest !== undefined && (yield* findAnchor(work, log, [newest])) === undefined;
 }
 
 function rewind({ work, options }: Job, database: Remains, revision: bigint): Candidate {

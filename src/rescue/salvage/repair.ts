@@ -176,7 +176,8 @@ class Repair {
     const value = record?.value ? this.#valueAt(record.value) : undefined;
     const stored = row === undefined ? undefined : records.read(row);
     if (!isDisproved && stored && record && (!value || equalBytes(value, stored.value))) return;
-    if (!isDisproved && !(isLikely && isLost)) return this.note(stored ? 'uncertain' : 'lacking', id);
+    const mayConflict = row !== undefined && records.main(row) > (write.conflictsAbove ?? maxInt64);
+    if (!isDisproved && (mayConflict || !isLikely || !isLost)) return this.note(stored ? 'uncertain' : 'lacking', id);
     if (!record) return this.remove(id, write.revision);
     if (!value) return this.note(stored ? 'uncertain' : 'lacking', id);
     const isEndLost = this.#holes.at(-1)?.to === maxInt64;

@@ -5,7 +5,7 @@ import { liveKeys } from '../../../src/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../src/wire/index.ts';
 import type { MemoryFiles } from '../../support/memory-files.ts';
 import { Random } from '../../support/random.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
 import { randomRequests } from './random-requests.ts';
 
 /** A write as Kubernetes sends it: only if the key has this revision. */
@@ -152,6 +152,13 @@ describe('a log without its start', () => {
   describe('with lost records', () => {
     const grant: Request = { lease_grant: { ID: 5n, TTL: 60n } };
     const revoke: Request = { lease_revoke: { ID: 5n } };
+    /** Gives the keys a page of their own. */
+    const LARGE = put('~', 'x'.repeat(2000));
+    const loseRoot = (files: MemoryFiles): void => {
+      // Without meta pages, the root is found by the name of its first bucket.
+      corrupt(files, DB, 'alarm');
+      files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 0, 2 * 4096));
+    };
     /** Revision 2 is lost, and older than the log. Of revision 3, only the log has the key `a`. */
     const after = async (...later: Request[]) => {
       const end = [put('b', 'x'), compact(4)];
@@ -191,15 +198,29 @@ describe('a log without its start', () => {
     it('recovers keys if the setting for authentication is lost, and a write without a user has a record', async () => {
       const start = [put('first', 'x'), update('a', 0, 'damaged')];
       const end = [put('b', 'x'), put('c', 'x')];
-      // The large value gives the keys a page of their own.
-      const large = put('~', 'x'.repeat(2000));
-      const files = await member([...start, update('a', 3, 'new'), ...end], [...start, large, ...end]);
+      const files = await member([...start, update('a', 3, 'new'), ...end], [...start, LARGE, ...end]);
       corrupt(files, DB, 'damaged');
-      // Without meta pages, the root is found by the name of its first bucket.
-      corrupt(files, DB, 'alarm');
-      files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 0, 2 * 4096));
+      loseRoot(files);
       await run(files);
       expect(await keysOf(files)).toEqual({ first: 'x@2', a: 'new@4', b: 'x@5', c: 'x@6' });
+    });
+
+    it('keeps the records after the end of a cut log, although the index of the database is lost', async () => {
+      const files = await member([LARGE, put('a', 'old'), put('a', 'new'), put('b', 'x')]);
+      const log = Buffer.from(files.bytes(WAL));
+      files.put(WAL, log.subarray(0, log.indexOf('new')));
+      loseRoot(files);
+      await run(files);
+      expect(await keysOf(files)).toEqual({ a: 'new@4', b: 'x@5' });
+    });
+
+    it('keeps a record whose entry is damaged, and not the conflicting update after it', async () => {
+      const updates = [update('a', 0, 'old'), update('a', 3, 'winner'), update('a', 3, 'conflict')];
+      const files = await member([LARGE, ...updates, put('b', 'x'), put('c', 'x')]);
+      corrupt(files, WAL, 'winner');
+      loseRoot(files);
+      await run(files);
+      expect(await keysOf(files)).toEqual({ a: 'winner@4', b: 'x@5', c: 'x@6' });
     });
 
     it('does not take an outdated key for proof that its lease exists', async () => {
