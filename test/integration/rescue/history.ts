@@ -90,6 +90,9 @@ async function restoreWithBump(dataDir: string, source: string): Promise<void> {
   await restore({ ...member, source, dataDir, initialClusterToken: '', bumpRevision: 1_000_000n, markCompacted: true });
 }
 
+/** Without most of the 16 MiB that bbolt preallocates. The histories need less than 1 MiB. */
+const copyDatabase = (directory: string): Buffer => Buffer.from(readFileSync(join(directory, DB)).subarray(0, 2 ** 21));
+
 export async function writeHistory(release: EtcdRelease, seed: number, kind: Kind): Promise<History> {
   const cluster = await startCluster({ release, flags: FLAGS });
   const { gateway } = cluster;
@@ -123,7 +126,7 @@ export async function writeHistory(release: EtcdRelease, seed: number, kind: Kin
     if (kind !== 'plain') await write(12);
     const beside = kind === 'plain' ? backup : save();
     await member.stop();
-    const staleDatabase = readFileSync(join(member.dataDirectory, DB));
+    const staleDatabase = copyDatabase(member.dataDirectory);
     writeFileSync(path, backup);
     if (kind === 'restored') restoreWithGo(cluster, path);
     if (kind === 'kubernetes') await restoreWithBump(member.dataDirectory, path);
@@ -141,7 +144,7 @@ export async function writeHistory(release: EtcdRelease, seed: number, kind: Kin
     await write(50);
     const after = save();
     for (let i = 0; i < 8; i++) {
-      copies.push(readFileSync(join(member.dataDirectory, DB)));
+      copies.push(copyDatabase(member.dataDirectory));
       await write(25);
       // A compaction commits the database, and frees pages that later commits use again.
       if (i < 4) await compact();
