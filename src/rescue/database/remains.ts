@@ -98,12 +98,15 @@ function endOf({ to }: TreePart): bigint {
 function* missingRevisions(records: Records, history: readonly Row[], compacted: bigint): Generator<RevisionRange> {
   const start = max(compacted, 1n);
   let previous: Row | undefined;
-  for (const row of history.slice(records.countUpTo(history, compacted))) {
+  const older = records.countUpTo(history, compacted);
+  for (const row of history.slice(older)) {
     const isNext =
       previous === undefined
         ? records.main(row) === start + 1n && records.sub(row) === 0
         : records.follows(row, previous);
-    if (!isNext) yield { from: previous === undefined ? start : records.main(previous), to: records.main(row) };
+    // What lost the first revisions after the compaction can also have lost those before it.
+    const before = previous ?? history[older - 1];
+    if (!isNext) yield { from: before === undefined ? 1n : records.main(before), to: records.main(row) };
     previous = row;
   }
 }

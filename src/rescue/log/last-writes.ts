@@ -187,7 +187,13 @@ class Simulation {
       this.#rejected.delete(id);
       const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
       const conflictsAbove = this.#conflictsAbove(id, compares);
-      this.#keys.set(id, { ...change, ...doubt, isLikely, conflictsAbove, live: this.#written(id, put, puts.indexOf(put)) });
+      this.#keys.set(id, {
+        ...change,
+        ...doubt,
+        isLikely,
+        conflictsAbove,
+        live: this.#written(id, put, puts.indexOf(put)),
+      });
     }
   }
 
@@ -226,7 +232,8 @@ class Simulation {
   }
 
   #conflictsAbove(id: number, compares: readonly Compare[]): bigint | undefined {
-    if (compares.length === 0 || this.#lastGap === 0n || (this.#keys.get(id)?.index ?? 0n) > this.#lastGap) return undefined;
+    if (compares.length === 0 || this.#lastGap === 0n || (this.#keys.get(id)?.index ?? 0n) > this.#lastGap)
+      return undefined;
     const compare = compares.find(({ key }) => this.#records.idOf(key) === id);
     return (compare && requiredRevision(compare)) ?? 0n;
   }

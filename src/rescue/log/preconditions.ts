@@ -43,7 +43,10 @@ export function* findPreconditions(
     // A grant fails if the lease exists. Only an earlier record with the lease shows that.
     if (grant && !existed.has(grant.ID)) {
       const used = firstUse.get(grant.ID);
-      existed.set(grant.ID, used !== undefined && (entry.index > index || used <= (anchors[passed - 1]?.revision ?? 0n)));
+      existed.set(
+        grant.ID,
+        used !== undefined && (entry.index > index || used <= (anchors[passed - 1]?.revision ?? 0n)),
+      );
     }
     if (entry.index > index) continue;
     const { puts, deletes } = operationsOf(entry);

@@ -140,7 +140,8 @@ export class Outcomes implements ReplayObserver {
 
   #knows(id: number): boolean {
     const row = this.#latest.get(id);
-    const isAfterHoles = this.#lastHole === undefined || (row !== undefined && this.#records.main(row) > this.#lastHole);
+    const isAfterHoles =
+      this.#lastHole === undefined || (row !== undefined && this.#records.main(row) > this.#lastHole);
     return this.#isKnown.get(id) ?? isAfterHoles;
   }
 

@@ -223,6 +223,25 @@ describe('a log without its start', () => {
       expect(await keysOf(files)).toEqual({ a: 'winner@4', b: 'x@5', c: 'x@6' });
     });
 
+    it('doubts the compacted revisions too if the first ones after them are missing', async () => {
+      const requests = [LARGE, put('a', 'x'), compact(3), put('b', 'x'), put('c', 'x')];
+      const files = await member(
+        requests.map(() => NOTHING),
+        requests,
+      );
+      // Leaves only the last record in the page, as if the root pointed to a later leaf.
+      const bytes = Buffer.from(files.bytes(DB));
+      const page = [...openDatabase(DB, files).bucket('key')!.leaves()][0]!;
+      const [first, last] = [page.id * 4096 + 16, page.id * 4096 + 16 * page.count];
+      const record = last + bytes.readUInt32LE(last + 4);
+      bytes.copy(bytes, first, last, last + 16);
+      bytes.copy(bytes, first + 16, record, record + 100);
+      bytes.writeUInt32LE(16, first + 4);
+      bytes.writeUInt16LE(1, first - 6);
+      files.put(DB, bytes);
+      expect((await run(files)).doubts[0]?.revisions).toEqual([{ from: 1n, to: 5n }]);
+    });
+
     it('does not take an outdated key for proof that its lease exists', async () => {
       const start = [grant, leased('lock', 5n)];
       const end = [put('b', 'x'), leased('rejected', 5n), grant];
