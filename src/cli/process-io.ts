@@ -1,5 +1,5 @@
 import { fstatSync, readFileSync, write, writeSync } from 'node:fs';
-import { builtins, fileError } from '../base/index.ts';
+import { builtins, childController, fileError } from '../base/index.ts';
 import { interruptExitCodes } from './exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from './io.ts';
 
@@ -148,7 +148,7 @@ let interruption: AbortController | undefined;
 
 function interrupts(): AbortSignal {
   if (interruption === undefined) {
-    const controller = new AbortController();
+    const controller = childController();
     interruption = controller;
     const onSignal = (signal: Interrupt): void => {
       // A second signal ends the process at once. While a child is running, the command waits for the child instead.

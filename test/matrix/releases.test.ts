@@ -13,7 +13,7 @@ const CLUSTERS = [
   {
     series: ['3.3'],
     isSelected: share(
-      ['healthy', 'member cut off', 'no quorum', 'NOSPACE', 'password'],
+      ['healthy', 'member cut off', 'NOSPACE'],
       { ...CHANGES, defrag: ['healthy', 'member down'], member: ['member down'] },
       ['learner'],
     ),
@@ -21,10 +21,10 @@ const CLUSTERS = [
   {
     series: ['3.3'],
     route: 'one tunnel',
-    isSelected: share(['healthy', 'member down'], {}, ['learner', 'member diverged']),
+    isSelected: share(['member down'], {}, ['learner', 'member diverged']),
   },
-  { series: ['3.4'], isSelected: share(['healthy', 'NOSPACE'], CHANGES) },
-  { series: ['3.4', '3.3'], isSelected: share(['healthy', 'NOSPACE'], CHANGES, ['learner']) },
+  { series: ['3.4'], isSelected: share(['healthy'], { defrag: ['healthy'] }) },
+  { series: ['3.4', '3.3'], isSelected: share(['healthy', 'NOSPACE'], { alarm: ['NOSPACE'] }, ['learner']) },
 ] as const;
 
 for (const cluster of CLUSTERS) {

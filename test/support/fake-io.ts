@@ -1,3 +1,4 @@
+import { childController } from '../../src/base/index.ts';
 import type { ChildExit, ChildOptions, Interrupt, Io } from '../../src/cli/io.ts';
 
 export interface FakeIoOptions {
@@ -33,7 +34,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
   const prompts: string[] = [];
   const secrets = [...(options.secrets ?? [])];
   const isTty = options.tty ?? false;
-  const controller = new AbortController();
+  const controller = childController();
   let taken = false;
   const output = (sink: Buffer[]): Io['stdout'] => ({
     isTty,

@@ -72,7 +72,9 @@ const files = {
       await run('etcdctl', endpoints, 'put', 'key', 'value');
       process.stdout.write((await run('etcdctl', endpoints, 'get', 'key')).stdout);
       await run('etcdctl', endpoints, 'snapshot', 'save', 'backup.db');
-      await run('etcdutl', 'snapshot', 'restore', 'backup.db', '--data-dir=restored-' + process.pid);
+      await run('etcdutl', 'snapshot', 'restore', 'backup.db', '--data-dir=restored');
+      // Jest would fail on its .snap file, as an obsolete snapshot of a test.
+      require('node:fs').rmSync('restored', { recursive: true });
       await run('etcd', '--version');
       await cluster.stop();
     });`,

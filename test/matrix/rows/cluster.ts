@@ -16,6 +16,7 @@ const verdict = (claims: readonly Condition[], alsoNeeds: readonly Condition[] =
 /** Exit code 0 claims an answer from every advertised URL. As in Go's etcdctl, it says nothing about health. */
 const answerOfEach: Row = {
   needs: ['members', 'addresses', 'root', 'solitude'],
+  disclaimer: /was not checked: another server answers/,
   prepare: () => ({
     goal: ({ state }) => expect(state).not.toMatch(/member down|frozen|no quorum/),
   }),
@@ -63,8 +64,8 @@ export const clusterRows: Rows = {
   ),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
   'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(
-    ['quorum', 'members', 'addresses', 'space'],
-    ['root', 'voters'],
+    ['quorum', 'members', 'space'],
+    ['root', 'voters', 'addresses'],
   ),
   'etcdctl endpoint status --cluster': answerOfEach,
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
