@@ -150,7 +150,7 @@ async function runRows(rows: readonly NamedRow[], state: Column, timeoutMs: numb
 async function checkAlarms(row: NamedRow, state: Column, first: Result[]): Promise<void> {
   const { name, lacks } = state;
   const mustSucceed = (row.succeedsIn ?? name) === name && !row.needs.some((need) => lacks.includes(need));
-  const hasQuorum = !lacks.includes('quorum') && !lacks.includes('solitude');
+  const hasQuorum = !row.isOffline && !lacks.includes('quorum') && !lacks.includes('solitude');
   const falseAlarm = (results: Result[]): string | undefined => {
     if (mustSucceed && !results.some((result) => claimsSuccess(row, result))) return 'has to succeed';
     return hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err)) ? 'denies the quorum' : undefined;

@@ -1,4 +1,5 @@
 import { concatBytes, quote } from '../../base/index.ts';
+import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../errors.ts';
 import { hasPrefix, prefixRange } from '../keys/index.ts';
 import type { Side } from './side.ts';
@@ -42,8 +43,16 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
 }
 
 /** An empty transaction needs no permission: the user of the destination may be allowed only to write. */
-const clusterId = async (side: Side): Promise<bigint | undefined> =>
-  (await side.call(({ kv }, bounds) => kv.txn({}, bounds))).header?.cluster_id;
+async function clusterId(side: Side): Promise<bigint | undefined> {
+  const { header } = await side.call(({ kv, maintenance }, bounds) =>
+    kv.txn({}, bounds).catch((error: unknown) => {
+      // A full etcd 3.3 refuses every transaction. Its status needs no permission either.
+      if (error instanceof ClientError && hasReason(error.message, 'no-space')) return maintenance.status(bounds);
+      throw error;
+    }),
+  );
+  return header?.cluster_id;
+}
 
 /** Clusters that were started with the same flags have the same ID. Only the same cluster has the same new lease. */
 async function sharesLeases(source: Side, destination: Side): Promise<boolean> {
