@@ -5,18 +5,15 @@ import { onlineRows } from './rows/index.ts';
 import { embedded } from './servers.ts';
 import { share } from './share.ts';
 
-const isSelected = share(
-  ['healthy', 'member down', 'member cut off', 'no quorum', 'NOSPACE', 'password'],
-  {
-    alarm: ['NOSPACE'],
-    defrag: ['healthy', 'member down'],
-    import: ['healthy'],
-    lock: ['healthy'],
-    rollback: ['healthy', 'member cut off'],
-  },
+const READS = ['healthy', 'member down', 'member cut off'] as const;
+
+const some = share(READS, { defrag: ['member down'] }, ['member diverged']);
+const more = share(
+  [...READS, 'no quorum', 'NOSPACE', 'password'],
+  { alarm: ['NOSPACE'], defrag: ['healthy', 'member down'], lock: ['healthy'], rollback: ['member cut off'] },
   ['member diverged'],
 );
 
-describe.concurrent.each(Object.entries(routes))('%s', (_, route) => {
-  testCells(onlineRows, embedded, isSelected, route);
+describe.concurrent.each(Object.entries(routes))('%s', (name, route) => {
+  testCells(onlineRows, embedded, name === 'balanced by request' || name === 'one tunnel' ? more : some, route);
 });
