@@ -150,7 +150,8 @@ export class Caller {
     if (this.endpointCount > 1 || !node.isConnected) return;
     if (!isLearnerRefusal(error) && !(lacksAgreement(error) && this.#nextReconnect.hasPassed)) return;
     this.#nextReconnect = Deadline.after(LEADERLESS_RECONNECT_MS);
-    node.link.retire();
+    // If it balances requests, the other calls of this connection may work.
+    node.link.retire({ keepsCalls: true });
   }
 
   /** Reports that a long-lived watch or lease renewal makes no progress, so that the user is told why. */

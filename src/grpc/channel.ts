@@ -83,9 +83,10 @@ export class Channel {
   /**
    * Stops using the current connection. Its repeatable calls end with Unavailable; the others may still get their
    * responses, and the connection is closed after the last one.
+   * @param keepsCalls all open calls continue, and only new ones get another connection
    */
-  retire(): void {
-    this.#connector.current?.retire();
+  retire({ keepsCalls = false } = {}): void {
+    this.#connector.current?.retire(keepsCalls);
   }
 
   /** Ends open calls with Canceled and closes all connections immediately. Later calls also fail with Canceled. */

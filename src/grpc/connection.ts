@@ -131,14 +131,14 @@ export class Connection {
   }
 
   /** See Channel.retire. */
-  retire(): void {
+  retire(keepsCalls: boolean): void {
     this.#retirement = new TransportFailure(
       'http2',
       OwnFailureCode.KeepAliveTimeout,
       this.peer,
       'the peer does not respond',
     );
-    for (const holder of this.#holders) holder.retired?.(this.#retirement);
+    if (!keepsCalls) for (const holder of this.#holders) holder.retired?.(this.#retirement);
     this.#followHolders();
   }
 
