@@ -72,10 +72,12 @@ export async function openSession(
   bounds?: CallBounds,
 ): Promise<Session> {
   const ttl = ttlSeconds > 0 ? Math.trunc(ttlSeconds) : DEFAULT_TTL_SECONDS;
-  for (;;) {
+  for (let attempt = 0; ; attempt++) {
     // The server counts from when it grants the lease, which may be long before its response arrives.
     const expiry = Deadline.after(Math.max(ttl, 1) * 1000);
     const { ID } = await client.lease.leaseGrant({ TTL: BigInt(ttl) }, bounds);
-    if (!expiry.hasPassed) return new Session(client, ID, ttl, expiry);
+    // After an election, little of the TTL may be left for the first renewal. A second grant is usually quick.
+    const leastMs = attempt === 0 ? (ttl * 1000) / 2 : 0;
+    if (expiry.remainingMs() > leastMs) return new Session(client, ID, ttl, expiry);
   }
 }
