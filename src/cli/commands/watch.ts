@@ -6,7 +6,6 @@ import { bool, type FlagValues } from '../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from './values/flags.ts';
 import { updatePrinter, watchMethod } from './values/printer.ts';
 import { follow } from './watch/follow.ts';
-import { watchInteractively } from './watch/interactive.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './watch/request.ts';
 import { checkUntilFlags, untilFlags, watchUntil } from './watch/until.ts';
 
@@ -26,7 +25,7 @@ interface Options {
 async function run(context: Context, { flags, invocation, values }: Options): Promise<void> {
   checkEnvironment(context.io.env);
   const printer = await updatePrinter(context, values);
-  if (flags.interactive) return watchInteractively(context, (await context.client()).watch, printer);
+  if (flags.interactive) return (await import('./watch/interactive.ts')).watchInteractively(context, (await context.client()).watch, printer);
   const order = watchOrder(flags, invocation, context.io.env);
   if (flags.until !== '') return watchUntil(context, order, printer, flags);
   await follow(context, (await context.client()).watch, order, printer);

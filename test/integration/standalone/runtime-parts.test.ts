@@ -36,6 +36,7 @@ describe.each([
       `--listen-peer-urls=https://127.0.0.1:${peer}`,
       `--initial-advertise-peer-urls=https://127.0.0.1:${peer}`,
       '--peer-auto-tls',
+      '--bcrypt-cost=4',
       `--auth-token=jwt,priv-key=${cwd}/jwt,sign-method=ES256`,
     ];
     server = new OwnEtcd(flags, env, [join(tools, 'etcd')]);

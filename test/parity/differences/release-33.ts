@@ -34,7 +34,7 @@ const CHANGES: readonly Change[] = [
   { reason: 'it does not trim endpoints', cases: /^etcdctl --endpoints="\$DEAD, \$EP" get foo$/ },
   {
     reason: 'a snapshot is readable by all',
-    cases: /^(etcdctl snapshot save s.db -w \w+|snapshot save over mTLS)$/,
+    cases: /^(etcdctl snapshot save s.db (-w \w+|--user root:rootpw)|snapshot save over mTLS)$/,
     aspects: ['after'],
   },
   {

@@ -6,6 +6,7 @@ import type { Context } from '../../context.ts';
 import { badArgs, invalidInput } from '../../errors.ts';
 import { FlagError, parseFlags } from '../../flags/index.ts';
 import { LineReader } from '../../input.ts';
+import { versionWithout } from '../server-version.ts';
 import { splitShellArgs } from '../split-shell-args.ts';
 import type { UpdatePrinter } from '../values/print.ts';
 import { follow } from './follow.ts';
@@ -67,7 +68,6 @@ function readLine(context: Context, watch: WatchApi, line: string): WatchOrder |
 
 /** An old server ignores the request. */
 async function warnWithoutProgress(context: Context): Promise<void> {
-  const { versionWithout } = await import('../server-version.ts');
   const version = await versionWithout(context, 'progressRequest').catch(() => undefined);
   if (version !== undefined)
     context.note(`Warning: progress needs etcd ${firstRelease('progressRequest')} or later, not ${version}`);

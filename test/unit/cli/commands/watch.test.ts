@@ -154,7 +154,7 @@ describe('watch -i', () => {
       { key: utf8('a'), rangeEnd: utf8('b'), startRevision: 3n },
       { key: utf8('b'), startRevision: 0n },
     ]);
-    expect(client.calls.at(-1)?.method).toBe('watch.requestProgress');
+    expect(client.calls.findLast(({ method }) => method.startsWith('watch.'))?.method).toBe('watch.requestProgress');
   });
 });
 
