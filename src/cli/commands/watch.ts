@@ -25,7 +25,10 @@ interface Options {
 async function run(context: Context, { flags, invocation, values }: Options): Promise<void> {
   checkEnvironment(context.io.env);
   const printer = await updatePrinter(context, values);
-  if (flags.interactive) return (await import('./watch/interactive.ts')).watchInteractively(context, (await context.client()).watch, printer);
+  if (flags.interactive) {
+    const { watchInteractively } = await import('./watch/interactive.ts');
+    return watchInteractively(context, (await context.client()).watch, printer);
+  }
   const order = watchOrder(flags, invocation, context.io.env);
   if (flags.until !== '') return watchUntil(context, order, printer, flags);
   await follow(context, (await context.client()).watch, order, printer);
