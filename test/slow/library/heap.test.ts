@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { connect, type Etcd } from '../../../src/library/index.ts';
 import { OwnCluster } from '../../support/own-cluster.ts';
 
@@ -71,6 +71,8 @@ async function heapAfter(rounds: number, way: (name: string) => Promise<unknown>
     for (let round = 0; round < rounds / WORKERS; round++) await way(name);
   };
   await Promise.all(Array.from({ length: WORKERS }, (_, worker) => work(`worker-${worker}`)));
+  // A cancelled call cleans up in the background.
+  await vi.waitFor(async () => expect(await etcd.count({ prefix: 'taken/' })).toBe(1n), { timeout: 60_000 });
   for (let turn = 0; turn < 2; turn++) {
     await etcd.get('ready');
     await sleep(20);
