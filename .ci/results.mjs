@@ -7,7 +7,7 @@ import { basename, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 /** One failure of these is a bug, however rare: unit, matrix, crash, simulation and lock tests. */
-const NEVER_AGAIN = /^test\/(unit|matrix|slow\/(raft|member))\/|\b(crash|kill|sim|lock|concurrency|two-holders|guarantees)/;
+const NEVER_AGAIN = /^test\/(unit|matrix|slow\/server\/(raft|member))\/|\b(crash|kill|sim|lock|concurrency|two-holders|guarantees)/;
 
 const read = (path) => JSON.parse(readFileSync(path, 'utf8'));
 const failedFiles = ({ testResults }) =>

@@ -2,6 +2,23 @@
 // Which module of src/ may import which, and who may use which package: rules for dependency-cruiser.
 // docs/internals/architecture.md and docs/internals/dependencies.md have them as tables.
 
+/** The folders of src/ that only group modules. Each other folder is a module. */
+const groups = {
+  offline: ['snapshot', 'rescue'],
+  server: ['process', 'api', 'peer', 'member', 'mvcc', 'lease', 'auth', 'backend', 'raft', 'metrics', 'pki'],
+  storage: ['bbolt', 'wal', 'schema'],
+  protocol: ['grpc', 'wire'],
+};
+
+/** @type {(module: string) => string} */
+const folderOf = (module) => {
+  const group = Object.entries(groups).find(([, modules]) => modules.includes(module))?.[0];
+  return group === undefined ? module : `${group}/${module}`;
+};
+
+/** @type {(modules: string[]) => string} */
+const within = (modules) => `^src/(${modules.map(folderOf).join('|')})/`;
+
 /** What a module may import beside itself and `base`. */
 const mayUse = {
   base: [],
@@ -17,14 +34,14 @@ const mayUse = {
   wal: ['schema', 'wire'],
   schema: ['wire'],
   snapshot: ['bbolt', 'schema', 'wal', 'wire'],
-  rescue: ['backend', 'bbolt', 'member', 'mvcc', 'operations', 'raft', 'schema', 'snapshot', 'wal', 'wire'],
+  rescue: ['backend', 'bbolt', 'member', 'mvcc', 'raft', 'schema', 'snapshot', 'wal', 'wire'],
   raft: [],
   backend: ['bbolt', 'metrics', 'schema'],
   mvcc: ['backend', 'metrics', 'schema', 'wire'],
   lease: ['backend', 'metrics', 'wire'],
   auth: ['backend', 'schema', 'wire'],
   member: ['auth', 'backend', 'bbolt', 'metrics', 'lease', 'mvcc', 'raft', 'schema', 'wal', 'wire'],
-  server: ['metrics', 'grpc', 'member', 'wire'],
+  api: ['metrics', 'grpc', 'member', 'wire'],
   peer: ['grpc', 'metrics', 'member', 'raft', 'schema', 'wire'],
   pki: [],
   embed: [
@@ -37,22 +54,23 @@ const mayUse = {
     'mvcc',
     'pki',
     'raft',
-    'server',
+    'api',
     'snapshot',
     'wal',
     'wire',
   ],
-  process: ['auth', 'backend', 'metrics', 'grpc', 'member', 'peer', 'pki', 'schema', 'server', 'wire'],
+  process: ['auth', 'backend', 'metrics', 'grpc', 'member', 'peer', 'pki', 'schema', 'api', 'wire'],
   standalone: ['cli', 'client', 'grpc', 'process', 'wire'],
-  tour: ['embed'],
 };
+
+const anyModule = within(Object.keys(mayUse));
 
 const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
   name: `module-${module}`,
   comment: `${module}/ may import only ${['base', ...others].join(', ')}`,
   severity: 'error',
-  from: { path: `^src/${module}/` },
-  to: { path: '^src/', pathNot: `^src/(${[module, 'base', ...others].join('|')})/` },
+  from: { path: within([module]) },
+  to: { path: '^src/', pathNot: within([module, 'base', ...others]) },
 }));
 
 /**
@@ -63,23 +81,23 @@ const otherEntries = [
   // What `get` and other short commands do not need.
   '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
-  '^src/(base/spool|client/(range-windows|read-ahead|round-trip)|snapshot/read/key-groups)\\.ts$',
+  '^src/(base/spool|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
-  '^src/(client/tls-file|grpc/tunnel|kubernetes/fields)\\.ts$',
-  '^src/grpc/server/index\\.ts$',
+  '^src/(client/tls-file|protocol/grpc/tunnel|kubernetes/fields)\\.ts$',
+  '^src/protocol/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index has types and enum values. Codecs, JSON and errors are loaded by those who use them.
-  '^src/wire/(services/)?[^/]+\\.ts$',
+  '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
-  '^src/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
   // A test cluster connects with more than the public options.
   '^src/library/open\\.ts$',
   // The apply code without the rest of the server.
-  '^src/member/offline\\.ts$',
+  '^src/server/member/offline\\.ts$',
   // The published declarations of the library contain every file that they import.
-  '^src/operations/(errors|doctor/report)\\.ts$',
-  '^src/base/log-event\\.ts$',
+  '^src/operations/doctor/report\\.ts$',
+  '^src/base/(log-event|operation-error)\\.ts$',
 ];
 
 /** The packages that the source may use, and where. They are the `dependencies` of package.json. */
@@ -107,7 +125,7 @@ const packagesOf = {
 const onlyIn = (name, modules) => ({
   name: `package-${name}`,
   severity: 'error',
-  from: { path: '^src/', pathNot: `^src/(${modules.join('|')})/` },
+  from: { path: '^src/', pathNot: within(modules) },
   to: { path: `node_modules/${name}/` },
 });
 
@@ -138,8 +156,8 @@ module.exports = {
       comment: 'Import from the index.ts of the other module, and export there what is missing',
       severity: 'error',
       // The standalone executable replaces some files of other modules, and uses their neighbours.
-      from: { path: '^src/([^/]+)/', pathNot: '^src/standalone/' },
-      to: { path: '^src/', pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', ...otherEntries] },
+      from: { path: anyModule, pathNot: '^src/standalone/' },
+      to: { path: '^src/', pathNot: ['^src/$1/', `${anyModule}index\\.ts$`, ...otherEntries] },
     },
     ...Object.entries(packagesOf).map(([name, modules]) => onlyIn(name, modules)),
     ...moduleRules,

@@ -1,5 +1,5 @@
 import { etcdutl } from '../base/index.ts';
-import { SPOOL_PREFIX } from '../snapshot/source/spool-prefix.ts';
+import { SPOOL_PREFIX } from '../offline/snapshot/source/spool-prefix.ts';
 
 /**
  * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.

@@ -1,3 +1,4 @@
+import { OperationError } from '../base/operation-error.ts';
 import { messageOf } from '../base/index.ts';
 import { CliError, SilentExit } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
@@ -34,7 +35,6 @@ async function asCliError(error: unknown): Promise<CliError> {
   if (error instanceof ClientError) {
     return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });
   }
-  const { OperationError } = await import('../operations/index.ts');
   if (error instanceof OperationError) {
     return new CliError(ExitCode.Error, error.message, { details: error.details, cause: error });
   }

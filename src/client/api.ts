@@ -1,9 +1,9 @@
 import type { Deadline } from '../base/index.ts';
-import type { Method } from '../grpc/index.ts';
+import type { Method } from '../protocol/grpc/index.ts';
 import type { ClientError } from './errors.ts';
-import type * as pb from '../wire/index.ts';
-import type { Init } from '../wire/index.ts';
-import type { PackedRange } from '../wire/packed-range.ts';
+import type * as pb from '../protocol/wire/index.ts';
+import type { Init } from '../protocol/wire/index.ts';
+import type { PackedRange } from '../protocol/wire/packed-range.ts';
 
 /** Limits of one call. Without a deadline, a call waits until the server responds. */
 export interface CallBounds {

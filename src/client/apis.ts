@@ -1,6 +1,6 @@
-import { GrpcError } from '../grpc/index.ts';
-import type { RangeRequest, RangeStreamResponse } from '../wire/index.ts';
-import type { Init } from '../wire/index.ts';
+import { GrpcError } from '../protocol/grpc/index.ts';
+import type { RangeRequest, RangeStreamResponse } from '../protocol/wire/index.ts';
+import type { Init } from '../protocol/wire/index.ts';
 import type { CallBounds, Client, KvApi, LeaseApi, MaintenanceApi, WatchApi } from './api.ts';
 import { Callable, type Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
@@ -44,7 +44,7 @@ export function makeApis(
 function kvApi({ caller, callable, fail, etcd3 }: Parts): KvApi {
   const open = async (request: Init<RangeRequest>, bounds: CallBounds): Promise<AsyncIterable<RangeStreamResponse>> => {
     // The etcd3 package has no RangeStream method, so this calls the channel directly.
-    const [node, { kv }] = await Promise.all([caller.ready(bounds), import('../wire/services/kv.ts')]);
+    const [node, { kv }] = await Promise.all([caller.ready(bounds), import('../protocol/wire/services/kv.ts')]);
     const call = caller.open(node, kv.rangeStream, bounds, {});
     void call.status.then(({ code, details }) => caller.failed(node, new GrpcError(code, details)));
     call.write(request).catch(() => undefined);
@@ -54,7 +54,7 @@ function kvApi({ caller, callable, fail, etcd3 }: Parts): KvApi {
   return {
     ...etcd3.kv,
     packedRange: async (request, bounds = {}) => {
-      const { packedRange } = await import('../wire/packed-range.ts');
+      const { packedRange } = await import('../protocol/wire/packed-range.ts');
       return callable.unary(packedRange, request, bounds);
     },
     rangeStream: (request, bounds = {}) =>

@@ -1,5 +1,5 @@
 import { Deadline } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Node } from './node.ts';
 import { boundsError, jittered, pause, within } from './pause.ts';

@@ -1,5 +1,5 @@
 import type { ICallable, Services } from './etcd3-adapter.ts';
-import { GrpcError, type Metadata, type Method } from '../grpc/index.ts';
+import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import type { Node } from './node.ts';
@@ -9,12 +9,12 @@ type ServiceName = keyof typeof Services;
 
 /** The codecs of each service are loaded at its first call, to keep start-up fast. */
 const services: Readonly<Record<ServiceName, () => Promise<object>>> = {
-  KV: async () => (await import('../wire/services/kv.ts')).kv,
-  Watch: async () => (await import('../wire/services/watch.ts')).watch,
-  Lease: async () => (await import('../wire/services/lease.ts')).lease,
-  Cluster: async () => (await import('../wire/services/cluster.ts')).cluster,
-  Maintenance: async () => (await import('../wire/services/maintenance.ts')).maintenance,
-  Auth: async () => (await import('../wire/services/auth.ts')).auth,
+  KV: async () => (await import('../protocol/wire/services/kv.ts')).kv,
+  Watch: async () => (await import('../protocol/wire/services/watch.ts')).watch,
+  Lease: async () => (await import('../protocol/wire/services/lease.ts')).lease,
+  Cluster: async () => (await import('../protocol/wire/services/cluster.ts')).cluster,
+  Maintenance: async () => (await import('../protocol/wire/services/maintenance.ts')).maintenance,
+  Auth: async () => (await import('../protocol/wire/services/auth.ts')).auth,
 };
 
 const loadedServices: Partial<Record<ServiceName, object>> = {};

@@ -1,5 +1,5 @@
 import { Deadline } from '../base/index.ts';
-import { type Call, GrpcError, type Metadata, type Method } from '../grpc/index.ts';
+import { type Call, GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Balancer } from './balancer.ts';
 import type { Node } from './node.ts';

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
-import { checkAuthorities, pemBlocks, standardChain, standardKey, type TlsMaterial } from '../grpc/index.ts';
+import { checkAuthorities, pemBlocks, standardChain, standardKey, type TlsMaterial } from '../protocol/grpc/index.ts';
 import type { TlsFiles } from './config.ts';
 import type { Explanation } from './errors.ts';
 import type { ForeignFormat } from './foreign-pem.ts';

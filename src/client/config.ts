@@ -1,4 +1,4 @@
-import type { Address, TlsOptions, Tunnel } from '../grpc/index.ts';
+import type { Address, TlsOptions, Tunnel } from '../protocol/grpc/index.ts';
 import type { Explanation } from './errors.ts';
 
 /** The configuration of a client, independent of its source. Durations are in milliseconds, sizes in bytes. */

@@ -1,6 +1,6 @@
 import { AuthClient, ClusterClient, KVClient, LeaseClient, MaintenanceClient, WatchClient } from './etcd3-adapter.ts';
-import type * as pb from '../wire/index.ts';
-import type { Init } from '../wire/index.ts';
+import type * as pb from '../protocol/wire/index.ts';
+import type { Init } from '../protocol/wire/index.ts';
 import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from './api.ts';
 import type { Callable } from './callable.ts';
 import type { RpcStream } from './rpc-stream.ts';

@@ -1,8 +1,8 @@
 /** Connects watches and lease renewals to a client. Loaded with the first of them. */
 import { Deadline } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
-import type { Init, LeaseKeepAliveResponse, RangeRequest } from '../wire/index.ts';
-import { supports } from '../wire/releases.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
+import type { Init, LeaseKeepAliveResponse, RangeRequest } from '../protocol/wire/index.ts';
+import { supports } from '../protocol/wire/releases.ts';
 import type { CallBounds, KeepAliveBounds, WatchOptions, WatchSpec, WatchUpdate } from './api.ts';
 import type { Callable, Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
@@ -79,7 +79,7 @@ export class LastingStreams {
 
   async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
     const read = async (request: Init<RangeRequest>) =>
-      this.#caller.unary((await import('../wire/services/kv.ts')).kv.range, request, options);
+      this.#caller.unary((await import('../protocol/wire/services/kv.ts')).kv.range, request, options);
     const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser };
     const watcher = new Watcher(spec, source, options);
     this.#watchers.add(watcher);
@@ -111,7 +111,7 @@ export class LastingStreams {
   async #isProgressOrdered(memberId: bigint): Promise<boolean> {
     if (!this.#nextVersionRequest.hasPassed) return false;
     try {
-      const { maintenance } = await import('../wire/services/maintenance.ts');
+      const { maintenance } = await import('../protocol/wire/services/maintenance.ts');
       const bounds = { deadline: Deadline.after(VERSION_TIMEOUT_MS) };
       const { header, version } = await this.#caller.unary(maintenance.status, {}, bounds);
       const isOrdered = supports(version, 'orderedProgress');

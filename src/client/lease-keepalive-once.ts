@@ -1,5 +1,5 @@
-import { GrpcError, StatusCode } from '../grpc/index.ts';
-import type { LeaseKeepAliveResponse } from '../wire/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
+import type { LeaseKeepAliveResponse } from '../protocol/wire/index.ts';
 import type { CallBounds } from './api.ts';
 import type { KeepAliveSource } from './lease-keepalive.ts';
 

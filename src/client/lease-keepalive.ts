@@ -1,6 +1,6 @@
 import { Deadline } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
-import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../wire/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
+import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../protocol/wire/index.ts';
 import type { CallBounds, KeepAliveBounds } from './api.ts';
 import { linkSignals } from './concurrency/abort.ts';
 import { pause, within } from './pause.ts';

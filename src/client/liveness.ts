@@ -1,7 +1,7 @@
 /** Tells a slow request from a silent connection or a member without a leader. Loaded when a response is overdue. */
 import { Deadline } from '../base/index.ts';
-import { GrpcError, type Metadata, type Method } from '../grpc/index.ts';
-import { kv } from '../wire/services/kv.ts';
+import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
+import { kv } from '../protocol/wire/services/kv.ts';
 import type { Link, Node } from './node.ts';
 import { pause } from './pause.ts';
 import { isEndpointFault, lacksAgreement } from './retry.ts';

@@ -1,6 +1,6 @@
 /** Keeps the endpoints of a client in step with the member list. Loaded only for a client that asks for it. */
 import { Deadline } from '../base/index.ts';
-import { cluster } from '../wire/services/cluster.ts';
+import { cluster } from '../protocol/wire/services/cluster.ts';
 import type { Balancer } from './balancer.ts';
 import type { Caller } from './caller.ts';
 import { readEndpoints } from './endpoints.ts';

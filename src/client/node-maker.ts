@@ -1,4 +1,4 @@
-import { Channel, type ChannelOptions, type TlsOptions } from '../grpc/index.ts';
+import { Channel, type ChannelOptions, type TlsOptions } from '../protocol/grpc/index.ts';
 import type { ClientConfig, Reach } from './config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints.ts';
 import { ClientError } from './errors.ts';

@@ -1,6 +1,6 @@
 import { Deadline } from '../base/index.ts';
-import { type ChannelOptions, GrpcError } from '../grpc/index.ts';
-import type { AuthenticateRequest, AuthenticateResponse, Init } from '../wire/index.ts';
+import { type ChannelOptions, GrpcError } from '../protocol/grpc/index.ts';
+import type { AuthenticateRequest, AuthenticateResponse, Init } from '../protocol/wire/index.ts';
 import type { CallBounds, Client } from './api.ts';
 import { makeApis } from './apis.ts';
 import { Balancer } from './balancer.ts';
@@ -149,7 +149,7 @@ async function authenticate(
   request: Init<AuthenticateRequest>,
   bounds: CallBounds,
 ): Promise<AuthenticateResponse> {
-  const { auth } = await import('../wire/services/auth.ts');
+  const { auth } = await import('../protocol/wire/services/auth.ts');
   return caller.unary(auth.authenticate, request, bounds);
 }
 

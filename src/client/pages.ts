@@ -18,8 +18,8 @@
  *   true. The keys of a later revision are then to be read from the start.
  */
 import { atTurnEnd, equalBytes, etcdctl } from '../base/index.ts';
-import { StatusCode } from '../grpc/index.ts';
-import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../wire/index.ts';
+import { StatusCode } from '../protocol/grpc/index.ts';
+import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../protocol/wire/index.ts';
 import { ClientError } from './errors.ts';
 import { pause } from './pause.ts';
 import { RangeWindows } from './range-windows.ts';

@@ -1,5 +1,5 @@
 import { MAX_TIMER_MS } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 
 /** Returns the error if the deadline has passed or the signal has fired, else undefined. */

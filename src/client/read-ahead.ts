@@ -1,6 +1,6 @@
 import { concatBytes } from '../base/index.ts';
 import { Spool, type SpoolOptions } from '../base/spool.ts';
-import { type PackedKeyValues, packedRange } from '../wire/packed-range.ts';
+import { type PackedKeyValues, packedRange } from '../protocol/wire/packed-range.ts';
 
 /**
  * Fetches pages as fast as the server sends them, however slowly they are consumed, so that their revision is not

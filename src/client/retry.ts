@@ -1,4 +1,4 @@
-import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../grpc/index.ts';
+import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import { boundsError } from './pause.ts';
 import { hasReason } from './reasons.ts';

@@ -1,4 +1,4 @@
-import { type Call, GrpcError, StatusCode } from '../grpc/index.ts';
+import { type Call, GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 
 type Listener = (value?: unknown) => void;
 

@@ -1,4 +1,4 @@
-import { GrpcError } from '../grpc/index.ts';
+import { GrpcError } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Fail } from './callable.ts';
 import type { StreamRetryPolicy } from './stream-retry-policy.ts';

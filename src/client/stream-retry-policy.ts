@@ -1,4 +1,4 @@
-import { GrpcError, StatusCode, TransportFailure } from '../grpc/index.ts';
+import { GrpcError, StatusCode, TransportFailure } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
 import { boundsError, jittered, pause } from './pause.ts';

@@ -1,4 +1,4 @@
-import type { GrpcError } from '../grpc/index.ts';
+import type { GrpcError } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 
 /** A bidirectional stream of requests and responses. */

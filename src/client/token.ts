@@ -1,6 +1,6 @@
 import { Deadline } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
-import type { AuthenticateRequest, AuthenticateResponse, Init } from '../wire/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
+import type { AuthenticateRequest, AuthenticateResponse, Init } from '../protocol/wire/index.ts';
 import type { CallBounds } from './api.ts';
 import type { ClientConfig } from './config.ts';
 import { boundsError, within } from './pause.ts';

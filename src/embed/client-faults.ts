@@ -1,5 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { etcdErrors } from '../wire/etcd-error.ts';
+import { etcdErrors } from '../protocol/wire/etcd-error.ts';
 import type { ClusterClients } from './api.ts';
 
 /** What clients of a cluster meet with, beside the faults between members. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import process from 'node:process';
-import type { ServerTls } from '../server/index.ts';
+import type { ServerTls } from '../server/api/index.ts';
 import { ClientFaults } from './client-faults.ts';
 import { EmbeddedClock } from './cluster-clock.ts';
 import type { ClusterStorage } from './cluster-storage.ts';

@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
 import { readTlsFile } from '../client/tls-file.ts';
-import type { EtcdPki } from '../pki/index.ts';
-import type { ServerTls } from '../server/index.ts';
+import type { EtcdPki } from '../server/pki/index.ts';
+import type { ServerTls } from '../server/api/index.ts';
 import type { ClientTls } from './api.ts';
 import { type CommonOptions, StartError, type TlsOptions } from './options.ts';
 

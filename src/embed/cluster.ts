@@ -1,6 +1,6 @@
 import type { Etcd3 } from 'etcd3';
 import type { LogEvent } from '../base/index.ts';
-import type { Address } from '../grpc/index.ts';
+import type { Address } from '../protocol/grpc/index.ts';
 import type {
   ClientOptions,
   ClientTls,

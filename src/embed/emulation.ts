@@ -1,4 +1,4 @@
-import { type Feature, supports } from '../wire/releases.ts';
+import { type Feature, supports } from '../protocol/wire/releases.ts';
 
 /** The minor releases of etcd that a cluster can stand for. */
 export const SERIES = ['3.4', '3.5', '3.6', '3.7'] as const;

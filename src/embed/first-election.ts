@@ -1,4 +1,4 @@
-import { message } from '../raft/index.ts';
+import { message } from '../server/raft/index.ts';
 import type { MemberNetwork } from './network/index.ts';
 import type { ClusterNode } from './node.ts';
 

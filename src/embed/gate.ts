@@ -1,6 +1,6 @@
-import type { Caller, MemberApi, WatchSession, WatchSink } from '../member/index.ts';
-import { etcdErrors } from '../wire/etcd-error.ts';
-import type { ResponseHeader } from '../wire/index.ts';
+import type { Caller, MemberApi, WatchSession, WatchSink } from '../server/member/index.ts';
+import { etcdErrors } from '../protocol/wire/etcd-error.ts';
+import type { ResponseHeader } from '../protocol/wire/index.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { responseOf, type Series } from './emulation.ts';
 import { GatedWatch } from './gated-watch.ts';

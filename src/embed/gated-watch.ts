@@ -1,5 +1,5 @@
-import type { Caller, MemberApi, WatchSession, WatchSink } from '../member/index.ts';
-import type { WatchRequest, WatchResponse } from '../wire/index.ts';
+import type { Caller, MemberApi, WatchSession, WatchSink } from '../server/member/index.ts';
+import type { WatchRequest, WatchResponse } from '../protocol/wire/index.ts';
 
 /** A watch stream of a member that may be starting or paused. Requests and responses wait until it is available. */
 export class GatedWatch implements WatchSession {

@@ -1,7 +1,7 @@
 import { MAX_TIMER_MS } from '../base/index.ts';
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
-import type { EtcdPki } from '../pki/index.ts';
+import type { EtcdPki } from '../server/pki/index.ts';
 import { electFirst } from './first-election.ts';
 import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
 import { openClusterStorage } from './cluster-storage.ts';
@@ -127,6 +127,6 @@ function startDeadline(timeoutMs: number): StartDeadline {
 }
 
 async function newPki({ listen }: Settings): Promise<EtcdPki> {
-  const { issueEtcdPki } = await import('../pki/index.ts');
+  const { issueEtcdPki } = await import('../server/pki/index.ts');
   return issueEtcdPki({ hosts: listen ? [listen.host] : [], nowMs: Date.now() });
 }

@@ -1,4 +1,4 @@
-import { message } from '../raft/index.ts';
+import { message } from '../server/raft/index.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 import type { ClusterNode } from './node.ts';
 import type { NodeList } from './node-list.ts';

@@ -1,8 +1,8 @@
 import type { Clock, FileSystem, LogSink } from '../base/index.ts';
 import { formatId } from '../base/member-ids.ts';
-import { Channel } from '../grpc/index.ts';
-import { Member } from '../member/index.ts';
-import { type Listener, serveMember, type Served, type ServeOptions, type ServerTls } from '../server/index.ts';
+import { Channel } from '../protocol/grpc/index.ts';
+import { Member } from '../server/member/index.ts';
+import { type Listener, serveMember, type Served, type ServeOptions, type ServerTls } from '../server/api/index.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { methodsAfter, SERIES } from './emulation.ts';
 import { MemberGate } from './gate.ts';

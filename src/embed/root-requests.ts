@@ -1,4 +1,4 @@
-import type { Caller, Member } from '../member/index.ts';
+import type { Caller, Member } from '../server/member/index.ts';
 import { holdingProcess } from './hold-process.ts';
 import type { Leaders } from './leaders.ts';
 import type { ClusterNode } from './node.ts';

@@ -1,4 +1,4 @@
-import type { Caller, MemberApi } from '../member/index.ts';
+import type { Caller, MemberApi } from '../server/member/index.ts';
 
 const ROOT = 'root';
 

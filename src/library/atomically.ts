@@ -7,7 +7,7 @@ import {
   type Init,
   type KeyValue,
   type RangeResponse,
-} from '../wire/index.ts';
+} from '../protocol/wire/index.ts';
 import { CALL, check, checkFields, FUNCTION } from './check.ts';
 import type { Draft, LeaseOrTtl, Key, KeyRange } from './data.ts';
 import { EtcdError, invalid, toEtcdError } from './errors.ts';

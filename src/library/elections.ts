@@ -1,6 +1,6 @@
 import { rawText } from '../base/index.ts';
 import { ConcurrencyError, Election } from '../client/concurrency/index.ts';
-import type { KeyValue } from '../wire/index.ts';
+import type { KeyValue } from '../protocol/wire/index.ts';
 import { CALL, check, checkFields, FUNCTION, STRING } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Entry } from './data.ts';

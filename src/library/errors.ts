@@ -1,5 +1,5 @@
 import { ClientError, hasReason, isRepeatable } from '../client/index.ts';
-import { GrpcError, StatusCode } from '../grpc/index.ts';
+import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 
 /**
  * What a program may want to tell apart. `timeout`: no response in time; `unavailable`: no endpoint can be reached, or

@@ -1,4 +1,4 @@
-import type { Init, PutRequest, TxnRequest, TxnResponse } from '../wire/index.ts';
+import type { Init, PutRequest, TxnRequest, TxnResponse } from '../protocol/wire/index.ts';
 import type { Connection } from './connection.ts';
 import { EtcdError } from './errors.ts';
 import { revokeLease } from './lease.ts';

@@ -8,7 +8,7 @@ export {
   AlarmType,
   DowngradeRequest_DowngradeAction as DowngradeAction,
   Permission_Type as PermissionType,
-} from '../wire/index.ts';
+} from '../protocol/wire/index.ts';
 export type { Etcd } from './api.ts';
 export type {
   Change,

@@ -10,8 +10,8 @@ import {
   type RangeResponse,
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
-} from '../wire/index.ts';
-import type { PackedKeyValues } from '../wire/packed-range.ts';
+} from '../protocol/wire/index.ts';
+import type { PackedKeyValues } from '../protocol/wire/packed-range.ts';
 import { BOOLEAN, CALL, COUNT, int64, oneOf, REVISION, type Rule, type Rules } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { WireRange } from './keys.ts';

@@ -1,7 +1,7 @@
 import { childController, equalBytes, rawText } from '../base/index.ts';
 import { untilAnswered } from '../client/concurrency/index.ts';
 import { hasReason, pause } from '../client/index.ts';
-import { Event_EventType, type KeyValue } from '../wire/index.ts';
+import { Event_EventType, type KeyValue } from '../protocol/wire/index.ts';
 import type { Connection } from './connection.ts';
 import { EtcdError, isOutage, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';

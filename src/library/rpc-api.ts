@@ -1,4 +1,4 @@
-import type * as pb from '../wire/index.ts';
+import type * as pb from '../protocol/wire/index.ts';
 import type { CallOptions } from './options.ts';
 
 /** Omitted fields of the request have their zero value. */

@@ -1,10 +1,10 @@
 import { messageOf } from '../base/index.ts';
-import type { WireMethod } from '../wire/index.ts';
-import { auth } from '../wire/services/auth.ts';
-import { cluster } from '../wire/services/cluster.ts';
-import { kv } from '../wire/services/kv.ts';
-import { lease } from '../wire/services/lease.ts';
-import { maintenance } from '../wire/services/maintenance.ts';
+import type { WireMethod } from '../protocol/wire/index.ts';
+import { auth } from '../protocol/wire/services/auth.ts';
+import { cluster } from '../protocol/wire/services/cluster.ts';
+import { kv } from '../protocol/wire/services/kv.ts';
+import { lease } from '../protocol/wire/services/lease.ts';
+import { maintenance } from '../protocol/wire/services/maintenance.ts';
 import { CALL, checkFields, isBytes, typeName } from './check.ts';
 import type { Connection } from './connection.ts';
 import { invalid } from './errors.ts';

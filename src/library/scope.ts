@@ -1,5 +1,5 @@
 import { messageOf, rawText, utf8DecodeStrict } from '../base/index.ts';
-import type { KeyValue } from '../wire/index.ts';
+import type { KeyValue } from '../protocol/wire/index.ts';
 import { check, CODEC, isBytes, typeName } from './check.ts';
 import { type Codec, text } from './codec.ts';
 import type { Connection } from './connection.ts';

@@ -2,7 +2,7 @@ import { inputLimits, messageOf, readLimitedFile } from '../base/index.ts';
 import { readForeignPem } from '../client/foreign-pem.ts';
 import type { TlsFiles } from '../client/index.ts';
 import { materialOf, renewalOf } from '../client/tls.ts';
-import type { TlsMaterial, TlsOptions } from '../grpc/index.ts';
+import type { TlsMaterial, TlsOptions } from '../protocol/grpc/index.ts';
 import { EtcdError } from './errors.ts';
 import type { ConnectOptions, Pem } from './options.ts';
 

@@ -6,7 +6,7 @@ import {
   type RequestOp,
   type TxnRequest,
   type TxnResponse,
-} from '../wire/index.ts';
+} from '../protocol/wire/index.ts';
 import { ANY, ARRAY, BOOLEAN, CALL, checkFields, LEASE, int64, oneOf, REVISION, typeName } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Condition, Operation, Transaction, TransactionResult } from './data.ts';

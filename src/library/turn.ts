@@ -9,7 +9,7 @@ import {
   untilAnswered,
 } from '../client/concurrency/index.ts';
 import { type CallBounds, pause, within } from '../client/index.ts';
-import { Compare_CompareResult, Compare_CompareTarget } from '../wire/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, type Rules, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import { EtcdError, reasonOfText, toEtcdError } from './errors.ts';

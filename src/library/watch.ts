@@ -1,6 +1,11 @@
 import { childController, rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
-import { type Event, Event_EventType, type KeyValue, WatchCreateRequest_FilterType as Filter } from '../wire/index.ts';
+import {
+  type Event,
+  Event_EventType,
+  type KeyValue,
+  WatchCreateRequest_FilterType as Filter,
+} from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Change, KeyRange, Progress } from './data.ts';

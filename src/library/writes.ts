@@ -1,4 +1,4 @@
-import type { Init, PutRequest } from '../wire/index.ts';
+import type { Init, PutRequest } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, checkFields, LEASE_CHOICE, type Rules, TTL } from './check.ts';
 import type { Entry, LeaseOrTtl, Key, KeyRange, LeaseChoice, PutOptions } from './data.ts';
 import { invalid } from './errors.ts';

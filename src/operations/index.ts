@@ -4,4 +4,3 @@
  * so that a command loads only the operation that it runs.
  */
 export type { ClusterAccess } from './cluster-access.ts';
-export { OperationError } from './errors.ts';

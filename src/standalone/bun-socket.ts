@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
-import { forwardEvents } from '../grpc/late-socket.ts';
-import type { ClientSocket } from '../grpc/transport.ts';
+import { forwardEvents } from '../protocol/grpc/late-socket.ts';
+import type { ClientSocket } from '../protocol/grpc/transport.ts';
 
 /** The part of Bun's socket API that this project uses. */
 interface RawSocket {

@@ -1,8 +1,8 @@
-import { Dialer as NodeDialer } from '../grpc/dialer.ts';
-import { inSession } from '../grpc/peer-certificates.ts';
-import { contextOptions, serverNameOf, sniOf, trustedBy } from '../grpc/tls.ts';
-import type { ClientSocket } from '../grpc/transport.ts';
-import { verifyServer } from '../grpc/x509/verify.ts';
+import { Dialer as NodeDialer } from '../protocol/grpc/dialer.ts';
+import { inSession } from '../protocol/grpc/peer-certificates.ts';
+import { contextOptions, serverNameOf, sniOf, trustedBy } from '../protocol/grpc/tls.ts';
+import type { ClientSocket } from '../protocol/grpc/transport.ts';
+import { verifyServer } from '../protocol/grpc/x509/verify.ts';
 import { BunSocket } from './bun-socket.ts';
 
 /** The protocol name `h2`, preceded by its length. */

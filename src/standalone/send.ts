@@ -1,4 +1,4 @@
-import type { send as sendByTool } from '../process/service/send.ts';
+import type { send as sendByTool } from '../server/process/service/send.ts';
 
 interface Libc {
   socket(domain: number, type: number, protocol: number): number;

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../src/base/index.ts';
-import type { Channel } from '../../src/grpc/index.ts';
-import { kv } from '../../src/wire/services/kv.ts';
-import { lease } from '../../src/wire/services/lease.ts';
-import { watch } from '../../src/wire/services/watch.ts';
+import type { Channel } from '../../src/protocol/grpc/index.ts';
+import { kv } from '../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../src/protocol/wire/services/lease.ts';
+import { watch } from '../../src/protocol/wire/services/watch.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import type { OwnCluster } from '../support/own-cluster.ts';
 import { allServers } from './contenders.ts';

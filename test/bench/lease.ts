@@ -2,9 +2,9 @@
  * Measures leases alone: memory per lease, grants, the turn of a new leader, expiry, each as a line of JSON.
  * Run: node --expose-gc --import tsx test/bench/lease.ts [leases]
  */
-import { NO_JOURNAL, NO_RECORDS } from '../../src/backend/index.ts';
+import { NO_JOURNAL, NO_RECORDS } from '../../src/server/backend/index.ts';
 import { VirtualClock } from '../../src/base/index.ts';
-import { Lessor } from '../../src/lease/index.ts';
+import { Lessor } from '../../src/server/lease/index.ts';
 import { say } from './each.ts';
 
 const most = Number(process.argv[2] ?? 1_000_000);

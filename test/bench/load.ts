@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Deadline } from '../../src/base/index.ts';
-import { Channel } from '../../src/grpc/index.ts';
-import { PutRequest, RangeRequest } from '../../src/wire/gen/rpc/kv.ts';
-import { kv } from '../../src/wire/services/kv.ts';
+import { Channel } from '../../src/protocol/grpc/index.ts';
+import { PutRequest, RangeRequest } from '../../src/protocol/wire/gen/rpc/kv.ts';
+import { kv } from '../../src/protocol/wire/services/kv.ts';
 
 export const CONNECTIONS = 10;
 const KEYS = 10_000;

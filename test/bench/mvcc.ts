@@ -3,10 +3,10 @@
  * Run: node --expose-gc --import tsx test/bench/mvcc.ts [keys] [watchers]
  */
 import { systemClock } from '../../src/base/index.ts';
-import { NO_JOURNAL, NO_RECORDS } from '../../src/backend/index.ts';
-import { Store } from '../../src/mvcc/index.ts';
-import { PutRequest, RangeRequest } from '../../src/wire/gen/rpc/kv.ts';
-import { WatchCreateRequest } from '../../src/wire/gen/rpc/watch.ts';
+import { NO_JOURNAL, NO_RECORDS } from '../../src/server/backend/index.ts';
+import { Store } from '../../src/server/mvcc/index.ts';
+import { PutRequest, RangeRequest } from '../../src/protocol/wire/gen/rpc/kv.ts';
+import { WatchCreateRequest } from '../../src/protocol/wire/gen/rpc/watch.ts';
 import { say } from './each.ts';
 
 const keys = Number(process.argv[2] ?? 1_000_000);

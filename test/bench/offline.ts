@@ -3,9 +3,9 @@ import { closeSync, fsyncSync, mkdtempSync, openSync, readSync, rmSync, writeSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles } from '../../src/base/index.ts';
-import { BulkWriter } from '../../src/bbolt/index.ts';
+import { BulkWriter } from '../../src/storage/bbolt/index.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
-import { encodeKeyValue, revisionBytes } from '../unit/snapshot/history.ts';
+import { encodeKeyValue, revisionBytes } from '../unit/offline/snapshot/history.ts';
 import { AS_GO, copyOf, offlineTools, type Tools } from './contenders.ts';
 import { type Contender, inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';

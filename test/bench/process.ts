@@ -1,5 +1,5 @@
 import { Deadline } from '../../src/base/index.ts';
-import { kv } from '../../src/wire/services/kv.ts';
+import { kv } from '../../src/protocol/wire/services/kv.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import { OwnCluster, type OwnClusterOptions } from '../support/own-cluster.ts';
 import { allServers, type Command } from './contenders.ts';

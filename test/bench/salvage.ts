@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { ExitCode } from '../../src/cli/exit-codes.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import { goName, standalonePath } from './contenders.ts';
-import { Log, put, WAL } from '../unit/rescue/fixture.ts';
+import { Log, put, WAL } from '../unit/offline/rescue/fixture.ts';
 import { type Contender, inTurn } from './measure.ts';
 import { writeSnapshot } from './offline.ts';
 import type { Report } from './report.ts';

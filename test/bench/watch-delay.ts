@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../src/base/index.ts';
-import { kv } from '../../src/wire/services/kv.ts';
-import { watch } from '../../src/wire/services/watch.ts';
+import { kv } from '../../src/protocol/wire/services/kv.ts';
+import { watch } from '../../src/protocol/wire/services/watch.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import type { OwnCluster } from '../support/own-cluster.ts';
 import { allServers } from './contenders.ts';

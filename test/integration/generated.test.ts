@@ -18,7 +18,7 @@ describe('generated codecs', () => {
     const scratch = mkdtempSync(join(tmpdir(), 'codecs-'));
     try {
       execFileSync(process.execPath, ['--import=tsx', 'tools/generate/main.ts', scratch], { cwd: root });
-      expect(generated(scratch)).toEqual(generated(join(root, 'src/wire/gen')));
+      expect(generated(scratch)).toEqual(generated(join(root, 'src/protocol/wire/gen')));
     } finally {
       rmSync(scratch, { recursive: true, force: true });
     }

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import { startCluster } from '../../src/embed/index.ts';
-import { Member } from '../../src/member/index.ts';
+import { Member } from '../../src/server/member/index.ts';
 import { grpcOnly } from '../support/balancers.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
 import { EtcdMember } from '../support/etcd-member.ts';

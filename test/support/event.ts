@@ -1,4 +1,4 @@
-import type { Event } from '../../src/wire/index.ts';
+import type { Event } from '../../src/protocol/wire/index.ts';
 
 /** What a watch tells of a key's change at a revision: put to a value, or deleted where there is none. */
 export const event = (revision: number, key: string, value?: string): Event => ({

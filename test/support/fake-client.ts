@@ -14,9 +14,9 @@
  * answer of a stream is `stream([...])`; an Error among its items ends it.
  */
 import type * as api from '../../src/client/api.ts';
-import type { Init } from '../../src/wire/index.ts';
-import { RangeResponse } from '../../src/wire/gen/rpc/kv.ts';
-import { type PackedRange, packedRange } from '../../src/wire/packed-range.ts';
+import type { Init } from '../../src/protocol/wire/index.ts';
+import { RangeResponse } from '../../src/protocol/wire/gen/rpc/kv.ts';
+import { type PackedRange, packedRange } from '../../src/protocol/wire/packed-range.ts';
 import { fillers } from './fake-messages.ts';
 
 /** What a stubbed stream yields: items in order; an Error among them is thrown there. */

@@ -1,5 +1,5 @@
-import type { BucketReader, Capture, Journal, Record } from '../../src/backend/index.ts';
-import type { BucketName } from '../../src/schema/index.ts';
+import type { BucketReader, Capture, Journal, Record } from '../../src/server/backend/index.ts';
+import type { BucketName } from '../../src/storage/schema/index.ts';
 
 /** A database in memory: what is told to it as a journal can be read from it again. */
 export class MemoryBuckets implements Journal, BucketReader {

@@ -1,7 +1,7 @@
 /** What the documentation says of this repository: links, paths, modules and variables that exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const pages = [
@@ -58,7 +58,11 @@ it('docs/internals/architecture.md has the modules and what each may import', ()
   );
   const rules = forbidden.flatMap(({ name, to }) => {
     const module = /^module-(.*)$/.exec(name)?.[1];
-    const others = /\((.*)\)/.exec(to.pathNot ?? '')?.[1]?.split('|') ?? [];
+    const others =
+      /\((.*)\)/
+        .exec(to.pathNot ?? '')?.[1]
+        ?.split('|')
+        .map((folder) => basename(folder)) ?? [];
     return module === undefined
       ? []
       : [
@@ -70,9 +74,13 @@ it('docs/internals/architecture.md has the modules and what each may import', ()
           }`,
         ];
   });
-  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `(\w+)` \| .* \| ([\w, ]+) \|$/gm)];
-  expect(rows.map(([, module, others]) => `${module}: ${others}`).sort()).toEqual(rules.sort());
-  expect(rows.map(([, module = '']) => module).sort()).toEqual(readdirSync('src').sort());
+  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `([\w/]+)` \| .* \| ([\w, ]+) \|$/gm)];
+  expect(rows.map(([, folder = '', others]) => `${basename(folder)}: ${others}`).sort()).toEqual(rules.sort());
+  const folders = rows.map(([, folder = '']) => folder);
+  const modules = readdirSync('src').flatMap((name) =>
+    folders.includes(name) ? name : readdirSync(`src/${name}`).map((module) => `${name}/${module}`),
+  );
+  expect(folders.sort()).toEqual(modules.sort());
 });
 
 it('docs/internals/testing.md has every variable that tests read', () => {

@@ -13,7 +13,7 @@ const SHORT_COMMANDS = {
     'src/cli/printers/index.ts',
     'src/cli/printers/simple/kv.ts',
     'src/client/index.ts',
-    'src/wire/services/kv.ts',
+    'src/protocol/wire/services/kv.ts',
   ],
   etcdutl: ['src/cli/commands/version.ts', 'src/cli/printers/index.ts', 'src/cli/printers/simple/index.ts'],
 };

@@ -27,5 +27,5 @@ export async function buildLibrary(dist: string): Promise<void> {
   );
   // The tour uses the built library, as any other program would.
   const plugins = [external(/embed\/index\.ts$/, '../bin/library.js')];
-  await bundle({ outdir: dist, plugins, entryPoints: { tour: 'src/tour/main.ts' }, format: 'esm' });
+  await bundle({ outdir: dist, plugins, entryPoints: { tour: 'tools/tour/main.ts' }, format: 'esm' });
 }

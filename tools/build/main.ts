@@ -22,7 +22,7 @@ await bundle({
   entryPoints: {
     'check-thread': 'src/cli/commands/check/thread.ts', // check perf runs it in threads
     sandbox: 'src/embed/sandbox/index.ts',
-    etcd: 'src/process/etcd.ts',
+    etcd: 'src/server/process/etcd.ts',
   },
 });
 await buildCommandLines(partial);

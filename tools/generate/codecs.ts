@@ -1,6 +1,6 @@
 import ts from 'typescript';
 
-const IMPORT = 'import { rawTextBytes } from "../../../base/index.ts";';
+const IMPORT = 'import { rawTextBytes } from "../../../../base/index.ts";';
 const WRITER = 'new BinaryWriter()';
 const EMPTY_ARRAY = 'new Uint8Array(0)';
 const DEPTH_CHECK = 'previousRecursionDepth >= 100';

@@ -1,4 +1,4 @@
-// Generates the codecs in src/wire/gen from the .proto files in src/wire/proto.
+// Generates the codecs in src/protocol/wire/gen from the .proto files in src/protocol/wire/proto.
 // The result is committed; test/integration/generated.test.ts regenerates it into
 // a scratch folder (first argument) and compares.
 import { execFileSync } from 'node:child_process';
@@ -9,7 +9,7 @@ import { root } from '../project.ts';
 import { adaptCodec } from './codecs.ts';
 import { enumsText, type FileDescriptor, schemaText, shapesOf } from './shapes.ts';
 
-const out = process.argv[2] ?? 'src/wire/gen';
+const out = process.argv[2] ?? 'src/protocol/wire/gen';
 const programs = installPrograms();
 const buf = `${programs}/@bufbuild/buf/bin/buf`;
 const template = {
@@ -33,7 +33,7 @@ const template = {
       ],
     },
   ],
-  inputs: [{ directory: 'src/wire/proto' }],
+  inputs: [{ directory: 'src/protocol/wire/proto' }],
 };
 
 execFileSync(process.execPath, [buf, 'generate', '--template', JSON.stringify(template)], {
@@ -55,7 +55,7 @@ writeFileSync(join(directory, 'enums.ts'), enumsText(enums));
 
 /** Returns buf's descriptors of the .proto files, as JSON. */
 function describeMessages(): FileDescriptor[] {
-  const args = ['build', 'src/wire/proto', '--as-file-descriptor-set', '-o', '-#format=json'];
+  const args = ['build', 'src/protocol/wire/proto', '--as-file-descriptor-set', '-o', '-#format=json'];
   const output = execFileSync(process.execPath, [buf, ...args], {
     cwd: root,
     maxBuffer: 1 << 26,

@@ -1,4 +1,4 @@
-// Turns buf's descriptors into the source of src/wire/gen/schema.ts and enums.ts.
+// Turns buf's descriptors into the source of src/protocol/wire/gen/schema.ts and enums.ts.
 
 export interface FileDescriptor {
   readonly name: string;

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin, transform } from 'esbuild';
 
 const TESTS =
-  /^test\/unit\/(operations\/|cli\/contexts\/|cli\/commands\/context\/|snapshot\/(restore|bootstrap)).*\.test\.ts$/;
+  /^test\/unit\/(operations\/|cli\/contexts\/|cli\/commands\/context\/|offline\/snapshot\/(restore|bootstrap)).*\.test\.ts$/;
 const SOURCES = /^src\/(operations|snapshot\/restore|cli\/contexts)\/.*\.ts$/;
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
 

@@ -12,8 +12,8 @@ const filesInside = target.includes('windows') ? 'B:/~BUN/root' : '/$bunfs/root'
 
 /** Connections use Bun's API. Datagrams, which Node.js cannot send to unix sockets, use the C library. */
 const ALIASES = new Map([
-  [resolve(root, 'src/grpc/dialer.ts'), resolve(root, 'src/standalone/dialer.ts')],
-  [resolve(root, 'src/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
+  [resolve(root, 'src/protocol/grpc/dialer.ts'), resolve(root, 'src/standalone/dialer.ts')],
+  [resolve(root, 'src/server/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
 ]);
 if (target.includes('windows'))
   ALIASES.set(resolve(root, 'src/base/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));

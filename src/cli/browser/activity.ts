@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/index.ts';
 import { sleep } from '../../operations/cluster/index.ts';
-import type { Event } from '../../wire/index.ts';
+import type { Event } from '../../protocol/wire/index.ts';
 import { entryOf, idOf, type LiveSource } from './source.ts';
 
 const RATE_SECONDS = 10;

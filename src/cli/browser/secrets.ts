@@ -1,5 +1,5 @@
 import { type DecodedValue, encryptedBy } from '../../kubernetes/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import { idOf } from './source.ts';
 
 const SECRET_NAME = /secret|passw(?:or)?d|token|credential|(?:private|api|access)[-_]?key/i;

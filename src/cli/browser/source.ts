@@ -2,7 +2,7 @@ import type { MemberState } from '../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../operations/doctor/index.ts';
 import type { KeyHistory } from '../../operations/history/index.ts';
 import type { ListEntry } from '../../operations/list/index.ts';
-import type { Event, KeyValue } from '../../wire/index.ts';
+import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 
 /** What the browser shows: a cluster or a snapshot. No method changes anything. */
 export interface Source {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DeleteRangeRequest } from '../../wire/index.ts';
+import type { DeleteRangeRequest } from '../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../command.ts';
 import { canAsk } from '../confirm.ts';
 import type { Context } from '../context.ts';

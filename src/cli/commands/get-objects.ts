@@ -1,7 +1,7 @@
 import { etcdctl } from '../../base/index.ts';
 import type { ReadRange } from '../../client/pages.ts';
 import { clusterStore } from '../../operations/objects/index.ts';
-import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
+import type { Init, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { Context } from '../context.ts';
 import type { TypedRead } from './values/flags.ts';
 import type { ObjectSource } from './values/object-source.ts';

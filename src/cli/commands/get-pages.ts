@@ -8,8 +8,8 @@ import {
   type ReadRange,
   readPages,
 } from '../../client/pages.ts';
-import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../wire/index.ts';
-import { type PackedRange, packedRange } from '../../wire/packed-range.ts';
+import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../protocol/wire/index.ts';
+import { type PackedRange, packedRange } from '../../protocol/wire/packed-range.ts';
 import type { Context } from '../context.ts';
 import type { Output } from '../io.ts';
 import type { GetPrintOptions } from '../printers/index.ts';

@@ -1,5 +1,5 @@
-import type { Init, RangeRequest, RangeResponse } from '../../wire/index.ts';
-import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../wire/index.ts';
+import type { Init, RangeRequest, RangeResponse } from '../../protocol/wire/index.ts';
+import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../protocol/wire/index.ts';
 import type { Context } from '../context.ts';
 import type { RangeOutput } from './get-pages.ts';
 import { pageLimits } from './page-limits.ts';

@@ -1,4 +1,4 @@
-import type { KeyValue, RangeResponse, RangeStreamResponse } from '../../wire/index.ts';
+import type { KeyValue, RangeResponse, RangeStreamResponse } from '../../protocol/wire/index.ts';
 
 /** Merges the parts of a RangeStream into one RangeResponse. `header`, `more` and `count` come from the last part. */
 export async function mergeRangeStream(parts: AsyncIterable<RangeStreamResponse>): Promise<RangeResponse> {

@@ -1,5 +1,10 @@
 import type { Selection } from '../../operations/objects/index.ts';
-import { type Init, type RangeRequest, RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../wire/index.ts';
+import {
+  type Init,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+} from '../../protocol/wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs, badFeature, CliError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
-import type { Member, StatusResponse } from '../../wire/index.ts';
+import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';

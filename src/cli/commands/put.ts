@@ -1,5 +1,5 @@
 import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../base/index.ts';
-import type { Init, PutRequest } from '../../wire/index.ts';
+import type { Init, PutRequest } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { badArgs } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { ClientError } from '../../client/index.ts';
 import { isDenied, requestFailure } from '../../operations/cluster/index.ts';
-import { type Feature, firstRelease, supports } from '../../wire/releases.ts';
+import { type Feature, firstRelease, supports } from '../../protocol/wire/releases.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';

@@ -1,5 +1,5 @@
 import { atLeast, inputLimits, limited } from '../../base/index.ts';
-import type { Compare, Init, RequestOp, TxnRequest } from '../../wire/index.ts';
+import type { Compare, Init, RequestOp, TxnRequest } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { bool } from '../flags/index.ts';

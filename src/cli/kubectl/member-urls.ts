@@ -1,5 +1,5 @@
 import type { Client } from '../../client/index.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 
 /**
  * A URL that several members advertise, such as that of a Service, names no pod. It is dropped if the member has another

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Deadline, messageOf } from '../../base/index.ts';
 import { type ClientTunnel, type Explanation, within } from '../../client/index.ts';
-import type { Address } from '../../grpc/index.ts';
+import type { Address } from '../../protocol/grpc/index.ts';
 import { routeError } from './errors.ts';
 import type { Forwards } from './forwards.ts';
 import { metricsUrlsOf, podOfHost, type Pods } from './pod.ts';

@@ -1,4 +1,4 @@
-import type * as pb from '../../wire/index.ts';
+import type * as pb from '../../protocol/wire/index.ts';
 
 /** The result of `endpoint health` for one endpoint. */
 export interface EndpointHealth {

@@ -1,6 +1,6 @@
 import { utf8Encode } from '../../base/index.ts';
 import type { Decoder } from '../../kubernetes/index.ts';
-import type { Event, KeyValue } from '../../wire/index.ts';
+import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { valueLines } from './decoded/changes.ts';
 import { diffLines } from './decoded/line-diff.ts';
 import { decodedText } from './decoded/text.ts';

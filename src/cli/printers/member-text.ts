@@ -1,6 +1,6 @@
 /** The texts of etcdctl for changes of the members. */
 import { quote, rawTextBytes } from '../../base/index.ts';
-import type { MemberAddResponse, ResponseHeader } from '../../wire/index.ts';
+import type { MemberAddResponse, ResponseHeader } from '../../protocol/wire/index.ts';
 import { hex } from './text.ts';
 
 interface Answer {

@@ -11,9 +11,9 @@ import type {
   RestoredMember,
   SnapshotStatus,
   Verification,
-} from '../../snapshot/index.ts';
+} from '../../offline/snapshot/index.ts';
 import type { ListedGroup } from './listed-group.ts';
-import type * as pb from '../../wire/index.ts';
+import type * as pb from '../../protocol/wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import type { ContextEntry } from '../contexts/entry.ts';
 import type { DoctorReport } from '../../operations/doctor/index.ts';

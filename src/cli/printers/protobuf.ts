@@ -2,8 +2,8 @@
  * protobuf: prints the encoded response message without a length prefix or newline. Several
  * responses follow each other without a separator.
  */
-import * as codecs from '../../wire/codecs.ts';
-import type * as pb from '../../wire/index.ts';
+import * as codecs from '../../protocol/wire/codecs.ts';
+import type * as pb from '../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from './printer.ts';
 import { watchHeader } from './watch-header.ts';
 

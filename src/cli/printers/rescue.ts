@@ -1,7 +1,7 @@
 /** The reports of `etcdutl inspect`, `wal` and `salvage`. */
 import { maxInt64, printable, quote } from '../../base/index.ts';
-import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../rescue/index.ts';
-import { Compare_CompareResult, Compare_CompareTarget } from '../../wire/index.ts';
+import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../offline/rescue/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget } from '../../protocol/wire/index.ts';
 import type { Report } from './printer.ts';
 import { isZero, type Shape, Struct } from './shapes/struct.ts';
 

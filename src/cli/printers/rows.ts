@@ -1,5 +1,5 @@
 import { formatDuration } from '../../base/index.ts';
-import type { Member, MemberListResponse } from '../../wire/index.ts';
+import type { Member, MemberListResponse } from '../../protocol/wire/index.ts';
 import type { EndpointHashKv, EndpointHealth } from './endpoints.ts';
 import { hex } from './text.ts';
 

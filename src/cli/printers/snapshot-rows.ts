@@ -1,5 +1,12 @@
 import { formatSize } from '../../base/index.ts';
-import type { KeyChange, KvHash, LiveKey, RestoredMember, SnapshotStatus, Verification } from '../../snapshot/index.ts';
+import type {
+  KeyChange,
+  KvHash,
+  LiveKey,
+  RestoredMember,
+  SnapshotStatus,
+  Verification,
+} from '../../offline/snapshot/index.ts';
 import type { ListedGroup } from './listed-group.ts';
 import type { Rows } from './rows.ts';
 import { changedKey, changeKind, keyText } from './stored.ts';

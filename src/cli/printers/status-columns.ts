@@ -1,6 +1,6 @@
 import { formatSize } from '../../base/index.ts';
-import type { StatusResponse } from '../../wire/index.ts';
-import { supports } from '../../wire/releases.ts';
+import type { StatusResponse } from '../../protocol/wire/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import type { EndpointStatus } from './endpoints.ts';
 import type { Rows } from './rows.ts';
 import { hex } from './text.ts';

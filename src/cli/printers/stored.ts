@@ -1,6 +1,6 @@
 import { hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
-import type { KeyChange, LiveKey, StoredKeyValue } from '../../snapshot/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyChange, LiveKey, StoredKeyValue } from '../../offline/snapshot/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 
 /** Converts a key-value pair from a file to the API's KeyValue message, which all formats can print. */
 export const wireKeyValue = (stored: StoredKeyValue): KeyValue => ({

@@ -1,4 +1,4 @@
-import { AlarmType, Event_EventType, Permission_Type } from '../../wire/index.ts';
+import { AlarmType, Event_EventType, Permission_Type } from '../../protocol/wire/index.ts';
 
 /** Formats like Go's %x. */
 export const hex = (value: bigint): string => value.toString(16);

@@ -1,5 +1,5 @@
 import type { WatchUpdate } from '../../client/index.ts';
-import type { ResponseHeader } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
 
 /**
  * Returns the header that etcd's Go client would report. It has none for a cancelled watch, unless

@@ -1,5 +1,5 @@
 import { equalBytes, rawText, rawTextBytes } from '../../base/index.ts';
-import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
+import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { candidacyExpired, notLeader } from './errors.ts';
 import { holdPlace, isCreatedAt, Place, readPlace, untilGone, waitForTurn } from './queue.ts';

@@ -1,5 +1,5 @@
 import { rawText } from '../../base/index.ts';
-import type { Compare, Init, ResponseHeader } from '../../wire/index.ts';
+import type { Compare, Init, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { lockReleased, sessionExpired } from './errors.ts';
 import { holdPlace, isCreatedAt, oldest, Place, readPlace, untilGone, waitForTurn } from './queue.ts';

@@ -1,5 +1,5 @@
 import { prefixEnd } from '../../base/index.ts';
-import { Event_EventType, type KeyValue, type RangeResponse, type ResponseHeader } from '../../wire/index.ts';
+import { Event_EventType, type KeyValue, type RangeResponse, type ResponseHeader } from '../../protocol/wire/index.ts';
 import type { WatchSpec } from '../api.ts';
 import { directoryOf, oldest } from './queue.ts';
 import type { ConcurrencyClient } from './session.ts';

@@ -9,7 +9,7 @@ import {
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type ResponseHeader,
-} from '../../wire/index.ts';
+} from '../../protocol/wire/index.ts';
 import { linkSignals } from './abort.ts';
 import { ConcurrencyError, interrupted, lostWatcher } from './errors.ts';
 import type { ConcurrencyClient, Session } from './session.ts';

@@ -1,4 +1,4 @@
-import { GrpcError } from '../../grpc/index.ts';
+import { GrpcError } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { boundsError, jittered, pause } from '../pause.ts';

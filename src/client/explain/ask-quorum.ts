@@ -1,6 +1,6 @@
 import { Deadline } from '../../base/index.ts';
-import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../grpc/index.ts';
-import type { Member } from '../../wire/index.ts';
+import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Sample } from '../inspect/index.ts';
@@ -123,8 +123,8 @@ interface Witness {
 
 async function askWitness(node: Node, access: MemberAccess, deadline: Deadline): Promise<Witness> {
   const [{ maintenance }, { cluster }] = await Promise.all([
-    import('../../wire/services/maintenance.ts'),
-    import('../../wire/services/cluster.ts'),
+    import('../../protocol/wire/services/maintenance.ts'),
+    import('../../protocol/wire/services/cluster.ts'),
   ]);
   const options = { deadline, metadata: access.metadata() };
   const [{ header, leader }, { members }] = await Promise.all([
@@ -154,7 +154,7 @@ async function askVoter(member: Member, access: MemberAccess, deadline: Deadline
 
 /** Returns the leader that a member sees; 0 if there is none, or the member does not tell. */
 async function askLeader({ link }: Node, id: bigint, deadline: Deadline): Promise<bigint> {
-  const { maintenance } = await import('../../wire/services/maintenance.ts');
+  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
   try {
     const { header, leader } = await link.unary(maintenance.status, {}, { deadline });
     if (header?.member_id === id) return leader;

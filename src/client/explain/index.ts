@@ -3,7 +3,7 @@
  * fixes. Loaded only after a failure.
  */
 import { etcdctl } from '../../base/index.ts';
-import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../grpc/index.ts';
+import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
 import { isMisconfigured, needsOtherCertificate } from '../retry.ts';

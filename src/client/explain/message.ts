@@ -1,4 +1,4 @@
-import { type GrpcError, StatusCode } from '../../grpc/index.ts';
+import { type GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 
 /**

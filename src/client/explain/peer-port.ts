@@ -1,4 +1,4 @@
-import { GrpcError, OwnFailureCode, TransportFailure } from '../../grpc/index.ts';
+import { GrpcError, OwnFailureCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Explanation } from '../errors.ts';

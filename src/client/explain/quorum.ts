@@ -1,5 +1,5 @@
 import { etcdctl } from '../../base/index.ts';
-import { GrpcError, TransportFailure } from '../../grpc/index.ts';
+import { GrpcError, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';
 import { explainTransport } from './transport.ts';

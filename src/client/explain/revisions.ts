@@ -1,5 +1,5 @@
 import { Deadline } from '../../base/index.ts';
-import type { GrpcError } from '../../grpc/index.ts';
+import type { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Caller } from '../caller.ts';
 import type { Situation } from './situation.ts';
 
@@ -29,7 +29,7 @@ export async function askRevisions(
 type Bounds = { readonly deadline: Deadline };
 
 async function askCurrent(caller: Caller, bounds: Bounds): Promise<Pick<Situation, 'revision'>> {
-  const { maintenance } = await import('../../wire/services/maintenance.ts');
+  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
   const { header } = await caller.unary(maintenance.status, {}, bounds);
   return header === undefined ? {} : { revision: header.revision };
 }
@@ -39,7 +39,7 @@ async function askCurrent(caller: Caller, bounds: Bounds): Promise<Pick<Situatio
  * Returns nothing if the user may not read the watched key.
  */
 async function askCompacted(caller: Caller, bounds: Bounds): Promise<Pick<Situation, 'compactRevision'>> {
-  const { watch } = await import('../../wire/services/watch.ts');
+  const { watch } = await import('../../protocol/wire/services/watch.ts');
   const call = caller.open(await caller.ready(bounds), watch.watch, bounds, {});
   call.write({ create_request: { key: Uint8Array.of(0), start_revision: 1n } }).catch(() => undefined);
   for await (const { compact_revision, canceled } of call) {

@@ -1,6 +1,6 @@
 import { etcdctl } from '../../base/index.ts';
-import { type GrpcError, StatusCode } from '../../grpc/index.ts';
-import { type Feature, firstRelease } from '../../wire/releases.ts';
+import { type GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import { type Feature, firstRelease } from '../../protocol/wire/releases.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
 

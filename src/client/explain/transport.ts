@@ -1,4 +1,4 @@
-import { OwnFailureCode, type TransportFailure } from '../../grpc/index.ts';
+import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { notEtcd } from './server.ts';

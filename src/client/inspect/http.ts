@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { formatAddress } from '../../grpc/index.ts';
+import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints.ts';
 

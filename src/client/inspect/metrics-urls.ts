@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { formatAddress } from '../../grpc/index.ts';
+import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { ClientConfig } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
 

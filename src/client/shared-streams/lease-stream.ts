@@ -1,5 +1,5 @@
-import { type GrpcError, StatusCode } from '../../grpc/index.ts';
-import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../wire/index.ts';
+import { type GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Substream } from './substream.ts';
 

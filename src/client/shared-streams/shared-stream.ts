@@ -1,4 +1,4 @@
-import { GrpcError } from '../../grpc/index.ts';
+import { GrpcError } from '../../protocol/grpc/index.ts';
 import type { DuplexStream } from '../stream-source.ts';
 import { Substream } from './substream.ts';
 

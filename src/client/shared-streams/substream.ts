@@ -1,4 +1,4 @@
-import { GrpcError, StatusCode } from '../../grpc/index.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { DuplexStream } from '../stream-source.ts';
 
 interface Owner<Req, Res> {

@@ -1,4 +1,4 @@
-import type { ResponseHeader } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
 
 /** Whether the member with this ID answers a progress request only after all earlier events. Never rejects. */
 export type IsProgressOrdered = (memberId: bigint) => Promise<boolean>;

@@ -1,4 +1,4 @@
-import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../wire/index.ts';
+import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../protocol/wire/index.ts';
 import type { DuplexStream } from '../stream-source.ts';
 import { isUnfinished } from '../watch/gaps.ts';
 import { SharedStream } from './shared-stream.ts';

@@ -1,4 +1,4 @@
-import type { WatchResponse } from '../../wire/index.ts';
+import type { WatchResponse } from '../../protocol/wire/index.ts';
 
 /** Joins the fragments of a watch response, should a server or proxy send one in parts. */
 export class Fragments {

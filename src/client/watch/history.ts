@@ -1,5 +1,5 @@
 import { equalBytes } from '../../base/index.ts';
-import { GrpcError } from '../../grpc/index.ts';
+import { GrpcError } from '../../protocol/grpc/index.ts';
 import {
   Event_EventType,
   type Init,
@@ -8,7 +8,7 @@ import {
   type RangeResponse,
   type ResponseHeader,
   type WatchResponse,
-} from '../../wire/index.ts';
+} from '../../protocol/wire/index.ts';
 import { mayBeLost } from '../retry.ts';
 
 type Read = (request: Init<RangeRequest>) => Promise<RangeResponse>;

@@ -1,4 +1,4 @@
-import type { Event } from '../../wire/index.ts';
+import type { Event } from '../../protocol/wire/index.ts';
 
 /** Tracks the events that a watch has delivered, and the revision at which it resumes after a lost connection. */
 export class Position {

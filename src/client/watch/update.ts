@@ -1,4 +1,4 @@
-import type { Event, WatchResponse } from '../../wire/index.ts';
+import type { Event, WatchResponse } from '../../protocol/wire/index.ts';
 import type { WatchUpdate } from '../api.ts';
 import type { ClientError } from '../errors.ts';
 

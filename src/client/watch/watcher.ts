@@ -1,5 +1,5 @@
-import { GrpcError, StatusCode } from '../../grpc/index.ts';
-import type { Init, RangeRequest, RangeResponse, WatchRequest, WatchResponse } from '../../wire/index.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import type { Init, RangeRequest, RangeResponse, WatchRequest, WatchResponse } from '../../protocol/wire/index.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { hasReason } from '../reasons.ts';

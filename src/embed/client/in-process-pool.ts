@@ -1,6 +1,13 @@
 import { castGrpcError, type ICallable } from 'etcd3';
 import { isRepeatable, RpcStream } from '../../client/index.ts';
-import { type Channel, GrpcError, type Metadata, type Method, StatusCode, statusName } from '../../grpc/index.ts';
+import {
+  type Channel,
+  GrpcError,
+  type Metadata,
+  type Method,
+  StatusCode,
+  statusName,
+} from '../../protocol/grpc/index.ts';
 import { etcd3Method, type ServiceName } from './stub-codecs.ts';
 
 export interface Login {

@@ -1,7 +1,7 @@
 /** This module's only import from inside the etcd3 package: test/unit/client/etcd3-contract.test.ts checks it. */
 import { ConnectionPool } from 'etcd3/lib/connection-pool.js';
 import type { Services } from 'etcd3';
-import type { Method } from '../../grpc/index.ts';
+import type { Method } from '../../protocol/grpc/index.ts';
 
 export type ServiceName = keyof typeof Services;
 

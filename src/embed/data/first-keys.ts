@@ -40,7 +40,7 @@ async function readDataFile(path: string): Promise<Uint8Array> {
   const stream: AsyncIterable<Uint8Array> = createReadStream(path);
   const { head, chunks } = await peek(stream, PAGE_NUMBER_BYTES);
   if (!isDatabase(head)) return readLimited(chunks, inputLimits.testData);
-  const { checkedSnapshotStream } = await import('../../snapshot/index.ts');
+  const { checkedSnapshotStream } = await import('../../offline/snapshot/index.ts');
   return readLimited(checkedSnapshotStream(chunks), inputLimits.testSnapshot);
 }
 
@@ -53,7 +53,7 @@ async function read(bytes: Uint8Array, name: string): Promise<readonly KeyAndVal
 }
 
 async function keysOfSnapshot(bytes: Uint8Array): Promise<readonly KeyAndValue[]> {
-  const { liveKeys, openDatabase } = await import('../../snapshot/index.ts');
+  const { liveKeys, openDatabase } = await import('../../offline/snapshot/index.ts');
   const files = new MemoryFiles();
   const file = files.open('/db', 'create');
   writeFully(file, bytes, 0);

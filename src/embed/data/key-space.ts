@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { concatBytes, prefixEnd, utf8Decode, utf8Encode } from '../../base/index.ts';
-import type { Caller, MemberApi } from '../../member/index.ts';
-import { rangeOf } from '../../server/index.ts';
+import type { Caller, MemberApi } from '../../server/member/index.ts';
+import { rangeOf } from '../../server/api/index.ts';
 
 export interface KeyAndValue {
   readonly key: Uint8Array;

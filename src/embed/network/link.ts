@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { PeerIdentity, PeerLink, PeerReceiver, PeerService, SnapshotImage } from '../../member/index.ts';
-import type { Message } from '../../raft/index.ts';
+import type { PeerIdentity, PeerLink, PeerReceiver, PeerService, SnapshotImage } from '../../server/member/index.ts';
+import type { Message } from '../../server/raft/index.ts';
 import type { Faults } from './faults.ts';
 import type { Delivery } from './delivery.ts';
 import { remoteService } from './remote-service.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { PeerIdentity, PeerLink, PeerNetwork, PeerReceiver, RemoteCluster } from '../../member/index.ts';
+import type { PeerIdentity, PeerLink, PeerNetwork, PeerReceiver, RemoteCluster } from '../../server/member/index.ts';
 import type { Random } from '../random.ts';
 import { Faults } from './faults.ts';
 import { InProcessLink, type LinkEnvironment } from './link.ts';

@@ -1,4 +1,4 @@
-import type { PeerService } from '../../member/index.ts';
+import type { PeerService } from '../../server/member/index.ts';
 
 /** Returns a client for another member's service. Every call goes through `reach`. */
 export function remoteService(

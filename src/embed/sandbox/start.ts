@@ -10,7 +10,7 @@ import {
   readText,
   writePrivateText,
 } from '../../base/index.ts';
-import type { EtcdPki, PkiPaths } from '../../pki/index.ts';
+import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
 import { unmovedMembers } from './kept-members.ts';
@@ -102,7 +102,7 @@ const noClient = (): never => {
 
 /** Reads the existing certificates, or creates new ones. */
 async function pkiIn(files: FileSystem, directory: string): Promise<{ issued: EtcdPki; paths: PkiPaths }> {
-  const { issueEtcdPki, readPki, writePki } = await import('../../pki/index.ts');
+  const { issueEtcdPki, readPki, writePki } = await import('../../server/pki/index.ts');
   const nowMs = Date.now();
   const issued = readPki(files, directory, nowMs) ?? (await issueEtcdPki({ nowMs }));
   return { issued, paths: writePki(files, directory, issued) };

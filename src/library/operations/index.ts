@@ -1,6 +1,6 @@
 /** library/operations/: `etcdctl doctor` and `etcdctl snapshot save --dir` as functions, for `etcdctl/operations`. */
 export { EtcdError } from '../errors.ts';
-export { OperationError } from '../../operations/errors.ts';
+export { OperationError } from '../../base/operation-error.ts';
 export { type BackupOptions, saveBackup, type SavedBackup } from './backup.ts';
 export { doctor, type DoctorOptions } from './doctor.ts';
 export type { DoctorReport, Finding } from '../../operations/doctor/report.ts';

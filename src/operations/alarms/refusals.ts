@@ -2,7 +2,7 @@ import { etcdctl, etcdutl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.ts';
 
 /** The periodic check of etcd 3.5 raises the alarm without a member. */

@@ -1,5 +1,5 @@
 import { formatSize, printable } from '../../base/index.ts';
-import type { AlarmType } from '../../wire/index.ts';
+import type { AlarmType } from '../../protocol/wire/index.ts';
 import type { DefragReport } from '../defrag/report.ts';
 
 /** The space of one member: the size of its database file and its quota, in bytes. */

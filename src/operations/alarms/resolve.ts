@@ -1,6 +1,6 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../wire/index.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../protocol/wire/index.ts';
 import { compactLatest, isLockAlarm, LOCK_ALARM_NAME, latestRevision, type MemberDirectory } from '../cluster/index.ts';
 import {
   clusterQueue,
@@ -14,7 +14,7 @@ import {
   type Scope,
   waitForHealthyCluster,
 } from '../defrag/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { corruptError, requireKnownLearners, requireLearnerSpace, requireSpace } from './refusals.ts';
 import { type ActiveAlarm, type AlarmResolution, alarmNames } from './report.ts';
 import { measureSpace, type Space, waitUntilCompacted } from './space.ts';

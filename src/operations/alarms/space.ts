@@ -2,7 +2,7 @@ import type { CallBounds } from '../../client/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { type AnsweringMember, isAnswering, problemText, quotaOf, sleep, surveyMembers } from '../cluster/index.ts';
 import { type DefragDependencies, localMembers, type Scope } from '../defrag/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Usage } from './report.ts';
 
 const POLL_MS = 500;

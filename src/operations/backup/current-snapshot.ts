@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import type { DatabasePosition } from '../../snapshot/read/position.ts';
+import type { DatabasePosition } from '../../offline/snapshot/read/position.ts';
 import { isTransient, requestFailure, type SourceMember } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { download, type OnProgress } from './download.ts';
 import type { PartFile } from './part-file.ts';
 
@@ -114,7 +114,7 @@ async function downloadTo(
 
 async function lagOfFile(files: FileSystem, path: string, source: SourceMember): Promise<Lag> {
   if (!source.isCurrent || source.header === undefined) return NO_LAG;
-  const { positionOfFile } = await import('../../snapshot/read/position.ts');
+  const { positionOfFile } = await import('../../offline/snapshot/read/position.ts');
   try {
     return lagOf(positionOfFile(files, path), source);
   } catch (error) {

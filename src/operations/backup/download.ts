@@ -1,7 +1,7 @@
 import { childController, formatMs, MAX_TIMER_MS } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import { hasDigest } from '../../snapshot/source/digest.ts';
-import { OperationError } from '../errors.ts';
+import { hasDigest } from '../../offline/snapshot/source/digest.ts';
+import { OperationError } from '../../base/operation-error.ts';
 
 /** The destination of a snapshot download. After `commit`, `discard` does nothing. */
 export interface SnapshotTarget {

@@ -1,5 +1,12 @@
 import { FileError, type FileSystem } from '../../base/index.ts';
-import { canFollow, type Database, hasValidDigest, type Lineage, lineage, withDatabase } from '../../snapshot/index.ts';
+import {
+  canFollow,
+  type Database,
+  hasValidDigest,
+  type Lineage,
+  lineage,
+  withDatabase,
+} from '../../offline/snapshot/index.ts';
 import { type BackupFile, byRevision } from './files.ts';
 
 /**

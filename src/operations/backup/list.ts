@@ -31,7 +31,7 @@ export async function listBackups(dependencies: ListDependencies, directory: str
 }
 
 async function problemOf(dependencies: ListDependencies, path: string): Promise<string> {
-  const { verifySnapshot } = await import('../../snapshot/verify/verify.ts');
+  const { verifySnapshot } = await import('../../offline/snapshot/verify/verify.ts');
   try {
     const { isSound, digest } = await verifySnapshot(path, dependencies);
     if (digest === 'absent') return 'damaged: it has no digest';

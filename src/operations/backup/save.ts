@@ -159,7 +159,9 @@ async function verify(
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<{ revision: bigint; keys: number }> {
-  const { revisionBounds, snapshotStatus, verifySnapshot, withDatabase } = await import('../../snapshot/index.ts');
+  const { revisionBounds, snapshotStatus, verifySnapshot, withDatabase } = await import(
+    '../../offline/snapshot/index.ts'
+  );
   const { isSound, problems } = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
     throw error instanceof FileError || signal?.aborted ? error : corrupt(messageOf(error));
   });

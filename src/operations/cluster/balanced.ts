@@ -1,6 +1,6 @@
 /** One address may lead to several members: to another one with each connection, or with each request. */
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import type { ResponseHeader } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { requestFailure } from './failures.ts';

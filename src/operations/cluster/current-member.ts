@@ -1,9 +1,9 @@
 import { childController } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { type Client, ClientError } from '../../client/index.ts';
-import type { ResponseHeader } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { requestFailure } from './failures.ts';
 import type { Probe } from './probe.ts';
 import { byRevision, isCurrent, isProbe, probeAddress, revisionOf } from './probe-address.ts';

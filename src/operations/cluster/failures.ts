@@ -1,5 +1,5 @@
 import { ClientError } from '../../client/index.ts';
-import { StatusCode } from '../../grpc/index.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
 
 /** Whether a call failed because the cluster has no leader or did not agree in time, not because of the request. */
 export const lacksQuorum = ({ message }: ClientError): boolean =>

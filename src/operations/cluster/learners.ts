@@ -1,4 +1,4 @@
-import { supports } from '../../wire/releases.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import { findMetrics, type MetricsDependencies } from './member-metrics.ts';
 import { isAnswering, type MemberState } from './view.ts';
 

@@ -1,8 +1,8 @@
 import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { CallBounds } from '../../client/index.ts';
-import type { Member } from '../../wire/index.ts';
-import { supports } from '../../wire/releases.ts';
+import type { Member } from '../../protocol/wire/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectToAny } from './connections.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';

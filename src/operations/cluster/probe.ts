@@ -1,6 +1,6 @@
 import { childController, type Deadline, utf8Encode } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import type { ResponseHeader } from '../../wire/index.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';

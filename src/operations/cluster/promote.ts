@@ -1,9 +1,9 @@
 import { Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
-import type { MemberPromoteResponse } from '../../wire/index.ts';
+import type { MemberPromoteResponse } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';
 import { listMembers, memberName } from './members.ts';
 import { sleep } from './sleep.ts';

@@ -1,5 +1,5 @@
 /** A member that cannot be reached from here may be healthy. This tells what is known about it through the others. */
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectToAny } from './connections.ts';
 import { findMetrics, type MetricsDependencies } from './member-metrics.ts';

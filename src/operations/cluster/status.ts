@@ -1,7 +1,7 @@
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
-import { AlarmType, type StatusResponse } from '../../wire/index.ts';
-import { supports } from '../../wire/releases.ts';
+import { AlarmType, type StatusResponse } from '../../protocol/wire/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import { requestFailure } from './failures.ts';
 import { metricValue } from './inspector.ts';
 import { findMetrics, type MetricsDependencies } from './member-metrics.ts';

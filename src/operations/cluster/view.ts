@@ -1,7 +1,7 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { type Reached, searchBehind } from './balanced.ts';
 import { connectTo } from './connections.ts';

@@ -1,6 +1,6 @@
 import { etcdctl } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { AlarmType, type Member } from '../../wire/index.ts';
+import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
   findRemoteMembers,
@@ -16,7 +16,7 @@ import {
   type UnaskedMember,
   votersOf,
 } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { type DefragDependencies, requestBounds, requestTimeoutMs } from './dependencies.ts';
 import { localMembers, type Scope } from './scope.ts';
 

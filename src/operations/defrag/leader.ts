@@ -1,7 +1,7 @@
 import { Deadline } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { memberName, requestFailure, sleep } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { memberLabel } from './report.ts';
 import type { Target } from './target.ts';

@@ -5,7 +5,7 @@
  */
 import { Deadline, etcdctl } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../wire/index.ts';
+import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../protocol/wire/index.ts';
 import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds } from './dependencies.ts';
 

@@ -1,6 +1,6 @@
 import { Deadline } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { StatusCode } from '../../grpc/index.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
 import { requestFailure } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import type { DefragMember } from './report.ts';

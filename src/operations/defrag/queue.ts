@@ -1,6 +1,6 @@
 import { assert } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   areFromSeveral,
   connectTo,
@@ -19,7 +19,7 @@ import {
   unlistedEndpoints,
   votersOf,
 } from '../cluster/index.ts';
-import type { OperationError } from '../errors.ts';
+import type { OperationError } from '../../base/operation-error.ts';
 import { acquireLock, requireLock } from './acquire.ts';
 import { type DefragDependencies, MIN_REQUEST_MS, requestBounds, requestTimeoutMs } from './dependencies.ts';
 import { waitForHealthyCluster } from './gate.ts';

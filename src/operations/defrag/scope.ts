@@ -1,6 +1,6 @@
 /** Which members can be defragmented from this host, and what to run for the others. */
 import { Deadline, etcdctl } from '../../base/index.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   findRemoteMembers,
   isAnswering,
@@ -10,7 +10,7 @@ import {
   sharedUrls,
   surveyMembers,
 } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { type DefragDependencies, requestTimeoutMs } from './dependencies.ts';
 import { ELSEWHERE } from './report.ts';
 

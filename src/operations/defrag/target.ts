@@ -1,5 +1,5 @@
 import type { ClientError } from '../../client/index.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { AnsweringMember } from '../cluster/index.ts';
 import { type DefragMember, freeBytes } from './report.ts';
 

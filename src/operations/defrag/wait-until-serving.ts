@@ -1,5 +1,5 @@
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import { supports } from '../../wire/releases.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import { type MemberStatus, readLinearizable, readStatus, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds, waitDeadline } from './dependencies.ts';
 import type { Target } from './target.ts';

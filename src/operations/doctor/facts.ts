@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { ServedCertificate } from '../../client/inspect/index.ts';
-import type { HashKVResponse, Member } from '../../wire/index.ts';
+import type { HashKVResponse, Member } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
   connectTo,

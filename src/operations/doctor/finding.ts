@@ -1,5 +1,5 @@
 import { formatId } from '../../base/member-ids.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { MissingMetrics } from '../cluster/index.ts';
 import { isOutOfReach, type KnownMember } from './reach.ts';
 import type { Finding, Measurement, Skip, Values } from './report.ts';

@@ -1,6 +1,6 @@
 /** `etcd grpc-proxy` lists itself in place of the members. They are known only from their answers and their metrics. */
 import { formatId } from '../../base/member-ids.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   connectToAny,
   type MemberDirectory,

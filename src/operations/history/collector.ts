@@ -1,4 +1,4 @@
-import type { Event, KeyValue, ResponseHeader } from '../../wire/index.ts';
+import type { Event, KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 
 export const PUT = 0;
 export const DELETE = 1;

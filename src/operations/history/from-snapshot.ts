@@ -1,4 +1,4 @@
-import type { Database, KeyRange } from '../../snapshot/index.ts';
+import type { Database, KeyRange } from '../../offline/snapshot/index.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
 
 /** Reads the history of a range from a database file. @throws SnapshotError, BboltError, the signal's reason */
@@ -7,7 +7,7 @@ export async function readSnapshotHistory(
   range: KeyRange,
   options: HistoryOptions,
 ): Promise<KeyHistory> {
-  const { eachRecord, raftTerm, revisionBounds } = await import('../../snapshot/index.ts');
+  const { eachRecord, raftTerm, revisionBounds } = await import('../../offline/snapshot/index.ts');
   const { revision, compacted } = revisionBounds(database, 0n);
   const collector = new Collector(options);
   await eachRecord(database, { range, signal }, (key, _size, record) => {

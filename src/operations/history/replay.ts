@@ -6,9 +6,9 @@
 import { childController, compareBytes, equalBytes, formatMs } from '../../base/index.ts';
 import type { Client, WatchUpdate } from '../../client/index.ts';
 import { isBeforeEnd } from '../../client/range-windows.ts';
-import type { Event, KeyValue } from '../../wire/index.ts';
-import { supports } from '../../wire/releases.ts';
-import { OperationError } from '../errors.ts';
+import type { Event, KeyValue } from '../../protocol/wire/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
 import { prefixRange } from '../keys/index.ts';
 import { Poller } from './poller.ts';

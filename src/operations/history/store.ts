@@ -1,6 +1,6 @@
 import type { CallBounds, Client } from '../../client/index.ts';
 import { readPages } from '../../client/pages.ts';
-import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
+import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { KeyReader } from '../keys/index.ts';
 

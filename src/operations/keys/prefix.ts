@@ -1,5 +1,5 @@
 import { equalBytes, prefixEnd } from '../../base/index.ts';
-import type { RangeRequest } from '../../wire/index.ts';
+import type { RangeRequest } from '../../protocol/wire/index.ts';
 
 /** Returns the range of all keys with a prefix, which may be empty. */
 export const prefixRange = (prefix: Uint8Array): Pick<RangeRequest, 'key' | 'range_end'> => ({

@@ -2,8 +2,8 @@ import { childController, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { isFutureRevision, isTooLarge, type ReadRange } from '../../client/pages.ts';
-import type { Init, RangeRequest, ResponseHeader } from '../../wire/index.ts';
-import type { PackedKeyValues, PackedRange } from '../../wire/packed-range.ts';
+import type { Init, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
+import type { PackedKeyValues, PackedRange } from '../../protocol/wire/packed-range.ts';
 import {
   corruptIds,
   isTransient,
@@ -13,7 +13,7 @@ import {
   type SourceMember,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 
 export interface ReadDependencies {
   readonly access: ClusterAccess;

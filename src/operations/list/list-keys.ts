@@ -2,7 +2,7 @@ import { compareBytes, equalBytes, prefixEnd } from '../../base/index.ts';
 import { keyAfter, type PageOfKeys, type ReadRange, readPage } from '../../client/pages.ts';
 import { isBeforeEnd, RangeWindows } from '../../client/range-windows.ts';
 import type { RoundTrip } from '../../client/round-trip.ts';
-import { prefixLength } from '../../snapshot/read/key-groups.ts';
+import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { prefixRange } from '../keys/prefix.ts';
 
 export interface ListOptions {

@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
+import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import type { Rename } from './rename.ts';
 import type { Keys, Side } from './side.ts';

@@ -9,7 +9,7 @@ import {
   readBytes,
   replacePrivateText,
 } from '../../base/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Position } from './position.ts';
 
 /** Version 1 has no `version` field, and only the identity and `revision`. */

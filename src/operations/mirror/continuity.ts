@@ -1,7 +1,7 @@
 /** Decides whether both clusters continue the history of a checkpoint. A restored or wiped cluster keeps its ID. */
 import { concatBytes, equalBytes, quote } from '../../base/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
-import { OperationError } from '../errors.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { isEqual, type Pair, pairs } from './align.ts';
 import { type Checkpoint, CONTINUE_HINTS } from './checkpoint.ts';
 import { type Observation, setback } from './position.ts';

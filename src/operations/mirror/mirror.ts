@@ -1,5 +1,5 @@
 import { isCompacted } from '../../client/pages.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { connectToCurrent, isTransient, prefixRange } from '../keys/index.ts';
 import { copyKeys } from './align.ts';
 import { CheckpointFile } from './checkpoint.ts';

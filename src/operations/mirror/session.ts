@@ -1,5 +1,5 @@
 import { hexOf } from '../../base/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { align } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';

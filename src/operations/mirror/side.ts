@@ -2,8 +2,8 @@ import type { SpoolOptions } from '../../base/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { eachKey, isCompacted, isLate, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
-import type { KeyValue, ResponseHeader } from '../../wire/index.ts';
-import { OperationError } from '../errors.ts';
+import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { prefixRange } from '../keys/index.ts';
 
 const MAX_READ_ATTEMPTS = 3;

@@ -1,7 +1,7 @@
 import { rawText } from '../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../client/index.ts';
-import { type Event, Event_EventType, type Init, type RequestOp } from '../../wire/index.ts';
-import { OperationError } from '../errors.ts';
+import { type Event, Event_EventType, type Init, type RequestOp } from '../../protocol/wire/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
 import { sendInBatches } from '../transfer/batches.ts';
 import { applyChange, type Change } from './align.ts';

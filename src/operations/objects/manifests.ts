@@ -1,6 +1,6 @@
 import { type JsonObject, printable } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { StatusCode } from '../../grpc/index.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
 import {
   decoderFor,
   definitionsPath,
@@ -15,7 +15,7 @@ import {
   textAt,
   whyNotRestorable,
 } from '../../kubernetes/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';
 import { keyOf, type ObjectStore } from './store.ts';
 import { currentBindings, volumeKeyOf, volumesOf } from './volumes.ts';

@@ -10,7 +10,7 @@ import {
   registryRoots,
   rootOf,
 } from '../../kubernetes/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { KeyRange, ObjectStore } from './store.ts';
 
 export interface Selection {

@@ -1,5 +1,5 @@
 import { eachKey, type ReadRange, readPages } from '../../client/pages.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 
 export interface KeyRange {
   readonly key: Uint8Array;

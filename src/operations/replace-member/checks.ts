@@ -1,9 +1,9 @@
 import { etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { Member } from '../../wire/index.ts';
-import { supports } from '../../wire/releases.ts';
+import type { Member } from '../../protocol/wire/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, type MemberState, memberName, problemText } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Service } from './service.ts';
 
 const refusal = (text: string, ...details: string[]): OperationError =>

@@ -1,7 +1,7 @@
 /** The steps by which the new member joins: as a learner, or before 3.4 as a voter. */
 import { assert, Deadline, etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   findRemoteMembers,
   limitToWait,
@@ -11,7 +11,7 @@ import {
   sleep,
   viewCluster,
 } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { ReplaceDependencies, Step } from './steps.ts';
 
 const POLL_MS = 1000;

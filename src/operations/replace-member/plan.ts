@@ -1,6 +1,6 @@
 import { etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
   type ClusterView,
@@ -15,7 +15,7 @@ import {
   viewCluster,
   votersOf,
 } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import {
   requireAddable,
   requireKnownStates,

@@ -1,4 +1,4 @@
-import type { Member } from '../../wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import {
   findRemoteMembers,
   followsLeader,

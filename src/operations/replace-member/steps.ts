@@ -1,6 +1,6 @@
 import { Deadline } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
-import type { MemberAddResponse, MemberRemoveResponse } from '../../wire/index.ts';
+import type { MemberAddResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, requestFailure, sleep } from '../cluster/index.ts';
 import type { ReplacementReport, StepReport } from './report.ts';
 

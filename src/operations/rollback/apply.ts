@@ -1,8 +1,8 @@
 import { messageOf } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import { StatusCode } from '../../grpc/index.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
 import { requestFailure } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
 import { checkWritable, ConflictError, readKeys, writeGuarded } from '../transfer/index.ts';
 import { type Change, isDone, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';

@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 
 export type Version = Pick<KeyValue, 'key' | 'value' | 'lease' | 'create_revision' | 'mod_revision'>;
 type Content = Pick<Version, 'value' | 'lease'>;

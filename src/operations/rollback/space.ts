@@ -15,7 +15,7 @@ import {
   withSizes,
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
 import type { Change } from './changes.ts';
 

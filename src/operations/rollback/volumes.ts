@@ -5,7 +5,7 @@
 import { printable } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
 import { type Change, nameOf } from './changes.ts';
 import { decodeObject, field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';

@@ -1,10 +1,10 @@
 import type { SpoolOptions } from '../../base/spool.ts';
 import { isCompacted, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
-import type { KeyValue } from '../../wire/index.ts';
-import { KeyValueReader } from '../../wire/key-value-reader.ts';
-import type { PackedKeyValues } from '../../wire/packed-range.ts';
-import { OperationError } from '../errors.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { openKeyReader, prefixRange, type ReadDependencies } from '../keys/index.ts';
 import { endLine, entryLines, headerLine, type TtlOf } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';

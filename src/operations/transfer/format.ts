@@ -12,8 +12,8 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { type JsonObject, type JsonValue, parseJson, TextError, utf8Encode } from '../../base/index.ts';
-import { KeyValueReader } from '../../wire/key-value-reader.ts';
-import type { PackedKeyValues } from '../../wire/packed-range.ts';
+import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
 
 const FORMAT_VERSION = 1;
 /** etcd grants no longer lease. */

@@ -1,4 +1,4 @@
-import type { LeaseTimeToLiveResponse } from '../../wire/index.ts';
+import type { LeaseTimeToLiveResponse } from '../../protocol/wire/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 
 /** The TTL in an export of a key whose lease expired while it was read. */

@@ -1,6 +1,6 @@
 import { equalBytes } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import { sendInBatches } from './batches.ts';
 import type { Entry } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';

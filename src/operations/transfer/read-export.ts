@@ -1,5 +1,5 @@
 import { atLeast, inputLimits, limited, messageOf } from '../../base/index.ts';
-import { OperationError } from '../errors.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { checkHeader, type Entry, parseLine } from './format.ts';
 import { type Chunks, type SavedLine, SavedLines } from './saved-lines.ts';
 

@@ -7,8 +7,8 @@ import {
   type Init,
   type KeyValue,
   type RequestOp,
-} from '../../wire/index.ts';
-import { OperationError } from '../errors.ts';
+} from '../../protocol/wire/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { sendInBatches } from './batches.ts';
 

@@ -1,4 +1,4 @@
-import type { KeyValueReader } from '../../wire/key-value-reader.ts';
+import type { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { GroupOf } from './grouping.ts';
 import type { Usage, UsageRow } from './usage.ts';
 

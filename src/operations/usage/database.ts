@@ -1,5 +1,5 @@
 import { prefixEnd } from '../../base/index.ts';
-import type { Database } from '../../snapshot/index.ts';
+import type { Database } from '../../offline/snapshot/index.ts';
 import type { UsageCounter } from './counter.ts';
 
 interface Counting {
@@ -17,7 +17,7 @@ export async function countDatabase(
   { prefix, revision, history, signal }: Counting,
   counter: UsageCounter,
 ): Promise<void> {
-  const { eachRecord, liveKeys } = await import('../../snapshot/index.ts');
+  const { eachRecord, liveKeys } = await import('../../offline/snapshot/index.ts');
   const range = { start: prefix, end: prefix.every((byte) => byte === 0xff) ? undefined : prefixEnd(prefix) };
   for await (const { key, valueSize } of liveKeys(database, { range, revision, signal }))
     counter.addKey(key, valueSize);

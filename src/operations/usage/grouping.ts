@@ -1,4 +1,4 @@
-import type { GroupOptions } from '../../snapshot/index.ts';
+import type { GroupOptions } from '../../offline/snapshot/index.ts';
 
 export type Grouping = 'prefix' | 'namespace' | 'kind';
 

@@ -1,4 +1,4 @@
-import type { KeyValue } from '../../wire/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { UsageRow } from './usage.ts';
 
 /** What `top` ranks keys by: the size of key and value, or the number of changes since the key was created. */

@@ -1,6 +1,6 @@
 import { isCompacted, type PagesRequest, readPages } from '../../client/pages.ts';
-import { KeyValueReader } from '../../wire/key-value-reader.ts';
-import { OperationError } from '../errors.ts';
+import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import type { KeyReader, ReadDependencies } from '../keys/index.ts';
 
 /** Adds up the keys of a range. */

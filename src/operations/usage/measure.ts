@@ -1,6 +1,6 @@
 import { type Clock, formatMs } from '../../base/index.ts';
-import type { Database } from '../../snapshot/index.ts';
-import { OperationError } from '../errors.ts';
+import type { Database } from '../../offline/snapshot/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { type KeyReader, openKeyReader, prefixRange, type ReadDependencies } from '../keys/index.ts';
 import { UsageCounter } from './counter.ts';
 import { countDatabase } from './database.ts';
@@ -78,7 +78,7 @@ async function withCurrentSnapshot(
   dependencies: HistoryDependencies,
   work: Parameters<HistoryDependencies['withDatabase']>[1],
 ): Promise<void> {
-  const { positionOf } = await import('../../snapshot/read/position.ts');
+  const { positionOf } = await import('../../offline/snapshot/read/position.ts');
   const { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } = await import('../backup/index.ts');
   for (let attempt = 1; ; attempt++) {
     let doubt: string | undefined;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
 import { main } from '../../../src/cli/main.ts';
-import { issueAuthority } from '../../../src/pki/index.ts';
+import { issueAuthority } from '../../../src/server/pki/index.ts';
 import type { Balancer } from '../../support/balancers.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { EtcdMember } from '../../support/etcd-member.ts';

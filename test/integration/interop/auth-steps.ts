@@ -1,8 +1,8 @@
 /** What is asked of a real member, as its gateway takes it, and of our rooms. */
-import type { Access, AuthStore, Identity } from '../../../src/auth/index.ts';
-import { Permission_Type, type RequestOp } from '../../../src/wire/index.ts';
-import { bytes, newUser } from '../../unit/auth/auth-world.ts';
-import { compare, del, get, put, txn } from '../../unit/auth/requests.ts';
+import type { Access, AuthStore, Identity } from '../../../src/server/auth/index.ts';
+import { Permission_Type, type RequestOp } from '../../../src/protocol/wire/index.ts';
+import { bytes, newUser } from '../../unit/server/auth/auth-world.ts';
+import { compare, del, get, put, txn } from '../../unit/server/auth/requests.ts';
 
 type AddUser = (auth: AuthStore, name: string, without: boolean) => Promise<void>;
 

@@ -1,18 +1,18 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { AuthStore, openTokenProvider } from '../../../src/auth/index.ts';
-import { readDatabase } from '../../../src/backend/index.ts';
+import { AuthStore, openTokenProvider } from '../../../src/server/auth/index.ts';
+import { readDatabase } from '../../../src/server/backend/index.ts';
 import { systemClock, VirtualClock } from '../../../src/base/index.ts';
-import { openDatabase } from '../../../src/bbolt/index.ts';
-import { Lessor } from '../../../src/lease/index.ts';
-import { EtcdError } from '../../../src/wire/etcd-error.ts';
+import { openDatabase } from '../../../src/storage/bbolt/index.ts';
+import { Lessor } from '../../../src/server/lease/index.ts';
+import { EtcdError } from '../../../src/protocol/wire/etcd-error.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { base64, Gateway } from '../../support/gateway.ts';
 import { dumpOf, MemoryBuckets } from '../../support/memory-buckets.ts';
 import { BATTERY, POLICY, REFUSALS } from './auth-steps.ts';
-import { authWorld, newUser } from '../../unit/auth/auth-world.ts';
-import type { BucketName } from '../../../src/schema/index.ts';
+import { authWorld, newUser } from '../../unit/server/auth/auth-world.ts';
+import type { BucketName } from '../../../src/storage/schema/index.ts';
 
 const TIMEOUT_MS = 60_000;
 
@@ -148,7 +148,7 @@ describeEtcd('users, roles and leases of', (release) => {
 
         // A member of ours that opens the directory of theirs.
         const opened = authWorld({ journal: buckets });
-        const { AuthStore: Store } = await import('../../../src/auth/index.ts');
+        const { AuthStore: Store } = await import('../../../src/server/auth/index.ts');
         const auth = Store.open(buckets, { journal: buckets, tokens: opened.tokens, leases: { keysOf: () => [] } });
         expect(dumpOf(auth.capture())).toEqual(
           Object.fromEntries(Object.entries(buckets.dump()).filter(([name]) => name !== 'lease')),

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../src/base/index.ts';
-import { Member, type PeerNetwork } from '../../../src/member/index.ts';
-import { RangeRequest } from '../../../src/wire/gen/rpc/kv.ts';
+import { Member, type PeerNetwork } from '../../../src/server/member/index.ts';
+import { RangeRequest } from '../../../src/protocol/wire/gen/rpc/kv.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { base64 } from '../../support/gateway.ts';

@@ -1,4 +1,4 @@
-import { openDatabase } from '../../../src/bbolt/index.ts';
+import { openDatabase } from '../../../src/storage/bbolt/index.ts';
 
 /** All that a database holds, as text to compare. */
 export function databaseText(path: string): string[] {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../src/base/index.ts';
-import { copyCompacted, defragmentFile, openDatabase, runSteps, updateFile } from '../../../src/bbolt/index.ts';
+import { copyCompacted, defragmentFile, openDatabase, runSteps, updateFile } from '../../../src/storage/bbolt/index.ts';
 import {
   hashKv as ourHashKv,
   liveKeys,
@@ -12,7 +12,7 @@ import {
   prefixRange,
   snapshotStatus,
   verifySnapshot,
-} from '../../../src/snapshot/index.ts';
+} from '../../../src/offline/snapshot/index.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { ROOT } from '../../support/etcd-auth.ts';

@@ -2,7 +2,7 @@ import { array, assert, asyncProperty, constantFrom, nat, record } from 'fast-ch
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { BboltError, Checker, openDatabase, updateFile } from '../../../src/bbolt/index.ts';
+import { BboltError, Checker, openDatabase, updateFile } from '../../../src/storage/bbolt/index.ts';
 import {
   hashKv,
   liveKeys,
@@ -10,8 +10,8 @@ import {
   SnapshotError,
   snapshotStatus,
   verifySnapshot,
-} from '../../../src/snapshot/index.ts';
-import { EMPTY_SNAPSHOT, readLog, readSnapFile, repairLog, WalError } from '../../../src/wal/index.ts';
+} from '../../../src/offline/snapshot/index.ts';
+import { EMPTY_SNAPSHOT, readLog, readSnapFile, repairLog, WalError } from '../../../src/storage/wal/index.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
 import { saveSnapshot, startSource } from './source-cluster.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { SERVER_VERSION } from '../../../src/member/versions.ts';
+import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Store, StoreHash } from '../../../src/mvcc/index.ts';
+import type { Store, StoreHash } from '../../../src/server/mvcc/index.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
-import { del, FakeLeases, opDel, openWorld, opPut, put, txn, type World } from '../../unit/mvcc/harness.ts';
+import { del, FakeLeases, opDel, openWorld, opPut, put, txn, type World } from '../../unit/server/mvcc/harness.ts';
 
 const TIMEOUT_MS = 120_000;
 const ROUNDS = 6;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { LogEvent } from '../../../src/base/index.ts';
-import { migrate, parseTargetVersion } from '../../../src/snapshot/index.ts';
+import { migrate, parseTargetVersion } from '../../../src/offline/snapshot/index.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { base64 } from '../../support/gateway.ts';

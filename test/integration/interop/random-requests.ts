@@ -1,8 +1,8 @@
 /** Requests as no client sends them on purpose, drawn from one seed: few keys, so that they meet. */
-import type { Init, RequestOp, TxnRequest } from '../../../src/wire/index.ts';
-import { auth } from '../../../src/wire/services/auth.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { lease } from '../../../src/wire/services/lease.ts';
+import type { Init, RequestOp, TxnRequest } from '../../../src/protocol/wire/index.ts';
+import { auth } from '../../../src/protocol/wire/services/auth.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../../src/protocol/wire/services/lease.ts';
 import type { Random } from '../../support/random.ts';
 
 export interface RandomRequest {

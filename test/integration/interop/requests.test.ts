@@ -1,8 +1,8 @@
 /** The same random requests to etcd and to this server: the same answers, errors and codes. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Channel, GrpcError } from '../../../src/grpc/index.ts';
-import { SERVER_VERSION } from '../../../src/member/versions.ts';
+import { Channel, GrpcError } from '../../../src/protocol/grpc/index.ts';
+import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { Random } from '../../support/random.ts';

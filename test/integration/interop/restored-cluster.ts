@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../src/base/index.ts';
-import { restore, type RestoreOptions } from '../../../src/snapshot/index.ts';
+import { restore, type RestoreOptions } from '../../../src/offline/snapshot/index.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { ROOT } from '../../support/etcd-auth.ts';
 import { EtcdCluster } from '../../support/etcd-server.ts';

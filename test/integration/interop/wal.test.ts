@@ -13,7 +13,7 @@ import {
   readSnapshotMarks,
   repairLog,
   WalError,
-} from '../../../src/wal/index.ts';
+} from '../../../src/storage/wal/index.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { base64 } from '../../support/gateway.ts';

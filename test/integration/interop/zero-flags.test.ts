@@ -1,14 +1,14 @@
 /** Zero means what etcd says it means, for every flag that is a number or a duration: measured on both servers. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { Channel, GrpcError } from '../../../src/grpc/index.ts';
-import { SERVER_VERSION } from '../../../src/member/versions.ts';
-import { configure, parseCommandLine } from '../../../src/process/index.ts';
-import { FLAGS } from '../../../src/process/flags/table.ts';
-import { cluster as clusterService } from '../../../src/wire/services/cluster.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
-import { watch } from '../../../src/wire/services/watch.ts';
+import { Channel, GrpcError } from '../../../src/protocol/grpc/index.ts';
+import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
+import { configure, parseCommandLine } from '../../../src/server/process/index.ts';
+import { FLAGS } from '../../../src/server/process/flags/table.ts';
+import { cluster as clusterService } from '../../../src/protocol/wire/services/cluster.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
+import { watch } from '../../../src/protocol/wire/services/watch.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 

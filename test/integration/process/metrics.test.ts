@@ -1,10 +1,10 @@
 /** What /metrics tells: etcd's names, and after some traffic the right figures. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Channel } from '../../../src/grpc/index.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { lease } from '../../../src/wire/services/lease.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
-import { watch } from '../../../src/wire/services/watch.ts';
+import { Channel } from '../../../src/protocol/grpc/index.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../../src/protocol/wire/services/lease.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
+import { watch } from '../../../src/protocol/wire/services/watch.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { startCluster } from '../../support/etcd-server.ts';
 import { OwnCluster } from '../../support/own-cluster.ts';

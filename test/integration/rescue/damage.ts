@@ -1,5 +1,5 @@
 /** Seeded damage to a data directory. */
-import { type Database, openDatabase } from '../../../src/bbolt/index.ts';
+import { type Database, openDatabase } from '../../../src/storage/bbolt/index.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
 import type { Random } from '../../support/random.ts';
 import { DB, FREE_LOG_BYTES, type History, type Tree, WAL } from './history.ts';

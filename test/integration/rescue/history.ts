@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { restore } from '../../../src/snapshot/index.ts';
+import { restore } from '../../../src/offline/snapshot/index.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { enableAuth, ROOT } from '../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';

@@ -1,7 +1,7 @@
 /** The guarantees of salvage, for a damaged data directory whose history is known. */
 import { isDeepStrictEqual } from 'node:util';
-import { OperationError } from '../../../src/operations/index.ts';
-import type { Salvaged } from '../../../src/rescue/index.ts';
+import { OperationError } from '../../../src/base/operation-error.ts';
+import type { Salvaged } from '../../../src/offline/rescue/index.ts';
 import { PAGE } from './damage.ts';
 import { DB, type History, type Model, type Tree, WAL } from './history.ts';
 import { filesOf, readSnapshot, salvaged } from './salvaged.ts';

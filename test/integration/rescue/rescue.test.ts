@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { inspectDataDirs, listEntries } from '../../../src/rescue/index.ts';
+import { inspectDataDirs, listEntries } from '../../../src/offline/rescue/index.ts';
 import { findRelease, findReleases } from '../../support/binaries.ts';
 import { describeReleases } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';

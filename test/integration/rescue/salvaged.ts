@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { openDatabase } from '../../../src/bbolt/index.ts';
-import { salvage, type Salvaged, type SalvageOptions } from '../../../src/rescue/index.ts';
-import { KeyValueReader } from '../../../src/schema/index.ts';
-import { verifySnapshot } from '../../../src/snapshot/index.ts';
+import { openDatabase } from '../../../src/storage/bbolt/index.ts';
+import { salvage, type Salvaged, type SalvageOptions } from '../../../src/offline/rescue/index.ts';
+import { KeyValueReader } from '../../../src/storage/schema/index.ts';
+import { verifySnapshot } from '../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../support/memory-files.ts';
 import type { Model, Tree } from './history.ts';
 

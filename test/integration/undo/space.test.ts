@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../../src/wire/index.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../../src/protocol/wire/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
 import { until } from '../../support/until.ts';

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { SERVER_VERSION } from '../../../src/member/versions.ts';
+import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
 import { serverSubject } from '../../support/subject.ts';
 import type { View } from './view.ts';

@@ -1,6 +1,6 @@
 /** The judge of the crash test finds what it is there for. */
 import { describe, expect, it } from 'vitest';
-import type { Event } from '../../../src/wire/index.ts';
+import type { Event } from '../../../src/protocol/wire/index.ts';
 import { event } from '../../support/event.ts';
 import { EventHistory, type Write } from './event-history.ts';
 

@@ -1,5 +1,5 @@
 /** The history of the keys as a watch reports it, to be compared with the writes that clients were promised. */
-import type { Event } from '../../../src/wire/index.ts';
+import type { Event } from '../../../src/protocol/wire/index.ts';
 
 export interface Write {
   readonly key: string;

@@ -6,9 +6,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../../src/base/index.ts';
-import type { RangeResponse } from '../../../src/wire/index.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
+import type { RangeResponse } from '../../../src/protocol/wire/index.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { OwnCluster, type Place } from '../../support/own-cluster.ts';
 import { Random } from '../../support/random.ts';
 import { Watchers } from './watchers.ts';

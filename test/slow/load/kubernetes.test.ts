@@ -6,8 +6,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
-import { watch } from '../../../src/wire/services/watch.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
+import { watch } from '../../../src/protocol/wire/services/watch.ts';
 import { OwnCluster } from '../../support/own-cluster.ts';
 import { Random } from '../../support/random.ts';
 import { ApiServer, isCompacted, isUnavailable } from './kubernetes/apiserver.ts';

@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
-import { GrpcError, StatusCode } from '../../../src/grpc/index.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
+import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { Gateway } from '../../support/gateway.ts';
 import { OwnCluster } from '../../support/own-cluster.ts';
 import { until } from '../../support/until.ts';

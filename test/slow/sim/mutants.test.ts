@@ -1,8 +1,8 @@
 /** Servers that break a law only now and then, and lives in which it shows: what the laws would find, if it were so. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { WatchHub } from '../../../src/mvcc/watch/hub.ts';
-import { Outbox } from '../../../src/mvcc/watch/outbox.ts';
-import { Session } from '../../../src/mvcc/watch/session.ts';
+import { WatchHub } from '../../../src/server/mvcc/watch/hub.ts';
+import { Outbox } from '../../../src/server/mvcc/watch/outbox.ts';
+import { Session } from '../../../src/server/mvcc/watch/session.ts';
 import { checks } from './checks/index.ts';
 import { live, type LifeSpec } from './world/life.ts';
 

@@ -8,7 +8,7 @@ import { shellWord } from '../../../src/base/index.ts';
 import { configFolder } from '../../../src/cli/contexts/choose.ts';
 import { readSecret } from '../../../src/cli/secret.ts';
 import { powerShellLines } from '../../../src/embed/sandbox/variables.ts';
-import { readSystemAuthorities } from '../../../src/grpc/system-authorities.ts';
+import { readSystemAuthorities } from '../../../src/protocol/grpc/system-authorities.ts';
 
 function runOn(platform: NodeJS.Platform, shell?: string): void {
   vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../src/base/index.ts';
-import { BboltError, type BboltFault } from '../../../src/bbolt/index.ts';
+import { BboltError, type BboltFault } from '../../../src/storage/bbolt/index.ts';
 import { offlineHints } from '../../../src/cli/offline-hints.ts';
-import { SnapshotError, type SnapshotFault } from '../../../src/snapshot/index.ts';
-import { WalError } from '../../../src/wal/index.ts';
+import { SnapshotError, type SnapshotFault } from '../../../src/offline/snapshot/index.ts';
+import { WalError } from '../../../src/storage/wal/index.ts';
 
 const snapshot = (fault: SnapshotFault) => new SnapshotError(fault, 'x');
 const bbolt = (fault: BboltFault) => new BboltError(fault, 'x');

@@ -7,7 +7,7 @@ import { createPrinter } from '../../../src/cli/printers/index.ts';
 import { reportError } from '../../../src/cli/report.ts';
 import { defaultSettings } from '../../../src/cli/settings.ts';
 import { statusLine } from '../../../src/cli/status-line.ts';
-import type { KeyGroup } from '../../../src/snapshot/index.ts';
+import type { KeyGroup } from '../../../src/offline/snapshot/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { fakeClient } from '../../support/fake-client.ts';
 import { fakeIo } from '../../support/fake-io.ts';

@@ -4,11 +4,11 @@ import { makeApis } from '../../../src/client/apis.ts';
 import { Balancer } from '../../../src/client/balancer.ts';
 import { Caller } from '../../../src/client/caller.ts';
 import { Token } from '../../../src/client/token.ts';
-import { auth } from '../../../src/wire/services/auth.ts';
-import { cluster } from '../../../src/wire/services/cluster.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { lease } from '../../../src/wire/services/lease.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
+import { auth } from '../../../src/protocol/wire/services/auth.ts';
+import { cluster } from '../../../src/protocol/wire/services/cluster.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../../src/protocol/wire/services/lease.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { FakeServer } from './support/links.ts';
 
 const services = { kv, lease, cluster, maintenance, auth };

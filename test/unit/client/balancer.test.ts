@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { Balancer } from '../../../src/client/balancer.ts';
-import { GrpcError, StatusCode } from '../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { FakeServer, type Reach, unavailable } from './support/links.ts';
 
 beforeEach(() => {

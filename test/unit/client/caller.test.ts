@@ -5,7 +5,7 @@ import { Caller } from '../../../src/client/caller.ts';
 import type { ClientConfig } from '../../../src/client/index.ts';
 import { MAX_ATTEMPTS } from '../../../src/client/retry.ts';
 import { Token } from '../../../src/client/token.ts';
-import { GrpcError, type Method, StatusCode, TransportFailure } from '../../../src/grpc/index.ts';
+import { GrpcError, type Method, StatusCode, TransportFailure } from '../../../src/protocol/grpc/index.ts';
 import { FakeServer, type Reach, refused, type Serve, unavailable } from './support/links.ts';
 
 const method = (path: string): Method<unknown, unknown> => ({

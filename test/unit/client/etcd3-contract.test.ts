@@ -3,7 +3,7 @@ import * as etcd3 from 'etcd3';
 import { expect, it, vi } from 'vitest';
 import * as adapter from '../../../src/client/etcd3-adapter.ts';
 import { etcd3Method } from '../../../src/embed/client/stub-codecs.ts';
-import { PutRequest, PutResponse } from '../../../src/wire/gen/rpc/kv.ts';
+import { PutRequest, PutResponse } from '../../../src/protocol/wire/gen/rpc/kv.ts';
 
 const clients = { ...adapter };
 

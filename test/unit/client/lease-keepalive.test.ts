@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { keepAlive, type KeepAliveSource, type KeepAliveStream } from '../../../src/client/lease-keepalive.ts';
 import { keepAliveOnce } from '../../../src/client/lease-keepalive-once.ts';
-import { GrpcError, StatusCode } from '../../../src/grpc/index.ts';
-import type { LeaseKeepAliveResponse } from '../../../src/wire/index.ts';
+import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
+import type { LeaseKeepAliveResponse } from '../../../src/protocol/wire/index.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import type { Explanation } from '../../../src/client/index.ts';
-import { StatusCode } from '../../../src/grpc/index.ts';
+import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { freePorts } from '../../support/ports.ts';
 import { EtcdDouble, StatusError } from './support/etcd-double.ts';
 import { cleanups, deadEndpoint, double, failureOf, open } from './support/opening.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { StatusCode } from '../../../src/grpc/index.ts';
+import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { type EtcdDouble, StatusError } from './support/etcd-double.ts';
 import { deadEndpoint, double, failureOf, open } from './support/opening.ts';
 

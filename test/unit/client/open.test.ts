@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
-import { StatusCode } from '../../../src/grpc/index.ts';
+import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { StatusError } from './support/etcd-double.ts';
 import { deadEndpoint, double, failureOf, open } from './support/opening.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../src/client/errors.ts';
 import { eachKey, isCompacted, readPages, type ReadRange } from '../../../src/client/pages.ts';
-import type { Init, KeyValue, RangeRequest } from '../../../src/wire/index.ts';
+import type { Init, KeyValue, RangeRequest } from '../../../src/protocol/wire/index.ts';
 import { fakeClient } from '../../support/fake-client.ts';
 
 const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { boundsError, jittered, pause, within } from '../../../src/client/pause.ts';
-import { StatusCode } from '../../../src/grpc/index.ts';
+import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

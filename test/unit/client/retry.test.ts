@@ -8,12 +8,12 @@ import {
   isTransportError,
   mayRepeat,
 } from '../../../src/client/retry.ts';
-import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../../src/grpc/index.ts';
-import { auth } from '../../../src/wire/services/auth.ts';
-import { cluster } from '../../../src/wire/services/cluster.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { lease } from '../../../src/wire/services/lease.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
+import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../../src/protocol/grpc/index.ts';
+import { auth } from '../../../src/protocol/wire/services/auth.ts';
+import { cluster } from '../../../src/protocol/wire/services/cluster.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../../src/protocol/wire/services/lease.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { refused } from './support/links.ts';
 
 const methods = Object.entries({ ...kv, ...lease, ...cluster, ...maintenance, ...auth });

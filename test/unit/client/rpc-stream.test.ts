@@ -6,7 +6,7 @@ import { Caller } from '../../../src/client/caller.ts';
 import { readEndpoints } from '../../../src/client/endpoints.ts';
 import { Node } from '../../../src/client/node.ts';
 import { Token } from '../../../src/client/token.ts';
-import { Channel, StatusCode } from '../../../src/grpc/index.ts';
+import { Channel, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { EtcdDouble, StatusError } from './support/etcd-double.ts';
 
 const cleanups: (() => void)[] = [];

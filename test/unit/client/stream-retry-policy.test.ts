@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { StreamRetryPolicy } from '../../../src/client/stream-retry-policy.ts';
-import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../../src/grpc/index.ts';
+import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../../src/protocol/grpc/index.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

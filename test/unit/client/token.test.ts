@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClientConfig } from '../../../src/client/index.ts';
-import { GrpcError, StatusCode } from '../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { Token } from '../../../src/client/token.ts';
 
 type Who = Pick<ClientConfig, 'user' | 'jwt' | 'tls'>;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { methodsAfter } from '../../../src/embed/emulation.ts';
 import { startCluster } from '../../../src/embed/index.ts';
-import { auth } from '../../../src/wire/services/auth.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { maintenance } from '../../../src/wire/services/maintenance.ts';
+import { auth } from '../../../src/protocol/wire/services/auth.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { until } from '../../support/until.ts';
 
 const UNIMPLEMENTED = 12;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { MemberGate } from '../../../src/embed/gate.ts';
-import type { MemberApi, WatchSink } from '../../../src/member/index.ts';
-import type { WatchRequest, WatchResponse } from '../../../src/wire/index.ts';
+import type { MemberApi, WatchSink } from '../../../src/server/member/index.ts';
+import type { WatchRequest, WatchResponse } from '../../../src/protocol/wire/index.ts';
 
 interface Double {
   readonly member: MemberApi;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessPool } from '../../../src/embed/client/in-process-pool.ts';
-import { Channel, GrpcError, type Method, StatusCode } from '../../../src/grpc/index.ts';
+import { Channel, GrpcError, type Method, StatusCode } from '../../../src/protocol/grpc/index.ts';
 
 /** A channel whose first call fails because the leader has changed. */
 class ChangingLeader extends Channel {

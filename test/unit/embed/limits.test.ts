@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { startCluster } from '../../../src/embed/index.ts';
-import { Channel } from '../../../src/grpc/index.ts';
-import { ResponseStream } from '../../../src/grpc/server/responses.ts';
-import type { Init, TxnRequest } from '../../../src/wire/index.ts';
-import { kv } from '../../../src/wire/services/kv.ts';
-import { watch } from '../../../src/wire/services/watch.ts';
+import { Channel } from '../../../src/protocol/grpc/index.ts';
+import { ResponseStream } from '../../../src/protocol/grpc/server/responses.ts';
+import type { Init, TxnRequest } from '../../../src/protocol/wire/index.ts';
+import { kv } from '../../../src/protocol/wire/services/kv.ts';
+import { watch } from '../../../src/protocol/wire/services/watch.ts';
 
 describe('the file of the option data', () => {
   const directory = mkdtempSync(join(tmpdir(), 'limits-'));

@@ -72,7 +72,7 @@ describe('the files that .ci/run runs again', () => {
     expect(await again('test/parity/kv.test.ts')).toBe('test/parity/kv.test.ts\n');
   });
 
-  it.each(['unit/a', 'matrix/reads', 'slow/wal/crash', 'slow/sim/life', 'integration/lock-process'])(
+  it.each(['unit/a', 'matrix/reads', 'slow/storage/wal/crash', 'slow/sim/life', 'integration/lock-process'])(
     'are none if %s failed',
     async (name) => {
       expect(await again('test/parity/kv.test.ts', `test/${name}.test.ts`)).toBe('');

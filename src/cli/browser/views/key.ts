@@ -1,6 +1,6 @@
 import { formatSize, printable } from '../../../base/index.ts';
 import { type Decoder, decoderFor } from '../../../kubernetes/index.ts';
-import type { Event, KeyValue } from '../../../wire/index.ts';
+import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { type Line, span, type Style } from '../line.ts';

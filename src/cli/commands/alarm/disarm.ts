@@ -1,4 +1,4 @@
-import { type AlarmMember, AlarmRequest_AlarmAction } from '../../../wire/index.ts';
+import { type AlarmMember, AlarmRequest_AlarmAction } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../command.ts';
 import { exactly } from '../arguments.ts';
 

@@ -2,7 +2,7 @@ import { etcdctl, formatSize } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import { type AlarmResolution, alarmNames, usageText } from '../../../operations/alarms/report.ts';
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { CliError, SilentExit } from '../../errors.ts';

@@ -1,6 +1,6 @@
 import { type Client, ClientError } from '../../../client/index.ts';
-import { StatusCode } from '../../../grpc/index.ts';
-import type { AuthStatusResponse } from '../../../wire/index.ts';
+import { StatusCode } from '../../../protocol/grpc/index.ts';
+import type { AuthStatusResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { exactly } from '../arguments.ts';
@@ -11,7 +11,7 @@ async function statusByLogin(
   client: Client,
   unimplemented: ClientError,
 ): Promise<AuthStatusResponse> {
-  const { auth } = await import('../../../wire/services/auth.ts');
+  const { auth } = await import('../../../protocol/wire/services/auth.ts');
   const failure = await client.unary(auth.authenticate, {}, context.bounds).then(
     () => undefined,
     (error: unknown) => error,

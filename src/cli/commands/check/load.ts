@@ -1,5 +1,5 @@
 import { messageOf } from '../../../base/index.ts';
-import type { Init, PutRequest } from '../../../wire/index.ts';
+import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { Latencies, type LoadResult } from './latencies.ts';
 import { RateLimiter } from './rate-limiter.ts';
 import { randomKey } from './random-key.ts';

@@ -7,7 +7,7 @@ import {
   MemberFailure,
 } from '../../../operations/defrag/index.ts';
 import { type DefragResult, memberLabel } from '../../../operations/defrag/report.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
 import { layoutOf } from '../../environment.ts';

@@ -1,6 +1,6 @@
 import { equalBytes, quote } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { StatusCode } from '../../../grpc/index.ts';
+import { StatusCode } from '../../../protocol/grpc/index.ts';
 import { confirm } from '../../confirm.ts';
 import type { Context } from '../../context.ts';
 import { hostsOf } from '../../contexts/hosts.ts';

@@ -1,4 +1,4 @@
-import { DowngradeRequest_DowngradeAction } from '../../../wire/index.ts';
+import { DowngradeRequest_DowngradeAction } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../command.ts';
 
 export const command = defineCommand({

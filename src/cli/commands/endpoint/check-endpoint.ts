@@ -1,5 +1,5 @@
 import { type CallBounds, type Client, ClientError } from '../../../client/index.ts';
-import { AlarmType, type ResponseHeader } from '../../../wire/index.ts';
+import { AlarmType, type ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import type { EndpointHealth } from '../../printers/index.ts';
 import { keyBytes } from '../ranges.ts';

@@ -1,7 +1,7 @@
 /** Fills the columns of `endpoint status` that the status of an old release lacks. */
 import type { Client } from '../../../client/index.ts';
 import { createInspector, memberStatus, withAlarms, withSizes } from '../../../operations/cluster/index.ts';
-import type { StatusResponse } from '../../../wire/index.ts';
+import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
 import type { StatusColumn } from '../../printers/status-columns.ts';

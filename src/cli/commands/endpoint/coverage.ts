@@ -1,6 +1,6 @@
 import { printable } from '../../../base/index.ts';
 import { type MemberDirectory, memberName } from '../../../operations/cluster/index.ts';
-import type { Member, ResponseHeader } from '../../../wire/index.ts';
+import type { Member, ResponseHeader } from '../../../protocol/wire/index.ts';
 
 /** Who answered at an endpoint. There is no header if the request failed. */
 export interface Answered {

@@ -1,5 +1,5 @@
 import { type Client, ClientError } from '../../../client/index.ts';
-import type { HashKVResponse } from '../../../wire/index.ts';
+import type { HashKVResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { int64 } from '../../flags/index.ts';

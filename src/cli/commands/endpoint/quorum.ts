@@ -8,7 +8,7 @@ import {
   withResends,
 } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { isFrom, missedMembers } from './coverage.ts';
 import type { Round } from './rounds.ts';

@@ -1,7 +1,7 @@
 import { type Client, ClientError } from '../../../client/index.ts';
-import type { Member, StatusResponse } from '../../../wire/index.ts';
+import type { Member, StatusResponse } from '../../../protocol/wire/index.ts';
 import { listMembers } from '../../../operations/cluster/index.ts';
-import { supports } from '../../../wire/releases.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,5 +1,5 @@
 import { createInspector, versionWithoutLearners, viewCluster } from '../../../operations/cluster/index.ts';
-import { supports } from '../../../wire/releases.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -3,7 +3,7 @@ import { formatId } from '../../../base/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import { listMembers } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';

@@ -1,5 +1,5 @@
 import { limitToWait, promoteMember } from '../../../operations/cluster/index.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import { SilentExit } from '../../errors.ts';

@@ -7,7 +7,7 @@ import {
   problemText,
   viewCluster,
 } from '../../../operations/cluster/index.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import {
   planReplacement,
   type ReplaceEvent,

@@ -1,4 +1,4 @@
-import { Permission_Type } from '../../../wire/index.ts';
+import { Permission_Type } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../command.ts';
 import { badArgs } from '../../errors.ts';
 import { permissionFlags, permissionRange } from './permission-range.ts';

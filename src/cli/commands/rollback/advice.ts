@@ -1,7 +1,7 @@
 /** Says why a rollback is refused, stops or is incomplete, and what to run next. */
 import { etcdctl, etcdutl, messageOf, printable } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import {
   type Change,
   isNoSpace,

@@ -15,7 +15,7 @@ export async function withSnapshotPast<T>(
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
   const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
-    '../../../snapshot/index.ts'
+    '../../../offline/snapshot/index.ts'
   );
   const salvage = (): string =>
     etcdutl`salvage ${isStored(from) ? from : 'FILE'} --output=${unusedPath(nodeFiles, 'salvaged', '.db', [from])}`;

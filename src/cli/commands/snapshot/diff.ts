@@ -1,5 +1,5 @@
 import { etcdutl, messageOf } from '../../../base/index.ts';
-import type { KeyChange, KeyRange, LiveKey } from '../../../snapshot/index.ts';
+import type { KeyChange, KeyRange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
@@ -58,7 +58,7 @@ function* peeked(keys: readonly LiveKey[]): Generator<{ readonly key: Uint8Array
 }
 
 async function run(context: Context, { paths, range, exitCode, timeout, values }: Options): Promise<number> {
-  const { diffKeys } = await import('../../../snapshot/index.ts');
+  const { diffKeys } = await import('../../../offline/snapshot/index.ts');
   const print = await printerOf(context, values);
   const [first, second] = paths;
   const differences = await withKeys(context, { path: first, timeout }, (before, signal) =>

@@ -1,5 +1,5 @@
 import type { Grouping } from '../../../operations/usage/index.ts';
-import type { KeyGroup } from '../../../snapshot/index.ts';
+import type { KeyGroup } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs } from '../../errors.ts';

@@ -1,7 +1,7 @@
 import { etcdutl, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
-import type { Database, KeyRange } from '../../../snapshot/index.ts';
-import type { KeyValue, ResponseHeader } from '../../../wire/index.ts';
+import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
+import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs } from '../../errors.ts';
@@ -132,7 +132,7 @@ async function print(
   { printRange, isStreamed }: Target,
   signal: AbortSignal,
 ): Promise<void> {
-  const { liveKeys } = await import('../../../snapshot/index.ts');
+  const { liveKeys } = await import('../../../offline/snapshot/index.ts');
   const header = await headerOf(database);
   const { range, revision, limit } = options;
   let kvs: KeyValue[] = [];
@@ -161,7 +161,7 @@ async function print(
  * cluster and member IDs.
  */
 async function headerOf(database: Database): Promise<ResponseHeader> {
-  const { raftTerm, revisionBounds } = await import('../../../snapshot/index.ts');
+  const { raftTerm, revisionBounds } = await import('../../../offline/snapshot/index.ts');
   const { revision } = revisionBounds(database, 0n);
   return { cluster_id: 0n, member_id: 0n, revision, raft_term: raftTerm(database) };
 }

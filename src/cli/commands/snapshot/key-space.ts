@@ -1,4 +1,4 @@
-import type { Database, KeyRange } from '../../../snapshot/index.ts';
+import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../context.ts';
 import type { KeyRange as WireRange } from '../ranges.ts';
 import { type AnySource, withSource } from './source.ts';
@@ -9,7 +9,7 @@ export async function withKeys<T>(
   source: AnySource,
   work: (database: Database, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { openDatabase } = await import('../../../snapshot/index.ts');
+  const { openDatabase } = await import('../../../offline/snapshot/index.ts');
   return withSource(context, source, async (path, signal) => {
     const database = openDatabase(path);
     try {

@@ -1,5 +1,5 @@
 import type { Grouping } from '../../../operations/usage/index.ts';
-import type { GroupOptions, KeyGroup } from '../../../snapshot/index.ts';
+import type { GroupOptions, KeyGroup } from '../../../offline/snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { badArgs } from '../../errors.ts';
@@ -53,7 +53,7 @@ export async function withGroups<T>(
   { prefix, revision, delimiter, depth, ...source }: GroupCommandOptions,
   work: (groups: AsyncIterable<KeyGroup>) => Promise<T>,
 ): Promise<T> {
-  const { groupKeys, liveKeys } = await import('../../../snapshot/index.ts');
+  const { groupKeys, liveKeys } = await import('../../../offline/snapshot/index.ts');
   const range = storedRange(prefixKeys(prefix));
   return withKeys(context, source, (database, signal) =>
     work(groupKeys(liveKeys(database, { range, revision, signal }), { skip: prefix.length, delimiter, depth })),
@@ -82,7 +82,7 @@ once for each prefix that ends with it. --by lists the namespaces or kinds of Ku
 
 /** Lists the namespaces or kinds of Kubernetes' objects. */
 async function listKubernetes(context: Context, options: GroupCommandOptions, by: Grouping): Promise<void> {
-  const { groupKeysBy, liveKeys } = await import('../../../snapshot/index.ts');
+  const { groupKeysBy, liveKeys } = await import('../../../offline/snapshot/index.ts');
   const { prefix, revision } = options;
   const { grouperOf } = await import('../../../operations/usage/index.ts');
   const nameOf = await grouperOf(by, { ...options, skip: prefix.length });

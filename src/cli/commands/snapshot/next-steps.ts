@@ -1,5 +1,5 @@
 import { etcdctl, printable, shellWord } from '../../../base/index.ts';
-import { REVISION_STEP, type RestoredMember } from '../../../snapshot/index.ts';
+import { REVISION_STEP, type RestoredMember } from '../../../offline/snapshot/index.ts';
 
 /** The arguments that have to be the same on every host. */
 export interface Repeated {

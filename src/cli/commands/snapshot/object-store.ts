@@ -1,6 +1,6 @@
 import type { ObjectStore } from '../../../operations/objects/index.ts';
-import { type Database, liveKeys } from '../../../snapshot/index.ts';
-import type { KeyValue } from '../../../wire/index.ts';
+import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
 import { zeroByte } from '../ranges.ts';
 import { storedRange } from './key-space.ts';

@@ -1,5 +1,5 @@
 import { formatSize, type LogSink } from '../../../base/index.ts';
-import type { MemberRestoreOptions, RestoredMember, RestoreOptions } from '../../../snapshot/index.ts';
+import type { MemberRestoreOptions, RestoredMember, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
 import { consoleLog } from '../../console-log.ts';
 import type { Context } from '../../context.ts';
@@ -98,7 +98,7 @@ function checkMember({ as: name, peer, bumpRevision, markCompacted }: Values, gi
 /** Restores from a file, or from stdin if the path is `-`. An interrupted restore removes its files. */
 async function run(tool: string, context: Context, { path, member, cluster }: Options): Promise<void> {
   const { io, print } = context;
-  const { restore, restoreMember } = await import('../../../snapshot/index.ts');
+  const { restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
   const log = consoleLog(io.stderr);

@@ -17,7 +17,7 @@ import {
   requestFailure,
   type SourceMember,
 } from '../../../operations/cluster/index.ts';
-import { OperationError } from '../../../operations/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../cluster-access.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { messageOf, nodeFiles } from '../../../base/index.ts';
-import type { SnapshotSource } from '../../../snapshot/index.ts';
+import type { SnapshotSource } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError, SilentExit } from '../../errors.ts';
 import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
@@ -41,7 +41,7 @@ export async function hintsFor(error: unknown, path: SnapshotSource): Promise<st
   const { damageOf, offlineHints } = await import('../../offline-hints.ts');
   const fault = damageOf(error);
   if (fault === undefined || !isStored(path)) return offlineHints(error);
-  const { damageHint } = await import('../../../snapshot/index.ts');
+  const { damageHint } = await import('../../../offline/snapshot/index.ts');
   return [`hint: ${damageHint(nodeFiles, path, fault)}`];
 }
 
@@ -71,7 +71,7 @@ export async function withSource<T>(
   { path, timeout }: AnySource,
   work: (path: string, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { openSource } = await import('../../../snapshot/source/database-source.ts');
+  const { openSource } = await import('../../../offline/snapshot/source/database-source.ts');
   const signal = io.interrupts();
   return orInterrupted(signal, async () => {
     const source = await openSource(snapshotSource(io, path), {

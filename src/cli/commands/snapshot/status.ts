@@ -7,7 +7,7 @@ import { type SourceOptions, withSource } from './source.ts';
 import { formatSize } from '../../../base/index.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
-  const { snapshotStatus } = await import('../../../snapshot/read/status.ts');
+  const { snapshotStatus } = await import('../../../offline/snapshot/read/status.ts');
   const bar = progressBar(context.io, 'reading', formatSize);
   await withSource(context, options, async (path, signal) => {
     try {

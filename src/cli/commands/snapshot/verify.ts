@@ -1,5 +1,5 @@
 import { etcdutl, formatSize, nodeFiles } from '../../../base/index.ts';
-import type { Verification } from '../../../snapshot/index.ts';
+import type { Verification } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
@@ -10,7 +10,7 @@ import { lockFlags } from './lock-flags.ts';
 import { hintsFor, type SourceOptions, withSource } from './source.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
-  const { verifySnapshot } = await import('../../../snapshot/verify/verify.ts');
+  const { verifySnapshot } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context.io, 'verifying', formatSize);
   const result = await withSource(context, options, async (path, signal) => {
     try {
@@ -32,7 +32,7 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
 }
 
 async function damaged(path: string, { digest, problemCount }: Verification): Promise<CliError> {
-  const { BboltError } = await import('../../../snapshot/index.ts');
+  const { BboltError } = await import('../../../offline/snapshot/index.ts');
   const what = [
     ...(digest === 'differs' ? ['its digest differs'] : []),
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),

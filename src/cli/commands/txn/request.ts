@@ -1,4 +1,4 @@
-import type { Init, RequestOp } from '../../../wire/index.ts';
+import type { Init, RequestOp } from '../../../protocol/wire/index.ts';
 import { CliError, invalidInput } from '../../errors.ts';
 import { FlagError, type FlagSpecs, parseFlags } from '../../flags/index.ts';
 import { delFlags, type DelOptions, delOptions } from '../del.ts';

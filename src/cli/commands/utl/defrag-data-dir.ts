@@ -14,7 +14,7 @@ export interface DefragOptions {
 
 /** Defragments the database of a stopped member. If interrupted, it leaves the database unchanged. */
 export async function defragDataDir({ io }: Context, { dataDir, timeout }: DefragOptions): Promise<void> {
-  const { defragment } = await import('../../../snapshot/index.ts');
+  const { defragment } = await import('../../../offline/snapshot/index.ts');
   const signal = io.interrupts();
   await orInterrupted(signal, async () => {
     try {

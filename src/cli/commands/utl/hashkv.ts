@@ -17,7 +17,7 @@ export const command = defineCommand({
   prints: () => ['offlineHashKv'],
   options: ({ rev, timeout }, invocation) => ({ path: oneArgument(invocation), revision: rev, timeout }),
   run: async (context, { revision, ...source }) => {
-    const { hashKv } = await import('../../../snapshot/read/hash-kv.ts');
+    const { hashKv } = await import('../../../offline/snapshot/read/hash-kv.ts');
     await withSource(context, source, async (path, signal) => {
       context.print.offlineHashKv(await hashKv(path, revision, { signal }));
     });

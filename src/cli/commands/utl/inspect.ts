@@ -24,7 +24,7 @@ With several directories, also print which is furthest. Changes nothing. The exi
     return { targets: args.map((dataDir, i) => ({ dataDir, walDir: walDir[i] || undefined })), timeout };
   },
   async run({ io, print }, { targets, timeout }) {
-    const { inspectDataDirs } = await import('../../../rescue/index.ts');
+    const { inspectDataDirs } = await import('../../../offline/rescue/index.ts');
     const result = await withProgress(io, (dependencies) =>
       inspectDataDirs(dependencies, targets, lockTimeoutMs(timeout)),
     );

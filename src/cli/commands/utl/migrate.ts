@@ -21,7 +21,7 @@ export const command = defineCommand({
   offline: true,
   options: async ({ dataDir, targetVersion, force, timeout }, invocation) => {
     requireFlags(invocation, ['dataDir', 'targetVersion']);
-    const { parseTargetVersion, SnapshotError } = await import('../../../snapshot/index.ts');
+    const { parseTargetVersion, SnapshotError } = await import('../../../offline/snapshot/index.ts');
     try {
       return { dataDir, target: parseTargetVersion(targetVersion), force, lockTimeoutMs: lockTimeoutMs(timeout) };
     } catch (error) {
@@ -29,7 +29,7 @@ export const command = defineCommand({
     }
   },
   run: async (context, options) => {
-    const { migrate } = await import('../../../snapshot/index.ts');
+    const { migrate } = await import('../../../offline/snapshot/index.ts');
     await withDamageHint(options.dataDir, () => migrate({ ...options, log: consoleLog(context.io.stderr) }));
   },
 });

@@ -1,6 +1,6 @@
 import { lockFile } from '../../../base/file-lock.ts';
 import { nodeFiles } from '../../../base/index.ts';
-import type { RescueDependencies } from '../../../rescue/index.ts';
+import type { RescueDependencies } from '../../../offline/rescue/index.ts';
 import { string } from '../../flags/index.ts';
 import type { Io } from '../../io.ts';
 import { statusLine } from '../../status-line.ts';

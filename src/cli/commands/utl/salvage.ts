@@ -68,7 +68,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     };
   },
   async run(context, options) {
-    const { salvage } = await import('../../../rescue/index.ts');
+    const { salvage } = await import('../../../offline/rescue/index.ts');
     const result = await withProgress(context.io, (dependencies) => salvage({ ...dependencies, isInside }, options));
     // The warnings come first, so that the output ends with the next step.
     for (const warning of result.warnings) context.note(`Warning: ${warning}`);

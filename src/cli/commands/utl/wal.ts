@@ -42,7 +42,7 @@ Entries are requests: one that is listed may have been rejected. The exit code i
     };
   },
   async run({ print, settings }, options) {
-    const { listEntries } = await import('../../../rescue/index.ts');
+    const { listEntries } = await import('../../../offline/rescue/index.ts');
     // A table needs all rows for the widths of its columns.
     const rows: Report[] | undefined = settings.format === 'table' ? [] : undefined;
     const { damages, hint } = await listEntries(realFiles, options, (entry) => {

@@ -1,7 +1,7 @@
 import { etcdctl, printable, type PrintedFlags, shellWord } from '../../../base/index.ts';
 import { type EncryptionConfig, fieldManagerScript, isApplied, RESTORE_MANAGER } from '../../../kubernetes/index.ts';
 import { buildManifests, type Manifests, type Selection } from '../../../operations/objects/index.ts';
-import type { KeyValue } from '../../../wire/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';

@@ -1,6 +1,6 @@
 import type { PrintedFlags } from '../../../base/index.ts';
 import type { ObjectStore, Selection } from '../../../operations/objects/index.ts';
-import type { ResponseHeader } from '../../../wire/index.ts';
+import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { ValueOptions } from './flags.ts';
 import type { PrintRange } from './print.ts';
 

@@ -1,6 +1,6 @@
 import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
 import type { WatchUpdate } from '../../../client/index.ts';
-import type { KeyValue, RangeResponse } from '../../../wire/index.ts';
+import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';

@@ -1,6 +1,6 @@
 import { quote } from '../../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../../client/index.ts';
-import type { Event } from '../../../wire/index.ts';
+import type { Event } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../context.ts';
 import { SilentExit } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';

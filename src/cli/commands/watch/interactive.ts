@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
-import { firstRelease } from '../../../wire/releases.ts';
+import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, invalidInput } from '../../errors.ts';
 import { FlagError, parseFlags } from '../../flags/index.ts';

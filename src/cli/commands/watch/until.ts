@@ -1,5 +1,5 @@
 import { assert, formatMs, systemClock } from '../../../base/index.ts';
-import type { Event } from '../../../wire/index.ts';
+import type { Event } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../context.ts';
 import { badArgs, badFeature, CliError } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';

@@ -1,6 +1,6 @@
 import type { DecodedValue, Decoder } from '../../../kubernetes/index.ts';
-import type { KeyChange } from '../../../snapshot/index.ts';
-import type { Event, KeyValue } from '../../../wire/index.ts';
+import type { KeyChange } from '../../../offline/snapshot/index.ts';
+import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import { diffLines } from './line-diff.ts';
 import { decodedText } from './text.ts';
 import { changedKey, changeKind, changeMarks, keyText, readKeyValue } from '../stored.ts';

@@ -1,7 +1,7 @@
 import { type JsonInput, utf8DecodeStrict } from '../../../base/index.ts';
 import type { DecodedValue, Decoder } from '../../../kubernetes/index.ts';
-import type { KeyChange } from '../../../snapshot/index.ts';
-import type { KeyValue } from '../../../wire/index.ts';
+import type { KeyChange } from '../../../offline/snapshot/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { changeKind, readKeyValue } from '../stored.ts';
 import { hex } from '../text.ts';
 

@@ -1,5 +1,5 @@
 import { formatJson } from '../../../base/index.ts';
-import type { ResponseHeader } from '../../../wire/index.ts';
+import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { DecodedOptions, Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName, hex } from '../text.ts';

@@ -1,5 +1,5 @@
 import type { Decoder } from '../../../kubernetes/index.ts';
-import type { KeyValue } from '../../../wire/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName } from '../text.ts';

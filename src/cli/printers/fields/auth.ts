@@ -1,5 +1,5 @@
 import { quote } from '../../../base/index.ts';
-import type { ResponseHeader } from '../../../wire/index.ts';
+import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { permissionTypeName } from '../text.ts';
 import { printPage } from './page.ts';

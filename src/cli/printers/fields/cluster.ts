@@ -1,4 +1,4 @@
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import type { EndpointFailure, EndpointStatus } from '../endpoints.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { tookText } from '../rows.ts';

@@ -1,4 +1,10 @@
-import type { DeleteRangeResponse, KeyValue, PutResponse, RangeResponse, TxnResponse } from '../../../wire/index.ts';
+import type {
+  DeleteRangeResponse,
+  KeyValue,
+  PutResponse,
+  RangeResponse,
+  TxnResponse,
+} from '../../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { eventTypeName } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';

@@ -1,5 +1,5 @@
 import { quote } from '../../../base/index.ts';
-import type { ResponseHeader } from '../../../wire/index.ts';
+import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { PrinterOptions } from '../printer.ts';
 import { Sink } from '../sink.ts';
 import { hex, hex16 } from '../text.ts';

@@ -1,5 +1,5 @@
 import { quote } from '../../../base/index.ts';
-import type { KeyChange } from '../../../snapshot/index.ts';
+import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { ListedGroup } from '../listed-group.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { changeKind, readKeyValue } from '../stored.ts';

@@ -1,4 +1,4 @@
-import { KeyValueReader } from '../../../wire/key-value-reader.ts';
+import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import { writeKv } from '../fields/kv.ts';
 import { Page } from '../fields/page.ts';
 import type { PrinterOptions } from '../printer.ts';

@@ -1,5 +1,5 @@
-import type { KeyValue, RangeResponse } from '../../../wire/index.ts';
-import type { KeyValueReader } from '../../../wire/key-value-reader.ts';
+import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
+import type { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import * as packedBytes from './bytes.ts';
 import type { Sink } from '../sink.ts';
 import { writeJson } from '../json/encode.ts';

@@ -1,4 +1,4 @@
-import { KeyValueReader } from '../../../wire/key-value-reader.ts';
+import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import { writeJson } from '../json/encode.ts';
 import * as range from './json-keys.ts';
 import type { PrinterOptions } from '../printer.ts';

@@ -1,4 +1,4 @@
-import { kv } from '../../../wire/services/kv.ts';
+import { kv } from '../../../protocol/wire/services/kv.ts';
 import type { PrinterOptions } from '../printer.ts';
 import type { RangePrinter } from './range-printer.ts';
 

@@ -1,5 +1,5 @@
-import type { ResponseHeader } from '../../../wire/index.ts';
-import type { PackedKeyValues } from '../../../wire/packed-range.ts';
+import type { ResponseHeader } from '../../../protocol/wire/index.ts';
+import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 
 /** Prints one range: its beginning, all of its keys in any number of parts, its end. */
 export interface RangePrinter {

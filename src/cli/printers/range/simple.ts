@@ -1,5 +1,5 @@
 import { hexEscape } from '../../../base/index.ts';
-import { KeyValueReader } from '../../../wire/key-value-reader.ts';
+import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import type { GetPrintOptions, PrinterOptions } from '../printer.ts';
 import { Sink } from '../sink.ts';
 import * as bytes from './bytes.ts';

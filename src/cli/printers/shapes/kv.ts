@@ -1,5 +1,5 @@
 import type { WatchUpdate } from '../../../client/index.ts';
-import type { ResponseOp, TxnResponse } from '../../../wire/index.ts';
+import type { ResponseOp, TxnResponse } from '../../../protocol/wire/index.ts';
 import { watchHeader } from '../watch-header.ts';
 import { type Shape, Struct } from './struct.ts';
 

@@ -4,7 +4,7 @@ import type {
   LeaseLeasesResponse,
   LeaseTimeToLiveResponse,
   ResponseHeader,
-} from '../../../wire/index.ts';
+} from '../../../protocol/wire/index.ts';
 import { type Field, isZero, type Shape, Struct } from './struct.ts';
 
 /** Puts the header's fields next to the response's own fields, as in all lease responses except revoke's. */

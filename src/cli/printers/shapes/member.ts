@@ -1,4 +1,4 @@
-import type { Member, ResponseHeader } from '../../../wire/index.ts';
+import type { Member, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { hex } from '../text.ts';
 import { isZero, type Field, type Shape, Struct } from './struct.ts';
 

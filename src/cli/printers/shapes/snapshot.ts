@@ -1,4 +1,10 @@
-import type { KeyChange, KvHash, RestoredMember, SnapshotStatus, Verification } from '../../../snapshot/index.ts';
+import type {
+  KeyChange,
+  KvHash,
+  RestoredMember,
+  SnapshotStatus,
+  Verification,
+} from '../../../offline/snapshot/index.ts';
 import type { ListedGroup } from '../listed-group.ts';
 import { changedKey, changeKind, readKeyValue } from '../stored.ts';
 import { hex } from '../text.ts';

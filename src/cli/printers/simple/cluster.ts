@@ -1,4 +1,4 @@
-import { type AlarmMember, AlarmType } from '../../../wire/index.ts';
+import { type AlarmMember, AlarmType } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointHealth } from '../endpoints.ts';
 import { leaderMovedText } from '../member-text.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';

@@ -1,5 +1,11 @@
 import { hexEscape } from '../../../base/index.ts';
-import type { DeleteRangeResponse, KeyValue, PutResponse, RangeResponse, TxnResponse } from '../../../wire/index.ts';
+import type {
+  DeleteRangeResponse,
+  KeyValue,
+  PutResponse,
+  RangeResponse,
+  TxnResponse,
+} from '../../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName } from '../text.ts';

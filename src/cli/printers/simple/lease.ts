@@ -1,4 +1,4 @@
-import type { LeaseTimeToLiveResponse } from '../../../wire/index.ts';
+import type { LeaseTimeToLiveResponse } from '../../../protocol/wire/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { hex16 } from '../text.ts';

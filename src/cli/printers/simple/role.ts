@@ -1,5 +1,5 @@
 import { equalBytes, prefixEnd, rawTextBytes } from '../../../base/index.ts';
-import type { Permission } from '../../../wire/index.ts';
+import type { Permission } from '../../../protocol/wire/index.ts';
 import type { Sink } from '../sink.ts';
 import { permissionTypeName } from '../text.ts';
 

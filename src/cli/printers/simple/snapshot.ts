@@ -1,5 +1,5 @@
 import { formatSize, printable } from '../../../base/index.ts';
-import type { RestoredMember, Verification } from '../../../snapshot/index.ts';
+import type { RestoredMember, Verification } from '../../../offline/snapshot/index.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import type { Rows } from '../rows.ts';
 import { printTo, type Sink } from '../sink.ts';

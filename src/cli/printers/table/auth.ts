@@ -1,5 +1,5 @@
 import { equalBytes, prefixEnd, rawTextBytes } from '../../../base/index.ts';
-import type { Permission } from '../../../wire/index.ts';
+import type { Permission } from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
 import { keyText } from '../stored.ts';
 import { permissionTypeName } from '../text.ts';

@@ -1,4 +1,4 @@
-import type { DowngradeResponse, ResponseHeader } from '../../../wire/index.ts';
+import type { DowngradeResponse, ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
 import { memberRows } from '../rows.ts';
 import { startSettings } from '../member-text.ts';

@@ -6,7 +6,7 @@ import type {
   RangeResponse,
   ResponseHeader,
   TxnResponse,
-} from '../../../wire/index.ts';
+} from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
 import { keyText, valueText } from '../stored.ts';
 import { eventTypeName, hex16 } from '../text.ts';

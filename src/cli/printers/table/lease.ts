@@ -1,4 +1,4 @@
-import type { LeaseTimeToLiveResponse } from '../../../wire/index.ts';
+import type { LeaseTimeToLiveResponse } from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
 import { keyText } from '../stored.ts';
 import { hex16 } from '../text.ts';

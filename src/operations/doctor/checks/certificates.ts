@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ServedCertificate } from '../../../client/inspect/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import type { FileCertificate } from '../../cluster/index.ts';
 import { type Answer, answerOf, type Facts } from '../facts.ts';
 import { measured, memberName, notChecked, type Observation } from '../finding.ts';

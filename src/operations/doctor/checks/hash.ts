@@ -1,4 +1,4 @@
-import type { HashKVResponse, Member } from '../../../wire/index.ts';
+import type { HashKVResponse, Member } from '../../../protocol/wire/index.ts';
 import { followsLeader, sleep } from '../../cluster/index.ts';
 import { type Answer, answeringVoters, type Facts } from '../facts.ts';
 import { measured, memberName, notChecked, type Observation } from '../finding.ts';

@@ -1,7 +1,7 @@
 import { etcdctl, formatMs } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import { metricValue } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
 import { lacksMetric, levelOf, measured, memberName, type Observation, withoutMetrics } from '../finding.ts';

@@ -1,5 +1,5 @@
 import { etcdctl, etcdutl, formatSize } from '../../../base/index.ts';
-import type { Member } from '../../../wire/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import { isAnswering, type MemberStatus, withMetrics } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
 import { lacksMetric, levelOf, measured, memberName, type Observation, withoutMetrics } from '../finding.ts';

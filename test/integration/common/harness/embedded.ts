@@ -1,6 +1,6 @@
 /** The cluster that lives in this process as a backend. */
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
-import { SERVER_VERSION } from '../../../../src/member/versions.ts';
+import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
 
 /** The release whose behaviour is followed. */

@@ -1,7 +1,7 @@
 /** A client as scenarios use it: text in, text out, and a time limit for each call. */
 import { Deadline } from '../../../../src/base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../../../src/client/index.ts';
-import type { ResponseHeader } from '../../../../src/wire/index.ts';
+import type { ResponseHeader } from '../../../../src/protocol/wire/index.ts';
 import {
   bytes,
   type GetOptions,

@@ -1,7 +1,7 @@
 /** Runs scenarios on every backend there is: real etcd, and the one that lives in this process. */
 import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { type ClientConfig, openClient } from '../../../../src/client/index.ts';
-import { Channel } from '../../../../src/grpc/index.ts';
+import { Channel } from '../../../../src/protocol/grpc/index.ts';
 import { findReleases, type Series } from '../../../support/binaries.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
 import { embeddedBackend } from './embedded.ts';

@@ -7,7 +7,7 @@ import type {
   ResponseOp,
   TxnRequest,
   TxnResponse,
-} from '../../../../src/wire/index.ts';
+} from '../../../../src/protocol/wire/index.ts';
 
 export interface TextKv {
   readonly key: string;

@@ -1,10 +1,10 @@
 /** What clients do not show: the services of locks and elections, and watch streams message by message. */
 import { expect, it } from 'vitest';
-import { type Call, GrpcError } from '../../../../src/grpc/index.ts';
-import type { Init, WatchRequest, WatchResponse } from '../../../../src/wire/index.ts';
-import { election } from '../../../../src/wire/services/election.ts';
-import { lock } from '../../../../src/wire/services/lock.ts';
-import { watch } from '../../../../src/wire/services/watch.ts';
+import { type Call, GrpcError } from '../../../../src/protocol/grpc/index.ts';
+import type { Init, WatchRequest, WatchResponse } from '../../../../src/protocol/wire/index.ts';
+import { election } from '../../../../src/protocol/wire/services/election.ts';
+import { lock } from '../../../../src/protocol/wire/services/lock.ts';
+import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import { describeTogether, type Scene } from '../harness/scenario.ts';
 import { bytes, op, text } from '../harness/text.ts';
 

@@ -1,9 +1,9 @@
 import { Deadline } from '../../../../src/base/index.ts';
-import type { Call } from '../../../../src/grpc/index.ts';
-import { Channel } from '../../../../src/grpc/index.ts';
-import type { Init, WatchRequest, WatchResponse } from '../../../../src/wire/index.ts';
-import { kv } from '../../../../src/wire/services/kv.ts';
-import { watch } from '../../../../src/wire/services/watch.ts';
+import type { Call } from '../../../../src/protocol/grpc/index.ts';
+import { Channel } from '../../../../src/protocol/grpc/index.ts';
+import type { Init, WatchRequest, WatchResponse } from '../../../../src/protocol/wire/index.ts';
+import { kv } from '../../../../src/protocol/wire/services/kv.ts';
+import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import type { OwnCluster } from '../../../support/own-cluster.ts';
 
 const CONNECTING_AT_ONCE = 50;

@@ -1,7 +1,7 @@
-import type { Call } from '../../../../src/grpc/index.ts';
-import { Channel } from '../../../../src/grpc/index.ts';
-import type { Init, WatchRequest, WatchResponse } from '../../../../src/wire/index.ts';
-import { watch } from '../../../../src/wire/services/watch.ts';
+import type { Call } from '../../../../src/protocol/grpc/index.ts';
+import { Channel } from '../../../../src/protocol/grpc/index.ts';
+import type { Init, WatchRequest, WatchResponse } from '../../../../src/protocol/wire/index.ts';
+import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 
 /** A watcher that reads nothing until it is told to. */
 export class SlowReader {

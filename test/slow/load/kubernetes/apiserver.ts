@@ -1,8 +1,8 @@
 import { Deadline } from '../../../../src/base/index.ts';
-import { type Channel, GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
-import type { KeyValue, TxnResponse } from '../../../../src/wire/index.ts';
-import { kv } from '../../../../src/wire/services/kv.ts';
-import { lease } from '../../../../src/wire/services/lease.ts';
+import { type Channel, GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import type { KeyValue, TxnResponse } from '../../../../src/protocol/wire/index.ts';
+import { kv } from '../../../../src/protocol/wire/services/kv.ts';
+import { lease } from '../../../../src/protocol/wire/services/lease.ts';
 import type { ListClaim } from './history.ts';
 
 const PAGE = 10n;

@@ -1,4 +1,4 @@
-import { GrpcError } from '../../../../src/grpc/index.ts';
+import { GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import type { Random } from '../../../support/random.ts';
 import type { ApiServer } from './apiserver.ts';
 

@@ -1,4 +1,4 @@
-import type { Event } from '../../../../src/wire/index.ts';
+import type { Event } from '../../../../src/protocol/wire/index.ts';
 
 export interface ObjectState {
   readonly value: string;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watch } from '../../../../src/wire/services/watch.ts';
-import type { Channel } from '../../../../src/grpc/index.ts';
-import type { Event, WatchResponse } from '../../../../src/wire/index.ts';
+import { watch } from '../../../../src/protocol/wire/services/watch.ts';
+import type { Channel } from '../../../../src/protocol/grpc/index.ts';
+import type { Event, WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import type { Random } from '../../../support/random.ts';
 import { type ApiServer, isCompacted, isUnavailable } from './apiserver.ts';
 import type { ListClaim } from './history.ts';

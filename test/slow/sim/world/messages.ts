@@ -1,14 +1,14 @@
 /** The requests of a simulation as etcd's messages, and etcd's answers as the models understand them. */
 import { rawText, rawTextBytes } from '../../../../src/base/index.ts';
-import type { Caller, MemberApi } from '../../../../src/member/index.ts';
-import { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../../../src/wire/gen/rpc/kv.ts';
+import type { Caller, MemberApi } from '../../../../src/server/member/index.ts';
+import { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type {
   Event,
   KeyValue,
   ResponseHeader,
   ResponseOp,
   WatchResponse as WireResponse,
-} from '../../../../src/wire/index.ts';
+} from '../../../../src/protocol/wire/index.ts';
 import { isSingle, type Request, type Response, type Result, type Step, type Stored } from '../history/requests.ts';
 import type { WatchEvent, WatchResponse } from '../history/watch-record.ts';
 

@@ -1,8 +1,8 @@
 /** Watchers that follow some keys, on one member after the other, and write down all they are told. */
 import { rawTextBytes } from '../../../../src/base/index.ts';
-import type { WatchSession } from '../../../../src/member/index.ts';
+import type { WatchSession } from '../../../../src/server/member/index.ts';
 import type { ClusterNode } from '../../../../src/embed/node.ts';
-import type { WatchResponse as WireResponse } from '../../../../src/wire/index.ts';
+import type { WatchResponse as WireResponse } from '../../../../src/protocol/wire/index.ts';
 import type { WatchRecord, WatchResponse, WatchSpec } from '../history/watch-record.ts';
 import { revisionOf, watchResponse } from './messages.ts';
 import type { World } from './world.ts';

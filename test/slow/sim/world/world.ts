@@ -4,7 +4,7 @@ import { launch } from '../../../../src/embed/launch.ts';
 import type { EmbeddedCluster } from '../../../../src/embed/cluster.ts';
 import type { ClusterNode } from '../../../../src/embed/node.ts';
 import { type Random, seededRandom } from '../../../../src/embed/random.ts';
-import type { MemberApi } from '../../../../src/member/index.ts';
+import type { MemberApi } from '../../../../src/server/member/index.ts';
 
 export interface Setting {
   readonly seed: number;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Init, RangeRequest } from '../../../../src/wire/index.ts';
+import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
-import { History } from '../../snapshot/history.ts';
+import { History } from '../../offline/snapshot/history.ts';
 import { databaseOf, withDigest } from './offline/scratch.ts';
 
 const header = { revision: 5n, member_id: 1n };

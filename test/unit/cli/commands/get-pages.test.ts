@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
-import type { Init, KeyValue, RangeRequest } from '../../../../src/wire/index.ts';
+import type { Init, KeyValue, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient } from '../../../support/fake-client.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Init, RangeRequest } from '../../../../src/wire/index.ts';
+import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
 import { fakeIo } from '../../../support/fake-io.ts';

@@ -1,6 +1,6 @@
 /** What the tests of make-mirror share: two clusters, and a mirror that ends because its watch breaks. */
 import { type ClientConfig } from '../../../../src/client/index.ts';
-import type { Event, Init, KeyValue } from '../../../../src/wire/index.ts';
+import type { Event, Init, KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, stream, type Stubs } from '../../../support/fake-client.ts';
 import type { FakeIoOptions } from '../../../support/fake-io.ts';

@@ -1,8 +1,8 @@
 /** A cluster for the tests of commands that go from member to member: each answers on the client double of its URLs. */
 import { type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
-import { StatusCode } from '../../../../src/grpc/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { isLockAlarm } from '../../../../src/operations/cluster/index.ts';
-import type { AlarmMember, Member, StatusResponse } from '../../../../src/wire/index.ts';
+import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
 
 export interface ModelMember {

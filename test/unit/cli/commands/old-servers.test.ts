@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { statusRows } from '../../../../src/cli/printers/status-columns.ts';
 import { ClientError } from '../../../../src/client/index.ts';
-import { StatusCode } from '../../../../src/grpc/index.ts';
-import { StatusResponse } from '../../../../src/wire/gen/rpc/maintenance.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { StatusResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
 

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
-import { StatusCode } from '../../../../src/grpc/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';

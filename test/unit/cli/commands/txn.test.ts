@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Init, TxnRequest } from '../../../../src/wire/index.ts';
+import type { Init, TxnRequest } from '../../../../src/protocol/wire/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';

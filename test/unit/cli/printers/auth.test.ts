@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { rawText } from '../../../../src/base/index.ts';
-import * as auth from '../../../../src/wire/gen/rpc/auth.ts';
+import * as auth from '../../../../src/protocol/wire/gen/rpc/auth.ts';
 import { bytes, describePrinting, refused, render } from './render.ts';
 
 const header = { cluster_id: 16142434207734151196n, member_id: 557840692975836737n, revision: 1n, raft_term: 2n };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { PutResponse, RangeResponse, TxnResponse } from '../../../../src/wire/gen/rpc/kv.ts';
-import { Event } from '../../../../src/wire/gen/rpc/mvcc.ts';
+import { PutResponse, RangeResponse, TxnResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { render, renderText } from './render.ts';
 import { header, update, yamlHeader } from './samples.ts';
 

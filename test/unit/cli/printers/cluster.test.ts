@@ -1,4 +1,8 @@
-import { AlarmResponse, DowngradeResponse, MoveLeaderResponse } from '../../../../src/wire/gen/rpc/maintenance.ts';
+import {
+  AlarmResponse,
+  DowngradeResponse,
+  MoveLeaderResponse,
+} from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { describePrinting, refused } from './render.ts';
 
 const header = { cluster_id: 17147723154638258451n, member_id: 13827041878936542982n, revision: 6n, raft_term: 2n };

@@ -6,7 +6,7 @@ import {
   openFormat,
   type PrinterMethod,
 } from '../../../../src/cli/printers/index.ts';
-import { PutResponse } from '../../../../src/wire/gen/rpc/kv.ts';
+import { PutResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 
 const nowhere = { write: () => undefined };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EndpointHealth } from '../../../../src/cli/printers/index.ts';
-import { HashKVResponse, StatusResponse } from '../../../../src/wire/gen/rpc/maintenance.ts';
+import { HashKVResponse, StatusResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { describePrinting, refused, render } from './render.ts';
 
 const header = { cluster_id: 13565245535218897072n, member_id: 7513118786937086536n, revision: 2n, raft_term: 2n };

@@ -1,4 +1,4 @@
-import { RangeResponse } from '../../../../src/wire/gen/rpc/kv.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { bytes, describePrinting } from './render.ts';
 import { fieldsFoo, fieldsHeader, foo, header, jsonFoo, jsonHeader, yamlHeader } from './samples.ts';
 

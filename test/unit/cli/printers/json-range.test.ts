@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { writeJson } from '../../../../src/cli/printers/json/encode.ts';
 import { writeRange } from '../../../../src/cli/printers/range/json-keys.ts';
 import { Sink } from '../../../../src/cli/printers/sink.ts';
-import type { RangeResponse } from '../../../../src/wire/index.ts';
+import type { RangeResponse } from '../../../../src/protocol/wire/index.ts';
 
 function written(write: (sink: Sink) => void): string {
   const chunks: Buffer[] = [];

@@ -1,4 +1,4 @@
-import { DeleteRangeResponse, PutResponse, TxnResponse } from '../../../../src/wire/gen/rpc/kv.ts';
+import { DeleteRangeResponse, PutResponse, TxnResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { describePrinting } from './render.ts';
 import { fieldsFoo, fieldsHeader, foo, header, jsonFoo, jsonHeader, yamlHeader } from './samples.ts';
 

@@ -4,7 +4,7 @@ import {
   LeaseLeasesResponse,
   LeaseRevokeResponse,
   LeaseTimeToLiveResponse,
-} from '../../../../src/wire/gen/rpc/lease.ts';
+} from '../../../../src/protocol/wire/gen/rpc/lease.ts';
 import { bytes, describePrinting, refused } from './render.ts';
 import { fieldsHeader, header, jsonHeader, yamlHeader } from './samples.ts';
 

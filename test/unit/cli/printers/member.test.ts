@@ -6,7 +6,7 @@ import {
   MemberPromoteResponse,
   MemberRemoveResponse,
   MemberUpdateResponse,
-} from '../../../../src/wire/gen/rpc/cluster.ts';
+} from '../../../../src/protocol/wire/gen/rpc/cluster.ts';
 import { describePrinting, refused, renderText } from './render.ts';
 
 const header = { cluster_id: 13173989514183604169n, member_id: 4575401720969087541n, raft_term: 7n };

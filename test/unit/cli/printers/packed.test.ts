@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openFormat } from '../../../../src/cli/printers/index.ts';
 import { rangePrinterFor } from '../../../../src/cli/printers/range/index.ts';
-import type { KeyValue } from '../../../../src/wire/index.ts';
-import { packedRange } from '../../../../src/wire/packed-range.ts';
+import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
+import { packedRange } from '../../../../src/protocol/wire/packed-range.ts';
 
 /** An output that keeps what is written. */
 function output(): { write(chunk: string | Uint8Array): void; text(): string } {

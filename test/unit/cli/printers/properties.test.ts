@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { dump, load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { parseJson, unquote, utf8DecodeStrict } from '../../../../src/base/index.ts';
-import { RangeResponse } from '../../../../src/wire/gen/rpc/kv.ts';
-import { MemberListResponse } from '../../../../src/wire/gen/rpc/cluster.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { MemberListResponse } from '../../../../src/protocol/wire/gen/rpc/cluster.ts';
 import { render, renderText } from './render.ts';
 
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });

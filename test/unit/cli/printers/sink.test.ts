@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { RangeResponse } from '../../../../src/wire/gen/rpc/kv.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { Sink } from '../../../../src/cli/printers/sink.ts';
 import { bytes, render } from './render.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveKey } from '../../../../src/snapshot/index.ts';
+import type { LiveKey } from '../../../../src/offline/snapshot/index.ts';
 import { describePrinting, refused, renderText } from './render.ts';
 
 const status = {

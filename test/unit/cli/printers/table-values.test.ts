@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RangeResponse } from '../../../../src/wire/gen/rpc/kv.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { cellsOf } from '../../../support/table-cells.ts';
 import { bytes, renderText, type RenderOptions } from './render.ts';
 import { foo } from './samples.ts';

@@ -1,12 +1,12 @@
 /** The tables of responses that are no lists, which Go's etcdctl does not print as tables. */
 import { describe, expect, it } from 'vitest';
 import type { Printer } from '../../../../src/cli/printers/index.ts';
-import * as auth from '../../../../src/wire/gen/rpc/auth.ts';
-import * as cluster from '../../../../src/wire/gen/rpc/cluster.ts';
-import * as kv from '../../../../src/wire/gen/rpc/kv.ts';
-import * as lease from '../../../../src/wire/gen/rpc/lease.ts';
-import * as maintenance from '../../../../src/wire/gen/rpc/maintenance.ts';
-import { Event } from '../../../../src/wire/gen/rpc/mvcc.ts';
+import * as auth from '../../../../src/protocol/wire/gen/rpc/auth.ts';
+import * as cluster from '../../../../src/protocol/wire/gen/rpc/cluster.ts';
+import * as kv from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import * as lease from '../../../../src/protocol/wire/gen/rpc/lease.ts';
+import * as maintenance from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
+import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { cellsOf } from '../../../support/table-cells.ts';
 import { bytes, renderText, type RenderOptions } from './render.ts';
 import { foo, header, update } from './samples.ts';

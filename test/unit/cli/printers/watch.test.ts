@@ -1,4 +1,4 @@
-import { Event } from '../../../../src/wire/gen/rpc/mvcc.ts';
+import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { bytes, describePrinting } from './render.ts';
 import { fieldsHeader, foo, header, jsonFoo, jsonHeader, update } from './samples.ts';
 

@@ -3,7 +3,7 @@ import { Deadline } from '../../../../src/base/index.ts';
 import { readEndpoints } from '../../../../src/client/endpoints.ts';
 import { explainCall, explainEndpoints, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
-import { GrpcError, StatusCode, TransportFailure } from '../../../../src/grpc/index.ts';
+import { GrpcError, StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 
 const files: TlsFiles = {
   certFile: 'cli.crt',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { goMessage } from '../../../../src/client/explain/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 
 const bounded = { deadline: Deadline.after(1000) };
 const aborted = { signal: AbortSignal.abort() };

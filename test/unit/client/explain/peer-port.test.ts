@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { readEndpoints } from '../../../../src/client/endpoints.ts';
 import { explainEndpoints, type Situation, withPeerPorts } from '../../../../src/client/explain/index.ts';
-import { OwnFailureCode, TransportFailure } from '../../../../src/grpc/index.ts';
+import { OwnFailureCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 
 let server: Server | undefined;
 afterEach(() => {

@@ -3,7 +3,7 @@ import { explanationLines } from '../../../../src/client/errors.ts';
 import { askQuorum, explainCall, type MemberAccess } from '../../../../src/client/explain/index.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { Deadline } from '../../../../src/base/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { FakeServer, type Reach, type Serve } from '../support/links.ts';
 
 interface Told {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainCall, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 
 const files: TlsFiles = {
   certFile: 'cli.crt',

@@ -12,7 +12,12 @@ import {
   readServedCertificate,
 } from '../../../../src/client/inspect/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
-import { type Authority, type CertificatePair, issueAuthority, type Validity } from '../../../../src/pki/index.ts';
+import {
+  type Authority,
+  type CertificatePair,
+  issueAuthority,
+  type Validity,
+} from '../../../../src/server/pki/index.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 const untilDay = (days: number): Validity => ({

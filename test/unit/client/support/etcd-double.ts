@@ -6,23 +6,23 @@ import {
   ServerCredentials,
   type ServerUnaryCall,
 } from '@grpc/grpc-js';
-import { StatusCode } from '../../../../src/grpc/index.ts';
-import { AuthenticateRequest, AuthenticateResponse } from '../../../../src/wire/gen/rpc/auth.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { AuthenticateRequest, AuthenticateResponse } from '../../../../src/protocol/wire/gen/rpc/auth.ts';
 import {
   PutRequest,
   PutResponse,
   RangeRequest,
   RangeResponse,
   RangeStreamResponse,
-} from '../../../../src/wire/gen/rpc/kv.ts';
-import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../../src/wire/gen/rpc/lease.ts';
+} from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../../src/protocol/wire/gen/rpc/lease.ts';
 import {
   SnapshotRequest,
   SnapshotResponse,
   StatusRequest,
   StatusResponse,
-} from '../../../../src/wire/gen/rpc/maintenance.ts';
-import { WatchRequest, WatchResponse } from '../../../../src/wire/gen/rpc/watch.ts';
+} from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
+import { WatchRequest, WatchResponse } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
 
 /** Thrown by a handler: the status that the call ends with. */
 export class StatusError extends Error {

@@ -7,7 +7,7 @@ import {
   type Method,
   StatusCode,
   TransportFailure,
-} from '../../../../src/grpc/index.ts';
+} from '../../../../src/protocol/grpc/index.ts';
 
 /** What a fake server does with a call; throw GrpcError to fail it. */
 export type Serve = (path: string, request: unknown, options: CallOptions) => unknown;

@@ -10,10 +10,14 @@ import type {
   RequestOp,
   ResponseOp,
   TxnRequest,
-} from '../../../../src/wire/index.ts';
-import { LeaseGrantResponse, LeaseKeepAliveResponse, LeaseRevokeResponse } from '../../../../src/wire/gen/rpc/lease.ts';
-import { DeleteRangeResponse, RangeResponse, TxnResponse } from '../../../../src/wire/gen/rpc/kv.ts';
-import { Event as EventCodec } from '../../../../src/wire/gen/rpc/mvcc.ts';
+} from '../../../../src/protocol/wire/index.ts';
+import {
+  LeaseGrantResponse,
+  LeaseKeepAliveResponse,
+  LeaseRevokeResponse,
+} from '../../../../src/protocol/wire/gen/rpc/lease.ts';
+import { DeleteRangeResponse, RangeResponse, TxnResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { Event as EventCodec } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 
 const empty = new Uint8Array(0);
 

@@ -1,7 +1,13 @@
 import type { WatchSource, WatchStream } from '../../../../src/client/watch/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
-import type { Event, Init, WatchCreateRequest, WatchRequest, WatchResponse } from '../../../../src/wire/index.ts';
-import { WatchResponse as Codec } from '../../../../src/wire/gen/rpc/watch.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import type {
+  Event,
+  Init,
+  WatchCreateRequest,
+  WatchRequest,
+  WatchResponse,
+} from '../../../../src/protocol/wire/index.ts';
+import { WatchResponse as Codec } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
 
 export const CUT = new GrpcError(StatusCode.Unavailable, 'the connection was cut');
 

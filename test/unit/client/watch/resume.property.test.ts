@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Watcher } from '../../../../src/client/watch/index.ts';
-import type { Init, WatchResponse } from '../../../../src/wire/index.ts';
+import type { Init, WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import { CUT, event, FakeWatchServer, header } from '../support/watch-server.ts';
 
 const key = new TextEncoder().encode('k');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { Watcher, type WatchOptions } from '../../../../src/client/watch/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { CUT, event, FakeWatchServer, header, type Script } from '../support/watch-server.ts';
 
 const key = new TextEncoder().encode('k');

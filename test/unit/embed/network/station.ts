@@ -1,8 +1,8 @@
 import { VirtualClock } from '../../../../src/base/index.ts';
 import { MemberNetwork } from '../../../../src/embed/network/index.ts';
 import { seededRandom } from '../../../../src/embed/random.ts';
-import type { PeerLink, PeerReceiver, PeerService } from '../../../../src/member/index.ts';
-import { type Message, message } from '../../../../src/raft/index.ts';
+import type { PeerLink, PeerReceiver, PeerService } from '../../../../src/server/member/index.ts';
+import { type Message, message } from '../../../../src/server/raft/index.ts';
 
 /** A member that only writes down what it is told. */
 export interface Station {

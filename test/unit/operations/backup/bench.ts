@@ -3,8 +3,8 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
 import { MemoryFiles } from '../../../support/memory-files.ts';
-import { History } from '../../snapshot/history.ts';
-import { uint64, withDigest } from '../../snapshot/sample-snapshot.ts';
+import { History } from '../../offline/snapshot/history.ts';
+import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 
 /** A snapshot after changes such as `a=1 b=2 -a compact`. `a=1=7` has lease 7. */
 export function snapshotAfter(changes: string, { otherEntries = 10, term = 2 } = {}): Uint8Array {

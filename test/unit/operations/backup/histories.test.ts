@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { withDigest } from '../../snapshot/sample-snapshot.ts';
+import { withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 import { BackupBench, flipped, snapshotAfter } from './bench.ts';
 
 let bench: BackupBench;

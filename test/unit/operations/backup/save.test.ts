@@ -4,7 +4,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { localDisk } from '../../../../src/operations/backup/disk.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
-import { databaseBytes, withDigest } from '../../snapshot/sample-snapshot.ts';
+import { databaseBytes, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 import { BackupBench, flipped, snapshotAfter } from './bench.ts';
 
 let bench: BackupBench;

@@ -3,10 +3,11 @@ import { onTestFinished, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { type CallBounds, type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
-import { StatusCode } from '../../../../src/grpc/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { type Inspector, isLockAlarm, type MemberDirectory, sleep } from '../../../../src/operations/cluster/index.ts';
-import { type ClusterAccess, OperationError } from '../../../../src/operations/index.ts';
-import type { AlarmMember, Member, StatusResponse } from '../../../../src/wire/index.ts';
+import { OperationError } from '../../../../src/base/operation-error.ts';
+import type { ClusterAccess } from '../../../../src/operations/index.ts';
+import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 
 export const rpcError = (message: string, code: number = StatusCode.Unknown) =>
   new ClientError('rpc', message, { code });

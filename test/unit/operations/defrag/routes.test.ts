@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import type { DefragEvent } from '../../../../src/operations/defrag/index.ts';
-import type { ResponseHeader } from '../../../../src/wire/index.ts';
+import type { ResponseHeader } from '../../../../src/protocol/wire/index.ts';
 import { activePeers, finish, SimulatedCluster, STATUS_OF_33, timeout } from '../cluster/simulated-cluster.ts';
 import { defrag, start } from './run-defrag.ts';
 

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { FileCertificate } from '../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
 import { examine } from '../../../../src/operations/doctor/registry.ts';
-import { type Authority, issueAuthority, type Validity } from '../../../../src/pki/index.ts';
+import { type Authority, issueAuthority, type Validity } from '../../../../src/server/pki/index.ts';
 import { down, factsOf, now, up } from './facts.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;

@@ -3,7 +3,7 @@ import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
 import { examine } from '../../../../src/operations/doctor/registry.ts';
 import { type CheckName, checkNames } from '../../../../src/operations/doctor/report.ts';
-import { HashKVResponse } from '../../../../src/wire/gen/rpc/maintenance.ts';
+import { HashKVResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { down, factsOf, memberOf, now, statusOf, up, withMetrics } from './facts.ts';
 
 const at = (id: number): string => `https://10.0.0.${id}:2379`;

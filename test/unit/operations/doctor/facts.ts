@@ -9,8 +9,8 @@ import {
   memberStatus,
 } from '../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
-import type { Member } from '../../../../src/wire/index.ts';
-import { StatusResponse as StatusCodec } from '../../../../src/wire/gen/rpc/maintenance.ts';
+import type { Member } from '../../../../src/protocol/wire/index.ts';
+import { StatusResponse as StatusCodec } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 
 export const now = new Date('2026-12-01T00:00:00Z');
 

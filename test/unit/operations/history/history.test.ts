@@ -8,9 +8,9 @@ import {
   readHistory,
   readSnapshotHistory,
 } from '../../../../src/operations/history/index.ts';
-import { openDatabase, prefixRange } from '../../../../src/snapshot/index.ts';
+import { openDatabase, prefixRange } from '../../../../src/offline/snapshot/index.ts';
 import { stream } from '../../../support/fake-client.ts';
-import { History } from '../../snapshot/history.ts';
+import { History } from '../../offline/snapshot/history.ts';
 import { ALL, FakeStore, text } from './fake-store.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
-import { StatusCode } from '../../../../src/grpc/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import {
   buildManifests,
   clusterStore,
@@ -10,7 +10,7 @@ import {
   selectObjects,
 } from '../../../../src/operations/objects/index.ts';
 import { keyOf } from '../../../../src/operations/objects/store.ts';
-import type { KeyValue } from '../../../../src/wire/index.ts';
+import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 
 type Values = Record<string, unknown>;
 const text = (bytes: Uint8Array = Buffer.of()): string => Buffer.from(bytes).toString();

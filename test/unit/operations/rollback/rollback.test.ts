@@ -12,7 +12,7 @@ import {
   type RollbackOptions,
   type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
-import { OperationError } from '../../../../src/operations/index.ts';
+import { OperationError } from '../../../../src/base/operation-error.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { ALL, text } from '../history/fake-store.ts';
 import { WatchedStore } from './store.ts';

@@ -1,5 +1,5 @@
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
-import { Event_EventType } from '../../../../src/wire/index.ts';
+import { Event_EventType } from '../../../../src/protocol/wire/index.ts';
 import { stream, type Stubs } from '../../../support/fake-client.ts';
 import { FakeStore, text } from '../history/fake-store.ts';
 

@@ -12,11 +12,11 @@ import {
   type Usage,
   type UsageOptions,
 } from '../../../../src/operations/usage/index.ts';
-import { openDatabase } from '../../../../src/snapshot/index.ts';
+import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
 import { fakeClient, stream } from '../../../support/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
 import { databaseOf } from '../../cli/commands/offline/scratch.ts';
-import { History } from '../../snapshot/history.ts';
+import { History } from '../../offline/snapshot/history.ts';
 
 const all: UsageOptions = { prefix: bytes(''), by: 'prefix', depth: 1, delimiter: bytes('/') };
 const shown = ({ rows, total }: Usage): string =>

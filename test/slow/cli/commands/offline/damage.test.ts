@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { DamagedFile } from '../../../../unit/bbolt/damage.ts';
-import { History } from '../../../../unit/snapshot/history.ts';
+import { DamagedFile } from '../../../../unit/storage/bbolt/damage.ts';
+import { History } from '../../../../unit/offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, useScratch } from '../../../../unit/cli/commands/offline/scratch.ts';
 
 const scratch = useScratch();

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { RangeResponse } from '../../../../../src/wire/gen/rpc/kv.ts';
+import { RangeResponse } from '../../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../snapshot/history.ts';
+import { History } from '../../../offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
 const scratch = useScratch();

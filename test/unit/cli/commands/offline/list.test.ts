@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../snapshot/history.ts';
+import { History } from '../../../offline/snapshot/history.ts';
 import { databaseOf, useScratch } from './scratch.ts';
 
 const scratch = useScratch();

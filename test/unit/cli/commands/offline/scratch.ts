@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { restore } from '../../../../../src/snapshot/index.ts';
-import { History } from '../../../snapshot/history.ts';
+import { restore } from '../../../../../src/offline/snapshot/index.ts';
+import { History } from '../../../offline/snapshot/history.ts';
 
 /** A directory of the suite's own, with files in it by their names. */
 export class Scratch {

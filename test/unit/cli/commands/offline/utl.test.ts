@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { tryLockFile } from '../../../../../src/base/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../snapshot/history.ts';
+import { History } from '../../../offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
 const scratch = useScratch();

@@ -1,0 +1,53 @@
+/** The commands that reports and errors suggest. */
+import { etcdutl, type FileSystem } from '../../base/index.ts';
+import { dataDirPaths, type MemberRecord } from '../../storage/schema/index.ts';
+import { unusedPath } from '../snapshot/index.ts';
+import { logExists } from '../../storage/wal/index.ts';
+import type { SourcePaths } from './paths.ts';
+import type { SalvageOptions } from './salvage/result.ts';
+
+type Salvage = Omit<SalvageOptions, 'lockTimeoutMs'>;
+
+export function salvageCommand({ source, output, walDir, base, toRevision, allEntries, disableAuth }: Salvage): string {
+  return etcdutl`salvage ${source} ${{ walDir, base, toRev: toRevision, allEntries, disableAuth }} --output=${output}`;
+}
+
+export const walCommand = ({ source, walDir }: Salvage, key: Uint8Array): string =>
+  etcdutl`wal ${source} ${{ walDir }} --key=${key}`;
+
+/** Without a database, and with `--to-rev`, a salvage may need a backup. */
+export const otherBaseHint = (options: Salvage, hasDatabase: boolean): string =>
+  hasDatabase && options.toRevision === undefined
+    ? `hint: use another backup, or none: ${salvageCommand({ ...options, base: undefined })}`
+    : 'hint: use another backup';
+
+/** How to restore a salvaged snapshot: in the place of its source if that is the data directory of a known member. */
+export function restoreStep(
+  files: FileSystem,
+  { output, walDir }: Salvage,
+  { dataDir }: SourcePaths,
+  members: readonly MemberRecord[],
+  memberId: bigint | undefined,
+): string {
+  const voters = members.filter(({ isLearner, name }) => !isLearner && name !== '');
+  const newDir = unusedPath(files, 'restored', '.etcd');
+  const hasUniqueNames = new Set(voters.map(({ name }) => name)).size === voters.length;
+  const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);
+  const [first] = voters;
+  if (!first || !hasUniqueNames) {
+    const command = etcdutl`snapshot restore ${output} --data-dir=${newDir}`;
+    return `restore it as a new cluster; add --name, --initial-cluster and --initial-advertise-peer-urls as etcd has them: ${command}`;
+  }
+  const others = voters.length > 1 ? ', which prints the commands for the other hosts' : '';
+  if (!self || dataDir === undefined) {
+    const { name } = self ?? first;
+    const choice = self ? '' : ` (or as another of ${voters.map((voter) => voter.name).join(', ')})`;
+    return `restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`;
+  }
+  // A restore refuses a member without a log unless it is told where the log belongs.
+  const own = dataDirPaths(dataDir).walDir;
+  const flags = { walDir: walDir ?? (logExists(files, own) ? undefined : own) };
+  const command = etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${dataDir} ${flags} --replace`;
+  const condition = voters.length > 1 ? 'if the cluster has no quorum, stop all members and ' : '';
+  return `${condition}restore it${others}; the old files are kept: ${command}`;
+}

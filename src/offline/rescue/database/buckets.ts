@@ -1,0 +1,123 @@
+import type { Record } from '../../../server/backend/index.ts';
+import { utf8Decode } from '../../../base/index.ts';
+import {
+  AUTH,
+  type BucketName,
+  CLUSTER,
+  decodeMainRevision,
+  decodeMemberRecord,
+  decodeUint64,
+  type MemberRecord,
+  META,
+} from '../../../storage/schema/index.ts';
+import { checkEntry, ENTRY_CHECKS } from '../../snapshot/index.ts';
+import { UserRecord } from '../../../protocol/wire/disk.ts';
+import { max } from '../ranges.ts';
+
+type Key = Uint8Array | string;
+
+/** Latin-1 keeps every byte and the order of keys. */
+const textOf = (key: Key): string => (typeof key === 'string' ? key : Buffer.from(key).toString('latin1'));
+
+/** All buckets except `key`. They are small enough to be kept in memory. */
+export class Buckets {
+  readonly #buckets = new Map<BucketName, Map<string, Uint8Array>>();
+
+  get(bucket: BucketName, key: Key): Uint8Array | undefined {
+    return this.#buckets.get(bucket)?.get(textOf(key));
+  }
+
+  put(bucket: BucketName, key: Key, value: Uint8Array): void {
+    const records = this.#buckets.get(bucket) ?? new Map<string, Uint8Array>();
+    this.#buckets.set(bucket, records.set(textOf(key), Buffer.from(value)));
+  }
+
+  delete(bucket: BucketName, key: Key): void {
+    this.#buckets.get(bucket)?.delete(textOf(key));
+  }
+
+  clear(bucket: BucketName): void {
+    this.#buckets.delete(bucket);
+  }
+
+  count(bucket: BucketName): number {
+    return this.#buckets.get(bucket)?.size ?? 0;
+  }
+
+  /** In key order. */
+  records(bucket: BucketName): Record[] {
+    const records = [...(this.#buckets.get(bucket) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+    return records.map(([key, value]) => [Buffer.from(key, 'latin1'), value]);
+  }
+
+  copy(): Buckets {
+    const copy = new Buckets();
+    for (const [name, records] of this.#buckets) copy.#buckets.set(name, new Map(records));
+    return copy;
+  }
+
+  /** 0 if the record is missing. */
+  number(bucket: BucketName, key: string): bigint {
+    const value = this.get(bucket, key);
+    return (value && decodeUint64(value)) ?? 0n;
+  }
+
+  /** The index of the last applied entry. */
+  get index(): bigint {
+    return this.number('meta', META.consistentIndex);
+  }
+
+  /** The term of that entry; 0 before 3.5. Those releases keep the term that a restore wrote, and never update it. */
+  get term(): bigint {
+    return /^3\.[0-4]\./.test(this.clusterVersion ?? '') ? 0n : this.number('meta', META.term);
+  }
+
+  /** 0 if nothing was compacted. */
+  get compactRevision(): bigint {
+    const values = [META.scheduledCompaction, META.finishedCompaction].map((key) => this.get('meta', key));
+    return values.map((value) => (value ? decodeMainRevision(value) : 0n)).reduce(max);
+  }
+
+  get isAuthEnabled(): boolean {
+    return this.get('auth', AUTH.enabled)?.[0] === 1;
+  }
+
+  set isAuthEnabled(isEnabled: boolean) {
+    this.put('auth', AUTH.enabled, Uint8Array.of(isEnabled ? 1 : 0));
+  }
+
+  get hasRootUser(): boolean {
+    const root = this.get('authUsers', 'root');
+    return root !== undefined && UserRecord.decode(root).roles.includes('root');
+  }
+
+  get members(): MemberRecord[] {
+    return this.records('members').map(([, value]) => decodeMemberRecord(value));
+  }
+
+  /** Such as `3.5.0`. */
+  get clusterVersion(): string | undefined {
+    const value = this.get('cluster', CLUSTER.version);
+    return value && utf8Decode(value);
+  }
+}
+
+/** Whether a server can load this record. */
+export function isValidRecord(bucket: BucketName, key: Uint8Array, value: Uint8Array): boolean {
+  if (key.length === 0) return false;
+  if (bucket === 'members_removed') return /^[0-9a-f]{1,16}$/.test(textOf(key));
+  if (bucket === 'auth' && value.length === 1 && (value[0] ?? 0) > 1) return false;
+  if (bucket === 'meta' && !Object.values<string>(META).includes(textOf(key))) return false;
+  const check = ENTRY_CHECKS[bucket];
+  return check === undefined || checkEntry(check, key, value) === undefined;
+}
+
+/** The bucket of a record on a page that no tree refers to, as far as its content shows it. */
+export function guessBucket(key: Uint8Array, value: Uint8Array): BucketName | undefined {
+  const bucket = (['lease', 'members', 'authUsers'] as const).find((name) => isValidRecord(name, key, value));
+  if (bucket !== 'authUsers') return bucket;
+  // A role also decodes as a user, but has neither options nor a bcrypt hash.
+  const { password, options } = UserRecord.decode(value);
+  if (options !== undefined || textOf(password).startsWith('$2')) return bucket;
+  return isValidRecord('authRoles', key, value) ? 'authRoles' : undefined;
+}

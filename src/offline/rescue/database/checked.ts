@@ -1,0 +1,51 @@
+import { maxInt64 } from '../../../base/index.ts';
+import { compareWithLog, type Evidence } from '../log/evidence.ts';
+import type { SurvivingLog } from '../log/surviving-log.ts';
+import { clipRanges, type RevisionRange } from '../ranges.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import type { Buckets } from './buckets.ts';
+import { isIntact, readRemains, type Remains } from './remains.ts';
+
+export function evidenceOf(work: Workspace, log: SurvivingLog, database: Remains): Steps<Evidence> {
+  return compareWithLog(work, log, { ...database, index: database.buckets.index });
+}
+
+const agrees = ({ confirmed, altered, isAhead }: Evidence): boolean => confirmed.length + altered.size > 0 || isAhead;
+
+/** Whether the log contradicts a database that shows no damage, and agrees with no record on any of its pages. */
+export function* isOtherLog(
+  work: Workspace,
+  log: SurvivingLog,
+  tree: Remains,
+  evidence: Evidence,
+  pages: Remains,
+): Steps<boolean> {
+  if (agrees(evidence) || evidence.outdated.length + evidence.missing.length === 0) return false;
+  return isIntact(tree) && tree.history.length > 0 && !agrees(yield* evidenceOf(work, log, pages));
+}
+
+/** A compaction leaves gaps between revisions, so a record can be missing unnoticed anywhere before it. */
+export const compactedRevisions = ({ compactRevision }: Buckets): RevisionRange[] =>
+  compactRevision > 0n ? [{ from: 1n, to: compactRevision }] : [];
+
+/** The places of lost records at which no damage is known. */
+export const unexplainedLoss = ({ lost }: Evidence, holes: readonly RevisionRange[]): RevisionRange[] =>
+  lost.filter(({ from, to }) => clipRanges(holes, from, to).length === 0);
+
+/**
+ * Adds the damage that only the log shows. A file that was copied while etcd ran has pages from different commits, and
+ * its tree can look complete. The records that it lacks may be on pages outside the tree.
+ */
+export function* withLostRevisions(work: Workspace, database: Remains, evidence: Evidence): Steps<Remains> {
+  const { path, holes, buckets } = database;
+  const { isAhead } = evidence;
+  const compacted = compactedRevisions(buckets);
+  if (isAhead) {
+    const read = holes.length > 0 ? yield* readRemains(work, path, compacted) : database;
+    return { ...read, isAhead, treeRevision: undefined };
+  }
+  const unknown = unexplainedLoss(evidence, holes);
+  if (unknown.length === 0) return database;
+  const end = clipRanges(unknown, database.revision + 1n, maxInt64).slice(0, 1);
+  return yield* readRemains(work, path, [...compacted, ...end]);
+}

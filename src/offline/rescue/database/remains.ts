@@ -1,0 +1,160 @@
+import { maxInt64 } from '../../../base/index.ts';
+import { DamagedFile, type Page, PageSet, type TreePart } from '../../../storage/bbolt/index.ts';
+import { RevisionKey } from '../../../storage/schema/index.ts';
+import { hasDigest } from '../../snapshot/source/digest.ts';
+import { checkDigest } from '../../snapshot/verify/verify.ts';
+import { isInRanges, max, mergeRanges, type RevisionRange } from '../ranges.ts';
+import { Flag, type Records, type Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { guessBucket } from './buckets.ts';
+import { LeafReader } from './leaf-reader.ts';
+import { findRoot, type Root } from './roots.ts';
+
+const ALL_REVISIONS: RevisionRange = { from: 1n, to: maxInt64 };
+
+/** What is left of a database. */
+export interface Remains extends Root {
+  readonly path: string;
+  readonly history: readonly Row[];
+  readonly revision: bigint;
+  /** The revision that belongs to `buckets.index`; undefined if the end of the tree is lost. */
+  readonly treeRevision: bigint | undefined;
+  /** Where the tree is damaged. The history has what other pages contain of these revisions, which may be incomplete. */
+  readonly holes: readonly RevisionRange[];
+  /** Whether the records include entries after `buckets.index`. Only the log shows that. */
+  readonly isAhead: boolean;
+  readonly validMetaPages: number;
+  readonly digest: 'matches' | 'differs' | 'absent';
+}
+
+/** Whether no damage was found. Without a digest, values can still be damaged. */
+export const isIntact = ({ origin, digest, holes, damaged, isAhead }: Remains): boolean =>
+  origin === 'newest' && !isAhead && digest !== 'differs' && holes.length + damaged.size === 0;
+
+/**
+ * Reads the tree of a database. Uses pages outside the tree only for those revisions where the tree is damaged.
+ * @param lost revisions that the tree is known to lack, although it may look complete
+ */
+export function* readRemains(work: Workspace, path: string, lost: readonly RevisionRange[] = []): Steps<Remains> {
+  const { records } = work;
+  const input = work.open(path);
+  const file = new DamagedFile(input.file, input.cache);
+  const root = yield* findRoot(work, file);
+  const leaves = new LeafReader(records, input, file.pageSize);
+  const reached = new PageSet(file.pageCount);
+  let history: Row[] = [];
+  let holes = root.keyTree ? [] : [ALL_REVISIONS];
+  work.begin('reading pages', file.pageCount);
+  for (const part of root.keyTree ? file.walk(root.keyTree, reached) : []) {
+    if (work.step()) yield;
+    const before = history.at(-1);
+    if (part.leaf && leaves.read(part.leaf, history)) continue;
+    // The key in the branch page may be what is damaged, so the hole starts at the last record that was read.
+    holes.push({ from: before === undefined ? 1n : records.main(before), to: endOf(part) });
+  }
+  holes = mergeRanges([...holes, ...lost]);
+  const { compactRevision } = root.buckets;
+  const lastInTree = max(records.revisionOf(history), compactRevision);
+  const treeRevision = holes.at(-1)?.to === maxInt64 ? undefined : lastInTree;
+  holes = mergeRanges([...holes, ...missingRevisions(records, history, compactRevision)]);
+
+  if (root.origin !== 'newest' || holes.length > 0 || root.damaged.size > 0) {
+    const unlinked: Row[] = [];
+    work.begin('reading unlinked pages', file.pageCount - reached.size);
+    for (const page of file.scan(reached)) {
+      if (work.step()) yield;
+      if (page?.isLeaf && !page.hasBuckets && !leaves.read(page, unlinked, Flag.UNLINKED)) refillBuckets(root, page);
+    }
+    const hasNewer = unlinked.some((row) => records.main(row) > lastInTree);
+    if (root.origin !== 'newest' && hasNewer) holes = mergeRanges([...holes, { from: lastInTree + 1n, to: maxInt64 }]);
+    // The pages of an old root may have been used again, so its tree does not prove that a record was removed.
+    if (root.origin === 'scan' && (holes.length > 0 || file.metas.length === 2)) holes = [ALL_REVISIONS];
+    history = fillHoles(records, history, unlinked, holes);
+  }
+
+  work.begin('checking the digest', input.size / 2 ** 20);
+  const isKnownToDiffer = root.origin === 'scan' && hasDigest(input.size);
+  const digest = isKnownToDiffer ? 'differs' : yield* checkDigest(input.file, () => work.step());
+  const revision = max(records.revisionOf(history), compactRevision);
+  return {
+    ...root,
+    path,
+    history,
+    revision,
+    treeRevision,
+    holes,
+    isAhead: false,
+    validMetaPages: file.metas.length,
+    digest,
+  };
+}
+
+function endOf({ to }: TreePart): bigint {
+  const revision = new RevisionKey();
+  return to && revision.read(to, 0, to.length) === undefined ? revision.main : maxInt64;
+}
+
+/** After the compacted revision, every revision has records, numbered from 0. */
+function* missingRevisions(records: Records, history: readonly Row[], compacted: bigint): Generator<RevisionRange> {
+  const start = max(compacted, 1n);
+  let previous: Row | undefined;
+  const older = records.countUpTo(history, compacted);
+  for (const row of history.slice(older)) {
+    const isNext =
+      previous === undefined
+        ? records.main(row) === start + 1n && records.sub(row) === 0
+        : records.follows(row, previous);
+    // What lost the first revisions after the compaction can also have lost those before it.
+    const before = previous ?? history[older - 1];
+    if (!isNext) yield { from: before === undefined ? 1n : records.main(before), to: records.main(row) };
+    previous = row;
+  }
+}
+
+function refillBuckets({ buckets, damaged }: Root, leaf: Page): void {
+  for (let i = 0; i < leaf.count && damaged.size > 0; i++) {
+    const bucket = guessBucket(leaf.key(i), leaf.value(i));
+    if (!bucket || !damaged.has(bucket)) return;
+    if (!buckets.get(bucket, leaf.key(i))) buckets.put(bucket, leaf.key(i), leaf.value(i));
+  }
+}
+
+/**
+ * Adds unlinked records to the holes of a history, except those that a compaction is known to have removed. New records
+ * are only appended, so a record was removed if any page has its two neighbours next to each other. All earlier
+ * records of its key were then removed too.
+ */
+export function fillHoles(
+  records: Records,
+  history: readonly Row[],
+  unlinked: readonly Row[],
+  holes: readonly RevisionRange[],
+): Row[] {
+  if (holes.length === 0) return [...history];
+  const penalty = (row: Row): number =>
+    2 * Number(records.is(row, Flag.ZEROED)) + Number(records.is(row, Flag.UNLINKED));
+  const newestFirst = history.concat(unlinked).sort((a, b) => records.compare(b, a) || penalty(a) - penalty(b));
+  const isRemoved = new Uint8Array(records.keyLimit);
+  const kept: Row[] = [];
+  let gapStart: Row | undefined;
+  let previous: Row | undefined;
+  for (const row of newestFirst) {
+    const isCopy = previous !== undefined && records.compare(row, previous) === 0;
+    const isLinked = !records.is(row, Flag.UNLINKED);
+    if (isCopy) {
+      const last = kept.at(-1);
+      if (isLinked && (last === undefined || records.compare(row, last) !== 0)) kept.push(row);
+    } else {
+      const isInGap = gapStart !== undefined && records.compare(row, gapStart) > 0;
+      const isInHole = isInRanges(holes, records.main(row));
+      if (!isLinked && (isInGap || !isInHole)) isRemoved[records.keyId(row)] = 1;
+      // The tree of an older commit may still have the key that a removed tombstone deleted.
+      if (isLinked || !isRemoved[records.keyId(row)] || (isInHole && records.is(row, Flag.TOMBSTONE))) kept.push(row);
+    }
+    const extendsGap =
+      records.is(row, Flag.ADJACENT) && (gapStart === undefined || records.compare(row - 1, gapStart) < 0);
+    if (extendsGap) gapStart = row - 1;
+    previous = row;
+  }
+  return kept.reverse();
+}

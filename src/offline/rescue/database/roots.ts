@@ -1,0 +1,95 @@
+import {
+  BboltError,
+  type BucketHeader,
+  type DamagedFile,
+  decodeBucketHeader,
+  type Page,
+  PageSet,
+} from '../../../storage/bbolt/index.ts';
+import { AUTH, type BucketName, BUCKETS, META } from '../../../storage/schema/index.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { Buckets, isValidRecord } from './buckets.ts';
+
+/** What a root page refers to: the state of the database as of one commit. */
+export interface Root {
+  /** `newest`: both meta pages are valid, and the newer has this root. `meta`: another valid meta page has it. */
+  readonly origin: 'newest' | 'meta' | 'scan';
+  readonly buckets: Buckets;
+  readonly keyTree: BucketHeader['root'] | undefined;
+  /** The buckets that are missing or incomplete, except `key`. */
+  readonly damaged: ReadonlySet<BucketName>;
+  /** The names of buckets that etcd does not use. */
+  readonly foreign: readonly string[];
+}
+
+/** Returns the newest root that can be read, or an empty one in which all buckets are damaged. */
+export function* findRoot(work: Workspace, file: DamagedFile): Steps<Root> {
+  const known = file.metas.map(({ rootPage }) => readRoot(file, rootPage, 'meta'));
+  if (known.length === 2 && known[0]?.keyTree) return { ...known[0], origin: 'newest' };
+  let best = known.find((root) => root.keyTree);
+  if (known.length === 2 && best) return best;
+  work.begin('searching for the root page', file.pageCount);
+  for (const page of file.scan()) {
+    if (work.step()) yield;
+    if (!page || (page.isLeaf && !page.hasBuckets) || page.key(0).toString() !== BUCKETS[0]) continue;
+    const root = readRoot(file, page.id, 'scan');
+    if (root.keyTree && (!best || isNewer(root, best))) best = root;
+  }
+  return best ?? readRoot(file, 0, 'scan');
+}
+
+/** Only meta pages have a transaction id, so roots are ordered by the counters in their buckets. */
+function isNewer(root: Root, other: Root): boolean {
+  const rank = ({ buckets, damaged }: Root): bigint[] => [
+    buckets.compactRevision,
+    buckets.number('meta', META.finishedCompaction),
+    buckets.number('auth', AUTH.revision),
+    buckets.index,
+    BigInt(-damaged.size),
+    // etcd 3.4 grants a lease without storing the index.
+    BigInt(buckets.count('lease')),
+  ];
+  const others = rank(other);
+  const differences = rank(root).map((value, i) => value - (others[i] ?? 0n));
+  return (differences.find((difference) => difference !== 0n) ?? 0n) > 0n;
+}
+
+function readRoot(file: DamagedFile, page: number, origin: Root['origin']): Root {
+  const reached = new PageSet(file.pageCount);
+  const trees = new Map<string, BucketHeader['root'] | undefined>();
+  for (const { leaf } of file.walk({ page, inline: undefined }, reached)) {
+    if (!leaf?.hasBuckets) continue;
+    for (let i = 0; i < leaf.count; i++) trees.set(leaf.key(i).toString(), treeOf(leaf, i));
+  }
+  const buckets = new Buckets();
+  const damaged = new Set<BucketName>();
+  for (const name of BUCKETS) {
+    if (name === 'key') continue;
+    const tree = trees.get(name);
+    for (const { leaf } of tree ? file.walk(tree, reached) : [{ leaf: undefined }]) {
+      if (!leaf || !copyRecords(leaf, name, buckets)) damaged.add(name);
+    }
+  }
+  const foreign = [...trees.keys()].filter((name) => !BUCKETS.some((bucket) => bucket === name));
+  return { origin, buckets, keyTree: trees.get('key'), damaged, foreign };
+}
+
+/** Returns whether all records were valid. */
+function copyRecords(leaf: Page, name: BucketName, buckets: Buckets): boolean {
+  if (leaf.hasBuckets) return false;
+  let isComplete = true;
+  for (let i = 0; i < leaf.count; i++) {
+    if (isValidRecord(name, leaf.key(i), leaf.value(i))) buckets.put(name, leaf.key(i), leaf.value(i));
+    else isComplete = false;
+  }
+  return isComplete;
+}
+
+function treeOf(leaf: Page, index: number): BucketHeader['root'] | undefined {
+  try {
+    return decodeBucketHeader(Buffer.from(leaf.value(index))).root;
+  } catch (error) {
+    if (error instanceof BboltError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,269 @@
+import { join } from 'node:path';
+import { printable } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
+import { type DataDirPaths, isSnapFileName, snapDatabaseName } from '../../../storage/schema/index.ts';
+import {
+  EMPTY_SNAPSHOT,
+  readLog,
+  readNewestSnapFile,
+  readSnapFile,
+  readSnapshotMarks,
+  type SnapshotMark,
+  WalError,
+} from '../../../storage/wal/index.ts';
+import { evidenceOf } from '../database/checked.ts';
+import { isIntact, type Remains } from '../database/remains.ts';
+import { contradictedKeys } from '../log/evidence.ts';
+import { formerMembers, type V2Store } from '../log/v2-store.ts';
+import type { SurvivingLog } from '../log/surviving-log.ts';
+import { Flag, type Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+
+export interface Finding {
+  readonly part: 'database' | 'log' | 'snap';
+  /**
+   * - `fatal`: etcd does not start
+   * - `unsafe`: etcd fails or serves wrong data, depending on its release and flags
+   * - `notice`: etcd starts
+   */
+  readonly severity: 'fatal' | 'unsafe' | 'notice';
+  readonly message: string;
+}
+
+export interface Subject {
+  readonly work: Workspace;
+  readonly paths: DataDirPaths;
+  readonly log: SurvivingLog;
+  /** Undefined if the file is missing or empty. */
+  readonly database: Remains | undefined;
+  /** As of the last committed entry. */
+  readonly v2: V2Store;
+}
+
+const finding = (part: Finding['part'], severity: Finding['severity'], message: string): Finding => ({
+  part,
+  severity,
+  message,
+});
+
+/** Checks the files in the way in which etcd reads them when it starts, and against each other. */
+export function* findProblems(subject: Subject): Steps<Finding[]> {
+  const { log, paths, database } = subject;
+  const findings = database ? yield* checkDatabase(subject, database) : [];
+  if (!log.exists) {
+    const message = `there is no log in ${paths.walDir}, so etcd would start as a new member; if the log is elsewhere, give --wal-dir`;
+    return [...findings, finding('log', 'unsafe', message)];
+  }
+  try {
+    const start = findStartAfterDamage(subject, findings) ?? findStart(subject, findings);
+    findings.push(...checkLog(subject, start));
+    if (!database?.damaged.has('meta')) findings.push(...checkPositions(subject, start));
+    findings.push(...checkV2Keys(subject));
+  } catch (error) {
+    if (!(error instanceof WalError)) throw error;
+    findings.push(finding('log', error.fault === 'snapshot-missing' ? 'unsafe' : 'fatal', error.message));
+  }
+  return findings;
+}
+
+function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Finding[]> {
+  const { cut, pages } = yield* checkPages(work, database.path);
+  if (cut && (pages || !isIntact(database))) return [finding('database', 'fatal', cut)];
+  if (pages) return [pages];
+  const { records } = work;
+  const { buckets, damaged, holes } = database;
+  const findings: Finding[] = [];
+  const unsafe = (message: string): void => void findings.push(finding('database', 'unsafe', message));
+  if (cut)
+    findings.push(
+      finding('database', 'notice', `${cut}: only free pages are lost, but snapshots may fail until a defragmentation`),
+    );
+  if (database.validMetaPages < 2) findings.push(finding('database', 'notice', 'one of the two meta pages is damaged'));
+  if (damaged.size > 0) unsafe(`invalid or missing buckets: ${[...damaged].join(', ')}`);
+  if (holes[0]) unsafe(`records are invalid or missing, first near revision ${holes[0].from}`);
+  if (findings.some(({ severity }) => severity === 'unsafe')) return findings;
+  const evidence = yield* evidenceOf(work, log, database);
+  if (evidence.isAhead) {
+    unsafe(
+      `it has writes from after its index ${buckets.index}, which etcd would repeat: was it copied while etcd ran?`,
+    );
+    return findings;
+  }
+  const keysOf = (rows: readonly Row[]): Uint8Array[] => rows.map((row) => records.key(row));
+  const inLog = new Set(evidence.confirmed.filter((row) => records.is(row, Flag.ZEROED)));
+  const zeroed = records.live(database.history).filter((row) => records.is(row, Flag.ZEROED) && !inLog.has(row));
+  const suspects = [
+    ['unsafe', 'keys that the log writes and the database lacks', evidence.missing.map((id) => records.keyOf(id))],
+    ['unsafe', 'keys that differ from the log', contradictedKeys(records, { ...evidence, missing: [] })],
+    ['unsafe', 'keys that no entry of the log explains', keysOf(evidence.unexplained)],
+    [
+      'notice',
+      'values that differ in a few bytes from a request in the log, which may have failed',
+      keysOf(evidence.similar),
+    ],
+    ['notice', 'values with a disk sector of zeros, which may be damage', keysOf(zeroed)],
+  ] as const;
+  for (const [severity, what, keys] of suspects) {
+    if (keys[0]) findings.push(finding('database', severity, `${what}: ${keys.length}, such as ${printable(keys[0])}`));
+  }
+  return findings;
+}
+
+/** bbolt panics at a page with a wrong header. What it does with other damage depends on its release. */
+const WRONG_HEADER = /identifies itself as/;
+
+/** A file that was cut is checked as if it had zeros instead, because it may have lost only free pages. */
+function* checkPages(work: Workspace, path: string): Steps<{ cut: string | undefined; pages: Finding | undefined }> {
+  const { file } = work.open(path);
+  let cut: string | undefined;
+  try {
+    let database: Database;
+    try {
+      database = new Database(file);
+    } catch (error) {
+      if (!(error instanceof BboltError) || error.fault !== 'truncated') throw error;
+      cut = error.message;
+      database = new Database({ ...file, size: () => Number.MAX_SAFE_INTEGER });
+    }
+    const { count, messages } = yield* new Checker(database).run();
+    const fatal = messages.find((message) => WRONG_HEADER.test(message));
+    const message = `${fatal ?? messages[0]}${count > 1 ? `, and ${count - 1} more` : ''}`;
+    return { cut, pages: count === 0 ? undefined : finding('database', fatal ? 'fatal' : 'unsafe', message) };
+  } catch (error) {
+    if (error instanceof BboltError) return { cut, pages: finding('database', 'fatal', error.message) };
+    throw error;
+  }
+}
+
+/** The snapshot from which etcd reads the log. Before 3.7, it needs the .snap file. */
+function findStart({ work: { files }, paths, database, log }: Subject, findings: Finding[]): SnapshotMark {
+  const marks = readSnapshotMarks(files, paths.walDir);
+  const newest = marks.at(-1) ?? EMPTY_SNAPSHOT;
+  const onBroken = (_path: string, { message }: WalError): void =>
+    void findings.push(finding('snap', 'notice', message));
+  const start =
+    (files.stat(paths.snapDir) && readNewestSnapFile(files, paths.snapDir, marks, onBroken)) ?? EMPTY_SNAPSHOT;
+  if (start.index >= newest.index || minorOf(database) >= 7) return newest;
+  const severity = log.reach(start.index) >= newest.index ? 'notice' : 'fatal';
+  findings.push(
+    finding(
+      'snap',
+      severity,
+      `there is no valid .snap file for index ${newest.index}, so etcd reads the log from index ${start.index}`,
+    ),
+  );
+  return start;
+}
+
+/** By minor release, the first patch that reads all segments. The files do not show which patch wrote them. */
+const READS_ALL_SEGMENTS: Readonly<Record<number, string>> = { 3: '3.3.21', 4: '3.4.8' };
+
+/** Older patches start from the newest .snap file, so damage in the segments before it does not stop them. */
+function findStartAfterDamage(
+  { work: { files }, paths, database, log }: Subject,
+  findings: Finding[],
+): SnapshotMark | undefined {
+  const patch = READS_ALL_SEGMENTS[minorOf(database)];
+  const name = files.stat(paths.snapDir) && files.list(paths.snapDir).findLast(isSnapFileName);
+  if (!patch || !name || log.damages.length === 0) return undefined;
+  try {
+    readSnapshotMarks(files, paths.walDir);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof WalError)) throw error;
+    const start = readSnapFile(files, join(paths.snapDir, name));
+    readLog(files, paths.walDir, start);
+    findings.push(
+      finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if it is older than ${patch}`),
+    );
+    return start;
+  }
+}
+
+function checkLog({ work, paths, log }: Subject, start: SnapshotMark): Finding[] {
+  const { hardState, lastIndex, tornTail } = readLog(work.files, paths.walDir, start);
+  if (hardState.commit > lastIndex)
+    return [finding('log', 'fatal', `entry ${hardState.commit} is committed, but the log ends at ${lastIndex}`)];
+  if (log.lastIndex > lastIndex) {
+    return [
+      finding(
+        'log',
+        'unsafe',
+        `etcd would discard the entries ${lastIndex + 1n} to ${log.lastIndex}, which follow damage: ${log.damages[0]}`,
+      ),
+    ];
+  }
+  if (!tornTail) return log.damages.map((damage) => finding('log', 'unsafe', damage));
+  // A crash leaves the preallocated space. Older releases do not repair a file that was cut.
+  const isCrash = tornTail.reason === 'record written in part';
+  return [
+    finding(
+      'log',
+      isCrash ? 'notice' : 'unsafe',
+      `the last record is incomplete: ${tornTail.reason}, in file '${tornTail.path}' at position: ${tornTail.offset}`,
+    ),
+  ];
+}
+
+/** etcd skips entries up to the index of its database. Before it serves, it writes those of its election and its name. */
+const STARTUP_ENTRIES = 2n;
+
+function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
+  const { work, paths, log, database } = subject;
+  const index = database?.buckets.index ?? 0n;
+  const state = database ? `the database is at index ${index}` : 'the database is missing or empty';
+  if (index < start.index) {
+    const received = snapDatabaseName(start.index);
+    if (work.files.stat(join(paths.snapDir, received)))
+      return [finding('database', 'notice', `${state}: etcd replaces it with ${received}, which was not checked`)];
+    return [finding('database', 'fatal', `${state}, but the log continues from a snapshot at index ${start.index}`)];
+  }
+  if (!database && log.isRestored)
+    return [finding('database', 'unsafe', `${state}, and the restored keys are not in the log`)];
+  if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
+  if (index <= log.lastIndex) return checkMembers(subject, database);
+  const behind = `${state}, but the log ends at ${log.lastIndex}`;
+  if (index > log.lastIndex + STARTUP_ENTRIES)
+    return [finding('log', 'unsafe', `${behind}: etcd would skip new writes`)];
+  const notice = finding(
+    'log',
+    'notice',
+    `${behind}: the database has the lost entries, and etcd writes as many when it starts`,
+  );
+  return [notice, ...checkMembers(subject, database)];
+}
+
+/** The minor release of the cluster; 0 if it is unknown. */
+const minorOf = (database: Remains | undefined): number => Number(database?.buckets.clusterVersion?.split('.')[1] ?? 0);
+
+export const isRemoved = ({ log, database, v2 }: Subject): boolean =>
+  log.owner !== undefined &&
+  (v2.removed.includes(log.owner.memberId) ||
+    (v2.members === undefined && database?.buckets.get('members_removed', formatId(log.owner.memberId)) !== undefined));
+
+/** Up to 3.5, etcd takes the members from the .snap file and the log. Later releases take them from the database. */
+function checkMembers(subject: Subject, database: Remains): Finding[] {
+  const { log, v2 } = subject;
+  const id = formatId(log.owner?.memberId ?? 0n);
+  if (isRemoved(subject)) return [finding('database', 'fatal', `member ${id} was removed from its cluster`)];
+  const usesDatabase = minorOf(database) >= 6;
+  const isMember = v2.members?.some((member) => member.id === log.owner?.memberId) === true;
+  // The database has the member once it has applied the first entries.
+  const mayLack = isMember && ((log.isRestored && !usesDatabase) || database.buckets.index === 0n);
+  if (!database.buckets.get('members', id) && !mayLack)
+    return [finding('database', 'unsafe', `the log belongs to member ${id}, which is not in the database`)];
+  const former = formerMembers(database.buckets.members, v2).map((member) => formatId(member.id));
+  if (former.length === 0) return [];
+  const effect = usesDatabase
+    ? 'etcd counts them for the quorum'
+    : 'this release ignores them, but 3.6 does not; 3.5.26 and later 3.5 remove them';
+  const message = `it lists members that are not in the cluster (${former.join(', ')}): ${effect}`;
+  return [finding('database', usesDatabase ? 'unsafe' : 'notice', message)];
+}
+
+function checkV2Keys({ v2: { keys } }: Subject): Finding[] {
+  if (!keys[0]) return [];
+  const message = `keys of the v2 API, which no snapshot or salvage keeps and which stop etcd 3.6`;
+  return [finding('snap', 'notice', `${message}: ${keys.length}, such as ${printable(keys[0])}`)];
+}

@@ -1,0 +1,107 @@
+/** Chooses the advice for a data directory on which etcd should not be started. */
+import { join } from 'node:path';
+import { etcdctlAt, type FileSystem } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { unusedPath } from '../../snapshot/index.ts';
+import { salvageCommand } from '../advice.ts';
+import { isIntact } from '../database/remains.ts';
+import { formerMembers } from '../log/v2-store.ts';
+import { max } from '../ranges.ts';
+import { isRootLost } from '../salvage/auth.ts';
+import type { Steps } from '../workspace.ts';
+import { isRemoved, type Subject } from './findings.ts';
+
+/** What the advice depends on. It outlasts the open files, so that directories can be compared. */
+export interface Situation {
+  readonly paths: DataDirPaths;
+  /** The flag as it was given. */
+  readonly walDir: string | undefined;
+  readonly memberId: bigint | undefined;
+  readonly clusterId: bigint | undefined;
+  /** Undefined if they are unknown. */
+  readonly members: readonly MemberRecord[] | undefined;
+  readonly isRemoved: boolean;
+  /** What a salvage of this directory alone lacks: the keys before the log, the user root, or everything. */
+  readonly loss: 'keys' | 'root' | 'all' | undefined;
+  /** The index of the database, if it can be the base of a salvage. */
+  readonly baseIndex: bigint | undefined;
+  /** The indexes that a base can have, so that the log continues it. */
+  readonly logRange: readonly [first: bigint, last: bigint];
+}
+
+export function* situationOf(subject: Subject, walDir: string | undefined, starts: boolean): Steps<Situation> {
+  const { paths, log, database, v2 } = subject;
+  const stored = database && !database.damaged.has('members') ? database.buckets.members : [];
+  const former = formerMembers(stored, v2);
+  const members = v2.members?.map((member) => ({ ...stored.find(({ id }) => id === member.id), ...member }));
+  return {
+    paths,
+    walDir,
+    memberId: log.owner?.memberId,
+    clusterId: log.owner?.clusterId,
+    members: members ?? (stored.length > 0 ? stored.filter((member) => !former.includes(member)) : undefined),
+    isRemoved: isRemoved(subject),
+    loss: starts ? undefined : yield* lossOf(subject),
+    baseIndex: starts && database && isIntact(database) ? database.buckets.index : undefined,
+    logRange: [log.lastRunIndex - 1n, log.lastIndex],
+  };
+}
+
+function* lossOf({ work, paths, log, database }: Subject): Steps<Situation['loss']> {
+  const isLogWhole = log.lastRunIndex === 1n && !log.isRestored;
+  if (work.files.stat(join(paths.snapDir, snapDatabaseName(log.snapshotIndex)))) return undefined;
+  if (!database || !(database.keyTree || database.history.length > 0))
+    return isLogWhole ? undefined : log.firstIndex === 0n ? 'all' : 'keys';
+  const isLogEnough = isLogWhole && log.reach(0n) >= max(database.buckets.index, log.commit);
+  return !isLogEnough && (yield* isRootLost(work, log, database)) ? 'root' : undefined;
+}
+
+/** Alternatives, the least destructive first. @param all the directories that were inspected together */
+export function nextSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
+  const salvage = salvageSteps(files, own, all);
+  const rejoin = rejoinStep(own);
+  if (rejoin === undefined) return salvage;
+  if (own.members === undefined) return [...salvage, rejoin];
+  return [rejoin, ...salvage.map((step, i) => (i === 0 ? `otherwise ${step}` : step))];
+}
+
+/** Undefined if the other members cannot have a quorum. */
+function rejoinStep({ members, memberId, isRemoved }: Situation): string | undefined {
+  const others = members?.filter(({ id, isLearner }) => id !== memberId && !isLearner);
+  const self = members?.find(({ id }) => id === memberId);
+  const endpoints = others?.flatMap(({ clientUrls }) => clientUrls) ?? [];
+  const etcdctl = etcdctlAt({ endpoints: memberId === undefined ? undefined : endpoints.join(',') || undefined });
+  const tls = endpoints.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
+  if (isRemoved)
+    return `to join the cluster again, move the directory away and add a member${tls}: ${etcdctl`member add NAME --peer-urls=URL`}`;
+  const voters = (others?.length ?? 0) + Number(self !== undefined && !self.isLearner);
+  if (others && (others.length <= voters / 2 || (memberId === undefined && voters < 3))) return undefined;
+  const member = memberId === undefined ? 'MEMBER' : formatId(memberId);
+  const command = etcdctl`member replace ${member} --peer-urls=${self?.peerUrls.join(',') ?? 'URL'}`;
+  const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum, instead';
+  return `${condition}, replace this one${tls}: ${command}`;
+}
+
+function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
+  const { paths, walDir, loss, logRange } = own;
+  if (loss === 'all') return ['nothing is left to salvage: restore a backup'];
+  const output = unusedPath(files, 'salvaged', '.db', [paths.dataDir, paths.walDir]);
+  const options = { source: paths.dataDir, walDir, output };
+  if (loss === undefined) return [`recover the data into a snapshot, and restore that: ${salvageCommand(options)}`];
+  const other = all.find(
+    ({ clusterId, baseIndex }) =>
+      clusterId === own.clusterId && baseIndex !== undefined && baseIndex >= logRange[0] && baseIndex <= logRange[1],
+  );
+  const base = other ? `the database of ${other.paths.dataDir}` : 'a backup';
+  const withBase = salvageCommand({ ...options, base: other?.paths.database ?? 'BACKUP' });
+  return loss === 'keys'
+    ? [
+        `the database is lost and the log lacks the earlier keys, so apply it to ${base}: ${withBase}`,
+        `without a backup, get only what the log writes: ${salvageCommand({ ...options, allEntries: true })}`,
+      ]
+    : [
+        `the user root is lost, so apply the log to ${base}: ${withBase}`,
+        `without a backup, turn authentication off: ${salvageCommand({ ...options, disableAuth: true })}`,
+      ];
+}

@@ -1,0 +1,134 @@
+/** What a log shows about a database without being replayed. Entries have no revisions, so they are matched by content. */
+import { equalBytes, maxInt64 } from '../../../base/index.ts';
+import type { BucketName } from '../../../storage/schema/index.ts';
+import type { Buckets } from '../database/buckets.ts';
+import { clipRanges, max, type RevisionRange } from '../ranges.ts';
+import type { Records, Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { Admission } from './admission.ts';
+import { alignRows, type Anchor, countBefore, findCountedPuts } from './alignment.ts';
+import { operationsOf } from './requests.ts';
+import type { SurvivingLog } from './surviving-log.ts';
+import { type Position, type PutPosition, type Trace, Traces } from './traces.ts';
+
+/** A value of at least this length that differs from a put in at most so many bytes is probably that put, damaged. */
+const SIMILAR = { minLength: 32, maxDifferentBytes: 4 } as const;
+
+/** The records of a database as of an entry. */
+export interface Tested {
+  readonly history: readonly Row[];
+  readonly revision: bigint;
+  readonly index: bigint;
+  readonly buckets: Buckets;
+  readonly damaged: ReadonlySet<BucketName>;
+}
+
+/** Rows are the current records of keys. */
+export interface Evidence {
+  /** The rows whose value the log contains. */
+  readonly confirmed: readonly Row[];
+  /** The rows that a put has written with another value. */
+  readonly altered: ReadonlyMap<Row, PutPosition>;
+  /** The rows whose key the log changes or deletes later. */
+  readonly outdated: readonly Row[];
+  /** The ids of keys that the log writes last, and that have no row. */
+  readonly missing: readonly number[];
+  /** The rows that were written since the log began, but by no put in it. */
+  readonly unexplained: readonly Row[];
+  /** The rows that either come from before the log, or are a damaged put of it. */
+  readonly similar: readonly Row[];
+  /** Where the records for `outdated` and `missing` would be. */
+  readonly lost: readonly RevisionRange[];
+  /** In ascending order. */
+  readonly anchors: readonly Anchor[];
+  /** Whether the newest record comes from an entry after the index, as in a file that was copied while etcd ran. */
+  readonly isAhead: boolean;
+}
+
+/** The keys for which the log proves that the database is wrong. */
+export const contradictedKeys = (records: Records, { altered, outdated, missing }: Evidence): Uint8Array[] => [
+  ...[...altered.keys(), ...outdated].map((row) => records.key(row)),
+  ...missing.map((id) => Buffer.from(records.keyOf(id))),
+];
+
+/** Compares the live keys of a database with the entries up to its index. */
+export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Tested): Steps<Evidence> {
+  const { records } = work;
+  const { index, buckets, damaged } = database;
+  const live = log.exists ? records.live(database.history) : [];
+  const isAuthKnown = ![...damaged].some((name) => name.startsWith('auth'));
+  const traces = new Traces(records, new Admission(buckets, isAuthKnown), live);
+  work.begin('comparing with the log', Number(log.lastIndex - log.firstIndex));
+  let hasPuts = false;
+  for (const entry of log.entries(0n, index)) {
+    if (work.step()) yield;
+    traces.take(entry);
+    hasPuts ||= operationsOf(entry).puts.length > 0;
+  }
+  if (traces.position.index < index) traces.skipTo(index);
+  if (buckets.count('alarm') > 0 || damaged.has('alarm')) traces.voidRefutations();
+
+  const newest = live.at(-1);
+  const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
+  const isUnexplained = hasPuts && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
+  // Before 3.5, which also stores the term, only entries that write keys advance the stored index.
+  const mayIncludeLater = index !== buckets.index || buckets.term === 0n;
+  let isAhead = false;
+  for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
+    if (work.step()) yield;
+    if (mayIncludeLater) traces.takeLater(entry);
+    if (!isUnexplained || newest === undefined) continue;
+    const record = records.read(newest);
+    isAhead ||= operationsOf(entry).puts.some(
+      ({ key, value }) => equalBytes(key, record.key) && equalBytes(value, record.value),
+    );
+  }
+  return { ...conclude(records, traces, live, database), isAhead };
+}
+
+function conclude(records: Records, traces: Traces, live: readonly Row[], database: Tested): Omit<Evidence, 'isAhead'> {
+  const { firstInLog, anchors, fitting } = alignRows(records, traces, live, database.revision);
+  const confirmed: Row[] = [];
+  const altered = new Map<Row, PutPosition>();
+  const outdated: Row[] = [];
+  const unexplained: Row[] = [];
+  const similar: Row[] = [];
+  const lostAt: Position[] = [];
+  live.forEach((row, i) => {
+    const trace = traces.byKey.get(records.keyId(row));
+    const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
+    const closest = fitting.has(row) && !trace?.lastEqualIndex ? trace?.closest : undefined;
+    if (trace?.lastEqualIndex && !refutation) confirmed.push(row);
+    else if (closest && (refutation || (i >= firstInLog && !trace?.mayKeepValue))) altered.set(row, closest);
+    else if (refutation) {
+      outdated.push(row);
+      lostAt.push(refutation);
+    } else if (trace?.mayKeepValue) return;
+    else if (i >= firstInLog) unexplained.push(row);
+    else if (closest && isSimilar(records, row, closest)) similar.push(row);
+  });
+  const missing = findCountedPuts(records, traces, anchors, database);
+  for (const [id, trace] of traces.byKey) {
+    const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;
+    if (refutation) missing.set(id, refutation);
+  }
+  const lost = [...lostAt, ...missing.values()].flatMap((position) => lostRange(database, anchors, traces, position));
+  return { confirmed, altered, outdated, missing: [...missing.keys()], unexplained, similar, lost, anchors };
+}
+
+const isSimilar = (records: Records, row: Row, { differentBytes }: NonNullable<Trace['closest']>): boolean =>
+  differentBytes <= SIMILAR.maxDifferentBytes && records.read(row).value.length >= SIMILAR.minLength;
+
+/** The revisions that an entry can have made. Those between the compaction and a later record are known to be complete. */
+function lostRange(
+  { revision, buckets }: Tested,
+  anchors: readonly Anchor[],
+  traces: Traces,
+  position: Position,
+): RevisionRange[] {
+  const next = countBefore(anchors, position);
+  const earliest = max(anchors[next - 1]?.revision ?? 1n, revision - BigInt(traces.position.writes - position.writes));
+  const latest = anchors[next]?.revision ?? maxInt64;
+  if (latest === maxInt64) return [{ from: earliest, to: maxInt64 }];
+  return clipRanges([{ from: earliest, to: latest }], 1n, buckets.compactRevision);
+}

@@ -1,0 +1,77 @@
+import { etcdutl, utf8Decode } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
+import { salvageCommand } from '../advice.ts';
+import { findLog } from '../paths.ts';
+import { type RescueDependencies, Workspace } from '../workspace.ts';
+import { contains, type KeyRange, type LogEntry, operationsOf } from './requests.ts';
+import { SurvivingLog } from './surviving-log.ts';
+
+export interface ListOptions {
+  readonly dataDir: string;
+  readonly walDir?: string | undefined;
+  readonly fromIndex?: bigint | undefined;
+  readonly toIndex?: bigint | undefined;
+  /** Selects the entries that write, delete or compare a key in this range. */
+  readonly keys?: KeyRange | undefined;
+}
+
+export interface ListedEntry {
+  readonly index: bigint;
+  readonly term: bigint;
+  readonly isCommitted: boolean;
+  readonly kind: string;
+  readonly user: string;
+  /** The fields of the request, with passwords, their hashes and tokens masked. */
+  readonly content: object;
+}
+
+const SECRET_FIELD = /password|token/i;
+
+/** Passes the selected entries to `onEntry`, also those after damage. Returns the damaged places, and what to do about them. Takes no lock. */
+export async function listEntries(
+  dependencies: RescueDependencies,
+  options: ListOptions,
+  onEntry: (entry: ListedEntry) => void,
+): Promise<{ damages: readonly string[]; hint: string }> {
+  await refusePackedFile(dependencies.files, options.dataDir);
+  const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
+  const work = new Workspace(dependencies);
+  try {
+    const log = await work.run(SurvivingLog.read(work, walDir));
+    for (const entry of log.entries(options.fromIndex, options.toIndex)) {
+      if (options.keys && !touches(entry, options.keys)) continue;
+      const { index, term, kind, request } = entry;
+      const user = request?.header?.username ?? '';
+      onEntry({ index, term, kind, user, isCommitted: index <= log.commit, content: contentOf(entry) });
+    }
+    const missing = log.commit > log.lastIndex ? [`committed entries after index ${log.lastIndex} are missing`] : [];
+    const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
+    const hint =
+      dataDir === undefined
+        ? `hint: apply what is left to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
+        : `hint: to see what to do: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
+    return { damages: [...log.damages, ...missing], hint };
+  } finally {
+    work.close();
+  }
+}
+
+function contentOf({ kind, request, change, v2 }: LogEntry): object {
+  // Users and roles of the v2 API, with their password hashes, are keys below /2.
+  if (v2)
+    return {
+      method: v2.Method,
+      path: v2.Path,
+      value: Buffer.from(v2.Path?.startsWith('/2') && v2.Val ? '***' : (v2.Val ?? '')),
+    };
+  if (change) return { change: change.type, member: formatId(change.nodeId), context: utf8Decode(change.context) };
+  const content: unknown = request && Reflect.get(request, kind);
+  const fields: [string, unknown][] = Object.entries(content ?? {});
+  return Object.fromEntries(fields.map(([name, value]) => [name, SECRET_FIELD.test(name) && value ? '***' : value]));
+}
+
+function touches(entry: LogEntry, keys: KeyRange): boolean {
+  const { puts, deletes, compares } = operationsOf(entry);
+  return [...puts, ...deletes, ...compares].some((range) => contains(range, keys.key) || contains(keys, range.key));
+}

@@ -1,0 +1,187 @@
+import { join } from 'node:path';
+import { maxUint64, readFully } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { parseSegmentFileName } from '../../../storage/schema/index.ts';
+import {
+  decodeEntry,
+  decodeHardState,
+  decodeMemberIds,
+  decodeSnapshotMark,
+  type Entry,
+  logExists,
+  type MemberIds,
+  RecordScanner,
+  RecordType,
+  WalError,
+  type WalPosition,
+} from '../../../storage/wal/index.ts';
+import { EntryType } from '../../../protocol/wire/disk.ts';
+import type { Input } from '../input.ts';
+import { max, min } from '../ranges.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { decodeLogEntry, type LogEntry } from './requests.ts';
+
+/** etcd starts a new segment after 64 MB. */
+const MAX_SEGMENT_BYTES = 2 ** 30;
+const WINDOW_BYTES = 256 * 1024;
+/** Segment, offset and length. */
+const PLACE_FIELDS = 3;
+
+/** Consecutive entries. */
+interface Run {
+  readonly first: bigint;
+  last: bigint;
+  readonly places: number[];
+}
+
+/** The entries of a write-ahead log that have a correct checksum and were not replaced by a later leader. */
+export class SurvivingLog {
+  /** Where records are lost, one line each. */
+  readonly damages: string[] = [];
+  owner: MemberIds | undefined;
+  commit = 0n;
+  lastTerm = 0n;
+  /** The index of the newest snapshot record. */
+  snapshotIndex = 0n;
+  /** Whether `snapshot restore` created the log: it then starts at index 1, but lacks the restored keys. */
+  isRestored = false;
+  /** Whether nothing indicates that entries are missing after the last one. */
+  hasCleanEnd = false;
+  readonly #segments: Input[] = [];
+  readonly #runs: Run[] = [];
+  /** The commit index when damage was found; undefined if there is no damage after the last entry. */
+  #commitAtDamage: bigint | undefined;
+
+  /** The log is empty if the directory has none. */
+  static *read(work: Workspace, directory: string | undefined): Steps<SurvivingLog> {
+    const log = new SurvivingLog();
+    if (directory === undefined || !logExists(work.files, directory)) return log;
+    const names = work.files.list(directory).filter((name) => parseSegmentFileName(name));
+    const inputs = names.map((name) => work.open(join(directory, name)));
+    const largest = Math.max(0, ...inputs.map(({ size }) => size));
+    if (largest > MAX_SEGMENT_BYTES)
+      throw new OperationError('too-large', `a segment in ${directory} is larger than 1 GiB`);
+    const buffer = Buffer.allocUnsafeSlow(largest);
+    const scanner = new RecordScanner();
+    work.begin('reading the log', inputs.length);
+    for (const input of inputs) {
+      yield* log.#readSegment(input, buffer.subarray(0, input.size), scanner);
+      work.step();
+    }
+    log.hasCleanEnd = scanner.hasFreeSpace && log.#commitAtDamage === undefined && log.commit <= log.lastIndex;
+    return log;
+  }
+
+  get exists(): boolean {
+    return this.#segments.length > 0;
+  }
+
+  /** 0 if there are no entries. */
+  get firstIndex(): bigint {
+    return this.#runs[0]?.first ?? 0n;
+  }
+
+  /** The first entry after the last gap; 0 if there are no entries. */
+  get lastRunIndex(): bigint {
+    return this.#runs.at(-1)?.first ?? 0n;
+  }
+
+  get lastIndex(): bigint {
+    return max(this.#runs.at(-1)?.last ?? 0n, min(this.snapshotIndex, this.commit));
+  }
+
+  /** The last index up to which no entry after `index` is missing; `index` itself if the next one is. */
+  reach(index: bigint): bigint {
+    return this.#runs.find(({ first, last }) => first <= index + 1n && index < last)?.last ?? index;
+  }
+
+  /** The entries from `from` to `to` that exist. */
+  *entries(from = 0n, to = maxUint64): Generator<LogEntry> {
+    let window = { segment: -1, start: 0, bytes: Buffer.alloc(0) };
+    for (const { first, last, places } of this.#runs) {
+      const end = Number(min(to, last) - first);
+      for (let i = Number(max(from, first) - first); i <= end; i++) {
+        const [segment = 0, offset = 0, length = 0] = places.slice(i * PLACE_FIELDS, (i + 1) * PLACE_FIELDS);
+        const file = this.#segments[segment]?.file;
+        if (!file) return;
+        if (segment !== window.segment || offset + length > window.start + window.bytes.length) {
+          const size = from === to ? length : Math.max(length, WINDOW_BYTES);
+          window = { segment, start: offset, bytes: Buffer.allocUnsafe(size) };
+          readFully(file, window.bytes, offset);
+        }
+        const bytes = window.bytes.subarray(offset - window.start, offset - window.start + length);
+        yield decodeLogEntry(decodeEntry(bytes, { path: file.path, offset }));
+      }
+    }
+  }
+
+  *#readSegment(input: Input, bytes: Buffer, scanner: RecordScanner): Steps {
+    const { path } = input.file;
+    this.#segments.push(input);
+    readFully(input.file, bytes, 0);
+    for (const record of scanner.scan(bytes)) {
+      const position = { path, offset: record.offset };
+      try {
+        if (record.damage === undefined) this.#take(record.type, record.data, position);
+        else this.#damaged(`${record.damage}: in file '${path}' at position: ${record.offset}`);
+      } catch (error) {
+        if (!(error instanceof WalError)) throw error;
+        this.#damaged(error.message);
+        if (error.fault === 'metadata-conflict') return;
+      }
+      yield;
+    }
+    if (input.badBlocks.size > 0) this.#damaged(`input/output error: in file '${path}'`);
+  }
+
+  #damaged(message: string): void {
+    this.damages.push(message);
+    this.#commitAtDamage ??= this.commit;
+  }
+
+  /** The checksum does not cover the type of a record, so the content must be plausible for the type. */
+  #take(type: number, data: Uint8Array, position: WalPosition): void {
+    if (type === RecordType.ENTRY) {
+      const entry = decodeEntry(data, position);
+      const isValid = entry.type === EntryType.NORMAL || entry.data.length > 0;
+      if (!isValid || entry.index === 0n) throw new WalError('corrupt', 'invalid entry', position);
+      this.#append(entry, data);
+    } else if (type === RecordType.STATE) {
+      this.commit = max(this.commit, decodeHardState(data, position).commit);
+    } else if (type === RecordType.SNAPSHOT) {
+      const { index, term } = decodeSnapshotMark(data, position);
+      this.snapshotIndex = max(this.snapshotIndex, index);
+      // A snapshot from a later leader replaces the entries that were not committed.
+      if (index > this.commit && term > this.lastTerm) this.#truncate(this.commit);
+      // The first leader of a cluster has term 2.
+      if (term === 1n) this.isRestored = true;
+    } else if (type === RecordType.METADATA) {
+      const ids = decodeMemberIds(data, position.path);
+      this.owner ??= ids;
+      if (ids.memberId === this.owner.memberId && ids.clusterId === this.owner.clusterId) return;
+      throw new WalError('metadata-conflict', 'the segment belongs to another member', position);
+    } else if (type !== RecordType.CRC) throw new WalError('corrupt', `unexpected block type ${type}`, position);
+  }
+
+  #append({ index, term }: Entry, encoded: Uint8Array): void {
+    // Lost records may have replaced the entries that were not committed before them.
+    const mayBeReplaced = this.#commitAtDamage !== undefined && term !== this.lastTerm;
+    if (mayBeReplaced) this.#truncate(this.#commitAtDamage ?? 0n);
+    this.#truncate(index - 1n);
+    let run = this.#runs.at(-1);
+    if (!run || mayBeReplaced || run.last + 1n !== index)
+      this.#runs.push((run = { first: index, last: index, places: [] }));
+    run.last = index;
+    run.places.push(this.#segments.length - 1, encoded.byteOffset, encoded.length);
+    this.lastTerm = term;
+    this.#commitAtDamage = undefined;
+  }
+
+  #truncate(last: bigint): void {
+    while ((this.#runs.at(-1)?.first ?? 0n) > last) this.#runs.pop();
+    const run = this.#runs.at(-1);
+    if (!run || run.last <= last) return;
+    run.last = last;
+    run.places.length = Number(last - run.first + 1n) * PLACE_FIELDS;
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * Tests the state that a database has for each key, a record or none, against the log. That state is impossible if an
+ * entry would have changed it, and no later entry can have led to it again. The test needs no revisions of entries and no
+ * earlier state, so it also works on the end of a log, and on transactions.
+ */
+import { equalBytes } from '../../../base/index.ts';
+import type { Compare, PutRequest, RequestOp } from '../../../protocol/wire/index.ts';
+import { max } from '../ranges.ts';
+import { Flag, type Records, type Row } from '../records.ts';
+import { type Admission, liftsRestriction } from './admission.ts';
+import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
+import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
+
+/** An entry, and the number of entries up to it that can have made a revision. */
+export interface Position {
+  readonly index: bigint;
+  readonly writes: number;
+}
+
+/** A put in the log: `put` is its place in `operationsOf(entry).puts`. */
+export interface PutPosition extends Position {
+  readonly put: number;
+}
+
+export interface Trace {
+  readonly row: Row | undefined;
+  /** The last entry that would have changed the state. */
+  refutation?: Position | undefined;
+  /** Whether no entry since `refutation` can have led to the state. */
+  isRefuted: boolean;
+  /** The index of the last put with the value of the record. */
+  lastEqualIndex?: bigint;
+  /** The first and the last put since `refutation` that has the value of the record. */
+  firstEqual?: Position | undefined;
+  lastEqual?: Position | undefined;
+  /** Of the other puts since `refutation` with the length of that value, the one with the fewest different bytes. */
+  closest?: (PutPosition & { readonly differentBytes: number }) | undefined;
+  /**
+   * For a key without a record: its puts since it can last have been deleted, if their entry makes a revision only with
+   * them. An update requires a revision of the key.
+   */
+  puts?: { readonly position: Position; readonly isUpdate: boolean }[] | undefined;
+  /** Whether a put with `ignore_value` may have written the record. */
+  mayKeepValue: boolean;
+  /** The index of the last put or deletion without a condition, or 0. Earlier values and leases are gone. */
+  replacedAt: bigint;
+}
+
+export class Traces {
+  /** By key id; only for keys that the log writes. */
+  readonly byKey = new Map<number, Trace>();
+  position: Position = { index: 0n, writes: 0 };
+  /** The position before the first entry since the last gap. */
+  start = this.position;
+  readonly #records: Records;
+  readonly #admission: Admission;
+  readonly #rowOf: Int32Array;
+  /** For each lease, the ids of its keys and the last index that attaches them. */
+  readonly #leased = new Map<bigint, Map<number, bigint>>();
+  /** Refutations up to this index are void. */
+  #voidUpTo = 0n;
+  /** The last entry that revokes a lease from before the log. */
+  #olderLeaseRevoked = 0n;
+
+  constructor(records: Records, admission: Admission, live: readonly Row[]) {
+    this.#records = records;
+    this.#admission = admission;
+    this.#rowOf = new Int32Array(records.keyLimit).fill(-1);
+    for (const row of live) {
+      this.#rowOf[records.keyId(row)] = row;
+      if (records.is(row, Flag.LEASED)) this.#attach(records.read(row).lease, records.keyId(row));
+    }
+  }
+
+  /** Takes the next entry that the database includes. */
+  take(entry: LogEntry): void {
+    if (entry.index !== this.position.index + 1n) this.skipTo(entry.index - 1n);
+    const { lease_revoke: revoke } = entry.request ?? {};
+    const { puts, deletes } = operationsOf(entry);
+    const mayWrite = puts.length + deletes.length > 0 || revoke !== undefined;
+    this.position = { index: entry.index, writes: this.position.writes + Number(mayWrite) };
+    this.takeLater(entry);
+    const leaseExists = revoke && this.#admission.leaseExists(revoke.ID);
+    const isAdmitted = this.#admission.take(entry);
+    if (revoke) this.#revoke(revoke.ID, isAdmitted, leaseExists !== undefined);
+    const ops = requestOps(entry);
+    const check = (id: number, key: Uint8Array): void => {
+      const trace = this.#trace(id);
+      if (!isAdmitted || !this.#changes(ops, key, trace.row)) return;
+      this.#refute(trace);
+      if (entry.kind === 'txn') return;
+      trace.replacedAt = entry.index;
+      trace.mayKeepValue = false;
+    };
+    for (const { key } of puts) check(this.#records.idOf(key), key);
+    // An entry that would have created a missing key can also have deleted it, in its other branch.
+    for (const { key, range_end } of deletes) {
+      this.#records.eachIdIn(key, range_end, (id) => {
+        if (this.#row(id) !== undefined) check(id, this.#records.keyOf(id));
+        else if (this.byKey.has(id)) mayBeDeleted(this.#trace(id));
+      });
+    }
+    for (const [place, put] of puts.entries()) this.#put(entry, put, place, isAdmitted);
+  }
+
+  /** Takes an entry for what it shows about the requests before it. */
+  takeLater(entry: LogEntry): void {
+    if (liftsRestriction(entry)) this.voidRefutations();
+    const id = entry.request?.lease_grant?.ID;
+    if (id === undefined || this.#admission.leaseExists(id) !== undefined) return;
+    // The lease did not exist so far, so the puts with it have failed.
+    for (const keyId of this.#leased.get(id)?.keys() ?? []) this.#withdraw(keyId);
+  }
+
+  /** For missing entries, which may have written any key. */
+  skipTo(index: bigint): void {
+    this.start = this.position = { index, writes: this.position.writes };
+    this.#admission.reset();
+    this.voidRefutations();
+    for (const trace of this.byKey.values()) trace.firstEqual = trace.lastEqual = trace.closest = undefined;
+  }
+
+  voidRefutations(): void {
+    this.#voidUpTo = this.position.index;
+  }
+
+  /** The entry after which the key was certainly written or deleted, if the log has one. */
+  refutationOf({ refutation, row, replacedAt }: Trace): Position | undefined {
+    if (!refutation || refutation.index <= this.#voidUpTo) return undefined;
+    // A transaction that creates a key fails if the key exists, perhaps with a lease from before the log.
+    const mayHaveExpired =
+      row === undefined && replacedAt <= this.#voidUpTo && refutation.index < this.#olderLeaseRevoked;
+    return mayHaveExpired ? undefined : refutation;
+  }
+
+  #row(id: number): Row | undefined {
+    const row = this.#rowOf[id] ?? -1;
+    return row < 0 ? undefined : row;
+  }
+
+  #trace(id: number): Trace {
+    let trace = this.byKey.get(id);
+    if (trace) return trace;
+    trace = { row: this.#row(id), isRefuted: false, mayKeepValue: false, replacedAt: 0n };
+    this.byKey.set(id, trace);
+    return trace;
+  }
+
+  #attach(lease: bigint, id: number): void {
+    this.#leased.set(lease, (this.#leased.get(lease) ?? new Map<number, bigint>()).set(id, this.position.index));
+  }
+
+  #refute(trace: Trace): void {
+    trace.refutation = this.position;
+    trace.isRefuted = true;
+    trace.firstEqual = trace.lastEqual = trace.closest = undefined;
+  }
+
+  #withdraw(id: number): void {
+    const trace = this.byKey.get(id);
+    if (!trace) return;
+    trace.refutation = undefined;
+    trace.isRefuted = false;
+    trace.replacedAt = 0n;
+  }
+
+  #revoke(lease: bigint, isAdmitted: boolean, isInLog: boolean): void {
+    if (!isInLog) this.#olderLeaseRevoked = this.position.index;
+    for (const [id, attachedAt] of this.#leased.get(lease) ?? []) {
+      const trace = this.#trace(id);
+      if (trace.row === undefined) {
+        if (attachedAt >= trace.replacedAt || trace.replacedAt <= this.#voidUpTo) mayBeDeleted(trace);
+      } else if (isAdmitted && this.#records.read(trace.row).lease === lease) this.#refute(trace);
+      // The database may have a later lease with this id, so the puts with it may have failed.
+      else if (!isInLog) this.#withdraw(id);
+    }
+  }
+
+  #put({ request }: LogEntry, put: PutRequest, place: number, isAdmitted: boolean): void {
+    const id = this.#records.idOf(put.key);
+    const trace = this.#trace(id);
+    if (put.lease !== 0n) this.#attach(put.lease, id);
+    const txn = request?.txn?.success.some((op) => op.request_put === put) ? request.txn : undefined;
+    const conditions = txn?.compare ?? [];
+    if (trace.row === undefined) {
+      const mayFail = !isAdmitted || this.#admission.mayFail({ request_put: put });
+      const isUpdate = !mayFail && conditions.some((each) => requiredRevision(each) && equalBytes(each.key, put.key));
+      const isOnlyOutcome = request?.put !== undefined || txn?.failure.every((op) => op.request_range) === true;
+      // With `ignore_lease`, the key may keep a lease that the log does not show.
+      if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push({ position: this.position, isUpdate });
+      return;
+    }
+    if (put.ignore_value) {
+      trace.mayKeepValue = true;
+      if (trace.replacedAt <= max(trace.lastEqualIndex ?? 0n, this.#voidUpTo)) trace.isRefuted = false;
+      return;
+    }
+    const record = this.#records.read(trace.row);
+    if (record.value.length !== put.value.length || !conditions.every((each) => canPrecede(each, record))) return;
+    if (equalBytes(record.value, put.value)) {
+      trace.isRefuted = false;
+      trace.lastEqualIndex = this.position.index;
+      trace.firstEqual ??= this.position;
+      trace.lastEqual = this.position;
+      return;
+    }
+    const limit = trace.closest?.differentBytes ?? put.value.length;
+    const differentBytes = countDifferences(record.value, put.value, limit);
+    if (differentBytes <= limit) trace.closest = { ...this.position, put: place, differentBytes };
+  }
+
+  /** Whether operations certainly change a key that has this record, or none. */
+  #changes(ops: readonly RequestOp[], key: Uint8Array, row: Row | undefined): boolean {
+    if (ops.some((op) => !op.request_txn && this.#admission.mayFail(op))) return false;
+    return ops.some(({ request_put: put, request_delete_range: deletion, request_txn: txn }) => {
+      if (put) return equalBytes(put.key, key);
+      if (deletion) return row !== undefined && contains(deletion, key);
+      if (!txn) return false;
+      const state = row === undefined ? ABSENT : stateOf(this.#records.read(row));
+      const isSuccess = allHold(txn.compare.map((compare) => holdsFor(compare, key, state)));
+      const branches = isSuccess === undefined ? [txn.success, txn.failure] : [isSuccess ? txn.success : txn.failure];
+      const mayFail = (branch: RequestOp[]): boolean => branch.some((op) => this.#admission.mayFail(op));
+      return branches.every((branch) => !mayFail(branch) && this.#changes(branch, key, row));
+    });
+  }
+}
+
+function mayBeDeleted(trace: Trace): void {
+  trace.isRefuted = false;
+  trace.puts = undefined;
+}
+
+const holdsFor = (compare: Compare, key: Uint8Array, state: KeyState): boolean | undefined =>
+  compare.range_end.length === 0 && equalBytes(compare.key, key) ? holds(compare, state) : undefined;
+
+/** Whether a put under this condition can have written the record. */
+function canPrecede(compare: Compare, record: { key: Uint8Array; modRevision: bigint }): boolean {
+  const required = requiredRevision(compare);
+  return required === undefined || required < record.modRevision || !equalBytes(compare.key, record.key);
+}
+
+/** Stops counting above `limit`. */
+function countDifferences(a: Uint8Array, b: Uint8Array, limit: number): number {
+  let count = 0;
+  for (let i = 0; i < a.length && count <= limit; i++) if (a[i] !== b[i]) count++;
+  return count;
+}

@@ -1,0 +1,95 @@
+/** Finds the files of a member from any path that a user may have: etcd's messages name the database, its flags the log. */
+import { basename, dirname, join, resolve } from 'node:path';
+import { etcdutl, FileError, type FileSystem } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { type DataDirPaths, dataDirPaths, parseSegmentFileName } from '../../storage/schema/index.ts';
+import { hasDigest } from '../snapshot/source/digest.ts';
+import { logExists } from '../../storage/wal/index.ts';
+
+/** What is undefined does not belong to the source. The others may be missing. */
+export interface SourcePaths {
+  readonly dataDir?: string | undefined;
+  readonly snapDir?: string | undefined;
+  readonly database?: string | undefined;
+  readonly walDir: string | undefined;
+}
+
+/** The files that belong to a data directory or a directory in it, a database, a snapshot, or a log. */
+export function findSource(files: FileSystem, path: string, walDir: string | undefined): SourcePaths {
+  const info = files.stat(path);
+  if (!info) throw new FileError('stat', path, 'ENOENT', 'no such file or directory');
+  requireLog(files, walDir);
+  if (info.kind === 'directory') return inDirectory(files, path, walDir);
+  const directory = dirname(path);
+  if (parseSegmentFileName(basename(path))) return inDirectory(files, directory, walDir);
+  // A log beside a backup may be that of any later cluster.
+  if (hasDigest(info.size)) return { database: path, walDir };
+  if (nameOf(directory) === 'snap') return { ...inMember(files, parentOf(directory), walDir), database: path };
+  const beside = [directory, join(directory, 'wal'), dataDirPaths(directory).walDir];
+  return { database: path, walDir: walDir ?? beside.find((each) => hasLog(files, each)) };
+}
+
+function inDirectory(files: FileSystem, path: string, walDir: string | undefined): SourcePaths {
+  const has = (...names: string[]): boolean => files.stat(join(path, ...names)) !== undefined;
+  if (has('member')) return dataDirPaths(path, walDir);
+  if (nameOf(path) === 'member' || has('snap', 'db') || hasLog(files, join(path, 'wal')))
+    return inMember(files, path, walDir);
+  const isLog = hasLog(files, path);
+  const isInMember = nameOf(parentOf(path)) === 'member' || files.stat(join(parentOf(path), 'snap', 'db'));
+  if (isInMember && nameOf(path) === (isLog ? 'wal' : 'snap')) return inMember(files, parentOf(path), walDir);
+  if (isLog) return { walDir: walDir ?? path, database: has('db') ? join(path, 'db') : undefined };
+  if (walDir !== undefined) return dataDirPaths(path, walDir);
+  throw new OperationError('no-data-dir', `${path} is not a data directory: it has no member directory`);
+}
+
+/** A copy of the directory `member` may have another name. etcd cannot start on it then. */
+function inMember(files: FileSystem, memberDir: string, walDir: string | undefined): SourcePaths {
+  if (nameOf(memberDir) === 'member') return dataDirPaths(parentOf(memberDir), walDir);
+  const snapDir = join(memberDir, 'snap');
+  const own = join(memberDir, 'wal');
+  return { snapDir, database: join(snapDir, 'db'), walDir: walDir ?? (hasLog(files, own) ? own : undefined) };
+}
+
+const nameOf = (path: string): string => basename(resolve(path));
+const parentOf = (path: string): string => join(path, '..');
+
+function hasLog(files: FileSystem, directory: string): boolean {
+  try {
+    return files.stat(directory)?.kind === 'directory' && logExists(files, directory);
+  } catch (error) {
+    // A file can be readable in a directory that is not.
+    if (error instanceof FileError && error.code === 'EACCES') return false;
+    throw error;
+  }
+}
+
+/** The data directory that contains a path. */
+export function findDataDir(files: FileSystem, path: string, walDir: string | undefined): DataDirPaths {
+  const found = findSource(files, path, walDir);
+  const paths = found.dataDir === undefined ? undefined : dataDirPaths(found.dataDir, walDir);
+  const isOtherFile = found.database === path && basename(path) !== 'db';
+  if (paths && !isOtherFile) return paths;
+  const hints =
+    found.database === path
+      ? [`hint: check a snapshot or database file: ${etcdutl`snapshot verify ${path}`}`]
+      : [`hint: list the entries of its log: ${etcdutl`wal ${path} ${{ walDir }}`}`];
+  throw new OperationError('no-data-dir', `${path} is not a data directory`, { details: hints });
+}
+
+/** The files that belong to a path, of which the log must exist. */
+export function findLog(files: FileSystem, path: string, walDir: string | undefined): SourcePaths & { walDir: string } {
+  const found = findSource(files, path, walDir);
+  if (found.walDir === undefined) throw noLog(`${path} has no write-ahead log beside it`);
+  requireLog(files, found.walDir);
+  return { ...found, walDir: found.walDir };
+}
+
+/** A mistyped `--wal-dir` must not look like a lost log. */
+function requireLog(files: FileSystem, walDir: string | undefined): void {
+  if (walDir !== undefined && !logExists(files, walDir)) throw noLog(`no write-ahead log in ${walDir}`);
+}
+
+const noLog = (message: string): OperationError =>
+  new OperationError('no-log', message, {
+    details: ['hint: --wal-dir names the directory with the .wal files, as it does for etcd'],
+  });

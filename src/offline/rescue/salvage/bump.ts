@@ -1,0 +1,56 @@
+/**
+ * `snapshot restore --bump-revision` raises the revision in the database alone. The log does not show it, but the
+ * transactions in the log compare the raised revisions.
+ */
+import { hexOf } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { encodeRevisionKey, META } from '../../../storage/schema/index.ts';
+import type { Remains } from '../database/remains.ts';
+import { operationsOf } from '../log/requests.ts';
+import { clipRanges } from '../ranges.ts';
+import { Flag } from '../records.ts';
+import type { Steps } from '../workspace.ts';
+import { type Job, keysOf, type MemberState } from './replay.ts';
+import type { Doubt } from './result.ts';
+
+/** Repeats the bump that the restored database shows: a record without a key after those of the snapshot. */
+export function withBump({ work: { records }, options }: Job, snapshot: MemberState, restored: Remains): MemberState {
+  const row = restored.history[records.countUpTo(restored.history, snapshot.revision)];
+  if (row === undefined || records.key(row).length > 0) return snapshot;
+  const revision = records.main(row);
+  const { toRevision = revision } = options;
+  // A bump is always marked as compacted.
+  if (revision > restored.buckets.compactRevision || toRevision === snapshot.revision) return snapshot;
+  if (toRevision < revision) {
+    const message = `revision ${toRevision} does not exist: a restore raised revision ${snapshot.revision} to ${revision}`;
+    throw new OperationError('revision', message);
+  }
+  const buckets = snapshot.buckets.copy();
+  buckets.put('meta', META.scheduledCompaction, encodeRevisionKey(revision, 0, false));
+  return { ...snapshot, history: [...snapshot.history, row], revision, buckets };
+}
+
+/** Whether damage may hide that the restored database has other last records before its bump than a snapshot has. */
+export function mayHideEnd({ work: { records } }: Job, snapshot: Remains, restored: Remains, bump: bigint): boolean {
+  const holes = clipRanges(restored.holes, 1n, bump - 1n);
+  const last = restored.history[records.countUpTo(restored.history, bump - 1n) - 1];
+  const hasLast = last !== undefined && !records.is(last, Flag.UNLINKED) && records.main(last) === snapshot.revision;
+  return holes.some(({ to }) => !hasLast || to > snapshot.revision);
+}
+
+/** For a restore whose bump is unknown. Names the keys of the transactions whose outcome depends on it. */
+export function* bumpDoubt({ work, log }: Job, snapshotRevision: bigint): Steps<Doubt> {
+  const keys = new Map<string, Uint8Array>();
+  work.begin('searching for compared revisions', Number(log.lastIndex - log.firstIndex));
+  for (const entry of log.entries()) {
+    if (work.step()) yield;
+    const isAffected = operationsOf(entry).compares.some(
+      ({ mod_revision: modified = 0n, create_revision: created = 0n }) =>
+        modified > snapshotRevision || created > snapshotRevision,
+    );
+    for (const key of isAffected ? keysOf(entry) : []) keys.set(hexOf(key), key);
+  }
+  const message =
+    'if the cluster was restored with --bump-revision or --as, revisions are too low and transactions that compare them may have the wrong outcome: restore the backup in the same way, and give its member/snap/db as --base';
+  return { kind: 'base', message, keys: [...keys.values()] };
+}

@@ -1,0 +1,96 @@
+import { maxInt64 } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { evidenceOf } from '../database/checked.ts';
+import { isIntact, type Remains } from '../database/remains.ts';
+import { salvageCommand } from '../advice.ts';
+import type { Steps } from '../workspace.ts';
+import { type Candidate, crossCheck } from './cross-check.ts';
+import { fromBase, fromLog } from './from-base.ts';
+import { fromDatabase } from './from-database.ts';
+import type { Job } from './replay.ts';
+import type { Doubt } from './result.ts';
+
+const withDoubts = (candidate: Candidate, doubts: readonly Doubt[]): Candidate => ({
+  ...candidate,
+  doubts: [...candidate.doubts, ...doubts],
+});
+
+/** Prefers data with checksums, a backup and the log, if they reach as far as the database of the source. */
+export function* chooseState(job: Job, source: Remains | undefined, base: Remains | undefined): Steps<Candidate> {
+  const { work, log, options } = job;
+  const isLogWhole = log.firstIndex === 1n && !log.isRestored;
+  // Across a gap, the database is a better start than the beginning of the log.
+  const strict =
+    source && log.reach(base?.buckets.index ?? 0n) < source.buckets.index
+      ? { ...job, options: { ...options, allEntries: false } }
+      : job;
+  const rebuilt = base ? yield* fromBase(strict, base, source) : isLogWhole ? yield* fromLog(strict) : undefined;
+  if (!source) return rebuilt ?? (yield* fromPartialLog(job));
+  // A snapshot with a log is a backup with a log: they may not belong together.
+  if (!rebuilt)
+    return yield* source.digest === 'matches' && log.exists
+      ? fromBase(job, source, undefined)
+      : fromDatabase(job, source);
+
+  // A log also starts at entry 1 if etcd was started on a copied database. Only a replay to the end shows that.
+  const isPartial = !base && options.toRevision !== undefined;
+  const full = isPartial ? yield* fromLog({ ...job, options: { ...strict.options, toRevision: undefined } }) : rebuilt;
+  const comparison = base ? undefined : yield* crossCheck(job, full, source);
+  const lacksRevisions =
+    !base && isIntact(source) && full.index >= source.buckets.index && full.revision < source.revision;
+  if (comparison?.isOtherHistory || lacksRevisions) {
+    const keys = work.records.latest(comparison?.different ?? []).map((row) => work.records.key(row));
+    const message = 'replaying the log gives another history than the database has; the database was used';
+    return withDoubts(yield* fromDatabase(job, source), [{ kind: 'mismatch', message, keys }]);
+  }
+  const isBehind =
+    rebuilt.revision < source.revision || (rebuilt.index < source.buckets.index && source.origin === 'newest');
+  if (!isBehind || rebuilt.revision === options.toRevision)
+    return withDoubts(rebuilt, yield* compareAtSameEntry(job, full, source));
+  const doubts = rebuilt.doubts.filter(({ kind }) => kind === 'base');
+  const isUsed = !base || doubts.length === 0 || source.holes.length > 0;
+  const result = isUsed
+    ? withDoubts(yield* fromDatabase(job, source, rebuilt), doubts)
+    : yield* fromDatabase(job, source);
+  return base ? { ...result, warnings: [unusedBase(job, base, rebuilt, source, isUsed)] } : result;
+}
+
+function unusedBase({ log }: Job, base: Remains, rebuilt: Candidate, source: Remains, isUsed: boolean): string {
+  const reason = !log.exists
+    ? 'there is no log to apply to it'
+    : rebuilt.index < source.buckets.index
+      ? `the log lacks the entries after index ${rebuilt.index}`
+      : `with the log it reaches revision ${rebuilt.revision}, not ${source.revision}, so it is not the backup that was restored`;
+  const use = isUsed && source.holes.length > 0 ? 'was only used for damaged pages' : 'was not used';
+  return `${base.path} ${use}, and the result comes from ${source.path}: ${reason}`;
+}
+
+function* compareAtSameEntry({ work, log }: Job, rebuilt: Candidate, source: Remains): Steps<Doubt[]> {
+  if (!isIntact(source) || rebuilt.index !== source.buckets.index) return [];
+  const names: string[] = (['lease', 'authUsers', 'authRoles'] as const).filter(
+    (name) => rebuilt.buckets.count(name) !== source.buckets.count(name),
+  );
+  if (rebuilt.buckets.isAuthEnabled !== source.buckets.isAuthEnabled) names.push('auth');
+  // If the log shows that the database has lost its last records, the difference is damage.
+  const isAhead =
+    rebuilt.revision > source.revision &&
+    (yield* evidenceOf(work, log, source)).lost.every(({ to }) => to !== maxInt64);
+  const revisions = isAhead ? [{ from: source.revision + 1n, to: rebuilt.revision }] : [];
+  if (revisions.length > 0) names.push('key');
+  const message = `the result differs from the database, which is at the same entry, in these buckets: ${names.join(', ')}`;
+  return names.length > 0 ? [{ kind: 'mismatch', message, revisions }] : [];
+}
+
+function* fromPartialLog(job: Job): Steps<Candidate> {
+  const { log, options } = job;
+  if (log.firstIndex === 0n) throw new OperationError('nothing-found', `no etcd data was found in ${options.source}`);
+  const message = `the database is lost, and the log ${log.isRestored ? 'starts at a restore' : `starts at entry ${log.firstIndex}`}`;
+  if (options.allEntries)
+    return withDoubts(yield* fromLog(job), [{ kind: 'root', message: `${message}: all earlier data is missing` }]);
+  throw new OperationError('no-base', message, {
+    details: [
+      `hint: apply the log to a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+      `hint: without a backup, get only what these entries write: ${salvageCommand({ ...options, allEntries: true })}`,
+    ],
+  });
+}

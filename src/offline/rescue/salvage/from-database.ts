@@ -1,0 +1,201 @@
+import { encodeUint64, maxInt64 } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { LeaseRecord } from '../../../protocol/wire/disk.ts';
+import { salvageCommand } from '../advice.ts';
+import type { Buckets } from '../database/buckets.ts';
+import { evidenceOf, isOtherLog, withLostRevisions } from '../database/checked.ts';
+import { fillHoles, type Remains } from '../database/remains.ts';
+import { findAnchor } from '../log/anchor.ts';
+import { contradictedKeys, type Evidence } from '../log/evidence.ts';
+import { operationsOf } from '../log/requests.ts';
+import { clipRanges, isInRanges, max, mergeRanges, min } from '../ranges.ts';
+import { Flag } from '../records.ts';
+import type { Steps } from '../workspace.ts';
+import { isAuthDamaged } from './auth.ts';
+import { type Candidate, crossCheck } from './cross-check.ts';
+import { repairAndReplay } from './repair.ts';
+import { type Job, type MemberState, replay } from './replay.ts';
+import { doubtAbout } from './result.ts';
+
+/** How many records before a hole are searched in the log. */
+const ANCHOR_ROWS = 1000;
+/** The TTL of a lease whose record is lost: long enough to inspect its keys after the restore. */
+export const LOST_LEASE_TTL_SECONDS = 3600n;
+
+export function recreateLease(buckets: Buckets, id: bigint): void {
+  buckets.put(
+    'lease',
+    encodeUint64(id),
+    LeaseRecord.encode({ ID: id, TTL: LOST_LEASE_TTL_SECONDS, RemainingTTL: 0n }).finish(),
+  );
+}
+
+/** Fills the holes of a database from an earlier state of the same history. */
+function withEarlierState({ work: { records } }: Job, database: Remains, earlier: MemberState): Remains {
+  if (earlier.revision >= database.buckets.compactRevision && earlier.revision <= database.revision) {
+    const later = database.history.slice(records.countUpTo(database.history, earlier.revision));
+    const holes = clipRanges(database.holes, earlier.revision + 1n, maxInt64);
+    return { ...database, history: earlier.history.concat(later), holes };
+  }
+  // Deletions between the two states may have been compacted, so the earlier records are no better than free pages.
+  const rows = earlier.history.filter((row) => isInRanges(database.holes, records.main(row)));
+  for (const row of rows) records.mark(row, Flag.UNLINKED);
+  const history = fillHoles(records, database.history, rows, database.holes);
+  return { ...database, history, revision: max(database.revision, records.revisionOf(history)) };
+}
+
+/**
+ * Starts from what is left of a database, and takes from the log what it can.
+ * @param earlier a state of the same history from files with checksums
+ */
+export function* fromDatabase(job: Job, source: Remains, earlier?: MemberState): Steps<Candidate> {
+  const { work, log, options } = job;
+  const { toRevision } = options;
+  // A digest rules out damage, and an older root has no reliable index.
+  const isTestable = log.exists && source.digest !== 'matches' && source.origin === 'newest' && hasIndex(source);
+  const evidence = isTestable ? yield* evidenceOf(work, log, source) : undefined;
+  const withLost = evidence ? yield* withLostRevisions(work, source, evidence) : source;
+  const isOther = evidence !== undefined && (yield* isOtherLog(work, log, source, evidence, withLost));
+  const checked = isOther ? source : withLost;
+  const database = earlier ? withEarlierState(job, checked, earlier) : checked;
+  if (toRevision !== undefined && toRevision < database.revision) {
+    const result = rewind(job, database, toRevision);
+    const keys = evidence ? contradictedKeys(work.records, evidence) : [];
+    const message = 'the database and the log disagree about these keys; without --to-rev, the log corrects them';
+    return { ...result, doubts: [...result.doubts, ...doubtAbout(keys, 'value', message)] };
+  }
+  const buckets = database.buckets.copy();
+  // With lost users or roles, permission checks would reject writes that succeeded. `settleAuth` turns it on again.
+  if (isAuthDamaged(database)) buckets.isAuthEnabled = false;
+  const stored = { history: database.history, revision: database.revision, index: buckets.index, buckets };
+  if (!isOther)
+    return (
+      (yield* fromAnchor(job, database, stored)) ??
+      (yield* fromIndex(job, database, stored, database === source ? evidence : undefined))
+    );
+  const replayed = yield* replay(job, stored);
+  const message = 'the log may belong to another database: it confirms no record, and disagrees about these keys';
+  const doubts = doubtAbout(contradictedKeys(work.records, evidence), 'mismatch', message);
+  return { ...replayed, database, holes: [], doubts: [...doubts, ...replayed.doubts] };
+}
+
+/** Without the index that belongs to the records, a replay would apply entries twice. */
+const hasIndex = ({ damaged, isAhead, origin, treeRevision, revision }: Remains): boolean =>
+  !damaged.has('meta') && !isAhead && (origin === 'newest' || treeRevision === revision);
+
+/** Replays the log from a record before the damage. Returns undefined if no replay agrees with the later records. */
+function* fromAnchor(job: Job, database: Remains, { history, buckets }: MemberState): Steps<Candidate | undefined> {
+  for (const find of startingPoints(job, database)) {
+    const point = yield* find;
+    if (!point) continue;
+    const start = { ...point, history: job.work.records.upTo(history, point.revision), buckets: buckets.copy() };
+    yield* restoreLeases(job, start, database);
+    const replayed = yield* repairAndReplay(job, database, start, clipRanges(database.holes, 1n, point.revision));
+    const { different } = yield* crossCheck(job, replayed, database, point.revision);
+    if (different.length > 0 || replayed.revision < database.revision || replayed.index < buckets.index) continue;
+    const message = 'these revisions were rebuilt from the log, which was aligned with the database by content';
+    const revisions = [{ from: point.revision + 1n, to: replayed.revision }];
+    return { ...replayed, database, doubts: [{ kind: 'revisions', message, revisions }, ...replayed.doubts] };
+  }
+  return undefined;
+}
+
+function* fromIndex(job: Job, database: Remains, stored: MemberState, evidence?: Evidence): Steps<Candidate> {
+  const { log } = job;
+  const start = { ...stored, index: hasIndex(database) ? stored.index : max(log.lastIndex, stored.index) };
+  yield* restoreLeases(job, start, database);
+  if (database.digest === 'matches') return { ...(yield* replay(job, start)), database, holes: database.holes };
+  if (hasIndex(database) || !log.exists)
+    return { ...(yield* repairAndReplay(job, database, start, database.holes, evidence)), database };
+  const holes = mergeRanges([...database.holes, { from: database.revision + 1n, to: maxInt64 }]);
+  // If the database is newer than the log, the missing entries may have written any key.
+  const index = (yield* mayOutlastLog(job, database)) ? start.index + 1n : start.index;
+  const replayed = yield* repairAndReplay(job, database, { ...start, index }, holes);
+  const message = 'the log could not be aligned with the database: it was used for single keys, not replayed';
+  return { ...replayed, index: start.index, database, doubts: [{ kind: 'log', message }, ...replayed.doubts] };
+}
+
+/** Whether the log has lost its end, and lacks the newest put of the database. */
+function* mayOutlastLog({ work, log }: Job, { history }: Remains): Steps<boolean> {
+  const newest = history.findLast((row) => !work.records.is(row, Flag.TOMBSTONE));
+  return !log.hasCleanEnd && newest !== undefined && (yield* findAnchor(work, log, [newest])) === undefined;
+}
+
+function rewind({ work, options }: Job, database: Remains, revision: bigint): Candidate {
+  const { buckets, path } = database;
+  if (revision < buckets.compactRevision) {
+    throw new OperationError(
+      'revision',
+      `revision ${revision} is compacted in ${path}, and the log alone cannot rebuild it`,
+      {
+        details: [
+          `hint: give a backup from before that revision: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          `hint: or take the oldest revision that is left: ${salvageCommand({ ...options, toRevision: buckets.compactRevision })}`,
+        ],
+      },
+    );
+  }
+  const message = `leases, users, roles and members are as of revision ${database.revision}, not ${revision}`;
+  const history = work.records.upTo(database.history, revision);
+  const holes = clipRanges(database.holes, 1n, revision);
+  return {
+    history,
+    revision,
+    index: buckets.index,
+    buckets: buckets.copy(),
+    entries: 0,
+    database,
+    holes,
+    doubts: [{ kind: 'bucket', message }],
+  };
+}
+
+/** Searches for positions from which a replay would rebuild lost revisions, the most useful first. */
+function startingPoints({ work, log }: Job, database: Remains): ReturnType<typeof findAnchor>[] {
+  const { records } = work;
+  const { compactRevision } = database.buckets;
+  const holes = clipRanges(database.holes, compactRevision + 1n, maxInt64);
+  if (
+    !log.exists ||
+    (holes.length === 0 && database.origin !== 'scan' && !database.isAhead && !database.damaged.has('meta'))
+  )
+    return [];
+  // Earlier states cannot be rebuilt, because the compaction removed their records.
+  const rows = database.history.slice(records.countUpTo(database.history, compactRevision));
+  const ends = new Set(
+    [holes[0]?.from, holes.at(-1)?.from, maxInt64].map((end = maxInt64) => min(end, database.revision)),
+  );
+  return [...ends].map((end) => findAnchor(work, log, records.upTo(rows, end).slice(-ANCHOR_ROWS)));
+}
+
+/** Takes the leases back to the entry of the history, which may be before that of the buckets, and adds lost ones. */
+function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberState, { damaged }: Remains): Steps {
+  const isLost = damaged.has('lease');
+  if (!isLost && index >= buckets.index) return;
+  const { records } = work;
+  // Free pages keep the keys of revoked leases.
+  const leased = records.live(history).filter((row) => records.is(row, Flag.LEASED) && !records.is(row, Flag.UNLINKED));
+  const attached = new Set(leased.map((row) => records.read(row).lease));
+  const existed = new Map<bigint, boolean>();
+  const settled = new Set<bigint>([0n]);
+  // etcd 3.4 stores a lease without the index of its entry.
+  for (const entry of log.entries()) {
+    if (work.step()) yield;
+    const { lease_grant: grant, lease_revoke: revoke } = entry.request ?? {};
+    const id = (grant ?? revoke)?.ID;
+    if (entry.index <= index) {
+      if (id !== undefined && log.reach(entry.index) >= index) existed.set(id, grant !== undefined);
+      continue;
+    }
+    const isStored = entry.index <= buckets.index || buckets.term === 0n;
+    const used = isLost ? operationsOf(entry).puts.map(({ lease }) => lease) : [];
+    for (const lease of id !== undefined && (isLost || isStored) ? [id] : used) {
+      if (settled.has(lease)) continue;
+      settled.add(lease);
+      // A grant fails if the lease exists, and the other requests if it does not.
+      const exists = existed.get(lease) ?? (attached.has(lease) || grant === undefined);
+      if (!exists) buckets.delete('lease', encodeUint64(lease));
+      else if (!buckets.get('lease', encodeUint64(lease))) recreateLease(buckets, lease);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { dirname } from 'node:path';
+import { BackgroundWriter, discardTree, type File, type FileSystem, writeFully } from '../../../base/index.ts';
+import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { BUCKETS } from '../../../storage/schema/index.ts';
+import type { Buckets } from '../database/buckets.ts';
+import type { Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+
+const CHUNK_BYTES = 1024 * 1024;
+
+export function refuseExisting(files: FileSystem, output: string): void {
+  if (!files.stat(output)) return;
+  throw new OperationError('exists', `${output} already exists`, { details: ['hint: choose another --output'] });
+}
+
+/** Creates a file beside the output, which is removed at the end unless it was renamed. */
+function createTemporary(work: Workspace, output: string): File {
+  const file = work.files.open(`${output}.${randomBytes(4).toString('hex')}.part`, 'create');
+  work.onClose(() => {
+    discardTree(work.files, file.path);
+    file.close();
+  });
+  return file;
+}
+
+/** A temporary file for the records that a replay writes. */
+export class Spool {
+  readonly #file: File;
+  #pending: Uint8Array[] = [];
+  #written = 0;
+  #size = 0;
+  #cache: PageSource | undefined;
+
+  constructor(work: Workspace, output: string) {
+    this.#file = createTemporary(work, output);
+  }
+
+  /** Returns the position of the bytes, which the caller must not modify. */
+  append(bytes: Uint8Array): number {
+    this.#cache = undefined;
+    this.#pending.push(bytes);
+    this.#size += bytes.length;
+    if (this.#size - this.#written >= CHUNK_BYTES) this.#flush();
+    return this.#size - bytes.length;
+  }
+
+  read(position: number, into: Buffer, offset: number, length: number): void {
+    if (!this.#cache) this.#flush();
+    (this.#cache ??= new PageSource(this.#file, this.#size)).read(position, into, offset, length);
+  }
+
+  #flush(): void {
+    writeFully(this.#file, Buffer.concat(this.#pending), this.#written);
+    this.#pending = [];
+    this.#written = this.#size;
+  }
+}
+
+/** Writes a snapshot with its digest. The file gets its name only when it is complete and durable. */
+export async function writeSnapshot(
+  work: Workspace,
+  output: string,
+  buckets: Buckets,
+  history: readonly Row[],
+): Promise<void> {
+  const file = createTemporary(work, output);
+  // In a virtual machine, filling the page cache can take longer than the disk. It would also displace the source.
+  file.bypassCache?.();
+  const stream = new BulkStream(await work.run(planDatabase(work, buckets, history)));
+  const writer = new BackgroundWriter(file);
+  const hash = createHash('sha256');
+  let size = 0;
+  try {
+    for (const chunk of chunksOf(work, stream, buckets, history)) {
+      await writer.write(chunk, size);
+      hash.update(chunk);
+      size += chunk.length;
+      work.report();
+    }
+    await writer.write(hash.digest(), size);
+  } finally {
+    await writer.settle();
+  }
+  file.fsync();
+  refuseExisting(work.files, output);
+  work.files.rename(file.path, output);
+  work.files.syncDirectory(dirname(output));
+}
+
+/** Returns the meta pages. */
+function* planDatabase(work: Workspace, buckets: Buckets, history: readonly Row[]): Steps<Uint8Array> {
+  const { records } = work;
+  const plan = new BulkPlan();
+  work.begin('counting pages', history.length);
+  for (const name of BUCKETS) {
+    plan.beginBucket(name);
+    for (const [key, value] of buckets.records(name)) plan.put(key, value);
+    for (const row of name === 'key' ? history : []) {
+      plan.putSizes(records.revisionKeySize(row), records.size(row));
+      if (work.step()) yield;
+    }
+    plan.endBucket();
+  }
+  return plan.finish();
+}
+
+function* chunksOf(
+  work: Workspace,
+  stream: BulkStream,
+  buckets: Buckets,
+  history: readonly Row[],
+): Generator<Uint8Array> {
+  const { records } = work;
+  work.begin('writing records', history.length);
+  for (const name of BUCKETS) {
+    stream.beginBucket(name);
+    for (const [key, value] of buckets.records(name)) stream.put(key, value);
+    for (const row of name === 'key' ? history : []) {
+      stream.put(records.revisionKey(row), records.bytes(row));
+      work.step();
+      for (let chunk = stream.nextChunk(); chunk; chunk = stream.nextChunk()) yield chunk;
+    }
+    stream.endBucket();
+  }
+  yield* stream.finish();
+}

@@ -1,0 +1,160 @@
+import { encodeUint64, maxInt64 } from '../../../base/index.ts';
+import { OfflineMember } from '../../../server/member/offline.ts';
+import { META } from '../../../storage/schema/index.ts';
+import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
+import type { Buckets } from '../database/buckets.ts';
+import { changesData, type LogEntry, operationsOf } from '../log/requests.ts';
+import type { SurvivingLog } from '../log/surviving-log.ts';
+import { max, min } from '../ranges.ts';
+import type { Row } from '../records.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import type { Spool } from './output.ts';
+import { PartialStore } from './partial-store.ts';
+import { type Doubt, doubtAbout, type SalvageOptions } from './result.ts';
+
+/** What the steps of one salvage share. */
+export interface Job {
+  readonly work: Workspace;
+  readonly log: SurvivingLog;
+  readonly spool: Spool;
+  readonly options: SalvageOptions;
+  /** The highest index that the log or the database shows to be committed. */
+  readonly commit: bigint;
+  /** The last revision in the database. The member applied the entries up to it, so they are committed too. */
+  readonly appliedRevision: bigint;
+  /** The ids of members that the database lists, although they are not in the cluster. */
+  readonly formerMembers: readonly bigint[];
+}
+
+/** The state of a member. After damage, the history and the other buckets can be as of different entries. */
+export interface MemberState {
+  readonly history: readonly Row[];
+  readonly revision: bigint;
+  /** The last entry that the history includes. */
+  readonly index: bigint;
+  readonly buckets: Buckets;
+}
+
+export interface Replayed extends MemberState {
+  readonly entries: number;
+  readonly doubts: readonly Doubt[];
+}
+
+/** Is called for each entry that a replay applies to the keys. */
+export interface ReplayObserver {
+  /** May change the entry. */
+  before(entry: LogEntry): void;
+  after(entry: LogEntry, written: readonly Row[]): void;
+}
+
+/** Applies the committed entries after `start`, up to the first gap or the requested revision. */
+export function* replay(job: Job, start: MemberState, observer?: ReplayObserver): Steps<Replayed> {
+  const { work, log, options } = job;
+  const first = min(start.index, start.buckets.index) + 1n;
+  const last = options.allEntries ? log.lastIndex : log.reach(start.index);
+  const store = new PartialStore(work, job.spool, start.history);
+  work.begin('preparing the replay', Number(last - start.index));
+  yield* store.prepare(log.entries(start.index + 1n, last));
+  const buckets = start.buckets.copy();
+  const member = new OfflineMember(
+    { records: (name) => (name === 'key' ? store.initialRecords(start.revision) : buckets.records(name)) },
+    {
+      put: (name, key, value) => (name === 'key' ? store.write(key, value) : buckets.put(name, key, value)),
+      delete: (name, key) => buckets.delete(name, key),
+    },
+    options.bcryptCost,
+  );
+  const { state } = member;
+  const bucketsIndex = buckets.index;
+  const uncertain: Uint8Array[] = [];
+  const doubts: Doubt[] = [];
+  let { index } = start;
+  let term = buckets.number('meta', META.term);
+  let entries = 0;
+  let forced: { readonly message: string; readonly revision: bigint; readonly rows: number } | undefined;
+  work.begin('replaying the log', Number(last - first));
+  for (const entry of log.entries(first, last)) {
+    if (work.step()) yield;
+    if (entry.index <= start.index) {
+      applyWithoutKeys(member, entry);
+      continue;
+    }
+    if (state.store.revision === options.toRevision) break;
+    // The only voter commits every entry in its log when it starts.
+    const isCommitted =
+      entry.index <= job.commit || state.store.revision < job.appliedRevision || isOnlyVoter(member, job);
+    if (!isCommitted && !options.allEntries) break;
+    const isAfterGap = entry.index !== index + 1n;
+    if (!forced && (isAfterGap || (!isCommitted && changesData(entry)))) {
+      const reason = isAfterGap ? 'follow a gap' : 'may not be committed';
+      const message = `the entries from ${entry.index} on ${reason}: their revisions and effects may be wrong`;
+      forced = { message, revision: state.store.revision, rows: store.history.length };
+    }
+    if (entry.kind === 'unknown')
+      doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
+    const rows = store.history.length;
+    observer?.before(entry);
+    store.takeValues(entry);
+    if (entry.index <= bucketsIndex) applyToKeys(member, entry);
+    else if (dependsOnRelease(entry, apply(member, entry))) uncertain.push(...keysOf(entry));
+    observer?.after(entry, store.history.slice(rows));
+    ({ index, term } = entry);
+    entries++;
+  }
+  buckets.put('meta', META.consistentIndex, encodeUint64(max(index, bucketsIndex)));
+  if (term > 0n) buckets.put('meta', META.term, encodeUint64(term));
+  if (forced) {
+    const keys = work.records.latest(store.history.slice(forced.rows)).map((row) => work.records.key(row));
+    const revisions = [{ from: forced.revision + 1n, to: maxInt64 }];
+    doubts.push({ kind: 'entries', message: forced.message, revisions, keys });
+  }
+  doubts.push(
+    ...doubtAbout(
+      uncertain,
+      'entries',
+      'transactions on these keys were denied, but older releases of etcd may have permitted them',
+    ),
+  );
+  return { history: store.history, revision: state.store.revision, index, buckets, entries, doubts };
+}
+
+/** The keys that an entry writes, and the first key of each range that it deletes. */
+export function keysOf(entry: LogEntry): Uint8Array[] {
+  const { puts, deletes } = operationsOf(entry);
+  return [...puts, ...deletes].map(({ key }) => Buffer.from(key));
+}
+
+function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: Job): boolean {
+  const voters = state.roster.voters.filter(({ id }) => !formerMembers.includes(id));
+  return voters.length === 1 && voters[0]?.id === log.owner?.memberId;
+}
+
+function apply(member: OfflineMember, { request, change, index }: LogEntry): Error | undefined {
+  if (change) member.changeMembers(change);
+  return request && member.apply(request, index);
+}
+
+const KEY_REQUESTS = new Set(['put', 'delete_range', 'txn']);
+
+/** For an entry that the history includes, but the other buckets do not. */
+function applyWithoutKeys(member: OfflineMember, entry: LogEntry): void {
+  const { lessor } = member.state;
+  const revoked = entry.request?.lease_revoke?.ID;
+  if (revoked === undefined && !KEY_REQUESTS.has(entry.kind)) apply(member, entry);
+  else if (revoked !== undefined && lessor.exists(revoked)) lessor.revoke(revoked);
+}
+
+/** For an entry that the other buckets include, but the history does not. */
+function applyToKeys(member: OfflineMember, entry: LogEntry): void {
+  if (!KEY_REQUESTS.has(entry.kind) && !entry.kind.startsWith('lease_')) return;
+  const header = entry.request?.header;
+  if (header) header.auth_revision = member.state.auth.revision;
+  apply(member, entry);
+}
+
+/** Older releases do not check permissions for nested transactions, nor for the lease and `prev_kv` of a put in one. */
+function dependsOnRelease({ request }: LogEntry, error: Error | undefined): boolean {
+  if (!error || !request?.txn || error.message !== etcdErrors.permissionDenied().message) return false;
+  const ops = request.txn.success.concat(request.txn.failure);
+  return ops.some(({ request_txn: txn, request_put: put }) => txn !== undefined || put?.prev_kv || Boolean(put?.lease));
+}

@@ -1,0 +1,197 @@
+import { dirname, join } from 'node:path';
+import { etcdutl, FileError } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { encodeRevisionKey, META, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { refusePackedFile } from '../../snapshot/index.ts';
+import { otherBaseHint, restoreStep, walCommand } from '../advice.ts';
+import { isIntact, readRemains, type Remains } from '../database/remains.ts';
+import { SurvivingLog } from '../log/surviving-log.ts';
+import { formerMembers, readV2Store } from '../log/v2-store.ts';
+import { max, min } from '../ranges.ts';
+import { Flag, type Row } from '../records.ts';
+import { findSource, type SourcePaths } from '../paths.ts';
+import { type RescueDependencies, type Steps, Workspace } from '../workspace.ts';
+import { settleAuth } from './auth.ts';
+import { chooseState } from './choose.ts';
+import type { Candidate } from './cross-check.ts';
+import { databaseDoubts, endDoubts, recreateMissingLeases } from './doubts.ts';
+import { correctMembers } from './members.ts';
+import { refuseExisting, Spool, writeSnapshot } from './output.ts';
+import type { Job } from './replay.ts';
+import { doubtAbout, type Salvaged, type SalvageOptions } from './result.ts';
+
+export interface SalvageDependencies extends RescueDependencies {
+  /** Whether an existing directory is `ancestor` or below it, also through symbolic links. */
+  readonly isInside: (directory: string, ancestor: string) => boolean;
+}
+
+/**
+ * Writes a snapshot with all that can be recovered from a source.
+ * @throws OperationError, FileError, SnapshotError `packed`, the signal's reason; no file is left then
+ */
+export async function salvage(dependencies: SalvageDependencies, options: SalvageOptions): Promise<Salvaged> {
+  const paths = await checkPaths(dependencies, options);
+  const work = new Workspace(dependencies);
+  try {
+    if (paths.database !== undefined) await work.lock(paths.database, options.lockTimeoutMs);
+    const spool = new Spool(work, options.output);
+    const log = await work.run(SurvivingLog.read(work, paths.walDir));
+    const source = await work.run(readSource(work, paths, log));
+    const base =
+      options.base === undefined
+        ? undefined
+        : await work.run(readBase(work, options.base, otherBaseHint(options, source !== undefined)));
+    const applied = source?.origin === 'newest' ? source.buckets.index : 0n;
+    const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
+    const v2 = await work.run(readV2Store(work, log, paths.snapDir, commit));
+    const former = formerMembers(
+      [source, base].flatMap((each) => each?.buckets.members ?? []),
+      v2,
+    ).map(({ id }) => id);
+    const job: Job = {
+      work,
+      log,
+      spool,
+      options,
+      commit,
+      appliedRevision: source?.revision ?? 0n,
+      formerMembers: former,
+    };
+    const result = await work.run(chooseState(job, source, base));
+    if (options.toRevision !== undefined && result.revision < options.toRevision) {
+      throw new OperationError(
+        'revision',
+        `revision ${options.toRevision} cannot be reached: the data ends at revision ${result.revision}`,
+      );
+    }
+    const history = compact(job, result);
+    const report = await work.run(assess(job, result, source, paths));
+    await writeSnapshot(work, options.output, result.buckets, history);
+    return report;
+  } finally {
+    work.close();
+  }
+}
+
+async function checkPaths(
+  { files, isInside }: SalvageDependencies,
+  { source, output, walDir, base }: SalvageOptions,
+): Promise<SourcePaths> {
+  for (const path of [source, dirname(output), ...(base === undefined ? [] : [base])]) {
+    const info = files.stat(path);
+    if (!info) throw new FileError('stat', path, 'ENOENT', 'no such file or directory');
+    if (info.kind === 'other' || (path === base && info.kind !== 'file'))
+      throw new OperationError('not-a-file', `${path} is not a regular file`);
+    await refusePackedFile(files, path);
+  }
+  const paths = findSource(files, source, walDir);
+  refuseExisting(files, output);
+  // A database and its log may have been copied to the directory in which the user works.
+  for (const directory of paths.database === source ? [walDir] : [paths.dataDir, paths.walDir]) {
+    if (directory === undefined || !files.stat(directory) || !isInside(dirname(output), directory)) continue;
+    throw new OperationError('in-source', `${output} is inside ${directory}, which salvage does not change`, {
+      details: ['hint: choose another --output, on another disk if this one is failing'],
+    });
+  }
+  return paths;
+}
+
+/** Returns undefined if nothing is left of the database. */
+function* readSource(
+  work: Workspace,
+  { database, snapDir }: SourcePaths,
+  log: SurvivingLog,
+): Steps<Remains | undefined> {
+  if (database === undefined) return undefined;
+  let remains = work.files.stat(database) && (yield* readRemains(work, database));
+  // The member may have stopped before it replaced its database with one from the leader.
+  const received = join(dirname(database), snapDatabaseName(log.snapshotIndex));
+  const isOlder = !remains || (remains.buckets.index < log.snapshotIndex && remains.holes.length === 0);
+  if (snapDir !== undefined && isOlder && work.files.stat(received)) remains = yield* readRemains(work, received);
+  return remains && (remains.keyTree || remains.history.length > 0) ? remains : undefined;
+}
+
+function* readBase(work: Workspace, path: string, hint: string): Steps<Remains> {
+  const base = yield* readRemains(work, path);
+  if (isIntact(base)) return base;
+  throw new OperationError('damaged-base', `${path} is damaged or is not a snapshot`, {
+    details: [hint],
+  });
+}
+
+/** Completes the compactions. Also compacts up to the last hole, so that no client reads or watches an incomplete history. */
+function compact({ work: { records } }: Job, { history, buckets, holes, revision }: Candidate): readonly Row[] {
+  const compacted = max(buckets.compactRevision, min(holes.at(-1)?.to ?? 0n, revision));
+  if (compacted === 0n) return history;
+  for (const key of [META.scheduledCompaction, META.finishedCompaction])
+    buckets.put('meta', key, encodeRevisionKey(compacted, 0, false));
+  const old = records.upTo(history, compacted);
+  const kept = records.latest(old).filter((row) => !records.is(row, Flag.TOMBSTONE) || records.main(row) === compacted);
+  return kept.concat(history.slice(old.length));
+}
+
+function* assess(job: Job, result: Candidate, source: Remains | undefined, paths: SourcePaths): Steps<Salvaged> {
+  const { buckets, database } = result;
+  const live = job.work.records.live(result.history);
+  // A backup says nothing about what a damaged source had after it.
+  const expectsLog = paths.dataDir !== undefined || (job.options.base !== undefined && database?.path !== source?.path);
+  const v2 = yield* readV2Store(job.work, job.log, paths.snapDir, result.index);
+  const doubts = [
+    ...databaseDoubts(job, result, live),
+    ...result.doubts,
+    ...recreateMissingLeases(job, result, live),
+    ...(yield* endDoubts(job, result, source, expectsLog)),
+    ...doubtAbout(v2.keys, 'v2', 'these keys of the v2 API are not in the result, because a snapshot cannot hold them'),
+  ];
+  // Uncommitted entries are known, unlike those in a gap. The log of a restore does not continue the index of its backup.
+  const start = job.log.isRestored ? 0n : (database?.buckets.index ?? 0n);
+  const mayHaveGap = job.log.reach(start) < job.log.lastIndex;
+  const isComplete = !doubts.some(
+    ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
+  );
+  const warnings = yield* settleAuth(job, result, source, isComplete);
+  warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
+  if (!job.log.exists && !expectsLog && source?.digest === 'absent')
+    warnings.push(
+      `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir`,
+    );
+  if (job.log.exists && paths.database === job.options.source && job.options.walDir === undefined)
+    warnings.push(`the log in ${paths.walDir} was used, because it is beside the database`);
+  if (buckets.count('alarm') > 0)
+    warnings.push('an alarm is active in the result: the restored cluster rejects writes until it is disarmed');
+  if (
+    buckets.count('members') > 1 &&
+    paths.dataDir !== undefined &&
+    job.log.exists &&
+    job.options.toRevision === undefined
+  ) {
+    const inspect = etcdutl`inspect ${paths.dataDir} ${{ walDir: job.options.walDir }}`;
+    warnings.push(
+      `other members may have later entries; compare the term and index that this prints on each host: ${inspect}`,
+    );
+  }
+  const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];
+  const nextSteps = [
+    ...(doubted && job.log.exists ? [`to see the entries for a key: ${walCommand(job.options, doubted)}`] : []),
+    restoreStep(job.work.files, job.options, paths, buckets.members, job.log.owner?.memberId),
+  ];
+  const hasChecksums = database === undefined || database.digest === 'matches';
+  return {
+    verdict: doubts.length > 0 ? 'doubtful' : hasChecksums ? 'exact' : 'unverified',
+    output: job.options.output,
+    database: database?.path,
+    replayedEntries: result.entries,
+    index: result.index,
+    revision: result.revision,
+    compactRevision: buckets.compactRevision,
+    keys: live.length,
+    leases: buckets.count('lease'),
+    users: buckets.count('authUsers'),
+    roles: buckets.count('authRoles'),
+    members: buckets.count('members'),
+    isAuthEnabled: buckets.isAuthEnabled,
+    doubts,
+    warnings,
+    nextSteps,
+  };
+}

@@ -1,0 +1,32 @@
+/**
+ * snapshot/: offline work on snapshots and data directories, without a running server: status, verification, hashes,
+ * key listings, restore, migration to another release, and defragmentation. Progress is reported as log events. Errors
+ * are SnapshotError, BboltError, FileError, TextError (an invalid URL) or WalError. A failed operation leaves no
+ * partial result.
+ */
+export { BboltError, type Database, openDatabase } from '../../storage/bbolt/index.ts';
+export type { Progress, SnapshotSource } from './restore/copy-snapshot.ts';
+export { defragment, type DefragmentOptions } from './defragment.ts';
+export { type DatabaseSource, openSource, type SourceOptions } from './source/database-source.ts';
+export { diffKeys, type KeyChange } from './read/diff-keys.ts';
+export { SnapshotError, type SnapshotFault } from './errors.ts';
+export { hashKv, type HashKvOptions, type KvHash } from './read/hash-kv.ts';
+export { eachRecord } from './read/each-record.ts';
+export { groupKeys, groupKeysBy, type GroupOptions, type KeyGroup, prefixLength } from './read/key-groups.ts';
+export { type KeyRange, prefixRange } from './read/key-range.ts';
+export { canFollow, type Lineage, lineage, withDatabase } from './read/lineage.ts';
+export { liveKeys, type LiveKey, type LiveKeysOptions, type StoredKeyValue } from './read/live-keys.ts';
+export { migrate, type MigrateOptions } from './migrate/migrate.ts';
+export { raftTerm } from './raft-term.ts';
+export { REVISION_STEP } from './restore/old-member.ts';
+export { restore, type RestoreOptions } from './restore/restore.ts';
+export { type MemberRestoreOptions, type RestoredMember, restoreMember } from './restore/restore-member.ts';
+export { type RevisionBounds, revisionBounds } from './verify/revision-bounds.ts';
+export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/status.ts';
+export { hasValidDigest, type Verification, verifySnapshot } from './verify/verify.ts';
+export { parseTargetVersion, type Version } from './version.ts';
+export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
+export { damageHint } from './source/damage-hint.ts';
+export { unusedPath } from './source/unused-path.ts';
+export { refusePackedFile } from './source/packed.ts';
+export { checkedSnapshotStream } from './source/stream.ts';

@@ -1,0 +1,108 @@
+import { isInRange, type KeyRange } from './key-range.ts';
+import type { RevisionKey } from '../../../storage/schema/index.ts';
+
+/** Approximate memory for a key in the map, in addition to its own bytes. */
+const KEY_COST = 130;
+
+/** Numbers per key: four halves of its revision, and the size of its value. */
+const STRIDE = 5;
+
+/** The position of a key's latest record. */
+export interface KeyPlace {
+  readonly main: bigint;
+  readonly sub: bigint;
+  readonly valueSize: number;
+}
+
+/**
+ * The latest records of the first keys in a range, as many as fit in the memory budget. If there are more, drops the
+ * last keys and shortens the range; the next pass continues at `end`.
+ */
+export class KeyWindow {
+  readonly #budget: number;
+  #range: KeyRange;
+  readonly #slots = new Map<string, number>();
+  readonly #free: number[] = [];
+  #numbers = new Uint32Array(STRIDE * 1024);
+  #used = 0;
+  #cost = 0;
+
+  /** @param budget approximate memory in bytes */
+  constructor(range: KeyRange, budget: number) {
+    this.#range = range;
+    this.#budget = budget;
+  }
+
+  /** The end of the window; undefined if it includes the last key. */
+  get end(): Uint8Array | undefined {
+    return this.#range.end;
+  }
+
+  put(key: Buffer, revision: RevisionKey, valueSize: number): void {
+    if (!isInRange(key, this.#range)) return;
+    const name = key.toString('latin1');
+    const slot = this.#slots.get(name) ?? this.#add(name);
+    const at = slot * STRIDE;
+    this.#numbers[at] = revision.mainHigh;
+    this.#numbers[at + 1] = revision.mainLow;
+    this.#numbers[at + 2] = revision.subHigh;
+    this.#numbers[at + 3] = revision.subLow;
+    this.#numbers[at + 4] = valueSize;
+    if (this.#cost > this.#budget) this.#shorten();
+  }
+
+  delete(key: Buffer): void {
+    if (isInRange(key, this.#range)) this.#remove(key.toString('latin1'));
+  }
+
+  /** Returns the keys in order. */
+  *entries(): Generator<readonly [key: Buffer, place: KeyPlace]> {
+    // Each character is one byte, so strings sort like bytes.
+    for (const name of [...this.#slots.keys()].sort()) {
+      yield [Buffer.from(name, 'latin1'), this.#place(this.#slots.get(name) ?? 0)];
+    }
+  }
+
+  #place(slot: number): KeyPlace {
+    const [mainHigh = 0, mainLow = 0, subHigh = 0, subLow = 0, valueSize = 0] = this.#numbers.subarray(
+      slot * STRIDE,
+      (slot + 1) * STRIDE,
+    );
+    return { main: joined(mainHigh, mainLow), sub: joined(subHigh, subLow), valueSize };
+  }
+
+  #add(name: string): number {
+    const slot = this.#free.pop() ?? this.#used++;
+    if (this.#used * STRIDE > this.#numbers.length) {
+      const numbers = new Uint32Array(this.#numbers.length * 2);
+      numbers.set(this.#numbers);
+      this.#numbers = numbers;
+    }
+    this.#slots.set(name, slot);
+    this.#cost += KEY_COST + name.length;
+    return slot;
+  }
+
+  #remove(name: string): void {
+    const slot = this.#slots.get(name);
+    if (slot === undefined) return;
+    this.#slots.delete(name);
+    this.#free.push(slot);
+    this.#cost -= KEY_COST + name.length;
+  }
+
+  /** Drops the last keys until half of the budget is free, but always keeps one. */
+  #shorten(): void {
+    const names = [...this.#slots.keys()].sort();
+    let end: string | undefined;
+    while (this.#cost > this.#budget / 2 && names.length > 1) {
+      end = names.pop() ?? '';
+      this.#remove(end);
+    }
+    if (end !== undefined) this.#range = { ...this.#range, end: Buffer.from(end, 'latin1') };
+  }
+}
+
+function joined(high: number, low: number): bigint {
+  return (BigInt(high) << 32n) | BigInt(low);
+}

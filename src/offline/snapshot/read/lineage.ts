@@ -1,0 +1,97 @@
+/**
+ * Decides whether two databases are states of one history. etcd stores no ID of a history: a cluster that is restored
+ * or wiped keeps its cluster ID and uses the same revisions again. So these functions check what holds within one.
+ */
+import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import type { FileSystem } from '../../../base/index.ts';
+import { encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
+import { consistentIndex, raftTerm } from '../raft-term.ts';
+import { revisionBounds } from '../verify/revision-bounds.ts';
+import { readCompactions } from './compactions.ts';
+import { liveKeys } from './live-keys.ts';
+
+const RECORDS_PER_SAMPLE = 64;
+const MAX_COMPARED_KEYS = 1000;
+
+/** Whether the counters and a sample of the records allow `newer` to be a later state of `older`. Reads few pages. */
+export function canFollow(older: Database, newer: Database): boolean {
+  const before = revisionBounds(older, 0n);
+  const after = revisionBounds(newer, 0n);
+  const revisions = after.revision - before.revision;
+  if (revisions < 0n || after.compacted < before.compacted || raftTerm(newer) < raftTerm(older)) return false;
+  // Every revision takes a log entry. A restore keeps the revision but starts a new log.
+  if (consistentIndex(newer) - consistentIndex(older) < revisions) return false;
+  // A member that is still compacting has records that another member has removed.
+  const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
+  return sharesRecords(
+    older,
+    newer,
+    before.revision,
+    (record) => record.main <= before.compacted && (record.isTombstone || isCompacting),
+  );
+}
+
+/**
+ * Records never change, so `older` has all that `newer` has up to revision `last`. Histories differ from the point at
+ * which they fork, so the samples are densest just before `last`.
+ */
+function sharesRecords(
+  older: Database,
+  newer: Database,
+  last: bigint,
+  mayLack: (record: RevisionKey) => boolean,
+): boolean {
+  const before = older.bucket(KEY_BUCKET)?.cursor();
+  const after = newer.bucket(KEY_BUCKET)?.cursor();
+  if (!before || !after) return false;
+  const record = new RevisionKey();
+  for (let span = 1n; span < 2n * last; span *= 2n) {
+    let isValid = after.seek(encodeRevisionKey(span > last ? 0n : last - span + 1n, 0, false));
+    for (let count = 0; isValid && count < RECORDS_PER_SAMPLE; count++, isValid = after.next()) {
+      record.read(after.key, 0, after.key.length);
+      if (record.main > last) break;
+      if (!(before.find(after.key) ? before.value.equals(after.value) : mayLack(record))) return false;
+    }
+  }
+  return true;
+}
+
+/**
+ * - `same`: nothing contradicts one history, and at least one key of the older database still exists
+ * - `possible`: nothing contradicts it, and the older database has no permanent key that could show it
+ * - `other`: another history, or one that has lost all its keys; after a compaction these look the same
+ */
+export type Lineage = 'same' | 'possible' | 'other';
+
+/** Like `canFollow`, and compares the keys as well. Reads both databases completely. */
+export async function lineage(older: Database, newer: Database, signal?: AbortSignal): Promise<Lineage> {
+  if (!canFollow(older, newer)) return 'other';
+  const { revision } = revisionBounds(older, 0n);
+  const survivors = new Map<string, bigint>();
+  for await (const live of liveKeys(newer, { signal })) {
+    const { createRevision } = live.peek();
+    if (createRevision <= revision) survivors.set(live.key.toString('latin1'), createRevision);
+    if (survivors.size === MAX_COMPARED_KEYS) break;
+  }
+  let unmatched = survivors.size;
+  for await (const live of liveKeys(older, { signal })) {
+    const { createRevision, lease } = live.peek();
+    if (survivors.size === 0 && lease === 0n) return 'other';
+    if (survivors.get(live.key.toString('latin1')) === createRevision && --unmatched === 0) return 'same';
+  }
+  return unmatched === 0 ? 'possible' : 'other';
+}
+
+/** Opens a database file for the duration of `work`. */
+export async function withDatabase<T>(
+  files: FileSystem,
+  path: string,
+  work: (database: Database) => T | Promise<T>,
+): Promise<T> {
+  const database = openDatabase(path, files);
+  try {
+    return await work(database);
+  } finally {
+    database.close();
+  }
+}

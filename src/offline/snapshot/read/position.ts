@@ -1,0 +1,27 @@
+/** How far a database has come in its history. Reads a few pages, and loads none of the other readers. */
+import { openDatabase, type Database } from '../../../storage/bbolt/index.ts';
+import type { FileSystem } from '../../../base/index.ts';
+import { consistentIndex, raftTerm } from '../raft-term.ts';
+import { revisionBounds } from '../verify/revision-bounds.ts';
+
+export interface DatabasePosition {
+  readonly revision: bigint;
+  /** The last log entry that was applied. Undefined before 3.5, which stores it only when a key changes. */
+  readonly appliedIndex: bigint | undefined;
+}
+
+/** @throws SnapshotError, BboltError */
+export const positionOf = (database: Database): DatabasePosition => ({
+  revision: revisionBounds(database, 0n).revision,
+  appliedIndex: raftTerm(database) > 0n ? consistentIndex(database) : undefined,
+});
+
+/** @throws SnapshotError, BboltError, FileError */
+export function positionOfFile(files: FileSystem, path: string): DatabasePosition {
+  const database = openDatabase(path, files);
+  try {
+    return positionOf(database);
+  } finally {
+    database.close();
+  }
+}

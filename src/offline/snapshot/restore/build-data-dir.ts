@@ -1,0 +1,137 @@
+import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
+import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
+import { SnapshotError } from '../errors.ts';
+import type { Membership } from '../membership.ts';
+import { checkPages } from '../verify/integrity.ts';
+import { writeInitialLog } from './bootstrap-log.ts';
+import { addMembers, bumpRevision, latestRevision, setConsistentIndex, trimMembers } from './bootstrap-state.ts';
+import { copySnapshot, type Progress, type SnapshotSource } from './copy-snapshot.ts';
+import type { Staging } from './staging.ts';
+
+/** The options that every restore has. */
+export interface DataDirOptions {
+  readonly source: SnapshotSource;
+  /** The name of the source in logs and errors. Default: its path, or `standard input`. */
+  readonly sourceName?: string;
+  /** Must be missing or empty. Default: `<name>.etcd`. */
+  readonly dataDir?: string;
+  /** Must not exist. Default: a directory inside the data directory. */
+  readonly walDir?: string;
+  /** Accept a missing or wrong digest, and check the database's pages instead. */
+  readonly skipHashCheck?: boolean;
+  /** Added to the latest revision; requires `markCompacted`. */
+  readonly bumpRevision?: bigint;
+  readonly markCompacted?: boolean;
+  /** Has no effect. It is only logged, as in etcd. */
+  readonly initialMemoryMapSizeBytes?: bigint;
+  readonly log?: LogSink;
+  readonly onProgress?: (progress: Progress) => void;
+  readonly signal?: AbortSignal;
+  readonly files?: FileSystem;
+}
+
+/** The new cluster, and which of its members the data directory is for. */
+export interface Identity {
+  readonly name: string;
+  readonly membership: Membership;
+  /** The amount to add to the latest revision. */
+  readonly bumpRevision: bigint;
+}
+
+/** Chooses the new cluster by the content of the snapshot. */
+export type Identify<Result extends Identity> = (copy: Database, contentHash: Uint8Array, revision: bigint) => Result;
+
+interface Built<Result extends Identity> {
+  readonly identity: Result;
+  /** The latest revision of the snapshot. */
+  readonly revision: bigint;
+}
+
+/** Builds the files of a member in a staging directory and moves them into place. Leaves nothing behind if it fails. */
+export async function buildDataDir<Result extends Identity>(
+  staging: Staging,
+  options: DataDirOptions,
+  identify: Identify<Result>,
+  lock?: () => void,
+): Promise<Built<Result>> {
+  const { log = () => undefined, signal } = options;
+  const fields = {
+    path: sourceName(options),
+    'wal-dir': staging.target.walDir,
+    'data-dir': staging.target.dataDir,
+    'snap-dir': staging.target.snapDir,
+    'initial-memory-map-size': options.initialMemoryMapSizeBytes ?? 0n,
+  };
+  log({ level: 'info', message: 'restoring snapshot', fields });
+  let built: Built<Result>;
+  try {
+    staging.begin(lock);
+    built = await build(staging, { ...options, log }, identify);
+    signal?.throwIfAborted();
+    staging.commit();
+  } catch (error) {
+    discard(staging, log);
+    throw error;
+  }
+  log({ level: 'info', message: 'restored snapshot', fields });
+  return built;
+}
+
+/** Removes the partial result. Only logs an error, because the caller reports the original one. */
+function discard(staging: Staging, log: LogSink): void {
+  try {
+    staging.discard();
+  } catch (error) {
+    const fields = { 'data-dir': staging.target.dataDir, error: String(error) };
+    log({ level: 'warn', message: 'failed to remove what was made', fields });
+  }
+}
+
+const sourceName = ({ source, sourceName }: DataDirOptions): string =>
+  sourceName ?? (typeof source === 'string' ? source : 'standard input');
+
+async function build<Result extends Identity>(
+  { paths }: Staging,
+  options: DataDirOptions & { readonly log: LogSink },
+  identify: Identify<Result>,
+): Promise<Built<Result>> {
+  const { files = nodeFiles, log, skipHashCheck = false, onProgress, signal } = options;
+  const database = files.open(paths.database, 'create');
+  try {
+    const contentHash = await copySnapshot(files, options.source, database, { skipHashCheck, onProgress, signal });
+    // Write most of the data to disk here, because this does not block the event loop.
+    await database.fdatasyncAsync();
+
+    const copy = new Database(database);
+    // Without a checked digest, the file may be a copy that was made during a write.
+    if (skipHashCheck) await checkPages(copy, signal);
+    const revision = inspect(copy, sourceName(options));
+    const identity = identify(copy, contentHash, revision);
+    const { name, membership } = identity;
+    const local = membership.members.find((member) => member.name === name);
+    const point = await writeInitialLog(files, paths, membership, local?.id ?? 0n);
+    update(database, (root) => {
+      trimMembers(root, log);
+      if (identity.bumpRevision) bumpRevision(root, revision, identity.bumpRevision, log);
+      addMembers(root, membership, log);
+      setConsistentIndex(root, point);
+    });
+    database.fsync();
+    return { identity, revision };
+  } catch (error) {
+    if (!(error instanceof BboltError)) throw error;
+    throw new SnapshotError('invalid', `${sourceName(options)}: ${error.message}`, { cause: error });
+  } finally {
+    database.close();
+  }
+}
+
+/** Checks that the database is from etcd, and returns its latest revision. */
+function inspect(database: Database, name: string): bigint {
+  for (const bucket of [KEY_BUCKET, META_BUCKET]) {
+    if (database.bucket(bucket)) continue;
+    throw new SnapshotError('invalid', `${name}: not a snapshot of etcd: it has no bucket "${bucket}"`);
+  }
+  return latestRevision(database, name);
+}

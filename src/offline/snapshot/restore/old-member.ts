@@ -1,0 +1,101 @@
+/** Checks of the member that a restore replaces. They run before anything is written. */
+import { basename, dirname, join, resolve } from 'node:path';
+import { FileError, type FileSystem, quote, shellQuote } from '../../../base/index.ts';
+import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
+import { logExists } from '../../../storage/wal/index.ts';
+import { SnapshotError } from '../errors.ts';
+import { consistentIndex } from '../raft-term.ts';
+import { revisionBounds } from '../verify/revision-bounds.ts';
+import { readMembers } from './snapshot-members.ts';
+import { isWithin } from './staging.ts';
+
+/** More than a busy cluster writes between the snapshot and its loss: 1,000 writes a second for 11 days. */
+export const REVISION_STEP = 1_000_000_000n;
+
+/**
+ * Checks that the restore replaces the log that etcd will read. With its old log, etcd applies every change since the
+ * snapshot again. Returns warnings.
+ * @throws SnapshotError `argument`
+ */
+export function checkDirectories(files: FileSystem, dataDir: string, walDir: string | undefined): string[] {
+  if (files.stat(join(dataDir, 'snap', 'db'))) {
+    throw new SnapshotError('argument', `${quote(dataDir)} is the member directory inside a data directory`, {
+      hint: `use --data-dir ${shellQuote(dirname(resolve(dataDir)))}`,
+    });
+  }
+  const inside = dataDirPaths(dataDir);
+  const hasMember = files.stat(inside.snapDir) !== undefined;
+  if (walDir === undefined) {
+    if (!hasMember || logExists(files, inside.walDir)) return [];
+    throw new SnapshotError(
+      'argument',
+      `the member in ${quote(dataDir)} has no write-ahead log there: if etcd runs with --wal-dir, its old log would undo the restore`,
+      {
+        hint: `add the --wal-dir that etcd uses; if it uses none and the log is lost, add --wal-dir ${shellQuote(inside.walDir)}`,
+      },
+    );
+  }
+  if (resolve(walDir) === resolve(inside.walDir)) return [];
+  if (isWithin(walDir, inside.database)) {
+    throw new SnapshotError('argument', `wal-dir ${quote(walDir)} would contain the database`);
+  }
+  if (logExists(files, walDir)) return [];
+  if (files.stat(walDir) && files.list(walDir).some((name) => !/\.(tmp|broken)$/.test(name))) {
+    throw new SnapshotError('argument', `wal-dir ${quote(walDir)} is not empty and contains no write-ahead log`, {
+      hint: 'use the directory that contains the .wal files',
+    });
+  }
+  return hasMember
+    ? [`the old member had no log in ${quote(walDir)}: etcd must be started with exactly this --wal-dir`]
+    : [];
+}
+
+export interface OldRevision {
+  readonly revision: bigint;
+  /** The member was restored and has applied nothing since, so no client has seen its revision. */
+  readonly isUnused: boolean;
+}
+
+/** Returns the revision of the member that was moved aside last, such as by a restore that was killed. */
+export function movedRevision(files: FileSystem, { dataDir, memberDir }: DataDirPaths): OldRevision | undefined {
+  const outside = lastMoved(files, resolve(dataDir));
+  const moved = outside === undefined ? lastMoved(files, memberDir) : join(outside, 'member');
+  return moved === undefined ? undefined : readRevision(files, join(moved, 'snap', 'db'));
+}
+
+function lastMoved(files: FileSystem, path: string): string | undefined {
+  try {
+    const name = files.list(dirname(path)).findLast((each) => each.startsWith(`${basename(path)}.old-`));
+    return name === undefined ? undefined : join(dirname(path), name);
+  } catch (error) {
+    if (error instanceof FileError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the revision of a member's database; undefined if there is none, or it cannot be read. */
+export function readRevision(files: FileSystem, path: string): OldRevision | undefined {
+  let database: Database | undefined;
+  try {
+    database = openDatabase(path, files);
+    const { revision, compacted } = revisionBounds(database, 0n);
+    // A restore writes one log entry per member.
+    return { revision, isUnused: revision === compacted && consistentIndex(database) <= readMembers(database).length };
+  } catch {
+    return undefined; // a damaged database is a common reason for a restore
+  } finally {
+    database?.close();
+  }
+}
+
+/**
+ * Returns how much to add to a snapshot's revision to exceed all that clients have seen. It is a multiple of
+ * `REVISION_STEP`, so that hosts whose members stopped at different revisions get the same amount.
+ */
+export function safeBump(revision: bigint, old: OldRevision | undefined): bigint {
+  if (old === undefined) return REVISION_STEP;
+  const stepsTaken = (old.revision - revision + REVISION_STEP / 2n) / REVISION_STEP;
+  const steps = old.isUnused ? stepsTaken : stepsTaken + 1n;
+  return steps > 0n ? steps * REVISION_STEP : REVISION_STEP;
+}

@@ -1,0 +1,173 @@
+import { resolve } from 'node:path';
+import { type FileLock, NOT_LOCKED } from '../../../base/file-lock.ts';
+import { type FileSystem, formatSize, nodeFiles, quote } from '../../../base/index.ts';
+import { compareText } from '../../../base/peer-urls.ts';
+import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import { type DataDirPaths, dataDirPaths, type MemberRecord } from '../../../storage/schema/index.ts';
+import { SEGMENT_BYTES } from '../../../storage/wal/index.ts';
+import { SnapshotError } from '../errors.ts';
+import { initialMembership } from '../membership.ts';
+import { refusePackedFile } from '../source/packed.ts';
+import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
+import { type Machine, thisMachine } from './machine.ts';
+import {
+  checkDirectories,
+  movedRevision,
+  type OldRevision,
+  REVISION_STEP,
+  readRevision,
+  safeBump,
+} from './old-member.ts';
+import { chooseMembers, restoreToken } from './snapshot-members.ts';
+import { concurrentRestore, type MovedAside, Staging } from './staging.ts';
+
+export interface MemberRestoreOptions extends DataDirOptions {
+  /** The member to restore, by its name in the snapshot. */
+  readonly name: string;
+  /** Changes of the members in the snapshot: `name=url`, or `name=` for a member that is gone. */
+  readonly peers?: readonly string[];
+  /** Move a member that is in the way aside. */
+  readonly replace?: boolean;
+  /** Raise the revision above all that the old member has served, in place of `bumpRevision`. */
+  readonly autoBump?: boolean;
+  readonly now?: Date;
+  readonly machine?: Machine;
+}
+
+/** What was restored. */
+export interface RestoredMember {
+  readonly name: string;
+  readonly clusterId: bigint;
+  /** All members of the new cluster, sorted by name. */
+  readonly members: readonly MemberRecord[];
+  /** Names of learners, which the new cluster does not have. */
+  readonly learners: readonly string[];
+  /** Whether the snapshot may list members that had left the cluster. */
+  readonly mayHaveFormer?: boolean;
+  /** The latest revision in the snapshot, and that of the restored member. */
+  readonly revision: bigint;
+  readonly revisionNow: bigint;
+  /** The revision of the member that was replaced; undefined if there was none, or it could not be read. */
+  readonly oldRevision: bigint | undefined;
+  readonly movedAside: MovedAside;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Creates the data directory of one member of the cluster that the snapshot was taken from. Hosts that do this with the
+ * same snapshot and the same changes get members of one new cluster; others refuse each other.
+ * @throws SnapshotError, TextError (an invalid URL), FileError, the signal's reason
+ */
+export async function restoreMember(options: MemberRestoreOptions): Promise<RestoredMember> {
+  const { files = nodeFiles, name, peers = [], autoBump = false, machine = thisMachine } = options;
+  if (typeof options.source === 'string') await checkName(files, options.source, peers, name);
+  const dataDir = options.dataDir || `${name}.etcd`;
+  const walDir = options.walDir || undefined;
+  const suffix = options.replace
+    ? unusedSuffix(files, dataDirPaths(dataDir, walDir), options.now ?? new Date())
+    : undefined;
+  const staging = new Staging(files, dataDir, walDir, suffix);
+  const locks = [lockMember(files, staging, machine)];
+  const lockDirectory = (): void => {
+    const lock = machine.lock(dataDir);
+    if (lock === undefined) throw concurrentRestore(dataDir);
+    locks.push(lock);
+  };
+  try {
+    const warnings = checkDirectories(files, dataDir, walDir);
+    if (locks[0]?.held === false) warnings.push(NOT_LOCKED);
+    checkRoom(files, options, dataDir, machine);
+    const owner = machine.ownerOf(dataDir);
+    const old = readRevision(files, staging.target.database);
+    const seen = old ?? movedRevision(files, staging.target);
+    const identify = (copy: Database, contentHash: Uint8Array, revision: bigint) => {
+      const { voters, learners, mayHaveFormer } = chooseMembers(copy, peers, name);
+      const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
+      const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
+      return { name, membership, learners, mayHaveFormer, bumpRevision };
+    };
+    const { identity, revision } = await buildDataDir(staging, options, identify, lockDirectory);
+    const { movedAside, target } = staging;
+    if (owner !== undefined) machine.giveTo(owner, [target.memberDir, target.walDir, ...Object.values(movedAside)]);
+    const { membership, learners, mayHaveFormer, bumpRevision } = identity;
+    return {
+      name,
+      clusterId: membership.clusterId,
+      members: membership.members.toSorted((a, b) => compareText(a.name, b.name)),
+      learners,
+      mayHaveFormer,
+      revision,
+      revisionNow: revision + bumpRevision,
+      oldRevision: old?.revision,
+      movedAside,
+      warnings: [
+        ...warnings,
+        ...revisionWarnings(revision, bumpRevision, seen, autoBump && membership.members.length > 1),
+      ],
+    };
+  } finally {
+    for (const lock of locks) lock?.release();
+  }
+}
+
+/** @param mustAgree whether other hosts compute the amount from their own old members */
+function revisionWarnings(revision: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): string[] {
+  if (old === undefined) return [];
+  if (!old.isUnused && revision + bump < old.revision) {
+    return [
+      `the revision goes back from ${old.revision} to ${revision + bump}: restart all clients that watch, ` +
+        `or restore with --bump-revision=${safeBump(revision, old)} on every host`,
+    ];
+  }
+  if (!mustAgree || bump === REVISION_STEP) return [];
+  return [
+    `the old member had reached revision ${old.revision}: restore every other host with --bump-revision=${bump}, also those that are done`,
+  ];
+}
+
+/** Returns `.old-<time>`, with a later time if an earlier restore has used this one. */
+function unusedSuffix(files: FileSystem, paths: DataDirPaths, time: Date): string {
+  const suffix = `.old-${timeText(time)}`;
+  const isUsed = [paths.dataDir, paths.memberDir, paths.walDir].some((path) => files.stat(resolve(path) + suffix));
+  return isUsed ? unusedSuffix(files, paths, new Date(time.getTime() + 1000)) : suffix;
+}
+
+/** `20261217T193000Z` */
+const timeText = (time: Date): string => time.toISOString().replace(/[-:]|\.\d+/g, '');
+
+/** Refuses a wrong name before gigabytes are copied. Whatever else is wrong with the file, the copy finds out. */
+async function checkName(files: FileSystem, path: string, peers: readonly string[], name: string): Promise<void> {
+  await refusePackedFile(files, path);
+  try {
+    const database = openDatabase(path, files);
+    try {
+      chooseMembers(database, peers, name);
+    } finally {
+      database.close();
+    }
+  } catch (error) {
+    if (!(error instanceof BboltError)) throw error;
+  }
+}
+
+/** Locks the old database, so that no server can start on it meanwhile. */
+function lockMember(files: FileSystem, { target }: Staging, machine: Machine): FileLock | undefined {
+  if (!files.stat(target.database)) return undefined;
+  const lock = machine.lock(target.database);
+  if (lock !== undefined) return lock;
+  throw new SnapshotError('exists', `etcd runs on data-dir ${quote(target.dataDir)}`, {
+    hint: 'stop it first; a kubelet starts it again until its manifest is out of /etc/kubernetes/manifests',
+  });
+}
+
+/** The old data stays, so that there has to be room for both. */
+function checkRoom(files: FileSystem, { source }: DataDirOptions, dataDir: string, machine: Machine): void {
+  if (typeof source !== 'string') return;
+  const needed = (files.stat(source)?.size ?? 0) + SEGMENT_BYTES;
+  const free = machine.freeBytes(dataDir);
+  if (free >= needed) return;
+  const sizes = `${formatSize(BigInt(needed))} needed, ${formatSize(BigInt(free))} free`;
+  throw new SnapshotError('exists', `not enough room in ${quote(dataDir)}: ${sizes}`, {
+    hint: 'make room (old data is kept), or name another place with --data-dir',
+  });
+}

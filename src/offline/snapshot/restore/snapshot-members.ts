@@ -1,0 +1,121 @@
+import { createHash } from 'node:crypto';
+import { etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../../base/index.ts';
+import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/peer-urls.ts';
+import type { Database } from '../../../storage/bbolt/index.ts';
+import {
+  CLUSTER,
+  CLUSTER_BUCKET,
+  decodeMemberRecord,
+  type MemberRecord,
+  MEMBERS_BUCKET,
+} from '../../../storage/schema/index.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
+import { SnapshotError } from '../errors.ts';
+
+/** The members that a restored cluster has, and those of the old one that it lacks. */
+export interface ChosenMembers {
+  /** Sorted by name. */
+  readonly voters: PeerUrlMap;
+  /** Names of learners, which are not restored. */
+  readonly learners: readonly string[];
+  /** Whether some of the voters may have left the cluster before the snapshot. The database does not tell which. */
+  readonly mayHaveFormer: boolean;
+}
+
+/**
+ * Chooses the members of the new cluster: the voting members in the database, with changes of the form `name=url`. A
+ * name without a URL leaves that member out. Members that never started have no name, so they are left out too.
+ * @throws SnapshotError `argument` if there is no member `name`; TextError for an invalid URL
+ */
+export function chooseMembers(database: Database, changes: readonly string[], name: string): ChosenMembers {
+  const records = readMembers(database);
+  const changed = groupByName(changes.map(splitChange));
+  const [unknown] =
+    [...changed].find(([member, texts]) => texts.length === 0 && !records.some((record) => record.name === member)) ??
+    [];
+  if (unknown !== undefined) {
+    throw new SnapshotError('argument', `--peer cannot leave out ${quote(unknown)}: the snapshot has no such member`);
+  }
+  const named = records.filter((record) => !record.isLearner && record.name !== '' && !changed.has(record.name));
+  // A restore with another token gives a member a new ID. Before 3.5, it leaves the old record in the database.
+  const kept = [
+    ...new Map(named.map((record) => [formatJson([record.name, record.peerUrls.toSorted()]), record])).values(),
+  ];
+  const twice = kept.find((record, i) => kept.findIndex((other) => other.name === record.name) < i);
+  if (twice !== undefined) {
+    const known = kept.filter((record) => record.name === twice.name).map(({ peerUrls }) => quote(peerUrls.join(',')));
+    throw new SnapshotError('argument', `the snapshot has several members named ${quote(twice.name)}`, {
+      hint: `some may be former members; give the current one of ${known.join(', ')} on every host: --peer ${shellWord(`${twice.name}=URL`)}`,
+    });
+  }
+  const urls = [...kept.map((record) => [record.name, record.peerUrls] as const), ...changed];
+  const voters: PeerUrlMap = new Map(
+    urls
+      .filter(([, texts]) => texts.length > 0)
+      .map(([member, texts]) => [member, parsePeerUrls(texts)] as const)
+      .sort(([one], [other]) => compareText(one, other)),
+  );
+  const learners = records
+    .filter((record) => record.isLearner && !voters.has(record.name))
+    .map((record) => record.name);
+  if (!voters.has(name)) throw unknownMember(name, voters, learners);
+  const all = [...voters.values()].flat().map(({ text }) => text);
+  const duplicate = all.find((url, i) => all.indexOf(url) < i);
+  if (duplicate !== undefined) {
+    throw new SnapshotError('argument', `the new cluster has the peer URL ${quote(duplicate)} twice`, {
+      hint: 'change a member with --peer NAME=URL, or leave it out with --peer NAME=',
+    });
+  }
+  const mayHaveFormer = kept.some((record) => record.name !== name) && !hasExactMembers(database);
+  return { voters, learners, mayHaveFormer };
+}
+
+function hasExactMembers(database: Database): boolean {
+  const version = database.bucket(CLUSTER_BUCKET)?.get(utf8Encode(CLUSTER.version));
+  return supports(Buffer.from(version ?? []).toString(), 'membersInDatabase');
+}
+
+/** Splits `name=url`. */
+function splitChange(change: string): readonly [name: string, url: string] {
+  const at = change.indexOf('=');
+  if (at <= 0) throw new SnapshotError('argument', `a changed member has the form NAME=URL or NAME=: ${change}`);
+  return [change.slice(0, at), change.slice(at + 1)];
+}
+
+/** Returns the URLs of each name; none if all are empty. */
+function groupByName(pairs: readonly (readonly [string, string])[]): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const [name, url] of pairs) groups.set(name, [...(groups.get(name) ?? []), ...(url === '' ? [] : [url])]);
+  return groups;
+}
+
+export function readMembers(database: Database): MemberRecord[] {
+  const records: MemberRecord[] = [];
+  const cursor = database.bucket(MEMBERS_BUCKET)?.cursor();
+  if (cursor === undefined) return records;
+  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) {
+    records.push(decodeMemberRecord(cursor.value));
+  }
+  return records;
+}
+
+function unknownMember(name: string, voters: PeerUrlMap, learners: readonly string[]): SnapshotError {
+  if (learners.includes(name)) {
+    return new SnapshotError('argument', `${name} is a learner, and only voting members are restored`, {
+      hint: `add it anew when the cluster runs: ${etcdctl`member add ${name} --learner --peer-urls=URL`}`,
+    });
+  }
+  const names = [...voters.keys()].join(', ') || 'none with a name';
+  return new SnapshotError('argument', `the snapshot has no member ${quote(name)}; it has ${names}`, {
+    hint: `--as takes one of these names; for a new member, add --peer=${name}=URL on every host`,
+  });
+}
+
+/**
+ * Computes the token of the new cluster from all that its members must agree on. Hosts that restore different snapshots
+ * or member lists get different cluster ids, so their members refuse each other.
+ */
+export function restoreToken(contentHash: Uint8Array, voters: PeerUrlMap, bumpRevision: bigint): string {
+  const parts = [Buffer.from(contentHash).toString('hex'), formatPeerUrlMap(voters), bumpRevision];
+  return createHash('sha256').update(formatJson(parts)).digest('hex');
+}

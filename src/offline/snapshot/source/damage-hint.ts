@@ -1,0 +1,50 @@
+/** Chooses the advice for a database that cannot be read, from what its file is like. */
+import { basename, dirname, resolve } from 'node:path';
+import { etcdutl, type FileSystem, readFully } from '../../../base/index.ts';
+import { isPageHeader } from '../../../storage/bbolt/index.ts';
+import { statedSize } from './stream.ts';
+import { unusedPath } from './unused-path.ts';
+
+/** How much of a file without meta pages is searched for other pages. */
+const SEARCHED_BYTES = 4 * 1024 * 1024;
+const PAGE_SIZES = [4096, 16_384, 65_536];
+
+/**
+ * @param path a file or a data directory
+ * @param fault that of the SnapshotError or BboltError
+ */
+export function damageHint(files: FileSystem, path: string, fault: string): string {
+  const info = files.stat(path);
+  const isInMember = basename(path) === 'db' && basename(dirname(resolve(path))) === 'snap';
+  if (info?.kind === 'directory') return `to see what to do: ${etcdutl`inspect ${path}`}`;
+  const sources = isInMember ? [resolve(path, '../../..')] : [];
+  const salvage = etcdutl`salvage ${path} --output=${unusedPath(files, 'salvaged', '.db', sources)}`;
+  const head = headOf(files, path);
+  const stated = statedSize(head);
+  const isCut = stated > (info?.size ?? 0);
+  if (fault === 'digest-missing' && stated > 0 && !isCut)
+    return `a database copied from a data directory has no digest, and lacks the last writes in the log; accept that with --skip-hash-check, or make a snapshot of it and the log beside it: ${salvage}`;
+  if (isInMember) return `recover its data, with the log beside it: ${salvage}`;
+  if (info?.size === 0) return 'the file is empty: use another copy of it';
+  if (stated === 0 && !hasPages(head))
+    return 'this does not look like a snapshot or database of etcd; if it is encrypted or encoded, decode it first';
+  if (isCut)
+    return `the file was cut short at ${info?.size} of ${stated} bytes; use another copy of it, or recover what is left: ${salvage}`;
+  const asItIs = fault === 'digest-wrong' ? ' take it as it is with --skip-hash-check,' : '';
+  return `the file was damaged after it was written; use another copy of it,${asItIs} or recover its data: ${salvage}`;
+}
+
+function headOf(files: FileSystem, path: string): Buffer {
+  const file = files.open(path, 'read');
+  try {
+    const head = Buffer.alloc(Math.min(SEARCHED_BYTES, file.size()));
+    return head.subarray(0, readFully(file, head, 0));
+  } finally {
+    file.close();
+  }
+}
+
+const hasPages = (head: Buffer): boolean =>
+  PAGE_SIZES.some((size) =>
+    Array.from({ length: head.length / size }, (_, id) => id).some((id) => isPageHeader(head, id * size, id)),
+  );

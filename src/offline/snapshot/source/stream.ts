@@ -1,0 +1,48 @@
+import { decodeMeta } from '../../../storage/bbolt/index.ts';
+import { type InputLimit, limited, peek } from '../../../base/index.ts';
+import { SnapshotError } from '../errors.ts';
+import { refusePackedHead } from './packed.ts';
+
+/** Where a meta page can start: the first page, or the second one with each page size that systems have. */
+const META_POSITIONS = [0, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536];
+const HEAD_BYTES = 65 * 1024;
+/** A database file is longer than its pages in use: bbolt allocates 16 MiB ahead, and a member may write meanwhile. */
+const SPARE_BYTES = 256 * 1024 * 1024;
+
+/**
+ * Passes on a stream that starts like a database, up to a size that fits the one which its meta pages state. A stream
+ * that ends within its first bytes is left to the caller, who reports the same error as for a file.
+ * @throws SnapshotError `packed` or `invalid`, InputLimitError
+ */
+export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+  const { head, chunks } = await peek(input, HEAD_BYTES);
+  let isChecked = false;
+  const statedBytes = statedSize(head);
+  const limit: InputLimit = {
+    name: `the stream, whose database has ${statedBytes} bytes,`,
+    maxBytes: 2 * statedBytes + SPARE_BYTES,
+  };
+  // The checks are inside the loop, so that a refused stream is closed.
+  for await (const chunk of limited(chunks, limit)) {
+    if (!isChecked) {
+      await refusePackedHead(head);
+      if (statedBytes === 0 && head.length >= HEAD_BYTES)
+        throw new SnapshotError('invalid', 'invalid database: the input does not start with a valid meta page');
+      isChecked = true;
+    }
+    yield chunk;
+  }
+}
+
+/** The size of a database according to the meta pages in its first bytes; 0 if there is no valid one. */
+export const statedSize = (head: Uint8Array): number =>
+  Math.max(...META_POSITIONS.map((at) => sizeInMeta(head.subarray(at))));
+
+function sizeInMeta(bytes: Uint8Array): number {
+  try {
+    const { pageCount, pageSize } = decodeMeta(bytes);
+    return pageCount * pageSize;
+  } catch {
+    return 0;
+  }
+}

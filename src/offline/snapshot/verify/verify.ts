@@ -1,0 +1,166 @@
+import { createHash } from 'node:crypto';
+import { equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../../base/index.ts';
+import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
+import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
+import { refusePackedFile } from '../source/packed.ts';
+import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
+import { readLeaseIds } from '../lease-ids.ts';
+import { RecordAudit } from './record-audit.ts';
+import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
+import type { StatusOptions } from '../read/status.ts';
+import { quoteStart } from '../quote-start.ts';
+
+const CHUNK_BYTES = 1024 * 1024;
+
+/** The result of a verification. */
+export interface Verification {
+  /** Whether there are no problems. A missing digest is not a problem, because a member's database has none. */
+  readonly isSound: boolean;
+  readonly digest: 'matches' | 'differs' | 'absent';
+  readonly pages: number;
+  /** Number of records in the history. */
+  readonly records: number;
+  readonly leases: number;
+  readonly problemCount: number;
+  /** The first thousand problems of pages, then those of the content, one per line. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Checks a snapshot or database file completely: its digest, every page, every record of the history, and the entries
+ * of all buckets that etcd uses. Reads the file once for the digest and once for the rest. Returns problems of the
+ * content; only throws if the file cannot be opened as a database.
+ * @throws SnapshotError `packed`, BboltError, FileError, the signal's reason
+ */
+export async function verifySnapshot(path: string, options: StatusOptions = {}): Promise<Verification> {
+  const { files = nodeFiles, signal, onProgress } = options;
+  await refusePackedFile(files, path);
+  return await withFile(files, path, async (file) => {
+    const database = new Database(file);
+    const totalBytes = file.size() + database.size;
+    let doneBytes = 0;
+    const onTurn = (): void => onProgress?.({ doneBytes, totalBytes });
+    const digest = await runSteps(
+      checkDigest(file, (bytes) => (doneBytes = bytes)),
+      { signal, onTurn },
+    );
+    const pass = new Pass(database);
+    const hashed = file.size();
+    const contents = await runSteps(pass.run(), {
+      signal,
+      onTurn: () => {
+        doneBytes = hashed + pass.doneBytes;
+        onTurn();
+      },
+    });
+    const isSound = contents.problemCount === 0 && digest !== 'differs';
+    return { isSound, digest, ...contents };
+  });
+}
+
+/** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
+export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
+  withFile(
+    files,
+    path,
+    async (file) =>
+      (await runSteps(
+        checkDigest(file, () => undefined),
+        { signal },
+      )) === 'matches',
+  );
+
+async function withFile<T>(files: FileSystem, path: string, run: (file: File) => Promise<T>): Promise<T> {
+  const file = files.open(path, 'read');
+  try {
+    return await run(file);
+  } finally {
+    file.close();
+  }
+}
+
+export function* checkDigest(file: File, onRead: (bytes: number) => void): Generator<void, Verification['digest']> {
+  const size = file.size();
+  if (!hasDigest(size)) return 'absent';
+  const hash = createHash('sha256');
+  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  const end = size - DIGEST_BYTES;
+  for (let position = 0; position < end; ) {
+    const got = readFully(file, chunk.subarray(0, Math.min(chunk.length, end - position)), position);
+    if (got === 0) return 'differs';
+    hash.update(chunk.subarray(0, got));
+    position += got;
+    onRead(position);
+    yield;
+  }
+  const told = chunk.subarray(0, DIGEST_BYTES);
+  readFully(file, told, end);
+  return equalBytes(told, hash.digest()) ? 'matches' : 'differs';
+}
+
+/** The pass over pages and content. */
+class Pass {
+  readonly #database: Database;
+  readonly #checker: Checker;
+  readonly #problems = new Problems();
+  readonly #leases;
+  readonly #audit: RecordAudit;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#checker = new Checker(database);
+    this.#leases = readLeaseIds(database);
+    this.#audit = new RecordAudit(this.#problems, this.#leases);
+  }
+
+  get doneBytes(): number {
+    return this.#checker.pagesSeen * this.#database.meta.pageSize;
+  }
+
+  *run(): Generator<void, Omit<Verification, 'isSound' | 'digest'>> {
+    const pages = yield* this.#checker.run(this.#visitRoot());
+    this.#audit.finish();
+    if (pages.count === 0) this.#checkRestorable();
+    return {
+      pages: this.#database.meta.pageCount,
+      records: this.#audit.records,
+      leases: this.#leases?.count ?? 0,
+      problemCount: pages.count + this.#problems.count,
+      problems: [...pages.messages, ...this.#problems.messages],
+    };
+  }
+
+  /** Finds what makes a restore refuse a file whose pages are all valid. */
+  #checkRestorable(): void {
+    const size = this.#database.file.size();
+    if (size % SECTOR_BYTES !== 0 && !hasDigest(size))
+      this.#problems.add('the file is truncated or has trailing bytes');
+    for (const name of [KEY_BUCKET, META_BUCKET]) {
+      if (!this.#database.bucket(name)) this.#problems.add(`not a database of etcd: it has no bucket "${name}"`);
+    }
+  }
+
+  #visitRoot(): BucketVisitor {
+    return {
+      leaf: (page) => this.#checkNames(page),
+      bucket: (name) => ({ leaf: this.#checkOf(name.toString()) }),
+    };
+  }
+
+  #checkNames(page: Page): void {
+    for (let i = 0; i < page.count; i++) {
+      if (!page.isBucket(i)) this.#problems.add(`${quoteStart(page.key(i))} is a key in place of a bucket`);
+    }
+  }
+
+  #checkOf(name: string): (page: Page) => void {
+    if (name === KEY_BUCKET) return (page) => this.#audit.add(page);
+    const check = ENTRY_CHECKS[name];
+    return (page) => {
+      for (let i = 0; i < page.count; i++) {
+        const problem = check && checkEntry(check, page.key(i), page.value(i));
+        if (problem) this.#problems.add(`bucket ${name}, key ${quoteStart(page.key(i))}: ${problem}`);
+      }
+    };
+  }
+}

@@ -1,0 +1,209 @@
+import { equalBytes } from '../../../base/index.ts';
+import type { Transport } from '../transport.ts';
+import { http2Error, Http2ErrorCode } from './errors.ts';
+import { FrameType, goAwayFrame, numbersFrame, PREFACE, Setting } from './frames.ts';
+import type { ReceivedHeaders } from './hpack-decoder.ts';
+import { Http2Connection, type ConnectionHandler } from './connection.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+import { areTrailers, isRequest } from './request-check.ts';
+import { Stream } from './stream.ts';
+
+export interface ServerSessionListener {
+  /** A request has started. The listener must set the stream's `listener` before it returns. */
+  request(stream: Stream, headers: ReceivedHeaders): void;
+  pinged(): void;
+  /** Everything has been sent after `retire`, and the client is expected to close the connection. */
+  left(): void;
+  /** The connection has ended. Its streams are closed after this call. */
+  closed(): void;
+}
+
+export interface ServerSessionOptions {
+  /** Maximum number of concurrent requests. Default: no limit. */
+  readonly maxConcurrentStreams?: number | undefined;
+  /** Flow-control window of a stream: how much unread data of a request is buffered. */
+  readonly streamWindowBytes: number;
+  readonly budget?: MemoryBudget;
+}
+
+/** The memory of a stream with its call and handler, rounded up. */
+const STREAM_BYTES = 8 * 1024;
+const HEADER_OVERHEAD_BYTES = 32;
+
+/** The highest possible stream id. */
+const LAST_STREAM_ID = 2 ** 31 - 1;
+/** The debug data of the GOAWAY, the same as in grpc-go. */
+const GRACEFUL_STOP = 'graceful_stop';
+/**
+ * The PING with which grpc-go estimates bandwidth. It sends one for any DATA frame unless one is unanswered, so ACKs that
+ * were sent at once would double the writes of both sides.
+ */
+const BANDWIDTH_PING = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);
+
+/** The server's side of an HTTP/2 connection. */
+export class ServerSession {
+  readonly #transport: Transport;
+  readonly #options: ServerSessionOptions;
+  readonly #listener: ServerSessionListener;
+  readonly #link: Http2Connection;
+  /** How many bytes of the client's preface have arrived. */
+  #prefaceBytes = 0;
+  #lastId = 0;
+  /** The headers of the last valid request. */
+  #checked: ReceivedHeaders | undefined;
+  #checkedBytes = 0;
+  /** The first GOAWAY has been sent. The client may still open streams until it receives it. */
+  #isWarned = false;
+  /** The second GOAWAY, with the last stream id, has been sent. Later streams are ignored. */
+  #isRetiring = false;
+
+  /** @param transport a connected transport; bytes that were already read must have been pushed back */
+  constructor(transport: Transport, options: ServerSessionOptions, listener: ServerSessionListener) {
+    this.#transport = transport;
+    this.#options = options;
+    this.#listener = listener;
+    this.#link = new Http2Connection(transport, this.#side());
+    options.budget?.add(this.#link.streams);
+    const { maxConcurrentStreams: limit, streamWindowBytes } = options;
+    this.#link.sendInitialSettings([
+      [Setting.InitialWindowSize, streamWindowBytes],
+      ...(limit === undefined ? [] : [[Setting.MaxConcurrentStreams, limit] as const]),
+    ]);
+    this.#link.outbox.open();
+    transport.on('data', (chunk: Buffer) => this.#receive(chunk));
+    transport.once('end', () => this.destroy());
+    transport.once('close', () => this.destroy());
+    // The transport may have been closed before its listeners were added.
+    if (transport.destroyed) queueMicrotask(() => this.destroy());
+  }
+
+  get isDestroyed(): boolean {
+    return this.#link.isDestroyed;
+  }
+
+  ping(): void {
+    if (!this.isDestroyed) this.#link.ping(() => {});
+  }
+
+  /**
+   * Shuts the connection down gracefully: the client may open no more streams, and the connection ends after the last
+   * open one. This takes two GOAWAYs, because requests may be on their way when the first is sent. All of them have
+   * arrived when the PING that follows it is acknowledged; the second GOAWAY then names the last stream id.
+   */
+  retire(): void {
+    if (this.#isWarned || this.isDestroyed) return;
+    this.#isWarned = true;
+    this.#link.outbox.add(goAwayFrame(LAST_STREAM_ID, Http2ErrorCode.NoError, GRACEFUL_STOP));
+    this.#link.ping(() => this.refuseNew());
+  }
+
+  /** Sends the second GOAWAY of `retire`. Called directly if the client does not acknowledge the PING in time. */
+  refuseNew(): void {
+    if (this.#isRetiring || this.isDestroyed) return;
+    this.#isRetiring = true;
+    this.#link.outbox.add(goAwayFrame(this.#lastId, Http2ErrorCode.NoError, GRACEFUL_STOP));
+    if (this.#link.streams.size === 0) this.#leave();
+  }
+
+  /** Closes the connection immediately, after a GOAWAY with the reason. */
+  closeWithGoAway(http2Code: number, debug: string): void {
+    if (this.isDestroyed) return;
+    this.#link.outbox.close();
+    this.#transport.write(goAwayFrame(this.#lastId, http2Code, debug));
+    // The GOAWAY must be sent before the connection is closed.
+    setImmediate(() => this.destroy());
+  }
+
+  /** Closes the connection and all its streams immediately. */
+  destroy(): void {
+    this.#link.destroy();
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#options.budget?.grow(chunk.length);
+    if (this.#prefaceBytes === PREFACE.length) return this.#link.receive(chunk);
+    const wanted = PREFACE.subarray(this.#prefaceBytes, this.#prefaceBytes + chunk.length);
+    if (!chunk.subarray(0, wanted.length).equals(wanted)) {
+      return this.#link.destroy(http2Error(Http2ErrorCode.ProtocolError, 'the connection preface is wrong'));
+    }
+    this.#prefaceBytes += wanted.length;
+    if (chunk.length > wanted.length) this.#link.receive(chunk.subarray(wanted.length));
+  }
+
+  #begin(streamId: number, headers: ReceivedHeaders, isEnd: boolean): void {
+    if (streamId <= this.#lastId) {
+      // Trailers of a request whose stream is already closed; the client may not know that yet.
+      if (areTrailers(headers)) return;
+      throw http2Error(Http2ErrorCode.ProtocolError, 'the stream ID is not greater than the previous one');
+    }
+    this.#lastId = streamId;
+    if (this.#isRetiring) return; // the GOAWAY told the client that this stream is not processed
+    const refusal = this.#refusalOf(headers);
+    if (refusal !== undefined) {
+      this.#link.outbox.add(numbersFrame(FrameType.RstStream, streamId, refusal));
+      return;
+    }
+    const stream = new Stream(this.#link, this.#options.streamWindowBytes);
+    stream.baseBytes = STREAM_BYTES + this.#checkedBytes;
+    this.#options.budget?.grow(stream.baseBytes);
+    this.#link.enter(streamId, stream);
+    this.#listener.request(stream, headers);
+    if (isEnd) stream.takeEnd();
+  }
+
+  #refusalOf(headers: ReceivedHeaders): number | undefined {
+    const { maxConcurrentStreams = Number.POSITIVE_INFINITY } = this.#options;
+    if (this.#link.streams.size >= maxConcurrentStreams) return Http2ErrorCode.RefusedStream;
+    if (headers === this.#checked) return undefined;
+    if (!isRequest(headers)) return Http2ErrorCode.ProtocolError;
+    this.#checked = headers;
+    this.#checkedBytes = 0;
+    for (const name in headers)
+      this.#checkedBytes += name.length + String(headers[name]).length + HEADER_OVERHEAD_BYTES;
+    return undefined;
+  }
+
+  /** The response is complete. If the client is still sending, it gets RST_STREAM with NO_ERROR, as Go's servers do. */
+  #endStream(stream: Stream): void {
+    if (stream.hasReceivedEnd) stream.finish();
+    else stream.close(Http2ErrorCode.NoError);
+  }
+
+  /**
+   * Closes the server's side of the connection once everything has been sent. The client's data must still be read:
+   * closing a TCP connection with unread data resets it, and the client could lose the last responses.
+   */
+  #leave(): void {
+    this.#link.outbox.whenSent(() => {
+      this.#link.outbox.close();
+      this.#transport.end();
+      this.#listener.left();
+    });
+  }
+
+  #side(): ConnectionHandler {
+    return {
+      admits: (streamId, isHeaders) => streamId % 2 === 1 && (isHeaders || streamId <= this.#lastId),
+      headers: (stream, streamId, headers, isEnd) => {
+        if (stream === undefined) this.#begin(streamId, headers, isEnd);
+        else if (isEnd && areTrailers(headers)) stream.takeHeaders(headers, true);
+        else stream.close(Http2ErrorCode.ProtocolError);
+      },
+      goAway: () => {}, // a client closes the connection itself after its GOAWAY
+      settled: () => {},
+      mayPostponeAck: (payload) => equalBytes(payload, BANDWIDTH_PING),
+      pinged: () => this.#listener.pinged(),
+      emptied: () => {
+        if (this.#isRetiring && !this.isDestroyed) this.#leave();
+      },
+      lastPeerStreamId: () => this.#lastId,
+      grow: (bytes) => this.#options.budget?.grow(bytes),
+      closed: () => {
+        this.#options.budget?.delete(this.#link.streams);
+        this.#listener.closed();
+      },
+      beforeFlush: () => {},
+      sentEnd: (stream) => this.#endStream(stream),
+    };
+  }
+}

@@ -1,0 +1,63 @@
+import type { Clock } from '../../../base/index.ts';
+
+/** The longest time that a timer of Node can wait. */
+const LONGEST_MS = 2 ** 31 - 1;
+
+export interface Due {
+  readonly atMs: number;
+  readonly end: () => void;
+}
+
+/**
+ * The deadlines of the calls of one connection. Nearly all calls end before theirs, so there is one timer for all: it
+ * stays when the call that it was set for has ended.
+ */
+export class CallDeadlines {
+  readonly #clock: Clock;
+  readonly #due = new Set<Due>();
+  #timerMs = Number.POSITIVE_INFINITY;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Calls `end` after the time. Returns what `forget` takes. */
+  add(timeoutMs: number, end: () => void): Due {
+    const due = { atMs: this.#clock.nowMs() + timeoutMs, end };
+    this.#due.add(due);
+    if (due.atMs < this.#timerMs) this.#wait(due.atMs, timeoutMs);
+    return due;
+  }
+
+  forget(due: Due): void {
+    this.#due.delete(due);
+  }
+
+  /** The connection is closed. */
+  close(): void {
+    this.#cancelTimer?.();
+    this.#due.clear();
+  }
+
+  #wait(atMs: number, delayMs: number): void {
+    this.#cancelTimer?.();
+    this.#timerMs = atMs;
+    this.#cancelTimer = this.#clock.after(Math.min(delayMs, LONGEST_MS), () => this.#look());
+  }
+
+  #look(): void {
+    this.#timerMs = Number.POSITIVE_INFINITY;
+    const nowMs = this.#clock.nowMs();
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const due of this.#due) {
+      if (due.atMs > nowMs) {
+        nextMs = Math.min(nextMs, due.atMs);
+        continue;
+      }
+      this.#due.delete(due);
+      due.end();
+    }
+    if (nextMs < this.#timerMs) this.#wait(nextMs, nextMs - nowMs);
+  }
+}

@@ -1,0 +1,83 @@
+import { readdirSync, readlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { builtins, inputLimits, readLimitedFile } from '../../base/index.ts';
+import type { AuthorityPaths } from './types.ts';
+
+/** Default locations of CA bundles, in the order in which Go searches them. Only the first one that exists is used. */
+const usualFiles = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/pki/tls/cacert.pem',
+  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+/** Default directories of CA certificates. All files in them are read, in addition to the bundle. */
+const usualDirectories = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
+
+/** On Windows, any user can create these paths. */
+const usual = (paths: string[]): string[] => (process.platform === 'win32' ? [] : paths);
+
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/**
+ * Reads the system's trusted CA certificates in PEM, from the same places as Go's crypto/x509: a bundle, and the files
+ * in some directories, or the store of Windows and macOS.
+ * @returns undefined if there are none and no location was given
+ */
+export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}): Buffer | [] | undefined {
+  const certificates = new Set<string>();
+  const add = (path: string): boolean => {
+    const text = attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1'));
+    for (const certificate of text?.match(CERTIFICATE) ?? []) certificates.add(certificate);
+    return text !== undefined;
+  };
+  (file === undefined ? usual(usualFiles) : [file]).some(add);
+  for (const directory of directories?.split(delimiter) ?? usual(usualDirectories)) {
+    for (const name of namesIn(directory)) add(join(directory, name));
+  }
+  if (file === undefined) for (const certificate of storedAuthorities()) certificates.add(certificate);
+  if (certificates.size > 0) return Buffer.from([...certificates, ''].join('\n'), 'latin1');
+  return file === undefined && directories === undefined ? undefined : [];
+}
+
+/** The function is there since Node.js 22.15. */
+type Tls = typeof builtins.tls & { getCACertificates?: (source?: 'system') => string[] };
+
+/** Both systems need the built-in roots too: Windows downloads most on demand, and Node.js leaves out those of Apple. */
+function storedAuthorities(): string[] {
+  if (process.platform !== 'win32' && process.platform !== 'darwin') return [];
+  const tls: Tls = builtins.tls;
+  return [...(tls.getCACertificates?.('system') ?? []), runtimeAuthorities()];
+}
+
+/** What `node:tls` trusts by default, in PEM: its built-in certificates and those of NODE_EXTRA_CA_CERTS. */
+export function runtimeAuthorities(): string {
+  // getCACertificates also knows --use-system-ca, and certificates that the program has set.
+  const tls: Tls = builtins.tls;
+  if (tls.getCACertificates !== undefined) return tls.getCACertificates().join('\n');
+  const path = process.env['NODE_EXTRA_CA_CERTS'];
+  const extra = path ? attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1')) : undefined;
+  return [...tls.rootCertificates, ...(extra?.match(CERTIFICATE) ?? [])].join('\n');
+}
+
+/** The names of all files except links to other files in the same directory, which c_rehash creates. */
+function namesIn(directory: string): string[] {
+  const entries = attempt(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+  return entries
+    .filter(
+      (entry) =>
+        !entry.isSymbolicLink() || attempt(() => readlinkSync(`${directory}/${entry.name}`))?.includes('/') === true,
+    )
+    .map(({ name }) => name);
+}
+
+/** Returns undefined if the file or directory does not exist or cannot be read. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

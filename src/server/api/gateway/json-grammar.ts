@@ -1,0 +1,149 @@
+import { quoteRune, TextError } from '../../../base/index.ts';
+
+/** Consumes one character and returns the next state, or `END` or `END_BEFORE` after a complete value. */
+export type State = (character: string) => State;
+
+/** The value ends with this character. */
+export const END: State = () => END;
+/** The value ended before this character. Only a number ends this way: the next character shows that it is complete. */
+export const END_BEFORE: State = () => END_BEFORE;
+
+const isSpace = (character: string): boolean => /[ \t\r\n]/.test(character);
+const isDigit = (character: string): boolean => /\d/.test(character);
+
+/** A JSON parser that takes one character at a time. Its errors have the texts of Go's encoding/json. */
+export class JsonGrammar {
+  /** The open arrays and objects, outermost first; for an object, whether a name or a value ends next. */
+  readonly #open: ('name' | 'member' | 'item')[] = [];
+
+  readonly value: State = (character) => {
+    if (isSpace(character)) return this.value;
+    switch (character) {
+      case '{':
+        this.#open.push('member');
+        return this.#firstName;
+      case '[':
+        this.#open.push('item');
+        return this.#firstItem;
+      case '"':
+        return this.text;
+      case '-':
+        return firstDigit('in numeric literal', (digit) => (digit === '0' ? this.#afterInteger : this.#integer));
+      case '0':
+        return this.#afterInteger;
+      case 't':
+        return this.#word('true', 1);
+      case 'f':
+        return this.#word('false', 1);
+      case 'n':
+        return this.#word('null', 1);
+      default:
+        if (isDigit(character)) return this.#integer;
+        throw unexpected(character, 'looking for beginning of value');
+    }
+  };
+
+  /** Inside a string. */
+  readonly text: State = (character) => {
+    if (character === '"') return this.#over();
+    if (character === '\\') return this.#escape;
+    if (character < ' ') throw unexpected(character, 'in string literal');
+    return this.text;
+  };
+
+  readonly #firstItem: State = (character) => {
+    if (isSpace(character)) return this.#firstItem;
+    return character === ']' ? this.#close() : this.value(character);
+  };
+
+  readonly #firstName: State = (character) => {
+    if (isSpace(character)) return this.#firstName;
+    return character === '}' ? this.#close() : this.#name(character);
+  };
+
+  readonly #name: State = (character) => {
+    if (isSpace(character)) return this.#name;
+    if (character !== '"') throw unexpected(character, 'looking for beginning of object key string');
+    this.#open[this.#open.length - 1] = 'name';
+    return this.text;
+  };
+
+  readonly #escape: State = (character) => {
+    if (character === 'u') return this.#hexadecimal(4);
+    if (!/["\\/bfnrt]/.test(character)) throw unexpected(character, 'in string escape code');
+    return this.text;
+  };
+
+  readonly #afterValue: State = (character) => {
+    if (isSpace(character)) return this.#afterValue;
+    const inside = this.#open.at(-1);
+    if (inside === 'name') {
+      if (character !== ':') throw unexpected(character, 'after object key');
+      this.#open[this.#open.length - 1] = 'member';
+      return this.value;
+    }
+    const [end, next, context] =
+      inside === 'member' ? ['}', this.#name, 'after object key:value pair'] : [']', this.value, 'after array element'];
+    if (character === ',') return next;
+    if (character === end) return this.#close();
+    throw unexpected(character, context);
+  };
+
+  readonly #integer: State = (character) => (isDigit(character) ? this.#integer : this.#afterInteger(character));
+
+  readonly #afterInteger: State = (character) =>
+    character === '.'
+      ? firstDigit('after decimal point in numeric literal', () => this.#fraction)
+      : this.#afterFraction(character);
+
+  readonly #fraction: State = (character) => (isDigit(character) ? this.#fraction : this.#afterFraction(character));
+
+  readonly #afterFraction: State = (character) =>
+    character === 'e' || character === 'E' ? this.#exponent : this.#afterNumber(character);
+
+  readonly #exponent: State = (character) => {
+    const digits = firstDigit('in exponent of numeric literal', () => this.#power);
+    return character === '+' || character === '-' ? digits : digits(character);
+  };
+
+  readonly #power: State = (character) => (isDigit(character) ? this.#power : this.#afterNumber(character));
+
+  #afterNumber(character: string): State {
+    return this.#open.length === 0 ? END_BEFORE : this.#afterValue(character);
+  }
+
+  #hexadecimal(left: number): State {
+    return (character) => {
+      if (!/[\da-fA-F]/.test(character)) throw unexpected(character, 'in \\u hexadecimal character escape');
+      return left === 1 ? this.text : this.#hexadecimal(left - 1);
+    };
+  }
+
+  #word(word: string, at: number): State {
+    return (character) => {
+      const expected = word.charAt(at);
+      if (character !== expected) throw unexpected(character, `in literal ${word} (expecting '${expected}')`);
+      return at + 1 === word.length ? this.#over() : this.#word(word, at + 1);
+    };
+  }
+
+  #close(): State {
+    this.#open.pop();
+    return this.#over();
+  }
+
+  #over(): State {
+    return this.#open.length === 0 ? END : this.#afterValue;
+  }
+}
+
+/** Expects a digit, then continues with `next`. */
+function firstDigit(context: string, next: (digit: string) => State): State {
+  return (character) => {
+    if (!isDigit(character)) throw unexpected(character, context);
+    return next(character);
+  };
+}
+
+const unexpected = (character: string, context: string): TextError =>
+  new TextError(`invalid character ${character === '"' ? `'"'` : quoteRune(character.charCodeAt(0))} ${context}`);

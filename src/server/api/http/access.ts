@@ -1,0 +1,69 @@
+import { quote } from '../../../base/index.ts';
+import { failure, type HttpAnswer } from './answer.ts';
+
+/** Origins and hosts that may send HTTP requests (etcd's --cors and --host-whitelist). Empty or `*` allows all. */
+export interface AccessRules {
+  readonly cors: readonly string[];
+  readonly hostWhitelist: readonly string[];
+  /** Whether common names of certificates identify users. The JSON gateway cannot forward them. */
+  readonly areNamesUsers?: (() => boolean) | undefined;
+}
+
+export const OPEN_ACCESS: AccessRules = { cors: [], hostWhitelist: [] };
+
+/** The parts of a request that decide whether it is admitted. */
+export interface Visit {
+  readonly method: string;
+  /** The `Host` header, or `:authority` in HTTP/2. */
+  readonly host: string;
+  readonly origin: string;
+  readonly isSecure: boolean;
+  /** The common name of the client certificate, for requests to the JSON gateway. */
+  readonly gatewayName?: string | undefined;
+}
+
+export interface Admission {
+  /** Headers to add to every response. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** The complete response, if the request needs no further handling. */
+  readonly answer?: HttpAnswer;
+}
+
+const isOpen = (names: readonly string[]): boolean => names.length === 0 || names.includes('*');
+
+/**
+ * Decides whether a request is admitted. The Host header reveals a web page that points its own host name at this
+ * server (DNS rebinding, CVE-2018-5702). Over TLS the server certificate already prevents that.
+ */
+export function admit(
+  { method, host, origin, isSecure, gatewayName = '' }: Visit,
+  { cors, hostWhitelist, areNamesUsers }: AccessRules,
+): Admission {
+  const name = host.replace(/:\d*$/, '');
+  if (!isSecure && !isOpen(hostWhitelist) && !hostWhitelist.includes(name)) {
+    return { headers: {}, answer: failure(421, rebindingText(name)) };
+  }
+  if (gatewayName !== '' && areNamesUsers?.() === true) return { headers: {}, answer: failure(400, NAME_IGNORED) };
+  const allowed = isOpen(cors) ? '*' : cors.includes(origin) ? origin : undefined;
+  const headers = allowed === undefined ? {} : corsHeaders(allowed);
+  return method === 'OPTIONS' ? { headers, answer: { status: 200, headers: {}, body: '' } } : { headers };
+}
+
+const NAME_IGNORED = 'CommonName of client sending a request against gateway will be ignored and not used as expected';
+
+const corsHeaders = (origin: string): Readonly<Record<string, string>> => ({
+  'access-control-allow-headers': 'accept, content-type, authorization',
+  'access-control-allow-methods': 'POST, GET, OPTIONS, PUT, DELETE',
+  'access-control-allow-origin': origin,
+});
+
+const rebindingText = (name: string): string => `
+etcd received your request, but the Host header was unrecognized.
+
+To fix this, choose one of the following options:
+- Enable TLS, then any HTTPS request will be allowed.
+- Add the hostname you want to use to the whitelist in settings.
+  - e.g. etcd --host-whitelist ${quote(name)}
+
+This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-2018-5702).
+`;

@@ -1,0 +1,104 @@
+import http, { type IncomingMessage, type Server } from 'node:http';
+import { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import type { PlainRequest } from '../../../protocol/grpc/server/index.ts';
+import { type Gateway, isGatewayPath } from '../gateway/index.ts';
+import { fromHttp1, fromHttp2 } from '../gateway/carry.ts';
+import { clientOf } from '../listen/tls.ts';
+import { isWebSocketRequest, serveWebSocket } from '../websocket/index.ts';
+import { type AccessRules, admit, type Visit } from './access.ts';
+import type { HttpRouter } from './router.ts';
+import { destinationOf } from './target.ts';
+import { answerWithoutUpgrade } from './upgrades.ts';
+
+/** The handlers for HTTP requests that are not gRPC. */
+export interface HttpHandlers {
+  readonly route: HttpRouter;
+  /** If absent, /v3/ is not served. */
+  readonly gateway?: Gateway | undefined;
+  readonly access: AccessRules;
+}
+
+const HEADERS_TIMEOUT_MS = 300_000;
+
+/** Maps the older gateway prefix /v3beta/ to /v3/. */
+const normalizeLegacyPath = (target: string): string => target.replace(/^\/v3beta\//, '/v3/');
+
+/** Creates an HTTP/1.1 server that does not listen. Pass it connections with `emit('connection')`. */
+export function http1Server({ route, gateway, access }: HttpHandlers): Server {
+  const server = http.createServer((request, response) => {
+    const method = request.method ?? '';
+    const asked = normalizeLegacyPath(request.url ?? '');
+    const { target, redirect } = destinationOf(method, asked, gateway !== undefined);
+    const { headers, answer = redirect } = admit(visitOf(request, target), access);
+    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+    if (answer === undefined && gateway !== undefined && isGatewayPath(target)) {
+      const [question, reply] = fromHttp1(request, response);
+      void gateway.handle({ ...question, path: target }, reply);
+      return;
+    }
+    request.resume(); // Only gateway requests have a body that is read.
+    void Promise.resolve(answer ?? route(method, target)).then(({ status, headers: fields, body }) => {
+      // Send head and body together: some clients close the connection after they have read the head.
+      const { socket } = response;
+      socket?.cork();
+      response.writeHead(status, { ...fields, 'content-length': Buffer.byteLength(body) });
+      response.end(body);
+      socket?.uncork();
+    });
+  });
+  server.on('upgrade', (request, socket, head) => {
+    const path = normalizeLegacyPath(request.url ?? '');
+    const { headers: added, answer } = admit(visitOf(request, path), access);
+    const isOurs = answer === undefined && gateway !== undefined && isGatewayPath(path) && isWebSocketRequest(request);
+    if (isOurs && socket instanceof Socket) serveWebSocket(gateway, request, socket, { path, added, head });
+    else answerWithoutUpgrade(server, request, socket, head);
+  });
+  // As in etcd, idle connections are never closed, and a request body has no time limit.
+  server.keepAliveTimeout = 0;
+  server.requestTimeout = 0;
+  server.headersTimeout = HEADERS_TIMEOUT_MS;
+  return server;
+}
+
+const visitOf = ({ method = '', headers, socket }: IncomingMessage, target: string): Visit => {
+  const isSecure = socket instanceof TLSSocket;
+  return {
+    method,
+    host: headers.host ?? '',
+    origin: headers.origin ?? '',
+    isSecure,
+    gatewayName: isSecure && isGatewayPath(target) ? clientOf(socket)?.commonName : undefined,
+  };
+};
+
+/** Answers the same requests over HTTP/2, which most TLS clients use. Returns false for any other request. */
+export function answerPlain(handlers: HttpHandlers, request: PlainRequest): boolean {
+  const { headers } = request;
+  const method = String(headers[':method']);
+  const asked = normalizeLegacyPath(String(headers[':path']));
+  const { target, redirect } = destinationOf(method, asked, handlers.gateway !== undefined);
+  const isGateway = handlers.gateway !== undefined && isGatewayPath(target);
+  if (!isGateway && !redirect && method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS') return false;
+  const visit = {
+    method,
+    host: textOf(headers[':authority']),
+    origin: textOf(headers['origin']),
+    isSecure: true,
+    gatewayName: isGateway ? request.peer.commonName : undefined,
+  };
+  const { headers: added, answer = redirect } = admit(visit, handlers.access);
+  if (isGateway && answer === undefined) {
+    const [question, reply] = fromHttp2(request);
+    const head: typeof reply.head = (status, fields) => reply.head(status, { ...added, ...fields });
+    void handlers.gateway?.handle({ ...question, path: target }, { ...reply, head });
+    return true;
+  }
+  void Promise.resolve(answer ?? handlers.route(method, target)).then(({ status, headers: fields, body }) => {
+    request.respond(status, { ...added, ...fields });
+    request.end(body);
+  });
+  return true;
+}
+
+const textOf = (value: string | number | undefined): string => String(value ?? '');

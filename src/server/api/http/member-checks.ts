@@ -1,0 +1,66 @@
+import { messageOf } from '../../../base/index.ts';
+import type { MemberApi } from '../../member/index.ts';
+import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
+import {
+  type AlarmMember,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+} from '../../../protocol/wire/index.ts';
+
+/** Errors that mean missing permission, not a health problem. */
+const authRefusals = new Set(
+  [etcdErrors.userEmpty, etcdErrors.permissionDenied, etcdErrors.invalidAuthToken].map((make) => make().message),
+);
+
+/** Health checks of a member. They run as root, so they need no user. */
+export class MemberChecks {
+  readonly #member: MemberApi;
+
+  constructor(member: MemberApi) {
+    this.#member = member;
+  }
+
+  get hasLeader(): boolean {
+    return this.#member.hasLeader();
+  }
+
+  get isLearner(): boolean {
+    return this.#member.isLearner();
+  }
+
+  /** The alarms that this member knows. Asking the cluster could take longer than a probe waits. */
+  get alarms(): readonly AlarmMember[] {
+    return this.#member.alarms();
+  }
+
+  /** Returns why a read fails, or undefined. Without a leader it fails after the normal request timeout. */
+  async readFailure(serializable: boolean): Promise<string | undefined> {
+    try {
+      await this.#member.kv.range(probe(serializable), { asRoot: true });
+      return undefined;
+    } catch (error) {
+      // A permission error shows that the member answers requests.
+      return error instanceof EtcdError && authRefusals.has(error.message) ? undefined : messageOf(error);
+    }
+  }
+}
+
+/** Reads one key, which need not exist. */
+function probe(serializable: boolean): RangeRequest {
+  return {
+    key: Buffer.from('health'),
+    range_end: new Uint8Array(),
+    limit: 1n,
+    revision: 0n,
+    sort_order: RangeRequest_SortOrder.NONE,
+    sort_target: RangeRequest_SortTarget.KEY,
+    serializable,
+    keys_only: true,
+    count_only: false,
+    min_mod_revision: 0n,
+    max_mod_revision: 0n,
+    min_create_revision: 0n,
+    max_create_revision: 0n,
+  };
+}

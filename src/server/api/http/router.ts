@@ -1,0 +1,71 @@
+import { formatJson, messageOf } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import type { MemberApi } from '../../member/index.ts';
+import type { Metrics } from '../../metrics/index.ts';
+import { metricsHandler, type MetricsSources } from '../metrics/handler.ts';
+import { failure, getOnly, type HttpAnswer, type HttpHandler, notFound, text } from './answer.ts';
+import { healthHandler } from './health.ts';
+import { MemberChecks } from './member-checks.ts';
+import { probeHandlers } from './probes.ts';
+
+/** Answers a request by its method and target. Never throws. */
+export type HttpRouter = (method: string, target: string) => Promise<HttpAnswer>;
+
+export function makeRouter(member: MemberApi, metrics: Metrics, others: MetricsSources): HttpRouter {
+  const checks = new MemberChecks(member);
+  const handlers = new Map<string, HttpHandler>([
+    ['/health', healthHandler(checks, metrics)],
+    ...probeHandlers(checks, metrics),
+    ['/version', getOnly(() => version(member))],
+    ['/debug/vars', getOnly(() => variables(member))],
+    ['/metrics', metricsHandler(member, metrics, others)],
+  ]);
+  return async (method, target) => {
+    const mark = target.indexOf('?');
+    const path = mark < 0 ? target : target.slice(0, mark);
+    const query = new URLSearchParams(mark < 0 ? '' : target.slice(mark + 1));
+    if (method === 'OPTIONS') return text('');
+    try {
+      return (await handlers.get(path)?.({ method, path, query })) ?? notFound;
+    } catch (error) {
+      return failure(503, messageOf(error));
+    }
+  };
+}
+
+const METRICS_PATHS = /^\/(metrics|health|livez|readyz)(\/|\?|$)/;
+
+/** Serves only metrics and health paths, for etcd's --listen-metrics-urls. */
+export const metricsOnly =
+  (route: HttpRouter): HttpRouter =>
+  (method, target) =>
+    METRICS_PATHS.test(target) ? route(method, target) : Promise.resolve(notFound);
+
+/** /debug/vars: the values of Go's expvar that have an equivalent here. */
+async function variables(member: MemberApi): Promise<HttpAnswer> {
+  const { rss, heapTotal, heapUsed } = process.memoryUsage();
+  const { member_id: id, raft_term: term } = member.header();
+  const { leader, raftAppliedIndex, raftIndex } = await member.maintenance.status({ asRoot: true });
+  const body = formatJson({
+    memstats: { Sys: rss, HeapSys: heapTotal, HeapInuse: heapUsed },
+    'raft.status': {
+      id: formatId(id),
+      term,
+      lead: formatId(leader),
+      commit: raftIndex,
+      applied: raftAppliedIndex,
+    },
+  });
+  return { status: 200, headers: { 'content-type': 'application/json; charset=utf-8' }, body: `${body}\n` };
+}
+
+async function version(member: MemberApi): Promise<HttpAnswer> {
+  const status = await member.maintenance.status({ asRoot: true });
+  const body = JSON.stringify({
+    etcdserver: status.version,
+    etcdcluster: member.clusterVersion?.() ?? 'not_decided',
+    // Releases before 3.6 do not tell it.
+    storage: /^3\.[0-5]\./.test(status.version) ? undefined : status.storageVersion || 'unknown',
+  });
+  return { status: 200, headers: { 'content-type': 'application/json' }, body };
+}

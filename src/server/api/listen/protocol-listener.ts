@@ -1,0 +1,162 @@
+import net, { type Server, type Socket } from 'node:net';
+import tls, { type TLSSocket } from 'node:tls';
+import { type LogSink, messageOf } from '../../../base/index.ts';
+import type { Address } from '../../../protocol/grpc/index.ts';
+import type { Peer } from '../../../protocol/grpc/server/index.ts';
+import type { Listener, ServerTls } from '../types.ts';
+import { openListener } from './open-listener.ts';
+import { tellTls } from './first-byte.ts';
+import { type Protocol, sniff } from './sniff.ts';
+import { clientOf, TlsAcceptor } from './tls.ts';
+
+/** Takes over a connection after its protocol has been detected. */
+export type Take = (protocol: Protocol, socket: Socket, peer: Peer, serves: Listener['serves']) => void;
+
+/** A connection with its detected protocol. */
+type Visitor = Parameters<Take>;
+
+type Material = ServerTls | (() => ServerTls) | undefined;
+
+/**
+ * The listening side of a server: accepts connections, handles TLS, detects the protocol and tracks every socket.
+ * Connections wait until `answer` or `answerForMetrics` provides a handler for them.
+ */
+export class ProtocolListener {
+  readonly #log: LogSink;
+  readonly #servers: { readonly server: Server; readonly isForMetrics: boolean }[] = [];
+  #take: Take | undefined;
+  #takeForMetrics: Take | undefined;
+  #waiting: Visitor[] = [];
+  readonly #sockets = new Set<Socket>();
+
+  constructor(log: LogSink) {
+    this.#log = log;
+  }
+
+  /** Sets the handler for separate metrics listeners and passes it the waiting connections. */
+  answerForMetrics(take: Take): void {
+    this.#takeForMetrics = take;
+    this.#admit();
+  }
+
+  /** Sets the handler for all other listeners and passes it the waiting connections. */
+  answer(take: Take): void {
+    this.#take = take;
+    this.#admit();
+  }
+
+  /** @throws Error that names the listener or the invalid TLS material */
+  async open({ address, secure = false, serves, holdsProcess = true }: Listener, material: Material): Promise<Address> {
+    const server = secure === true ? this.#secureServer(material, serves) : net.createServer({ noDelay: true });
+    server.on('connection', (socket: Socket) => this.#track(socket));
+    if (secure !== true) {
+      const plain = (socket: Socket): void => this.#identify(socket, { address: peerOf(socket) }, serves);
+      server.on('connection', secure ? this.#eitherOf(plain, this.#secureServer(material, serves)) : plain);
+    }
+    if (!holdsProcess) server.unref().on('connection', (socket: Socket) => socket.unref());
+    const bound = await openListener(server, address);
+    server.on('error', (error) =>
+      this.#log({ level: 'error', message: 'a listener failed', fields: { error: error.message } }),
+    );
+    this.#servers.push({ server, isForMetrics: serves === 'metrics' });
+    return bound;
+  }
+
+  /** Closes all listeners except those for metrics. Resolves when their connections are closed. */
+  async shutClients(): Promise<void> {
+    await this.#shut(({ isForMetrics }) => !isForMetrics);
+  }
+
+  /** Closes all listeners and destroys all connections. */
+  async close(): Promise<void> {
+    const closed = this.#shut(() => true);
+    for (const socket of this.#sockets) socket.destroy();
+    await closed;
+  }
+
+  async #shut(isMeant: (one: { readonly isForMetrics: boolean }) => boolean): Promise<void> {
+    const meant = this.#servers.filter(isMeant);
+    for (const one of meant) this.#servers.splice(this.#servers.indexOf(one), 1);
+    await Promise.all(meant.map(({ server }) => new Promise<void>((resolve) => server.close(() => resolve()))));
+  }
+
+  #hand(visitor: Visitor): void {
+    const take = visitor[3] === 'metrics' ? this.#takeForMetrics : this.#take;
+    if (take === undefined) this.#waiting.push(visitor);
+    else take(...visitor);
+  }
+
+  #admit(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const visitor of waiting) this.#hand(visitor);
+  }
+
+  /** Passes TLS connections to a TLS server that does not listen itself. */
+  #eitherOf(plain: (socket: Socket) => void, secured: Server): (socket: Socket) => void {
+    return (socket) => {
+      tellTls(socket, (isTls) => {
+        if (isTls) secured.emit('connection', socket);
+        else plain(socket);
+      });
+    };
+  }
+
+  #secureServer(material: Material, serves: Listener['serves']): Server {
+    const read = typeof material === 'function' ? material : () => material;
+    const first = read();
+    if (first === undefined) throw new Error('a TLS listener needs a certificate');
+    let current = new TlsAcceptor(first);
+    // Listeners that serve only HTTP offer only HTTP/1.1.
+    const ALPNProtocols = serves === 'http' || serves === 'metrics' ? ['http/1.1'] : ['h2', 'http/1.1'];
+    const server = tls.createServer({ ...current.options, ALPNProtocols, noDelay: true });
+    // Reload the certificate files for each new connection.
+    server.prependListener('connection', () => {
+      try {
+        const fresh = read();
+        if (fresh === undefined || current.isFor(fresh)) return;
+        current = new TlsAcceptor(fresh);
+        server.setSecureContext(current.options);
+      } catch (error) {
+        this.#reject({ remoteAddress: 'new connection' }, `the certificate cannot be read again: ${messageOf(error)}`);
+      }
+    });
+    server.on('secureConnection', (socket) => this.#takeSecure(socket, current, serves));
+    server.on('tlsClientError', (error, socket) => {
+      this.#reject(socket, error.message);
+      socket.destroy();
+    });
+    return server;
+  }
+
+  #takeSecure(socket: TLSSocket, acceptor: TlsAcceptor, serves: Listener['serves']): void {
+    this.#track(socket);
+    const refusal = acceptor.admit(socket);
+    if (refusal !== undefined) {
+      this.#reject(socket, refusal);
+      socket.destroy();
+      return;
+    }
+    const peer = { address: peerOf(socket), commonName: clientOf(socket)?.commonName };
+    if (socket.alpnProtocol === 'h2') this.#hand(['h2', socket, peer, serves]);
+    else this.#identify(socket, peer, serves);
+  }
+
+  #reject(socket: Partial<Pick<Socket, 'remoteAddress' | 'remotePort'>>, error: string): void {
+    const fields = { 'remote-addr': peerOf(socket), error };
+    this.#log({ level: 'warn', message: 'rejected connection on client endpoint', fields });
+  }
+
+  #identify(socket: Socket, peer: Peer, serves: Listener['serves']): void {
+    sniff(socket, (protocol) => this.#hand([protocol, socket, peer, serves]));
+  }
+
+  #track(socket: Socket): void {
+    this.#sockets.add(socket);
+    socket.on('error', () => {}); // Clients may disconnect at any time; that is not worth a log entry.
+    socket.once('close', () => this.#sockets.delete(socket));
+  }
+}
+
+const peerOf = ({ remoteAddress, remotePort }: Partial<Pick<Socket, 'remoteAddress' | 'remotePort'>>): string =>
+  remoteAddress === undefined ? 'unix' : `${remoteAddress}:${remotePort}`;

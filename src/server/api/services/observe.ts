@@ -1,0 +1,51 @@
+import { prefixEnd } from '../../../base/index.ts';
+import { GrpcError, StatusCode } from '../../../protocol/grpc/index.ts';
+import type { Responses } from '../../../protocol/grpc/server/index.ts';
+import {
+  Event_EventType,
+  type KeyValue,
+  type LeaderResponse,
+  type WatchResponse,
+} from '../../../protocol/wire/index.ts';
+import type { WaitQueue } from './wait-queue.ts';
+
+/** Sends every leader and every value it proclaims, once and in order, until the observer cancels. */
+export async function observe(queue: WaitQueue, responses: Responses<LeaderResponse>): Promise<void> {
+  const send = async (response: LeaderResponse): Promise<void> => {
+    responses.send(response);
+    await responses.ready();
+  };
+  while (!responses.isOver) {
+    const leader = await nextLeader(queue);
+    if (leader?.kv === undefined) continue;
+    await send(leader);
+    for await (const update of queue.watch(leader.kv.key, (leader.header?.revision ?? 0n) + 1n)) {
+      if (isOvertaken(update)) break;
+      const end = update.events.findIndex(({ type }) => type === Event_EventType.DELETE);
+      const puts = end < 0 ? update.events : update.events.slice(0, end);
+      for (const { kv } of puts) await send({ header: update.header, kv });
+      if (end >= 0 || responses.isOver) break;
+    }
+  }
+}
+
+/** Returns the current or next leader, or undefined if compaction canceled the watch and the caller must retry. */
+async function nextLeader(queue: WaitQueue): Promise<LeaderResponse | undefined> {
+  const { header, kvs } = await queue.range(queue.oldest());
+  if (kvs.length > 0) return { header, kv: kvs[0] };
+  for await (const update of queue.watch(queue.prefix, header?.revision ?? 0n, prefixEnd(queue.prefix))) {
+    if (isOvertaken(update)) return undefined;
+    const kv: KeyValue | undefined = update.events.find(({ type }) => type === Event_EventType.PUT)?.kv;
+    // Use the revision of this event, not of the response: the caller watches on from here and needs the later
+    // events, too.
+    if (kv !== undefined && update.header !== undefined) {
+      return { header: { ...update.header, revision: kv.mod_revision }, kv };
+    }
+  }
+  return undefined;
+}
+
+function isOvertaken({ canceled, compact_revision, cancel_reason }: WatchResponse): boolean {
+  if (canceled && compact_revision === 0n) throw new GrpcError(StatusCode.Unknown, cancel_reason);
+  return canceled;
+}

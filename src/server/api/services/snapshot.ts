@@ -1,0 +1,81 @@
+import { createHash } from 'node:crypto';
+import { type CancelSignal, concatBytes } from '../../../base/index.ts';
+import type { Responses } from '../../../protocol/grpc/server/index.ts';
+import type { SnapshotImage } from '../../member/index.ts';
+import type { SnapshotResponse } from '../../../protocol/wire/index.ts';
+
+/** The chunk size of etcd's servers. */
+const BLOB_BYTES = 32 * 1024;
+
+/** Each snapshot that is being sent holds a copy of the database. */
+const MAX_CONCURRENT_SNAPSHOTS = 16;
+
+/** Makes further snapshots wait, in the order of their requests. */
+export class SnapshotSlots {
+  readonly #waiting = new Set<() => void>();
+  #running = 0;
+
+  /** Does not call `send` if the signal is aborted while it waits. */
+  async run(signal: CancelSignal, send: () => Promise<void>): Promise<void> {
+    if (this.#running < MAX_CONCURRENT_SNAPSHOTS) this.#running++;
+    else if (!(await this.#wait(signal))) return;
+    try {
+      await send();
+    } finally {
+      const [next] = this.#waiting;
+      if (next === undefined) this.#running--;
+      else next();
+    }
+  }
+
+  #wait(signal: CancelSignal): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasSlot: boolean): void => {
+        this.#waiting.delete(start);
+        resolve(hasSlot);
+      };
+      const start = (): void => end(true);
+      this.#waiting.add(start);
+      signal.addEventListener('abort', () => end(false), { once: true });
+    });
+  }
+}
+
+/** Sends a snapshot in blobs as fast as the client reads, followed by its SHA-256 digest. */
+export async function sendSnapshot(image: SnapshotImage, responses: Responses<SnapshotResponse>): Promise<void> {
+  const digest = createHash('sha256');
+  let remaining = image.sizeBytes;
+  for await (const blob of inBlobs(image.chunks)) {
+    if (responses.isOver) return;
+    remaining -= BigInt(blob.byteLength);
+    digest.update(blob);
+    responses.send(response(image, remaining, blob));
+    await responses.ready();
+  }
+  // Fail here, because the client would otherwise only notice missing bytes by the digest.
+  if (remaining !== 0n) throw new Error(`the snapshot came out ${remaining} bytes shorter than announced`);
+  responses.send(response(image, 0n, new Uint8Array(digest.digest())));
+}
+
+function response({ version }: SnapshotImage, remaining_bytes: bigint, blob: Uint8Array): SnapshotResponse {
+  return { header: undefined, remaining_bytes, blob, version };
+}
+
+/** Regroups the bytes into blobs of equal size; the last one may be shorter. */
+async function* inBlobs(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.byteLength; ) {
+      const part = chunk.subarray(at, at + BLOB_BYTES - bytes);
+      parts.push(part);
+      at += part.byteLength;
+      bytes += part.byteLength;
+      if (bytes < BLOB_BYTES) continue;
+      yield concatBytes(parts);
+      parts = [];
+      bytes = 0;
+    }
+  }
+  if (bytes > 0) yield concatBytes(parts);
+}

@@ -1,0 +1,180 @@
+import { createHash } from 'node:crypto';
+import type { BucketReader, Capture, Journal } from '../backend/index.ts';
+import type { LogSink } from '../../base/index.ts';
+import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
+import type { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../protocol/wire/index.ts';
+import { Access, type LeaseKeys } from './access.ts';
+import { AuthState } from './auth-state.ts';
+import { type AuthCaller, type Identity, ANONYMOUS } from './identity.ts';
+import { bcryptCostOr, hashPassword, isPassword } from './passwords.ts';
+import { Roles } from './roles.ts';
+import { ROOT_ROLE, ROOT_USER } from './root.ts';
+import type { TokenProvider } from './token-provider.ts';
+import { Users } from './users.ts';
+
+export interface AuthStoreOptions {
+  readonly journal: Journal;
+  /** Kept when a snapshot replaces the store, so that tokens stay valid. */
+  readonly tokens: TokenProvider;
+  /** The lessor. */
+  readonly leases: LeaseKeys;
+  /** The bcrypt cost, 4 to 31; any other value means 10. */
+  readonly bcryptCost?: number | undefined;
+  readonly logger?: LogSink | undefined;
+}
+
+/** The users, roles and permissions of a member. index.ts describes how to use it. */
+export class AuthStore {
+  /** Changes users (at apply) and reads them. */
+  readonly users: Users;
+  readonly roles: Roles;
+  /** The permission checks, to call before a proposal and at apply. */
+  readonly access: Access;
+  readonly #state: AuthState;
+  readonly #tokens: TokenProvider;
+  readonly #bcryptCost: number;
+  readonly #log: LogSink;
+
+  private constructor(state: AuthState, options: AuthStoreOptions) {
+    this.#state = state;
+    this.#tokens = options.tokens;
+    this.#bcryptCost = bcryptCostOr(options.bcryptCost);
+    this.#log = options.logger ?? (() => {});
+    this.users = new Users(state, options.tokens, this.#bcryptCost);
+    this.roles = new Roles(state);
+    this.access = new Access(state, options.leases);
+  }
+
+  /** Reads the buckets `auth`, `authUsers` and `authRoles`. A new store starts at revision 1. */
+  static open(buckets: BucketReader, options: AuthStoreOptions): AuthStore {
+    const state = new AuthState(buckets, options.journal);
+    if (state.enabled) options.tokens.enable();
+    else options.tokens.disable();
+    return new AuthStore(state, options);
+  }
+
+  get enabled(): boolean {
+    return this.#state.enabled;
+  }
+
+  /**
+   * The auth revision, which is sent with every request and incremented by every change of users, roles or permissions.
+   */
+  get revision(): bigint {
+    return this.#state.revision;
+  }
+
+  /** Call at apply. Does nothing if authentication is on already. @throws rootUserNotExist, rootRoleNotExist */
+  enable(): void {
+    if (this.#state.enabled) return;
+    const root = this.#state.user(ROOT_USER);
+    if (root === undefined) throw etcdErrors.rootUserNotExist();
+    if (!root.roles.includes(ROOT_ROLE)) throw etcdErrors.rootRoleNotExist();
+    this.#state.setEnabled(true);
+    this.#tokens.enable();
+    this.#log({ level: 'info', message: 'enabled authentication', fields: {} });
+  }
+
+  /** Call at apply. Increments the revision, unless authentication is off already. */
+  disable(): void {
+    if (!this.#state.enabled) return;
+    this.#state.setEnabled(false);
+    this.#state.changed();
+    this.#tokens.disable();
+    this.#log({ level: 'info', message: 'disabled authentication', fields: {} });
+  }
+
+  /**
+   * Call at apply: issues a token to a user whose password has been checked.
+   * @returns a function that returns the token; it may reject with `verifyOnlyKey`
+   * @throws authNotEnabled, authFailed
+   */
+  authenticate(name: string, tokenPrefix: string, index: bigint): () => Promise<string> {
+    if (!this.#state.enabled) throw etcdErrors.authNotEnabled();
+    const user = this.#state.user(name);
+    if (user === undefined || user.options?.no_password === true) throw etcdErrors.authFailed();
+    return this.#tokens.assign(name, this.#state.revision, tokenPrefix, index);
+  }
+
+  /** Returns the random part of a token, which must be created before `authenticate` is proposed. */
+  newTokenPrefix(): string {
+    return this.#tokens.newPrefix();
+  }
+
+  /**
+   * @returns the auth revision at which the password was valid
+   * @throws authNotEnabled, authFailed, noPasswordUser
+   */
+  async checkPassword(name: string, password: string): Promise<bigint> {
+    if (!this.#state.enabled) throw etcdErrors.authNotEnabled();
+    const user = this.#state.user(name);
+    if (user === undefined) throw etcdErrors.authFailed();
+    if (user.options?.no_password === true) throw etcdErrors.noPasswordUser();
+    const revision = this.#state.revision;
+    if (await isPassword(password, user.password)) return revision;
+    this.#log({ level: 'info', message: 'invalid password', fields: { 'user-name': name } });
+    throw etcdErrors.authFailed();
+  }
+
+  /** Returns the request to propose for a new user, with a hash instead of the password. @throws passwordTooLong */
+  async prepareUserAdd(request: AuthUserAddRequest): Promise<AuthUserAddRequest> {
+    if (request.options?.no_password === true) return { ...request, password: '' };
+    return { ...request, password: '', hashedPassword: await hashPassword(request.password, this.#bcryptCost) };
+  }
+
+  /**
+   * Does the same for a password change. After a change to an empty password, no password is valid for the user.
+   * @throws passwordTooLong
+   */
+  async preparePasswordChange(request: AuthUserChangePasswordRequest): Promise<AuthUserChangePasswordRequest> {
+    if (request.password === '') return request;
+    return { ...request, password: '', hashedPassword: await hashPassword(request.password, this.#bcryptCost) };
+  }
+
+  /**
+   * Identifies the sender of a request by its token, or without a token by the CN of its client certificate.
+   * @returns undefined for an anonymous request
+   * @throws invalidAuthToken
+   */
+  async identify(caller: AuthCaller): Promise<Identity | undefined> {
+    const token = this.#tokenOf(caller);
+    if (token === undefined) return this.#named(caller);
+    return this.#known(token, await this.#tokens.identify(token, this.#state.revision, caller.signal));
+  }
+
+  /**
+   * Does the same synchronously for a caller that `identify` has accepted before, when it sends another request on the
+   * same stream. In the meantime the token may have expired or been invalidated, and the auth revision may have
+   * changed.
+   * @throws invalidAuthToken
+   */
+  identifyAgain(caller: AuthCaller): Identity | undefined {
+    const token = this.#tokenOf(caller);
+    if (token === undefined) return this.#named(caller);
+    return this.#known(token, this.#tokens.recall(token, this.#state.revision));
+  }
+
+  /** The identity for the member's own requests, such as revoking expired leases. */
+  self(): Identity {
+    return this.#state.enabled ? { name: ROOT_USER, revision: this.#state.revision } : ANONYMOUS;
+  }
+
+  capture(): Capture {
+    return this.#state.capture();
+  }
+
+  #tokenOf({ token }: AuthCaller): string | undefined {
+    return this.#state.enabled ? token?.replace(/^Bearer /, '') : undefined;
+  }
+
+  #named({ commonName }: AuthCaller): Identity | undefined {
+    return commonName === undefined ? undefined : { name: commonName, revision: this.#state.revision };
+  }
+
+  #known(token: string, identity: Identity | undefined): Identity {
+    if (identity !== undefined) return identity;
+    const fingerprint = createHash('sha256').update(token).digest('hex').slice(0, 12);
+    this.#log({ level: 'warn', message: 'invalid auth token', fields: { 'token-fingerprint': fingerprint } });
+    throw etcdErrors.invalidAuthToken();
+  }
+}

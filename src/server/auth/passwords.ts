@@ -1,0 +1,74 @@
+import { compare, genSalt, genSaltSync, hash, hashSync } from 'bcryptjs';
+import { utf8Decode, utf8Encode } from '../../base/index.ts';
+import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
+
+/** The cost that etcd uses instead of an invalid one. */
+const DEFAULT_COST = 10;
+const MIN_COST = 4;
+const MAX_COST = 31;
+
+/** bcrypt ignores all bytes after these. */
+const MAX_PASSWORD_BYTES = 72;
+
+/** The usual form of a bcrypt hash: version, cost, salt and hash. */
+const HASH = /^\$2[aby]\$(?:0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
+
+export const bcryptCostOr = (cost: number | undefined): number =>
+  cost !== undefined && Number.isInteger(cost) && cost >= MIN_COST && cost <= MAX_COST ? cost : DEFAULT_COST;
+
+/**
+ * Hashes a password like Go's bcrypt.
+ * @returns the string `$2a$…` that etcd stores, encoded in base64 as in etcd's requests
+ * @throws passwordTooLong
+ */
+export async function hashPassword(password: string, cost: number): Promise<string> {
+  checkLength(password);
+  return base64(await inTurn(async () => await hash(password, asGo(await genSalt(cost)))));
+}
+
+/** Returns false if the stored value is not a hash: a user without a password has an empty one. */
+export async function isPassword(password: string, stored: Uint8Array): Promise<boolean> {
+  const hashed = utf8Decode(stored);
+  return HASH.test(hashed) && (await inTurn(async () => await compare(password, hashed)));
+}
+
+let last: Promise<unknown> = Promise.resolve();
+
+/**
+ * Runs one bcrypt computation at a time, for all members in this process. Each blocks the event loop for up to 100 ms
+ * at a time. If several alternated, a few concurrent logins would delay a leader's heartbeats until it loses its
+ * leadership.
+ */
+async function inTurn<T>(work: () => Promise<T>): Promise<T> {
+  const turn = last.then(work);
+  last = turn.catch(() => undefined);
+  return await turn;
+}
+
+/**
+ * Returns the password hash to store when a request is applied.
+ * @throws noPasswordUser (with etcd's message) if the hash is not base64
+ */
+export function storedPassword(
+  request: { readonly password: string; readonly hashedPassword: string },
+  cost: number,
+): Uint8Array {
+  const { password, hashedPassword } = request;
+  if (password !== '' && hashedPassword === '') {
+    // The entry is from an etcd before 3.5, which hashed the password only at apply, with another salt on each member.
+    checkLength(password);
+    return utf8Encode(hashSync(password, asGo(genSaltSync(cost))));
+  }
+  const text = hashedPassword.replaceAll(/[\r\n]/g, '');
+  if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text)) throw etcdErrors.noPasswordUser();
+  return Buffer.from(text, 'base64');
+}
+
+function checkLength(password: string): void {
+  if (utf8Encode(password).length > MAX_PASSWORD_BYTES) throw etcdErrors.passwordTooLong();
+}
+
+/** Uses Go's version prefix, `$2a$`; the algorithm is the same. */
+const asGo = (salt: string): string => salt.replace(/^\$2b\$/, '$2a$');
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,0 +1,29 @@
+import type { CancelSignal } from '../../base/index.ts';
+import type { Identity } from './identity.ts';
+
+/** Issues auth tokens and verifies them. */
+export interface TokenProvider {
+  /** Called when authentication is enabled. Does nothing if it is enabled already. */
+  enable(): void;
+  /** Called when authentication is disabled. Deletes all stored tokens. */
+  disable(): void;
+  /** Called when a user is deleted or gets a new password. Deletes the user's stored tokens. */
+  invalidateUser(name: string): void;
+  /** Returns the random part of a token, which must be created before the request for the token is proposed. */
+  newPrefix(): string;
+  /**
+   * Issues a token to a user when the request for it is applied, at `index` of the log.
+   * @returns a function that returns the token; only the member that received the request needs to call it, as signing
+   * takes time
+   */
+  assign(name: string, revision: bigint, prefix: string, index: bigint): () => Promise<string>;
+  /** Returns the owner of a token and the auth revision; undefined if the token is invalid. */
+  identify(token: string, revision: bigint, signal?: CancelSignal): Promise<Identity | undefined>;
+  /** Does the same synchronously, for tokens that `identify` has accepted before and that are still valid. */
+  recall(token: string, revision: bigint): Identity | undefined;
+}
+
+/** The value of `--auth-token`, or a key file named in it, is invalid. */
+export class AuthOptionsError extends Error {
+  override readonly name = 'AuthOptionsError';
+}

@@ -1,0 +1,53 @@
+import { type File, FileError, readFully } from '../../base/index.ts';
+import { BulkWriter, Database } from '../../storage/bbolt/index.ts';
+import type { BucketReader, Capture, Record } from './buckets.ts';
+import { type BucketName, BUCKETS } from '../../storage/schema/index.ts';
+
+/** Records written between two `yield`s. */
+const STEP_RECORDS = 10_000;
+const PIECE_BYTES = 64 * 1024;
+
+/** Writes the captured state of all modules as a database into an empty file. Yields so that other work can run. */
+export function* writeImage(file: File, captures: readonly Capture[]): Generator<void, void, void> {
+  // No freelist page: etcd opens its databases with NoFreelistSync, and bbolt then rebuilds the freelist.
+  const writer = new BulkWriter(file, { freelist: 'absent' });
+  let written = 0;
+  for (const bucket of BUCKETS) {
+    writer.beginBucket(bucket);
+    for (const [key, value] of recordsOf(captures, bucket)) {
+      writer.put(key, value);
+      written += 1;
+      if (written % STEP_RECORDS === 0) yield;
+    }
+    writer.endBucket();
+  }
+  writer.finish();
+}
+
+function* recordsOf(captures: readonly Capture[], bucket: BucketName): Iterable<Record> {
+  for (const capture of captures) yield* capture.get(bucket) ?? [];
+}
+
+/** Reads the records of a database. Keys and values are copies. */
+export function readDatabase(file: File): BucketReader {
+  const database = new Database(file);
+  return {
+    *records(name) {
+      const cursor = database.bucket(name)?.cursor();
+      if (!cursor?.first()) return;
+      do yield [Uint8Array.from(cursor.key), Uint8Array.from(cursor.value)];
+      while (cursor.next());
+    },
+  };
+}
+
+/** Reads a whole file in pieces of at most 64 KiB. */
+export async function* piecesOf(file: File): AsyncGenerator<Uint8Array, void, void> {
+  const size = file.size();
+  for (let at = 0; at < size; at += PIECE_BYTES) {
+    const piece = new Uint8Array(Math.min(PIECE_BYTES, size - at));
+    if (readFully(file, piece, at) < piece.length) throw new FileError('read', file.path, 'EIO', 'unexpected end');
+    yield piece;
+    await Promise.resolve();
+  }
+}

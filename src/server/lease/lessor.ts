@@ -1,0 +1,247 @@
+import type { BucketReader, Capture, Journal } from '../backend/index.ts';
+import type { Clock } from '../../base/index.ts';
+import { Metrics } from '../metrics/index.ts';
+import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
+import { Deadlines, type LeaseCheckpoint } from './deadlines.ts';
+import { type Lease, LeaseState, MAX_TTL_SECONDS } from './lease.ts';
+import { captureRecords, readRecord, recordKey, recordValue } from './records.ts';
+import { REVOKES_PER_SECOND } from './spread.ts';
+
+export interface LessorOptions {
+  readonly journal: Journal;
+  readonly clock: Clock;
+  /** Where the lessor counts grants, revokes and renewals. */
+  readonly metrics?: Metrics | undefined;
+  /** Shorter TTLs are raised to this value: 1.5 times the election timeout, rounded up to a whole second. */
+  readonly minTtlSeconds: bigint;
+  /**
+   * Proposes checkpoints and resolves when they are applied. If absent, there are no checkpoints (etcd's default), and
+   * a new primary restarts every lease with its whole TTL.
+   */
+  readonly proposeCheckpoints?: ((checkpoints: readonly LeaseCheckpoint[]) => Promise<void>) | undefined;
+  /** How often the remaining TTL of a lease is checkpointed; 300,000 by default. */
+  readonly checkpointIntervalMs?: number | undefined;
+  /** Whether checkpoints are also written to the database, as etcd does since 3.6; true by default. */
+  readonly checkpointPersist?: boolean | undefined;
+}
+
+/** Manages all leases of a member. See the contract in index.ts. */
+export class Lessor {
+  readonly #options: LessorOptions;
+  readonly #leases = new Map<bigint, LeaseState>();
+  readonly #deadlines: Deadlines;
+  readonly #metrics: Metrics;
+  #isPrimary = false;
+  #closed = false;
+
+  private constructor(options: LessorOptions) {
+    this.#options = options;
+    this.#metrics = options.metrics ?? new Metrics();
+    const { clock, proposeCheckpoints, checkpointIntervalMs = 300_000 } = options;
+    this.#deadlines = new Deadlines(clock, proposeCheckpoints && checkpointIntervalMs);
+  }
+
+  /**
+   * Loads the leases from the bucket `lease`. The new lessor is not the primary. The store attaches the keys when it
+   * opens.
+   */
+  static open(buckets: BucketReader, options: LessorOptions): Lessor {
+    const lessor = new Lessor(options);
+    for (const [, value] of buckets.records('lease')) {
+      const lease = readRecord(value, options.minTtlSeconds);
+      lessor.#leases.set(lease.id, lease);
+    }
+    return lessor;
+  }
+
+  get size(): number {
+    return this.#leases.size;
+  }
+
+  get isPrimary(): boolean {
+    return this.#isPrimary;
+  }
+
+  /** @throws leaseTtlTooLarge, leaseExists; leaseNotFound for the id 0, which means "no lease" */
+  grant(id: bigint, ttlSeconds: bigint): Lease {
+    if (id === 0n) throw etcdErrors.leaseNotFound();
+    if (ttlSeconds > MAX_TTL_SECONDS) throw etcdErrors.leaseTtlTooLarge();
+    if (this.#leases.has(id)) throw etcdErrors.leaseExists();
+    const { minTtlSeconds } = this.#options;
+    const lease = new LeaseState(id, ttlSeconds < minTtlSeconds ? minTtlSeconds : ttlSeconds);
+    this.#leases.set(id, lease);
+    this.#persist(lease);
+    this.#metrics.add('etcd_debugging_lease_granted_total');
+    this.#metrics.observe('etcd_debugging_lease_ttl_total', Number(lease.ttlSeconds));
+    if (this.#isPrimary) this.#deadlines.begin(lease, 0);
+    return lease;
+  }
+
+  /**
+   * Deletes a lease.
+   * @returns the attached keys in byte order; the caller deletes them in one revision
+   * @throws leaseNotFound
+   */
+  revoke(id: bigint): Uint8Array[] {
+    const lease = this.#find(id);
+    const keys = sortedKeys(lease);
+    this.#metrics.add('etcd_debugging_lease_revoked_total');
+    this.#leases.delete(id);
+    this.#deadlines.forget(id);
+    this.#options.journal.delete('lease', recordKey(id));
+    lease.wake();
+    return keys;
+  }
+
+  /** Records the remaining TTL of a lease. Ignores a lease that no longer exists. */
+  checkpoint(id: bigint, remainingTtlSeconds: bigint): void {
+    const lease = this.#leases.get(id);
+    if (lease === undefined) return;
+    lease.checkpointSeconds = remainingTtlSeconds;
+    if (this.#options.checkpointPersist ?? true) this.#persist(lease);
+    if (this.#isPrimary) this.#deadlines.scheduleCheckpoint(lease);
+  }
+
+  /** Ignores an unknown lease, because a database may contain a key whose lease no longer exists. */
+  attach(id: bigint, key: Uint8Array): void {
+    this.#leases.get(id)?.attach(textOf(key));
+  }
+
+  detach(id: bigint, key: Uint8Array): void {
+    this.#leases.get(id)?.detach(textOf(key));
+  }
+
+  exists(id: bigint): boolean {
+    return this.#leases.has(id);
+  }
+
+  lookup(id: bigint): Lease | undefined {
+    return this.#leases.get(id);
+  }
+
+  /** Returns the attached keys in the order in which they were attached; empty if the lease does not exist. */
+  keysOf(id: bigint): Uint8Array[] {
+    return Array.from(this.#leases.get(id)?.keys ?? [], bytesOf);
+  }
+
+  /** Returns all leases sorted by expiry, then by id. */
+  leases(): Lease[] {
+    return this.#byExpiry();
+  }
+
+  /**
+   * Restarts the TTL of a lease. An expired lease cannot be renewed, because its revoke may already be proposed: the
+   * call then waits until the lease is revoked or this member is no longer the primary.
+   * @returns the TTL in seconds
+   * @throws notPrimary, leaseNotFound; whatever `proposeCheckpoints` rejects with
+   */
+  async renew(id: bigint): Promise<bigint> {
+    if (!this.#isPrimary) throw etcdErrors.notPrimary();
+    const lease = this.#find(id);
+    let cleared = false;
+    for (;;) {
+      if (!this.#isPrimary) throw etcdErrors.notPrimary();
+      if (this.#leases.get(id) !== lease) throw etcdErrors.leaseNotFound();
+      if (this.#deadlines.isExpired(lease)) {
+        await lease.changed();
+      } else if (lease.checkpointSeconds > 0n && !cleared && this.#options.proposeCheckpoints !== undefined) {
+        // Clear the checkpoint: the next primary would otherwise use it and shorten the renewed TTL.
+        cleared = true;
+        await this.#options.proposeCheckpoints([{ id, remainingTtl: 0n }]);
+      } else {
+        this.#deadlines.renew(lease);
+        this.#metrics.add('etcd_debugging_lease_renewed_total');
+        return lease.ttlSeconds;
+      }
+    }
+  }
+
+  /**
+   * Returns the whole seconds until expiry, negative from one second after it; undefined if this lessor is not the
+   * primary, as its leases then have no expiry.
+   * @throws leaseNotFound
+   */
+  remainingSeconds(id: bigint): bigint | undefined {
+    const remainingMs = this.#deadlines.remainingMs(this.#find(id));
+    return remainingMs === undefined ? undefined : BigInt(Math.trunc(remainingMs / 1000));
+  }
+
+  /**
+   * Makes this lessor the primary. Every lease expires after `extendMs` plus its checkpointed remaining TTL, or its
+   * whole TTL if it has none. `extendMs` is at least the election timeout, during which clients could not renew. If
+   * there are many leases, their expiries are spread so that they can be revoked at a limited rate.
+   */
+  promote(extendMs: number): void {
+    if (this.#closed) return;
+    this.#isPrimary = true;
+    for (const lease of this.#leases.values()) this.#deadlines.begin(lease, extendMs);
+    if (this.#leases.size >= REVOKES_PER_SECOND) this.#deadlines.spread(this.#byExpiry());
+    this.#wakeAll();
+  }
+
+  /** Ends the role of primary: no lease expires here any more, and pending `renew` calls fail with notPrimary. */
+  demote(): void {
+    this.#isPrimary = false;
+    this.#deadlines.stop(this.#leases.values());
+    this.#wakeAll();
+  }
+
+  /**
+   * Returns the expired leases, which the caller revokes through the log. A lease that still exists after three seconds
+   * is returned again.
+   * @param limit by default the number of leases that may be revoked within 500 ms
+   */
+  takeExpired(limit = REVOKES_PER_SECOND / 2): bigint[] {
+    return this.#deadlines.takeExpired(limit);
+  }
+
+  /** Returns the checkpoints that are due, which the caller proposes. */
+  takeDueCheckpoints(limit = 1000): LeaseCheckpoint[] {
+    return this.#deadlines.takeDueCheckpoints(limit, this.#leases);
+  }
+
+  /** When the next lease expires or is to be checkpointed; undefined if none does, as on a member that is no primary. */
+  get nextDueMs(): number | undefined {
+    return this.#deadlines.nextMs;
+  }
+
+  capture(): Capture {
+    return new Map([['lease', captureRecords(this.#leases.values())]]);
+  }
+
+  /** Called when the member stops or a snapshot replaces this lessor. Pending `renew` calls fail as after `demote`. */
+  close(): void {
+    this.#closed = true;
+    this.demote();
+  }
+
+  #find(id: bigint): LeaseState {
+    const lease = this.#leases.get(id);
+    if (lease === undefined) throw etcdErrors.leaseNotFound();
+    return lease;
+  }
+
+  #persist(lease: LeaseState): void {
+    this.#options.journal.put('lease', recordKey(lease.id), recordValue(lease));
+  }
+
+  #byExpiry(): LeaseState[] {
+    return [...this.#leases.values()].sort(byExpiry);
+  }
+
+  #wakeAll(): void {
+    for (const lease of this.#leases.values()) lease.wake();
+  }
+}
+
+function byExpiry(a: LeaseState, b: LeaseState): number {
+  if (a.expiresAtMs !== b.expiresAtMs) return a.expiresAtMs < b.expiresAtMs ? -1 : 1;
+  return a.id < b.id ? -1 : 1;
+}
+
+const textOf = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+
+const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
+
+/** Sorted, because every member must delete the keys in the same order. */
+const sortedKeys = ({ keys }: LeaseState): Uint8Array[] => [...keys].sort().map(bytesOf);

@@ -1,0 +1,219 @@
+import type { Clock } from '../../../base/index.ts';
+import {
+  APPEND_THREAD,
+  APPLY_THREAD,
+  type ConfChange,
+  type ConfState,
+  type Entry,
+  type Message,
+  RaftError,
+  type RaftNode,
+  type ReadState,
+  type Snapshot,
+  type SoftState,
+} from '../../raft/index.ts';
+import { WorkScheduler } from '../work-scheduler.ts';
+import { AppendQueue } from './append-queue.ts';
+import { AppendWindow } from './append-window.ts';
+import type { LogStore } from './log-store.ts';
+import { type Proposal, Proposals } from './proposals.ts';
+import { withoutSuperseded } from './superseded.ts';
+
+/** The callbacks that receive raft's output. */
+export interface DriverEvents {
+  leadershipChanged(state: SoftState): void;
+  committed(index: bigint): void;
+  /** Receives the committed entries in order, each one once. */
+  apply(entries: readonly Entry[]): void;
+  install(snapshot: Snapshot): void;
+  readable(states: readonly ReadState[]): void;
+  send(messages: readonly Message[]): void;
+  /** Sends a `MsgSnap`. The outcome of each one must be reported with `reportSnapshot`. */
+  sendSnapshot(m: Message): void;
+  /** The member cannot continue, because writing the log failed or raft detected an inconsistency. */
+  failed(error: unknown): void;
+}
+
+/**
+ * Runs a raft node: passes it requests and messages, and processes its `Ready` output. Entries are written to the log
+ * while others are sent and applied. Entries that arrive during a write are combined into the next one.
+ */
+export class RaftDriver {
+  readonly node: RaftNode;
+  readonly #events: DriverEvents;
+  readonly #turns: WorkScheduler;
+  readonly #appends: AppendQueue;
+  readonly #proposals: Proposals;
+  readonly #window: AppendWindow;
+  readonly #isOnDisk: boolean;
+  #isLeader = false;
+  #isStopped = false;
+
+  constructor(node: RaftNode, log: LogStore, clock: Clock, events: DriverEvents) {
+    this.node = node;
+    this.#events = events;
+    this.#isOnDisk = log.isOnDisk;
+    this.#proposals = new Proposals(clock);
+    this.#window = new AppendWindow(clock, (messages) => this.node.limitAppends(messages));
+    this.#turns = new WorkScheduler(clock, () => this.#run(), log.isOnDisk ? 'afterInput' : 'once');
+    this.#appends = new AppendQueue(log, {
+      written: (messages) => this.#deliver(messages),
+      failed: (error) => this.#fail(error),
+    });
+  }
+
+  tick(): void {
+    this.#turns.paused();
+    this.#window.tick();
+    this.#proposals.forgetUnwanted();
+    this.#callNode(() => this.node.tick());
+  }
+
+  /** Starts an election without waiting for the election timeout. */
+  campaign(): void {
+    this.#callNode(() => this.node.campaign());
+  }
+
+  /** Processes a message from a peer. Invalid messages are dropped, as if the network had lost them. */
+  receive(m: Message): void {
+    this.#turns.paused();
+    if (m.type !== 'MsgProp') return this.#callNode(() => this.node.step(m));
+    // The sender believes that this node is the leader. If it is not, and dropped the proposal, the request would wait
+    // until it times out.
+    this.#callNode(() => this.#proposals.addForwarded(m, this.node));
+  }
+
+  /** Queues a proposal, which is passed to raft as soon as there is a leader. */
+  propose(proposal: Proposal): void {
+    this.#proposals.add(proposal);
+    this.#turns.ask();
+  }
+
+  applyConfChange(change: ConfChange): ConfState {
+    return this.node.applyConfChange(change);
+  }
+
+  readIndex(context: Uint8Array): void {
+    this.#callNode(() => this.node.readIndex(context));
+  }
+
+  transferLeader(to: bigint): void {
+    this.#callNode(() => this.node.transferLeader(to));
+  }
+
+  reportUnreachable(id: bigint): void {
+    this.#callNode(() => this.node.reportUnreachable(id));
+  }
+
+  reportSnapshot(id: bigint, outcome: 'finish' | 'failure'): void {
+    this.#callNode(() => this.node.reportSnapshot(id, outcome));
+  }
+
+  /** Starts processing the output of the node. */
+  start(): void {
+    this.#turns.ask();
+  }
+
+  /** Stops all processing, and resolves when the current write has ended. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#turns.stop();
+    this.#proposals.clear();
+    await this.#appends.idle();
+  }
+
+  #callNode(what: () => void): void {
+    if (this.#isStopped) return;
+    try {
+      what();
+    } catch (error) {
+      if (!(error instanceof RaftError)) return this.#fail(error);
+    }
+    this.#turns.ask();
+  }
+
+  #run(): void {
+    try {
+      // Without a leader, proposals stay in the queue, because one may be elected before they time out.
+      this.#propose();
+      while (!this.#isStopped && this.node.hasReady()) {
+        this.#work();
+        this.#propose();
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #propose(): void {
+    if (this.#proposals.isEmpty) return;
+    if (this.#isOnDisk && this.#window.isFull(this.node.basicStatus().commit)) return;
+    this.#proposals.handTo(this.node);
+  }
+
+  #fail(error: unknown): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#turns.stop();
+    this.#events.failed(error);
+  }
+
+  #work(): void {
+    const ready = this.node.ready();
+    if (ready.softState) {
+      this.#isLeader = ready.softState.role === 'leader';
+      this.#window.reset();
+      this.#events.leadershipChanged(ready.softState);
+    }
+    if (ready.hardState) {
+      this.#events.committed(ready.hardState.commit);
+      this.#window.committed(ready.hardState.commit);
+    }
+    if (ready.readStates.length > 0) this.#events.readable(ready.readStates);
+
+    const toSend: Message[] = [];
+    const toApply: Message[] = [];
+    for (const m of ready.messages) {
+      if (m.to === APPEND_THREAD) this.#append(m);
+      else if (m.to === APPLY_THREAD) toApply.push(m);
+      else {
+        toSend.push(m);
+        this.#window.sent(m);
+      }
+    }
+    // A candidate or follower applies membership changes before it sends, so that it does not count votes of
+    // non-members.
+    const changesFirst = !this.#isLeader && toApply.some(({ entries }) => entries.some(isChange));
+    if (!changesFirst) this.#send(toSend);
+    for (const m of toApply) this.#apply(m);
+    if (changesFirst) this.#send(toSend);
+  }
+
+  #append(m: Message): void {
+    // Install the snapshot as soon as it is in the log, before later entries are applied. Its image is already stored.
+    const { snapshot } = m;
+    this.#appends.add(m, snapshot && (() => this.#events.install(snapshot)));
+  }
+
+  #apply(m: Message): void {
+    this.#events.apply(m.entries);
+    for (const response of m.responses) this.node.step(response);
+  }
+
+  /** Delivers the responses that had to wait for a write, to this node or to others. */
+  #deliver(messages: readonly Message[]): void {
+    const own = this.node.basicStatus().id;
+    this.#send(messages.filter(({ to }) => to !== own));
+    this.#callNode(() => {
+      for (const m of messages) if (m.to === own) this.node.step(m);
+    });
+  }
+
+  #send(messages: readonly Message[]): void {
+    if (messages.length === 0 || this.#isStopped) return;
+    for (const m of messages) if (m.type === 'MsgSnap') this.#events.sendSnapshot(m);
+    this.#events.send(withoutSuperseded(messages.filter(({ type }) => type !== 'MsgSnap')));
+  }
+}
+
+const isChange = ({ type }: Entry): boolean => type !== 'EntryNormal';

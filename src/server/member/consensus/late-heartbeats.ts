@@ -1,0 +1,40 @@
+import type { Clock } from '../../../base/index.ts';
+import type { Metrics } from '../../metrics/index.ts';
+import type { Message } from '../../raft/index.ts';
+
+/**
+ * Counts the heartbeats that a leader sends so late that followers may start an election, usually because the machine
+ * is overloaded.
+ */
+export class LateHeartbeats {
+  readonly #clock: Clock;
+  readonly #metrics: Metrics;
+  readonly #mostMs: number;
+  readonly #sentMs = new Map<bigint, number>();
+
+  constructor(clock: Clock, metrics: Metrics, heartbeatMs: number) {
+    this.#clock = clock;
+    this.#metrics = metrics;
+    this.#mostMs = 2 * heartbeatMs;
+  }
+
+  /** Call it when the leadership changes, because the time of an earlier heartbeat then means nothing. */
+  reset(): void {
+    this.#sentMs.clear();
+  }
+
+  /** Called when a virtual clock has left out heartbeats. */
+  skipped(durationMs: number): void {
+    for (const [to, sentMs] of this.#sentMs) this.#sentMs.set(to, sentMs + durationMs);
+  }
+
+  sent(messages: readonly Message[]): void {
+    for (const { type, to } of messages) {
+      if (type !== 'MsgHeartbeat') continue;
+      const nowMs = this.#clock.nowMs();
+      const late = nowMs - (this.#sentMs.get(to) ?? nowMs) - this.#mostMs;
+      if (late > 0) this.#metrics.add('etcd_server_heartbeat_send_failures_total');
+      this.#sentMs.set(to, nowMs);
+    }
+  }
+}

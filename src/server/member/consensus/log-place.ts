@@ -1,0 +1,11 @@
+import type { FileSystem, LogSink } from '../../../base/index.ts';
+import type { DataDirPaths } from '../../../storage/schema/index.ts';
+import type { WriterOptions } from '../../../storage/wal/index.ts';
+
+/** The location of a log and the options for writing it. */
+export interface LogPlace {
+  readonly files: FileSystem;
+  readonly paths: DataDirPaths;
+  readonly log: LogSink;
+  readonly writer: WriterOptions;
+}

@@ -1,0 +1,69 @@
+import { etcdutl } from '../../../base/index.ts';
+import type { LogPosition } from '../../backend/index.ts';
+import { EMPTY_SNAPSHOT, readLog, type SnapshotMark, WalError } from '../../../storage/wal/index.ts';
+import { EntryType } from '../../../protocol/wire/disk.ts';
+import { MemberStartError } from '../errors.ts';
+import type { LogPlace } from './log-place.ts';
+
+/** The database to which the entries of a log are applied. */
+export interface LogReader {
+  /** The last entry that was applied to the database. */
+  readonly position: LogPosition;
+  /** Whether an image was received for the snapshot at `index`, which will replace the database. */
+  readonly hasImage: (index: bigint) => boolean;
+}
+
+/**
+ * Returns the snapshot from which the log has to be read. This is the newest one if the database includes it. If the
+ * database was lost or is an old copy, it is an earlier one, and the database is rebuilt from the log.
+ * @throws MemberStartError if the log does not contain all changes that the database lacks
+ */
+export function startOfLog(place: LogPlace, marks: readonly SnapshotMark[], reader: LogReader): SnapshotMark {
+  const { position, hasImage } = reader;
+  const newest = marks.at(-1) ?? EMPTY_SNAPSHOT;
+  if (newest.index <= position.index || hasImage(newest.index)) return newest;
+  const start = marks.findLast(({ index }) => index <= position.index) ?? EMPTY_SNAPSHOT;
+  const problem = problemOf(place, marks, start, position);
+  const { dataDir, database, walDir } = place.paths;
+  if (problem !== undefined) {
+    throw new MemberStartError(
+      `the database '${database}' is as of entry ${position.index}, older than the snapshot at ${newest.index}, and the ` +
+        `log in '${walDir}' cannot bring it up to date: ${problem}. Put the right database back, or start with an empty ` +
+        `data directory: a member of a cluster is removed and added again, a single one is restored from a snapshot. ` +
+        `To see what can be recovered: ${etcdutl`inspect ${dataDir} --wal-dir=${walDir}`}`,
+    );
+  }
+  const fields = { path: database, 'consistent-index': position.index, 'snapshot-index': newest.index };
+  place.log({ level: 'warn', message: 'rebuilding the database from the log', fields });
+  return start;
+}
+
+/** Returns why the log after `start` lacks changes that the database needs; undefined if it is complete. */
+function problemOf(
+  { files, paths }: LogPlace,
+  marks: readonly SnapshotMark[],
+  start: SnapshotMark,
+  position: LogPosition,
+): string | undefined {
+  const terms = new Map<bigint, bigint>();
+  const later = marks.filter(({ index }) => index > start.index);
+  const known = position.index > start.index && position.term > 0n ? [...later, position] : later;
+  const isWanted = new Set(known.map(({ index }) => index));
+  let firstRequest: bigint | undefined;
+  try {
+    readLog(files, paths.walDir, start, ({ type, index, term }) => {
+      if (isWanted.has(index)) terms.set(index, term);
+      if (type === EntryType.NORMAL) firstRequest ??= index;
+    });
+  } catch (error) {
+    if (error instanceof WalError) return error.message;
+    throw error;
+  }
+  // After a snapshot from another member, or with a database of another origin, the log lacks the entries before it.
+  const foreign = known.find(({ index, term }) => terms.get(index) !== term);
+  if (foreign) return `it does not lead to entry ${foreign.index} of term ${foreign.term}`;
+  // The log of a restored member begins with only its membership, because the keys came with the restored database.
+  const first = later[0];
+  const isRestored = start.index === 0n && first !== undefined && first.index < (firstRequest ?? first.index + 1n);
+  return isRestored ? 'the keys were restored from a snapshot and are not in it' : undefined;
+}

@@ -1,0 +1,46 @@
+import type { LogSink } from '../../../base/index.ts';
+import type { Config, Logger, Storage } from '../../raft/index.ts';
+import type { Limits } from '../limits.ts';
+
+const MAX_BYTES_PER_MESSAGE = 1024 * 1024;
+const MAX_INFLIGHT_MESSAGES = 512;
+
+/** etcd's raft settings, except that log entries are written asynchronously. */
+export function raftConfig(
+  id: bigint,
+  storage: Storage,
+  applied: bigint,
+  limits: Limits,
+  options: { readonly randomInt: (bound: number) => number; readonly log: LogSink; readonly preVote: boolean },
+): Config {
+  return {
+    id,
+    storage,
+    applied,
+    electionTicks: limits.electionTicks,
+    heartbeatTicks: 1,
+    randomInt: options.randomInt,
+    asyncStorageWrites: true,
+    maxBytesPerMessage: MAX_BYTES_PER_MESSAGE,
+    maxInflightMessages: MAX_INFLIGHT_MESSAGES,
+    checkQuorum: true,
+    preVote: options.preVote,
+    readOnly: 'safe',
+    logger: raftLogger(options.log),
+  };
+}
+
+function raftLogger(log: LogSink): Logger {
+  const at =
+    (level: 'debug' | 'info' | 'warn' | 'error') =>
+    (line: string): void =>
+      log({ level, message: line, fields: {} });
+  const [debug, info] = [at('debug'), at('info')];
+  return { debug, info: (line) => (isRoutine(line) ? debug : info)(line), warn: at('warn'), error: at('error') };
+}
+
+/**
+ * With asynchronous writes, several writes can acknowledge the same entries, and raft logs this line for each repeated
+ * acknowledgement. This is harmless and happens with every other put. etcd writes synchronously and never logs it.
+ */
+const isRoutine = (line: string): boolean => line.endsWith('missing from unstable log; ignoring');

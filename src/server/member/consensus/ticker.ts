@@ -1,0 +1,44 @@
+import type { Clock } from '../../../base/index.ts';
+
+/** Calls `tick` at a fixed interval, measured from the start of one call to the start of the next. */
+export class Ticker {
+  readonly #clock: Clock;
+  readonly #everyMs: number;
+  readonly #tick: () => void;
+  readonly #skipped: (durationMs: number) => void;
+  #lastMs: number;
+  #cancel: (() => void) | undefined;
+  #isStopped = false;
+
+  /** @param skipped called when a virtual clock has left out calls of `tick` that change nothing */
+  constructor(clock: Clock, everyMs: number, tick: () => void, skipped?: (durationMs: number) => void) {
+    this.#clock = clock;
+    this.#everyMs = everyMs;
+    this.#tick = tick;
+    this.#skipped = (durationMs) => {
+      this.#lastMs += durationMs;
+      skipped?.(durationMs);
+    };
+    this.#lastMs = clock.nowMs();
+  }
+
+  /** Milliseconds since the start of the last call, or since construction. */
+  get sinceLastMs(): number {
+    return this.#clock.nowMs() - this.#lastMs;
+  }
+
+  start(): void {
+    const run = (): void => {
+      this.#lastMs = this.#clock.nowMs();
+      this.#tick();
+      if (!this.#isStopped) this.start();
+    };
+    const delayMs = this.#everyMs - Math.min(this.sinceLastMs, this.#everyMs);
+    this.#cancel = this.#clock.after(delayMs, run, { everyMs: this.#everyMs, skipped: this.#skipped });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+  }
+}

@@ -1,0 +1,75 @@
+/** The state machine of a member without raft, peers or timers, for tools that replay a log. */
+import type { TokenProvider } from '../auth/index.ts';
+import { type BucketReader, type Journal, MemoryBackend } from '../backend/index.ts';
+import { VirtualClock } from '../../base/index.ts';
+import { Metrics } from '../metrics/index.ts';
+import { type ConfChangeV1, EMPTY_CONF_STATE } from '../raft/index.ts';
+import type { InternalRaftRequest } from '../../protocol/wire/disk.ts';
+import type { EtcdError } from '../../protocol/wire/etcd-error.ts';
+import { Applier } from './apply/applier.ts';
+import { applyChange } from './apply/apply-change.ts';
+import { Quota } from './requests/quota.ts';
+import { State } from './state.ts';
+
+export { decodeRequest } from './apply/store-request.ts';
+export { applyMemberChange, emptyRoster, pathsOf, rosterOf } from './membership/stored-members.ts';
+
+/** The minimum lease TTL with etcd's default election timeout. A server raises TTLs to its own minimum when it starts. */
+const MIN_TTL_SECONDS = 2n;
+
+const ignore = (): undefined => undefined;
+
+/** Tokens are not part of the stored state. */
+const NO_TOKENS: TokenProvider = {
+  enable: ignore,
+  disable: ignore,
+  invalidateUser: ignore,
+  newPrefix: () => '',
+  assign: () => () => Promise.resolve(''),
+  identify: () => Promise.resolve(undefined),
+  recall: ignore,
+};
+
+export class OfflineMember {
+  readonly state: State;
+  readonly #applier: Applier;
+
+  /** @param bcryptCost for the passwords that etcd 3.4 logs as plain text */
+  constructor(buckets: BucketReader, journal: Journal, bcryptCost: number | undefined) {
+    const clock = new VirtualClock();
+    const metrics = new Metrics();
+    const backend = Object.assign(new MemoryBackend(() => 0, buckets), journal);
+    this.state = new State({ memberId: 0n, clusterId: 0n }, backend, {
+      clock,
+      metrics,
+      log: ignore,
+      tokens: NO_TOKENS,
+      bcryptCost,
+      minTtlSeconds: MIN_TTL_SECONDS,
+      compactionBatchLimit: undefined,
+      compactionPauseMs: undefined,
+      checkpointIntervalMs: undefined,
+      proposeCheckpoints: undefined,
+    });
+    // The quota changes the state only through alarms, and those are in the log.
+    this.#applier = new Applier(this.state, new Quota(-1, () => 0), { clock, metrics, slow: { applied: ignore } });
+  }
+
+  /** Returns the error if the request is rejected. */
+  apply(request: InternalRaftRequest, index: bigint): EtcdError | undefined {
+    return this.#applier.apply(request, index).error;
+  }
+
+  changeMembers(change: ConfChangeV1): void {
+    const { state } = this;
+    applyChange(state, change, {
+      maxLearners: Number.POSITIVE_INFINITY,
+      link: { addPeer: ignore, updatePeer: ignore, removePeer: ignore },
+      driver: { applyConfChange: () => state.confState },
+      log: ignore,
+    });
+    const ids = (isLearner: boolean): bigint[] =>
+      state.roster.members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
+    state.setConfState({ ...EMPTY_CONF_STATE, voters: ids(false), learners: ids(true) });
+  }
+}

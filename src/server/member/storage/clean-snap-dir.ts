@@ -1,0 +1,55 @@
+import { join } from 'node:path';
+import { FileError, type FileSystem, type LogSink } from '../../../base/index.ts';
+import { parseSnapDatabaseName } from '../../../storage/schema/index.ts';
+import { readNewestSnapFile, type SnapshotMark } from '../../../storage/wal/index.ts';
+
+/** Removes files that were incomplete when the member crashed: received images, and copies made by defragmentation. */
+export function removeLeftovers(files: FileSystem, snapDir: string, log: LogSink): void {
+  for (const name of files.list(snapDir)) {
+    if (!name.startsWith('tmp') && !name.startsWith('db.tmp')) continue;
+    const path = join(snapDir, name);
+    if (name.startsWith('db.tmp')) {
+      log({ level: 'info', message: 'found orphaned defragmentation file; deleting', fields: { path } });
+    }
+    files.removeTree(path);
+  }
+}
+
+/** Removes received images that are not newer than the database, whose last applied index is `position`. */
+export function removeOrphanedImages(files: FileSystem, snapDir: string, position: bigint, log: LogSink): void {
+  for (const name of files.list(snapDir)) {
+    const index = parseSnapDatabaseName(name);
+    if (index === undefined || index > position) continue;
+    const path = join(snapDir, name);
+    log({ level: 'info', message: 'found orphaned .snap.db file; deleting', fields: { path } });
+    files.removeTree(path);
+  }
+}
+
+/**
+ * Renames unreadable `.snap` files, up to the newest readable one. No data is lost, because the log contains its own
+ * start position and the database contains the membership. Older releases of etcd need such a file to start; they then
+ * use the previous one.
+ */
+export function setAsideBrokenSnaps(
+  files: FileSystem,
+  snapDir: string,
+  marks: readonly SnapshotMark[],
+  log: LogSink,
+): void {
+  readNewestSnapFile(files, snapDir, marks, (path, { message: error }) => {
+    log({ level: 'warn', message: 'failed to read a snap file', fields: { path, error } });
+    const fields = { path, 'broken-path': `${path}.broken` };
+    try {
+      files.rename(path, `${path}.broken`);
+      log({ level: 'warn', message: 'renamed to a broken snap file', fields });
+    } catch (cause) {
+      if (!(cause instanceof FileError)) throw cause;
+      log({
+        level: 'warn',
+        message: 'failed to rename a broken snap file',
+        fields: { ...fields, error: cause.message },
+      });
+    }
+  });
+}

@@ -1,0 +1,68 @@
+import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
+import {
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+  type RequestOp,
+  type TxnRequest,
+} from '../../protocol/wire/index.ts';
+import { checkOverlap } from './check-overlap.ts';
+
+const SORT_ORDERS = Object.keys(RangeRequest_SortOrder).length;
+const SORT_TARGETS = Object.keys(RangeRequest_SortTarget).length;
+const DEFAULT_MAX_OPS = 128;
+
+/** @throws EtcdError if the request is invalid whatever the store contains (see etcd's v3rpc/key.go) */
+export function checkRange(request: RangeRequest): void {
+  if (request.key.length === 0) throw etcdErrors.emptyKey();
+  if (!isBelow(request.sort_order, SORT_ORDERS)) throw etcdErrors.invalidSortOption();
+  if (!isBelow(request.sort_target, SORT_TARGETS)) throw etcdErrors.invalidSortOption();
+}
+
+/** @throws EtcdError as `checkRange` */
+export function checkPut(request: PutRequest): void {
+  if (request.key.length === 0) throw etcdErrors.emptyKey();
+  if (request.ignore_value && request.value.length > 0) throw etcdErrors.valueProvided();
+  if (request.ignore_lease && request.lease !== 0n) throw etcdErrors.leaseProvided();
+}
+
+/** @throws EtcdError as `checkRange` */
+export function checkDeleteRange(request: DeleteRangeRequest): void {
+  if (request.key.length === 0) throw etcdErrors.emptyKey();
+}
+
+/**
+ * @param maxOps the maximum number of compares, and of operations in each branch; a nested transaction may only use
+ * what the outer one leaves
+ * @throws EtcdError as `checkRange`; also if a key would be put twice, or put and deleted
+ */
+export function checkTxn(request: TxnRequest, maxOps = DEFAULT_MAX_OPS): void {
+  checkOps(request, maxOps);
+  // Check this last, when the size of the request is known to be limited.
+  checkOverlap(request.success);
+  checkOverlap(request.failure);
+}
+
+function checkOps(request: TxnRequest, maxOps: number): void {
+  const ops = Math.max(request.compare.length, request.success.length, request.failure.length);
+  if (ops > maxOps) throw etcdErrors.tooManyOps();
+  if (request.compare.some((compare) => compare.key.length === 0)) throw etcdErrors.emptyKey();
+  for (const op of request.success) checkOp(op, maxOps - ops);
+  for (const op of request.failure) checkOp(op, maxOps - ops);
+}
+
+function checkOp(op: RequestOp, maxOps: number): void {
+  if (op.request_range) checkRange(op.request_range);
+  else if (op.request_put) checkPut(op.request_put);
+  else if (op.request_delete_range) checkDeleteRange(op.request_delete_range);
+  else if (op.request_txn) checkOps(op.request_txn, maxOps);
+  // etcd also returns this error for an operation without content.
+  else throw etcdErrors.keyNotFound();
+}
+
+/** Enum values decoded from the wire can be any number. */
+function isBelow(value: number, limit: number): boolean {
+  return value >= 0 && value < limit;
+}

@@ -1,0 +1,202 @@
+import type { Record } from '../../backend/index.ts';
+import { type Place, Segment, SEGMENT_RECORDS } from './segment.ts';
+import { keyValueSize, type PutFields, writeKeyValue } from '../../../storage/schema/index.ts';
+
+/**
+ * After records were removed from a segment, it is merged with the previous one if neither has more records than this.
+ */
+const SMALL_SEGMENT = SEGMENT_RECORDS / 4;
+
+/**
+ * All records of the bucket `key` in the order of their revisions. Every record has an id. Ids increase with the
+ * revision and are never reused, so that comparing two ids compares their revisions. Every record is linked to the
+ * previous and the next record of the same key. A link to a removed record, which `slotOf` does not find, counts as no
+ * link.
+ */
+export class RecordLog {
+  /** In order; only the last one grows. */
+  #segments: Segment[];
+  /** The segment of each id, at the index `id / SEGMENT_RECORDS - #tableStart`, rounded down. */
+  #table: (Segment | undefined)[];
+  #tableStart = 1;
+  #open: Segment;
+  #count = 0;
+  #sizeBytes = 0;
+
+  constructor() {
+    // Ids do not start at 0, because 0 means that there is no record.
+    this.#open = new Segment(SEGMENT_RECORDS);
+    this.#segments = [this.#open];
+    this.#table = [this.#open];
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** The size of all keys and values in the bucket. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** The next record gets this id or a higher one. */
+  get endId(): number {
+    return this.#open.firstId + this.#open.count;
+  }
+
+  /** Returns the segment that may contain a record; undefined if the record was removed. */
+  segmentOf(id: number): Segment | undefined {
+    return this.#table[slotOfTable(id) - this.#tableStart];
+  }
+
+  /** Appends a put, or a tombstone if `fields` is missing. Returns the id of the record. */
+  append(place: Place, key: Uint8Array, value: Uint8Array, fields?: PutFields): number {
+    const size = keyValueSize(key, value, fields);
+    const segment = this.#roomFor(size);
+    const at = segment.append(place, size);
+    writeKeyValue(segment.bytes, at, key, value, fields);
+    return this.#added(segment);
+  }
+
+  /** Appends a record from the database without encoding it again. */
+  appendMessage(place: Place, message: Uint8Array): number {
+    const segment = this.#roomFor(message.length);
+    const at = segment.append(place, message.length);
+    segment.bytes.set(message, at);
+    return this.#added(segment);
+  }
+
+  /** Links a record to the next record of the same key. */
+  supersede(id: number, nextId: number): void {
+    const segment = this.segmentOf(id);
+    const slot = segment?.slotOf(id) ?? -1;
+    if (slot >= 0) segment?.setNextId(slot, nextId);
+  }
+
+  /** Returns the lowest id after a main revision; if there is none, an id that is higher than all others. */
+  idAfter(main: bigint): number {
+    let low = 0;
+    let high = this.#segments.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const segment = this.#segments[middle];
+      if (segment === undefined || (segment.count > 0 && segment.main(0) <= main)) low = middle + 1;
+      else high = middle;
+    }
+    const [segment, next] = [this.#segments[low - 1], this.#segments[low]];
+    const slot = segment?.slotAfter(main) ?? 0;
+    if (segment !== undefined && slot < segment.count) return segment.idAt(slot);
+    return next !== undefined && next.count > 0 ? next.idAt(0) : this.endId;
+  }
+
+  /** Calls `visit` for the records from `fromId` on, until it returns false. */
+  walk(fromId: number, visit: (segment: Segment, slot: number) => boolean): void {
+    for (let i = this.#segmentFrom(fromId); i < this.#segments.length; i++) {
+      const segment = this.#segments[i];
+      if (segment === undefined) return;
+      for (let slot = segment.slotFrom(fromId); slot < segment.count; slot++) if (!visit(segment, slot)) return;
+    }
+  }
+
+  /** Starts a new segment, because records can only be dropped from segments that no longer grow. */
+  seal(): void {
+    if (this.#open.count > 0) this.#openNext();
+  }
+
+  /** Removes records, all of which must have been added before the last `seal`. */
+  drop(ids: ReadonlySet<number>): void {
+    const segments = new Set<Segment>();
+    for (const id of ids) {
+      const segment = this.segmentOf(id);
+      if (segment !== undefined) segments.add(segment);
+    }
+    for (const segment of segments) this.#rewrite(segment, ids);
+    let gone = 0;
+    while (gone < this.#table.length && this.#table[gone] === undefined) gone++;
+    this.#table.splice(0, gone);
+    this.#tableStart += gone;
+  }
+
+  /** Returns the current records. They can be read later, and changes in the meantime do not affect them. */
+  records(): Iterable<Record> {
+    const segments = this.#segments.map((segment) => ({ segment, count: segment.count }));
+    return {
+      *[Symbol.iterator]() {
+        for (const { segment, count } of segments) {
+          for (let slot = 0; slot < count; slot++) yield [segment.revisionKey(slot), segment.message(slot)] as const;
+        }
+      },
+    };
+  }
+
+  #roomFor(size: number): Segment {
+    if (!this.#open.fits(size)) this.#openNext();
+    return this.#open;
+  }
+
+  #added(segment: Segment): number {
+    const slot = segment.count - 1;
+    this.#count++;
+    this.#sizeBytes += segment.size(slot);
+    return segment.firstId + slot;
+  }
+
+  #openNext(): void {
+    this.#open.trim();
+    this.#open = new Segment(this.#open.firstId + SEGMENT_RECORDS);
+    this.#segments.push(this.#open);
+    this.#table.push(this.#open);
+  }
+
+  /** Returns the index of the first segment that may contain this id or higher ones. */
+  #segmentFrom(id: number): number {
+    let low = 0;
+    let high = this.#segments.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#segments[middle]?.firstId ?? 0) <= id) low = middle + 1;
+      else high = middle;
+    }
+    return Math.max(0, low - 1);
+  }
+
+  #rewrite(segment: Segment, dropped: ReadonlySet<number>): void {
+    const at = this.#segments.indexOf(segment, this.#segmentFrom(segment.firstId));
+    for (let slot = 0; slot < segment.count; slot++) {
+      if (!dropped.has(segment.idAt(slot))) continue;
+      this.#count--;
+      this.#sizeBytes -= segment.size(slot);
+    }
+    const left = Segment.merge([segment], (id) => !dropped.has(id));
+    const before = this.#segments[at - 1];
+    if (left.count === 0) {
+      this.#replace(at, 1, segment, undefined);
+    } else if (before && before.count <= SMALL_SEGMENT && left.count <= SMALL_SEGMENT && before.fits(left.byteLength)) {
+      const merged = Segment.merge([before, left], () => true);
+      this.#replace(at - 1, 2, segment, merged);
+      this.#point(before, merged);
+    } else {
+      this.#replace(at, 1, segment, left);
+    }
+  }
+
+  #replace(at: number, count: number, old: Segment, segment: Segment | undefined): void {
+    this.#segments.splice(at, count, ...(segment ? [segment] : []));
+    this.#point(old, segment);
+  }
+
+  /**
+   * Updates the table after a segment was replaced. Its entries range from its first id to the id of its last record.
+   */
+  #point(old: Segment, segment: Segment | undefined): void {
+    const last = segment === undefined ? 0 : slotOfTable(segment.lastId);
+    for (let i = slotOfTable(old.firstId); i <= slotOfTable(old.lastId); i++) {
+      if (this.#table[i - this.#tableStart] !== old) continue;
+      this.#table[i - this.#tableStart] = i <= last ? segment : undefined;
+    }
+  }
+}
+
+function slotOfTable(id: number): number {
+  return Math.floor(id / SEGMENT_RECORDS);
+}

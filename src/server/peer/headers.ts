@@ -1,0 +1,72 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { formatId } from '../../base/member-ids.ts';
+import { compareVersions, majorMinor, parseVersion, type Version } from '../member/index.ts';
+
+/** Paths that a member serves on its peer URLs. */
+export const PATHS = {
+  pipeline: '/raft',
+  probing: '/raft/probing',
+  snapshot: '/raft/snapshot',
+  stream: '/raft/stream/',
+  members: '/members',
+  promote: '/members/promote/',
+  hashKv: '/members/hashkv',
+  version: '/version',
+  leases: '/leases',
+  leasesInternal: '/leases/internal',
+  downgrade: '/downgrade/enabled',
+} as const;
+
+/** Error texts for requests from another cluster, and from an incompatible version. */
+export const CLUSTER_MISMATCH = 'cluster ID mismatch';
+export const VERSION_MISMATCH = 'incompatible version';
+
+/** The lowest cluster version that this member supports. */
+export const MIN_CLUSTER_VERSION = '3.0.0';
+
+/** Parses a hexadecimal member or cluster ID; undefined if it is malformed. */
+export function parseId(text: string): bigint | undefined {
+  return /^[0-9a-fA-F]{1,16}$/.test(text) ? BigInt(`0x${text}`) : undefined;
+}
+
+/** The member that sends a request, or the local member that checks one. */
+export interface PeerInfo {
+  readonly id: bigint;
+  readonly clusterId: bigint;
+  readonly version: string;
+  readonly peerUrls: readonly string[];
+}
+
+/** Headers that identify the sender of a request to a peer. */
+export function requestHeaders(localInfo: PeerInfo): Record<string, string> {
+  return {
+    'X-Server-From': formatId(localInfo.id),
+    'X-Server-Version': localInfo.version,
+    'X-Min-Cluster-Version': MIN_CLUSTER_VERSION,
+    'X-Etcd-Cluster-ID': formatId(localInfo.clusterId),
+    ...(localInfo.peerUrls.length > 0 && { 'X-PeerURLs': localInfo.peerUrls.join(',') }),
+  };
+}
+
+export const header = (headers: IncomingHttpHeaders, name: string): string => {
+  const value = headers[name.toLowerCase()];
+  return typeof value === 'string' ? value : '';
+};
+
+/** The version of a member that sends no version header: such members are older than these headers. */
+const VERSION_WITHOUT_HEADER: Version = { major: 2, minor: 0, patch: 0 };
+
+/** Only the major and minor version are compared, as in etcd. */
+const releaseOf = (text: string): Version => majorMinor(parseVersion(text) ?? VERSION_WITHOUT_HEADER);
+
+/**
+ * Returns the reason to reject a request, or undefined to accept it. Same rules as etcd's rafthttp,
+ * checkVersionCompatibility.
+ */
+export function incompatibility(headers: IncomingHttpHeaders, local: PeerInfo): string | undefined {
+  const remote = releaseOf(header(headers, 'X-Server-Version'));
+  const wanted = releaseOf(header(headers, 'X-Min-Cluster-Version'));
+  const isTooOld = compareVersions(remote, releaseOf(MIN_CLUSTER_VERSION)) < 0;
+  if (isTooOld || compareVersions(releaseOf(local.version), wanted) < 0) return VERSION_MISMATCH;
+  return header(headers, 'X-Etcd-Cluster-ID') === formatId(local.clusterId) ? undefined : CLUSTER_MISMATCH;
+}

@@ -1,0 +1,23 @@
+import type { ServerResponse } from 'node:http';
+import type { Clock, LogSink } from '../../base/index.ts';
+import type { PeerReceiver } from '../member/index.ts';
+import type { Metrics } from '../metrics/index.ts';
+import type { PeerInfo } from './headers.ts';
+import type { Peer } from './peer.ts';
+
+/** The local member, as the handlers of peer requests see it. */
+export interface Host {
+  readonly localInfo: () => PeerInfo;
+  readonly receiver: PeerReceiver;
+  readonly peer: (id: bigint) => Peer | undefined;
+  readonly isRemoved: (id: bigint) => boolean;
+  readonly log: LogSink;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+}
+
+/** Sends a plain-text response in the format of Go's http.Error. */
+export function answer(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8' });
+  response.end(text.endsWith('\n') ? text : `${text}\n`);
+}

@@ -1,0 +1,94 @@
+import type { Clock, LogSink } from '../../base/index.ts';
+import type { Metrics } from '../metrics/index.ts';
+import type { PeerReceiver } from '../member/index.ts';
+import type { Message } from '../raft/index.ts';
+import type { ServerResponse } from 'node:http';
+import { AppendStreamDecoder, AppendStreamEncoder } from './codec/append-stream.ts';
+import { messageStreamEncoder, MessageStreamDecoder } from './codec/message-stream.ts';
+import type { PeerInfo } from './headers.ts';
+import { PeerMetrics } from './peer-metrics.ts';
+import { Pipeline } from './pipeline.ts';
+import { Prober } from './prober.ts';
+import type { Dialer } from './request.ts';
+import { PeerStatus } from './status.ts';
+import { StreamReader } from './stream-reader.ts';
+import { StreamWriter } from './stream-writer.ts';
+import { PeerUrls } from './urls.ts';
+
+export interface PeerOptions {
+  readonly id: bigint;
+  readonly peerUrls: readonly string[];
+  readonly localInfo: () => PeerInfo;
+  readonly dialer: Dialer;
+  readonly clock: Clock;
+  readonly log: LogSink;
+  readonly metrics: Metrics;
+  readonly receiver: PeerReceiver;
+  readonly streamHeartbeatMs: number;
+}
+
+export type StreamName = 'msgapp' | 'message';
+
+/** All connections to and from one other member. */
+export class Peer {
+  readonly id: bigint;
+  readonly urls: PeerUrls;
+  readonly status: PeerStatus;
+  readonly #readers: readonly StreamReader[];
+  readonly #writers: Readonly<Record<StreamName, StreamWriter>>;
+  readonly #pipeline: Pipeline;
+  readonly #prober: Prober;
+
+  constructor(options: PeerOptions) {
+    const { id, localInfo, dialer, clock, receiver } = options;
+    this.id = id;
+    this.urls = new PeerUrls(options.peerUrls);
+    const metrics = new PeerMetrics(options.metrics, localInfo().id, id);
+    this.status = new PeerStatus(clock, options.log, metrics, localInfo().id, id);
+    this.#prober = new Prober({ clock, dialer, urls: this.urls, metrics });
+    const common = { localInfo, dialer, clock, urls: this.urls, status: this.status };
+    const lost = (): void => receiver.unreachable(id);
+    const removed = (): void => receiver.removed();
+    const receive = (m: Message): void => receiver.message(m);
+    const writer = (name: StreamName, makeEncoder: () => AppendStreamEncoder | typeof messageStreamEncoder) =>
+      new StreamWriter({ name, clock, status: this.status, heartbeatMs: options.streamHeartbeatMs, makeEncoder, lost });
+    this.#writers = {
+      msgapp: writer('msgapp', () => new AppendStreamEncoder()),
+      message: writer('message', () => messageStreamEncoder),
+    };
+    this.#pipeline = new Pipeline({ ...common, lost, removed });
+    const reader = { ...common, peerId: id, receive, removed };
+    this.#readers = [
+      new StreamReader({ ...reader, name: 'msgapp', makeDecoder: () => new AppendStreamDecoder(id, localInfo().id) }),
+      new StreamReader({ ...reader, name: 'message', makeDecoder: () => new MessageStreamDecoder() }),
+    ];
+  }
+
+  /**
+   * Sends a message on the first channel that accepts it: MsgApp on the msgapp stream, whose encoding is the most
+   * compact; then the message stream; then a POST request.
+   */
+  send(m: Message): void {
+    if (m.type === 'MsgApp' && this.#writers.msgapp.send(m)) return;
+    if (this.#writers.message.send(m)) return;
+    this.#pipeline.send(m);
+  }
+
+  /** Writes the messages that `send` has given to the streams. */
+  flush(): void {
+    this.#writers.msgapp.flush();
+    this.#writers.message.flush();
+  }
+
+  /** Uses a stream that the peer has opened to send messages on it. */
+  attach(name: StreamName, response: ServerResponse): void {
+    this.#writers[name].attach(response);
+  }
+
+  close(): void {
+    for (const reader of this.#readers) reader.close();
+    for (const writer of Object.values(this.#writers)) writer.detach();
+    this.#pipeline.close();
+    this.#prober.close();
+  }
+}

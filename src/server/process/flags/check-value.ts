@@ -1,0 +1,48 @@
+import { parseBool, parseDuration, parseInt64, parseUint64, quote, TextError } from '../../../base/index.ts';
+import { parsePeerUrls } from '../../../base/peer-urls.ts';
+import type { Flag } from './flag.ts';
+import { parseGates } from './gates.ts';
+
+/** For invalid numbers and durations, Go's flag package reports only these two messages. */
+function inFlagWords(parse: () => unknown): void {
+  try {
+    parse();
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    throw new TextError(error.message.endsWith('value out of range') ? 'value out of range' : 'parse error');
+  }
+}
+
+const MAX_UINT32 = 2n ** 32n - 1n;
+
+/** @throws TextError that says why the value is invalid, without the flag's name */
+export function checkValue(flag: Flag, text: string): void {
+  if (flag.exceptions?.includes(text) === true) return;
+  if (flag.choices !== undefined && !flag.choices.includes(text)) {
+    // For this flag, etcd's message includes the value.
+    throw new TextError(flag.name === 'v2-deprecation' ? `invalid value ${quote(text)}` : 'invalid value');
+  }
+  switch (flag.kind) {
+    case 'switch':
+      return inFlagWords(() => parseBool(text));
+    case 'count':
+      if (flag.name === 'max-concurrent-streams') return checkUint32(text);
+      return inFlagWords(() => parseUint64(text, 0));
+    case 'integer':
+      return inFlagWords(() => parseInt64(text, 0));
+    case 'duration':
+      return inFlagWords(() => parseDuration(text));
+    case 'urls':
+      return void parsePeerUrls(text.split(','));
+    case 'gates':
+      return void parseGates(text);
+    case 'text':
+    case 'list':
+  }
+}
+
+function checkUint32(text: string): void {
+  if (parseUint64(text, 0) > MAX_UINT32) {
+    throw new TextError(`strconv.ParseUint: parsing "${text}": value out of range`);
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * gateway/: `etcd gateway`, a TCP proxy for a cluster, with etcd's flags and messages. It skips unreachable endpoints
+ * and tries them again later.
+ */
+import { lookup } from 'node:dns/promises';
+import { createServer, type Server } from 'node:net';
+import { parseGoUrl } from '../../../base/go-url.ts';
+import { type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
+import { splitHostPort } from '../../../base/peer-urls.ts';
+import { discoverEndpoints } from './discover.ts';
+import { addressOf, type Endpoint, Endpoints } from './endpoints.ts';
+import { notifyReady } from '../service/notify.ts';
+import { GATEWAY_FLAGS_HELP, type GatewayFlags, parseGatewayFlags } from './flags.ts';
+import { proxy } from './proxy.ts';
+
+const HELP = `gateway related command
+
+Usage:
+  etcd gateway [command]
+
+Available Commands:
+  start       start the gateway
+
+Flags:
+  -h, --help   help for gateway
+
+Use "etcd gateway [command] --help" for more information about a command.
+`;
+
+const START_USAGE = `Usage:
+  etcd gateway start [flags]
+
+Flags:
+${GATEWAY_FLAGS_HELP}`;
+
+/** etcd's retry delay for --retry-delay=0. */
+const DEFAULT_RETRY_MS = 300_000;
+
+export interface GatewayOutput {
+  readonly log: LogSink;
+  readonly stdout: (text: string) => void;
+  readonly stderr: (text: string) => void;
+}
+
+/** A start error that etcd prints to stdout. */
+class StartError extends Error {
+  override readonly name = 'StartError';
+}
+
+/**
+ * Runs `etcd gateway` with the arguments after it.
+ * @returns the exit code, or the running server
+ */
+export async function runGateway(args: readonly string[], output: GatewayOutput): Promise<number | Server> {
+  const [command, ...rest] = args;
+  if (command !== 'start') {
+    const flag = args.find((word) => word.startsWith('-') && word !== '-h' && word !== '--help');
+    if (flag === undefined) output.stdout(HELP);
+    else output.stderr(`Error: unknown flag: ${flag}\n${HELP.slice(HELP.indexOf('Usage:'))}\nunknown flag: ${flag}`);
+    return flag === undefined ? 0 : 1;
+  }
+  let flags: GatewayFlags;
+  try {
+    flags = parseGatewayFlags(rest);
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    output.stderr(`Error: ${error.message}\n${START_USAGE}\n${error.message}`);
+    return 1;
+  }
+  if (flags.help === 'true') {
+    output.stdout(`start the gateway\n\n${START_USAGE}`);
+    return 0;
+  }
+  output.log({ level: 'info', message: 'Running: ', fields: { args: ['etcd', 'gateway', ...args] } });
+  try {
+    return await start(flags, output);
+  } catch (error) {
+    if (error instanceof StartError) output.stdout(error.message);
+    else output.stderr(`${messageOf(error)}\n`);
+    return 1;
+  }
+}
+
+async function start(flags: GatewayFlags, { log }: GatewayOutput): Promise<Server> {
+  const found = await discoverEndpoints(flags, log);
+  const endpoints = found.length > 0 ? found : givenEndpoints(flags.endpoints);
+  const listen = flags['listen-addr'];
+  const place = splitHostPort(listen);
+  if (place === undefined) throw new StartError(`failed to validate listen address: ${listen}\n`);
+  await refuseLoop(endpoints, { ...place, listen });
+  if (endpoints.length === 0) throw new StartError('no endpoints found\n');
+  const server = createServer({ noDelay: true });
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', (error: NodeJS.ErrnoException) => {
+      const isTaken = error.code === 'EADDRINUSE';
+      reject(isTaken ? new Error(`listen tcp ${listen}: bind: address already in use`) : error);
+    });
+    server.listen(Number(place.port), place.host, resolve);
+  });
+  await notifyReady(log);
+  const retryMs = Number(parseDuration(flags['retry-delay'])) / 1e6 || DEFAULT_RETRY_MS;
+  log({ level: 'info', message: 'ready to proxy client requests', fields: { endpoints: endpoints.map(addressOf) } });
+  const stop = proxy(server, { endpoints: new Endpoints(endpoints), retryMs, clock: systemClock, log });
+  server.once('close', stop);
+  return server;
+}
+
+/** Uses only the host of a URL: the gateway forwards bytes, whatever the protocol. */
+function givenEndpoints(list: string): Endpoint[] {
+  if (list === '') return [];
+  return list.split(',').map((text) => {
+    const place = splitHostPort(hostOf(text));
+    if (place === undefined) throw new StartError(`error parsing endpoint ${JSON.stringify(hostOf(text))}`);
+    return { host: place.host, port: Number(place.port), priority: 0, weight: 0 };
+  });
+}
+
+function hostOf(text: string): string {
+  try {
+    return parseGoUrl(text).host || text;
+  } catch {
+    return text;
+  }
+}
+
+/** Rejects endpoints that resolve to the gateway's own listen address, because it would connect to itself. */
+async function refuseLoop(
+  endpoints: readonly Endpoint[],
+  { host, port, listen }: { host: string; port: string; listen: string },
+): Promise<void> {
+  const own = await addressesOf(host, `failed to resolve listen host: ${host}`);
+  for (const { host: target, port: targetPort } of endpoints) {
+    const addresses = await addressesOf(target, `failed to resolve endpoint host: ${target}`);
+    const same = addresses.find((address) => own.includes(address));
+    if (same === undefined || String(targetPort) !== port) continue;
+    const route = `${target}:${targetPort}->${same}:${targetPort}`;
+    throw new StartError(`SRV or endpoint (${route}) should not resolve to the gateway listen addr (${listen})\n`);
+  }
+}
+
+async function addressesOf(host: string, refusal: string): Promise<string[]> {
+  try {
+    if (host === '') throw new Error('there is no name');
+    return (await lookup(host, { all: true })).map(({ address }) => address);
+  } catch {
+    throw new StartError(`${refusal}\n`);
+  }
+}

@@ -1,0 +1,77 @@
+import { resolveSrv } from 'node:dns/promises';
+import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../../base/index.ts';
+import { connectTls } from '../../../protocol/grpc/index.ts';
+import { addressOf, type Endpoint } from './endpoints.ts';
+import type { GatewayFlags } from './flags.ts';
+
+interface Discovered extends Endpoint {
+  readonly scheme: 'http' | 'https';
+}
+
+const urlOf = (endpoint: Discovered): string => `${endpoint.scheme}://${addressOf(endpoint)}`;
+
+/** Endpoints that have not finished the TLS handshake by then are rejected. */
+const HANDSHAKE_TIMEOUT_MS = 5_000;
+
+/**
+ * Returns the endpoints in a domain's SRV records `_etcd-client-ssl._tcp` and `_etcd-client._tcp`. Without
+ * --insecure-discovery, keeps only those with a valid certificate for the domain.
+ * @throws Error if there are no records
+ */
+export async function discoverEndpoints(
+  { 'discovery-srv': domain, 'discovery-srv-name': name, ...flags }: GatewayFlags,
+  log: LogSink,
+  lookUp = resolveSrv,
+): Promise<Endpoint[]> {
+  if (domain === '') return [];
+  const suffix = name === '' ? '' : `-${name}`;
+  const found: Discovered[] = [];
+  const errors: string[] = [];
+  for (const [scheme, service] of [
+    ['https', `etcd-client-ssl${suffix}`],
+    ['http', `etcd-client${suffix}`],
+  ] as const) {
+    try {
+      for (const record of await lookUp(`_${service}._tcp.${domain}`)) {
+        found.push({ ...record, host: record.name.replace(/\.$/, ''), scheme });
+      }
+    } catch (error) {
+      errors.push(messageOf(error));
+    }
+  }
+  if (errors.length === 2) throw new Error(`dns lookup errors: ${errors.join(' and ')}`);
+  const fields = { 'srv-server': domain, endpoints: found.map(urlOf) };
+  log({ level: 'info', message: 'discovered cluster from SRV', fields });
+  if (flags['insecure-discovery'] === 'true') return found;
+  log({ level: 'info', message: 'validating discovered SRV endpoints', fields });
+  const caFile = flags['trusted-ca-file'];
+  const ca = caFile === '' ? undefined : readLimitedFile(caFile, inputLimits.tlsFile);
+  const refusals = await Promise.all(found.map((endpoint) => refusalOf(endpoint, domain, ca)));
+  const valid = found.filter((_, at) => refusals[at] === undefined);
+  const error = refusals.filter((refusal) => refusal !== undefined).join(',');
+  if (error !== '') {
+    log({ level: 'warn', message: 'failed to validate discovered endpoints', fields: { ...fields, error } });
+  } else {
+    log({ level: 'info', message: 'using validated discovered SRV endpoints', fields });
+  }
+  return valid;
+}
+
+function refusalOf(endpoint: Discovered, servername: string, ca: Buffer | undefined): Promise<string | undefined> {
+  const url = urlOf(endpoint);
+  if (endpoint.scheme !== 'https') return Promise.resolve(`"${url}" is insecure`);
+  return new Promise((resolve) => {
+    const { host, port } = endpoint;
+    const options = { serverName: servername, ...(ca !== undefined && { ca }) };
+    const socket = connectTls({ host, port, ALPNProtocols: ['h2', 'http/1.1'] }, { kind: 'tcp', host, port }, options);
+    socket.setTimeout(HANDSHAKE_TIMEOUT_MS);
+    const end = (refusal: string | undefined): void => {
+      socket.destroy();
+      resolve(refusal);
+    };
+    // If the endpoint is not trusted, the socket is destroyed and `error` follows.
+    socket.once('secureConnect', () => socket.destroyed || end(undefined));
+    socket.once('timeout', () => end(`${url}: the TLS handshake takes too long`));
+    socket.on('error', (error) => end(`${url}: ${error.message}`));
+  });
+}

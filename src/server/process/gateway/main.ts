@@ -1,0 +1,27 @@
+import { writeSync } from 'node:fs';
+import process from 'node:process';
+import { systemClock } from '../../../base/index.ts';
+import { zapLogger } from '../log/zap-json.ts';
+import { runGateway } from './command.ts';
+
+const GRPC_PROXY = `etcd grpc-proxy is not part of this server. In its place:
+  - give clients the endpoints of all members: they share the load and pass over members that cannot be reached;
+  - where clients can know one address only, run \`etcd gateway start --endpoints=...\`, a TCP proxy;
+  - where many watches of the same keys have to become one, run the grpc-proxy of the Go etcd: it works with these members.
+`;
+
+const stderr = (text: string): void => void writeSync(2, text);
+
+/** Runs `etcd gateway`, or prints the alternatives to `etcd grpc-proxy`. */
+export async function runProxy([command, ...args]: readonly string[]): Promise<void> {
+  if (command === 'grpc-proxy') {
+    stderr(GRPC_PROXY);
+    process.exitCode = 1;
+    return;
+  }
+  const log = zapLogger({ level: 'info', format: 'json', write: stderr, wallMs: () => systemClock.wallMs() });
+  const running = await runGateway(args, { log, stdout: (text) => void writeSync(1, text), stderr });
+  if (typeof running === 'number') process.exitCode = running;
+  // By default signals end a process, except PID 1 in a container, which needs its own handlers.
+  else if (process.pid === 1) for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(0));
+}

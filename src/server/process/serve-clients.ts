@@ -1,0 +1,118 @@
+import type { LogSink } from '../../base/index.ts';
+import type { Family } from '../metrics/index.ts';
+import type { Member } from '../member/index.ts';
+import { ProtocolListener, type Listener, type Served, serveMember, type ServerTls } from '../api/index.ts';
+import { placeOf } from './listen.ts';
+import type { ServerSettings } from './settings.ts';
+import { refusalOf } from './tls/allowed.ts';
+import { cipherList } from './tls/cipher-suites.ts';
+import { tlsFiles } from './tls/material.ts';
+import { revocations } from './tls/revocations.ts';
+import { tlsVersion } from './tls/versions.ts';
+
+/**
+ * Listens on all client and metrics URLs. Connections wait until `serveClients` is called.
+ * @throws Error that names the address if listening fails; nothing stays open then
+ */
+export async function listenForClients(settings: ServerSettings, log: LogSink): Promise<ProtocolListener> {
+  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls } = settings;
+  // If there are separate URLs for HTTP, the client URLs serve only gRPC.
+  const clients = listenClientHttpUrls.length > 0 ? ('grpc' as const) : undefined;
+  const listeners = [
+    ...listenersOf(listenClientUrls, clients),
+    ...listenersOf(listenClientHttpUrls, 'http'),
+    ...listenersOf(listenMetricsUrls, 'metrics'),
+  ];
+  const tls = clientTls(settings);
+  const gate = new ProtocolListener(log);
+  try {
+    for (const listener of listeners) await gate.open(listener, tls);
+  } catch (error) {
+    await gate.close();
+    throw error;
+  }
+  return gate;
+}
+
+/** gRPC's default for the minimum time between client pings. */
+const GRPC_MIN_PING_INTERVAL_MS = 300_000;
+
+export interface ClientService {
+  readonly gate: ProtocolListener;
+  /** Resolves when the member is published in the cluster. Clients wait until then; metrics and probes do not. */
+  readonly whenReady: Promise<void>;
+  readonly metrics: () => readonly Family[];
+  readonly log: LogSink;
+}
+
+/** Serves a member's clients, metrics and health probes. */
+export async function serveClients(
+  settings: ServerSettings,
+  member: Member,
+  { gate, whenReady, metrics, log }: ClientService,
+): Promise<Served> {
+  return serveMember(member, {
+    gate,
+    whenReady,
+    gateway: settings.enableGateway,
+    access: { cors: settings.cors, hostWhitelist: settings.hostWhitelist },
+    commonNames: settings.clientTls.clientCertAuth,
+    maxRequestBytes: settings.maxRequestBytes,
+    // Zero selects gRPC's defaults: unlimited streams, and its minimum ping interval.
+    ...(settings.maxConcurrentStreams > 0 && { maxConcurrentStreams: settings.maxConcurrentStreams }),
+    minPingIntervalMs: settings.keepAliveMinTimeMs > 0 ? settings.keepAliveMinTimeMs : GRPC_MIN_PING_INTERVAL_MS,
+    ...(settings.keepAliveIntervalMs > 0 &&
+      settings.keepAliveTimeoutMs > 0 && {
+        keepAlive: { idleMs: settings.keepAliveIntervalMs, timeoutMs: settings.keepAliveTimeoutMs },
+      }),
+    electionTimeoutMs: settings.electionMs,
+    callTimes: settings.metrics === 'extensive',
+    slowRequestMs: settings.slowRequestMs,
+    metrics,
+    logger: log,
+  });
+}
+
+export function logServing(url: string, log: LogSink): void {
+  const { isSecure } = placeOf(url);
+  const fields = { traffic: 'grpc+http', address: url.replace(/^\w+:\/\//, '') };
+  if (isSecure) log({ level: 'info', message: 'serving client traffic securely', fields });
+  else log({ level: 'info', message: 'serving client traffic insecurely; this is strongly discouraged!', fields });
+}
+
+/** Returns one listener per address. If URLs with and without TLS share an address, the listener accepts both. */
+export function listenersOf(urls: readonly string[], serves: Listener['serves']): Listener[] {
+  const listeners = new Map<string, Listener>();
+  for (const url of urls) {
+    const { isSecure, ...place } = placeOf(url);
+    const address: Listener['address'] =
+      place.kind === 'unix' ? { kind: 'unix', path: place.path } : { kind: 'tcp', host: place.host, port: place.port };
+    const name = JSON.stringify(address);
+    const before = listeners.get(name)?.secure;
+    const secure = before === undefined || before === isSecure ? isSecure : 'optional';
+    listeners.set(name, { address, secure, ...(serves !== undefined && { serves }) });
+  }
+  return [...listeners.values()];
+}
+
+/** TLS for clients. As in etcd, --client-cert-auth or a trusted CA makes client certificates mandatory. */
+function clientTls(settings: ServerSettings): (() => ServerTls) | undefined {
+  const { clientTls: tls } = settings;
+  const files = tlsFiles(tls, 'server', '');
+  if (files === undefined) return undefined;
+  const ciphers = cipherList(settings.cipherSuites);
+  const revoked = revocations(tls.crlFile);
+  return () => {
+    const { cert, key, ca } = files.read();
+    return {
+      cert,
+      key,
+      ...(ca !== undefined && { clientCa: ca }),
+      clientCertificates: tls.clientCertAuth || tls.trustedCaFile !== '' ? 'required' : 'none',
+      minVersion: tlsVersion(settings.tlsMinVersion),
+      maxVersion: tlsVersion(settings.tlsMaxVersion),
+      ciphers,
+      refusalOf: (client) => revoked(client) ?? refusalOf(client, tls),
+    };
+  };
+}

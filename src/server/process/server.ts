@@ -1,0 +1,90 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { type FileSystem, logOf, type LogSink, nodeFiles, systemClock, unsyncedFiles } from '../../base/index.ts';
+import { Metrics } from '../metrics/index.ts';
+import { Member } from '../member/index.ts';
+import { initialClusterBySrv } from './discover-srv.ts';
+import { memberOptions } from './member-options.ts';
+import { gateFamily } from './metrics/gate-metrics.ts';
+import { MeasuredFiles } from './metrics/measured-files.ts';
+import { openPeers } from './open-peers.ts';
+import { listenForClients, serveClients, logServing } from './serve-clients.ts';
+import type { ServerSettings } from './settings.ts';
+import { summaryOf } from './summary.ts';
+import { withSelfSigned } from './tls/self-signed.ts';
+import { compactBySettings, defragmentAtStart } from './upkeep.ts';
+import { dataDirPaths, isLogFileName } from '../../storage/schema/index.ts';
+
+/** A running member with its listeners. */
+export interface RunningServer {
+  /** Resolves with the reason if the member ends without a call of `stop`. */
+  readonly whenEnded: Promise<Error>;
+  /** Transfers leadership, closes all connections and syncs the data to disk. */
+  stop(): Promise<void>;
+}
+
+/** At shutdown, calls in progress may take as long as etcd's request timeout: this plus two election timeouts. */
+const REQUEST_TIMEOUT_MS = 5_000;
+
+/**
+ * Starts the server. Resolves when it serves clients.
+ * @param disk the file system that contains the data directory
+ * @throws SettingsError, MemberStartError, and errors of listeners and storage; nothing stays open then
+ */
+export async function startServer(
+  given: ServerSettings,
+  log: LogSink,
+  disk: FileSystem = given.unsafeNoFsync ? unsyncedFiles : nodeFiles,
+): Promise<RunningServer> {
+  const closers: (() => Promise<void> | void)[] = [];
+  const stop = async (): Promise<void> => {
+    for (const close of closers.splice(0).toReversed()) await close();
+  };
+  try {
+    const settings = await withSelfSigned(await withDiscovered(given, log), log);
+    log({ level: 'info', message: 'starting an etcd server', fields: summaryOf(settings, isInitialized(settings)) });
+    const metrics = new Metrics();
+    // Bind all ports and read the TLS files first: an error must not leave a data directory or a member in the cluster.
+    const gate = await listenForClients(settings, logOf('serve', log));
+    closers.push(() => gate.close());
+    const { network, peers } = await openPeers(settings, metrics, logOf('peer', log));
+    closers.push(() => peers.close());
+    closers.push(() => network.close());
+    const files = new MeasuredFiles(disk, systemClock, metrics);
+    const options = memberOptions(settings, network, files, logOf('member', log));
+    const member = await Member.start({ ...options, metrics });
+    closers.push(() => member.stop());
+    const cancelCompaction = compactBySettings(settings, member, log);
+    closers.push(cancelCompaction);
+    // As in etcd, clients are served only after the member is published in the cluster.
+    const isPublished = Promise.race([member.whenReady, member.whenEnded.then((reason) => Promise.reject(reason))]);
+    const whenReady = isPublished.then(() => defragmentAtStart(settings, member, log));
+    const served = await serveClients(settings, member, {
+      gate,
+      whenReady,
+      metrics: () => [gateFamily(settings.gates)],
+      log: logOf('serve', log),
+    });
+    const graceMs = REQUEST_TIMEOUT_MS + 2 * settings.electionMs;
+    closers.push(() => served.close(graceMs));
+    await whenReady;
+    for (const url of settings.listenClientUrls) logServing(url, logOf('serve', log));
+    // Scripts that start servers wait for this message and then connect immediately.
+    log({ level: 'info', message: 'ready to serve client requests', fields: {} });
+    return { whenEnded: member.whenEnded, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+/** Whether the member has a write-ahead log from an earlier start. */
+function isInitialized({ dataDir, walDir }: ServerSettings): boolean {
+  const { walDir: directory } = dataDirPaths(dataDir, walDir);
+  return existsSync(directory) && readdirSync(directory).some(isLogFileName);
+}
+
+/** On the first start with --discovery-srv, reads the initial cluster from DNS. */
+async function withDiscovered(settings: ServerSettings, log: LogSink): Promise<ServerSettings> {
+  if (settings.discoverySrv === '' || isInitialized(settings)) return settings;
+  return { ...settings, initialCluster: await initialClusterBySrv(settings, log) };
+}

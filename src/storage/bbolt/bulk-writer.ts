@@ -1,0 +1,28 @@
+import { type File, writeFully } from '../../base/index.ts';
+import { BulkBuilder, type BulkOptions, FIRST_PAGE } from './bulk-builder.ts';
+import { DEFAULT_PAGE_SIZE } from './format.ts';
+import { PageSink } from './page-sink.ts';
+
+export interface BulkWriterOptions extends BulkOptions {
+  /** A power of two from 1 KiB to 16 MiB. Default: 4 KiB. */
+  readonly pageSize?: number;
+}
+
+/** Writes a complete database into an empty file. `finish` writes the meta pages, so before that it is not valid. */
+export class BulkWriter extends BulkBuilder<PageSink> {
+  readonly #file: File;
+
+  constructor(file: File, options: BulkWriterOptions = {}) {
+    super(new PageSink(file, options.pageSize ?? DEFAULT_PAGE_SIZE, FIRST_PAGE), options);
+    this.#file = file;
+  }
+
+  /** Completes the file and makes it durable; it stays open. @throws FileError */
+  finish(): void {
+    const metaPages = this.complete();
+    this.pages.flush();
+    this.#file.fdatasync();
+    for (const [id, page] of metaPages.entries()) writeFully(this.#file, page, id * page.length);
+    this.#file.fsync();
+  }
+}

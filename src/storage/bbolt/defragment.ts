@@ -1,0 +1,94 @@
+import { randomBytes } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { type File, type FileSystem, nodeFiles } from '../../base/index.ts';
+import { Bucket, decodeBucketHeader } from './bucket.ts';
+import { BulkWriter, type BulkWriterOptions } from './bulk-writer.ts';
+import { type Database, openDatabase } from './database.ts';
+import { corruptPage } from './errors.ts';
+import { MAX_DEPTH } from './format.ts';
+import { PageSet } from './page-set.ts';
+import { runSteps, type StepOptions } from './steps.ts';
+
+/**
+ * Copies all buckets and keys to an empty file, without free pages, and makes it durable. Yields after each leaf.
+ * @throws BboltError `corrupt`, also if a page is reached twice; FileError
+ */
+export function* copyCompacted(source: Database, target: File, options?: BulkWriterOptions): Generator<void> {
+  const writer = new BulkWriter(target, { pageSize: source.meta.pageSize, ...options });
+  const copy = { source, writer, seen: new PageSet(source.meta.pageCount) };
+  for (const { name, bucket } of source.root.buckets()) yield* copyBucket(copy, name, bucket, 1);
+  writer.finish();
+}
+
+interface Copy {
+  readonly source: Database;
+  readonly writer: BulkWriter;
+  /** The leaf pages copied so far. Without this check, a cycle of buckets would be copied endlessly. */
+  readonly seen: PageSet;
+}
+
+function* copyBucket(copy: Copy, name: Uint8Array, bucket: Bucket, depth: number): Generator<void> {
+  const { source, writer, seen } = copy;
+  writer.beginBucket(name, bucket.header.sequence);
+  for (const leaf of bucket.leaves()) {
+    if (leaf.id > 0 && !seen.add(leaf.id)) throw corruptPage(leaf.id, 'multiple references');
+    if (depth > MAX_DEPTH) throw corruptPage(leaf.id, `more than ${MAX_DEPTH} buckets within each other`);
+    for (let i = 0; i < leaf.count; i++) {
+      if (!leaf.isBucket(i)) writer.put(leaf.key(i), leaf.value(i));
+      else {
+        const within = new Bucket(source.reader, decodeBucketHeader(leaf.value(i)));
+        yield* copyBucket(copy, leaf.key(i), within, depth + 1);
+      }
+    }
+    yield;
+  }
+  writer.endBucket();
+}
+
+/** The size of the database in bytes before and after. */
+export interface Defragmented {
+  readonly before: number;
+  readonly after: number;
+}
+
+/**
+ * Rewrites a database file without its free pages: writes a temporary file in the same directory and renames it to
+ * `path`. If this fails, the original is unchanged and the temporary file is removed. If the process is killed, etcd
+ * removes the temporary file at its next start, because it has the name that etcd uses for such files.
+ * @throws BboltError, FileError, the signal's reason
+ */
+export async function defragmentFile(
+  path: string,
+  options: StepOptions = {},
+  files: FileSystem = nodeFiles,
+): Promise<Defragmented> {
+  const temporary = join(dirname(path), `db.tmp.${randomBytes(5).toString('hex')}`);
+  try {
+    const sizes = await writeCompacted(path, temporary, options, files);
+    files.rename(temporary, path);
+    files.syncDirectory(dirname(path));
+    return sizes;
+  } catch (error) {
+    if (files.stat(temporary)) files.remove(temporary);
+    throw error;
+  }
+}
+
+/** Closes both files, because Windows cannot replace an open one. */
+async function writeCompacted(
+  from: string,
+  to: string,
+  options: StepOptions,
+  files: FileSystem,
+): Promise<Defragmented> {
+  const source = openDatabase(from, files);
+  let target: File | undefined;
+  try {
+    target = files.open(to, 'create');
+    await runSteps(copyCompacted(source, target), options);
+    return { before: source.size, after: target.size() };
+  } finally {
+    source.close();
+    target?.close();
+  }
+}

@@ -1,0 +1,91 @@
+import { type File, readFully } from '../../base/index.ts';
+import { BboltError } from './errors.ts';
+
+const CHUNK_SIZE = 64 * 1024;
+const CHUNKS = 128;
+/** The read size for sequential access. Reading single chunks would take a third longer. */
+const WINDOW_SIZE = 4 * CHUNK_SIZE;
+
+/**
+ * Reads a file through a cache of limited size: a 256 KiB window for sequential access, and a direct-mapped cache of
+ * 8 MiB for single 64 KiB chunks. Trees are mostly stored in the order in which they are read, so one chunk serves many
+ * pages. `read` copies the bytes, because the cache memory is reused.
+ */
+export class PageSource {
+  readonly #file: File;
+  readonly #size: number;
+  readonly #chunks: (Stretch | undefined)[] = [];
+  #window: Stretch | undefined;
+  /** The file offset after the last single chunk that was read. A read from there on means sequential access. */
+  #next = -1;
+
+  /** @param size the number of bytes that can be read */
+  constructor(file: File, size: number) {
+    this.#file = file;
+    this.#size = size;
+  }
+
+  /**
+   * Fills `into[offset, offset + length)` from `position`.
+   * @throws BboltError `truncated` if the file ends before
+   */
+  read(position: number, into: Buffer, offset: number, length: number): void {
+    if (position + length > this.#size) this.#fail(position + length);
+    const inChunk = position % CHUNK_SIZE;
+    if (inChunk + length > CHUNK_SIZE) {
+      const got = readFully(this.#file, into.subarray(offset, offset + length), position);
+      if (got < length) this.#fail(position + length);
+      return;
+    }
+    const stretch = this.#stretchOf(position - inChunk);
+    if (position + length > stretch.end) this.#fail(position + length);
+    stretch.copy(position, into, offset, length);
+  }
+
+  /** Returns the cached part of the file that contains the chunk at `at`. Reads it if necessary. */
+  #stretchOf(at: number): Stretch {
+    const window = this.#window;
+    if (window?.covers(at)) return window;
+    const slot = (at / CHUNK_SIZE) % CHUNKS;
+    const known = this.#chunks[slot];
+    if (known?.covers(at)) return known;
+    if (at === this.#next || (window && at === window.start + WINDOW_SIZE)) {
+      return (this.#window ??= new Stretch(WINDOW_SIZE)).load(this.#file, at);
+    }
+    this.#next = at + CHUNK_SIZE;
+    return (this.#chunks[slot] ??= new Stretch(CHUNK_SIZE)).load(this.#file, at);
+  }
+
+  #fail(needed: number): never {
+    throw new BboltError('truncated', `truncated database: a page ends at byte ${needed}, beyond the end of the file`);
+  }
+}
+
+/** A cached part of the file. */
+class Stretch {
+  readonly #buffer: Buffer;
+  /** The file offset of the first byte. */
+  start = Number.NaN;
+  /** The file offset after the last byte read. At the end of the file, the buffer is not full. */
+  end = Number.NaN;
+
+  constructor(size: number) {
+    this.#buffer = Buffer.allocUnsafeSlow(size);
+  }
+
+  load(file: File, start: number): this {
+    this.start = Number.NaN; // `covers` must return false if the read fails.
+    this.end = start + readFully(file, this.#buffer, start);
+    this.start = start;
+    return this;
+  }
+
+  covers(position: number): boolean {
+    return position >= this.start && position < this.start + this.#buffer.length;
+  }
+
+  copy(position: number, into: Buffer, offset: number, length: number): void {
+    const start = position - this.start;
+    this.#buffer.copy(into, offset, start, start + length);
+  }
+}

@@ -1,0 +1,90 @@
+import { dirname, join } from 'node:path';
+import { discardTree, type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
+import { segmentFileName } from '../schema/index.ts';
+import { WalError } from './errors.ts';
+import { EMPTY_SNAPSHOT, encodeHardState, encodeSnapshotMark, type SnapshotMark } from './messages.ts';
+import { logExists } from './names.ts';
+import { PageBuffer } from './page-buffer.ts';
+import { RecordEncoder, RecordType } from './records.ts';
+
+export interface NewLog {
+  /** Written at the start of every segment. */
+  readonly metadata: Uint8Array;
+  readonly segmentBytes: number;
+  /** Set if the log continues an existing database: the last entry that the database contains. */
+  readonly start?: SnapshotMark | undefined;
+}
+
+/**
+ * Creates a log in a directory that must not contain one. The log appears complete or not at all: if the directory does
+ * not exist, it is created under a temporary name and renamed. An existing directory may be a mount point, which cannot
+ * be renamed, so there only the segment file is.
+ */
+export function createLog(files: FileSystem, directory: string, log: NewLog): void {
+  if (logExists(files, directory)) throw new WalError('exists', `wal: a log exists in '${directory}'`);
+  if (files.stat(directory)) createSegment(files, directory, log);
+  else createDirectory(files, directory, log);
+}
+
+function createSegment(files: FileSystem, directory: string, log: NewLog): void {
+  const staging = join(directory, '0.tmp');
+  const path = join(directory, segmentFileName(0n, 0n));
+  let made = staging;
+  try {
+    writeFirstSegment(files, staging, log);
+    files.rename(staging, path);
+    made = path;
+    files.syncDirectory(directory);
+  } catch (error) {
+    discardTree(files, made);
+    throw error;
+  }
+}
+
+function createDirectory(files: FileSystem, directory: string, log: NewLog): void {
+  const staging = `${directory}.tmp`;
+  removeStaging(files, staging);
+  let made = staging;
+  try {
+    makeDirectoriesDurably(files, staging);
+    writeFirstSegment(files, join(staging, segmentFileName(0n, 0n)), log);
+    files.syncDirectory(staging);
+    files.rename(staging, directory);
+    made = directory;
+    files.syncDirectory(dirname(directory));
+  } catch (error) {
+    discardTree(files, made);
+    throw error;
+  }
+}
+
+/** Removes what an earlier attempt left after a crash. Throws `exists` if the directory contains any other file. */
+function removeStaging(files: FileSystem, staging: string): void {
+  const found = files.stat(staging);
+  if (!found) return;
+  const isOwn = found.kind === 'directory' && files.list(staging).every((name) => name === segmentFileName(0n, 0n));
+  if (!isOwn) throw new WalError('exists', `wal: '${staging}' is in the way: move it, or name another --wal-dir`);
+  files.removeTree(staging);
+}
+
+function writeFirstSegment(files: FileSystem, path: string, { metadata, segmentBytes, start }: NewLog): void {
+  const file = files.open(path, 'replace');
+  try {
+    // Node has no fallocate. etcd also uses truncate where the file system does not support fallocate.
+    file.truncate(segmentBytes);
+    const encoder = new RecordEncoder();
+    const buffer = new PageBuffer(file, 0);
+    buffer.append(encoder.encode(RecordType.CRC));
+    buffer.append(encoder.encode(RecordType.METADATA, metadata));
+    buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(EMPTY_SNAPSHOT)));
+    if (start) {
+      const { index: commit, term } = start;
+      buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(start)));
+      buffer.append(encoder.encode(RecordType.STATE, encodeHardState({ term, vote: 0n, commit })));
+    }
+    buffer.flush();
+    file.fsync();
+  } finally {
+    file.close();
+  }
+}

@@ -1,0 +1,146 @@
+import type { FileSystem } from '../../base/index.ts';
+import { WalError } from './errors.ts';
+import {
+  decodeEntry,
+  decodeHardState,
+  decodeSnapshotMark,
+  EMPTY_HARD_STATE,
+  type Entry,
+  type HardState,
+  type SnapshotMark,
+} from './messages.ts';
+import { listSegments, type Segments, selectSegments } from './names.ts';
+import { type LogRecord, RecordReader, type TornTail } from './record-reader.ts';
+import { RecordType } from './records.ts';
+
+/**
+ * Called for each entry after the snapshot, in the order in which they were
+ * written. An entry whose index is not higher than the previous one's replaces
+ * the entry with the same index and all later ones, which were never committed.
+ */
+export type EntryVisitor = (entry: Entry) => void;
+
+export interface LogContent {
+  /** The metadata at the start of every segment; undefined if the log has none. */
+  readonly metadata: Uint8Array | undefined;
+  /** The newest hard state; all zero if the log has none. */
+  readonly hardState: HardState;
+  /** The index that the next entry follows: the last entry's, or a newer snapshot's. */
+  readonly lastIndex: bigint;
+  /** Set if a crash cut the last record short; see `repairLog`. */
+  readonly tornTail: TornTail | undefined;
+  /** Where the next record is to be written. */
+  readonly end: { readonly path: string; readonly offset: number };
+  /** The running checksum at `end`. */
+  readonly crc: number;
+}
+
+/**
+ * Reads a log from the snapshot `start`, which the log must contain a record
+ * of. Passes each entry to `visit` and does not keep it. Throws `WalError`.
+ */
+export function readLog(
+  files: FileSystem,
+  directory: string,
+  start: SnapshotMark,
+  visit: EntryVisitor = () => {},
+): LogContent {
+  const log = new LogState(start, visit);
+  const reader = scan(files, selectSegments(files, directory, start.index), (record) => log.take(record));
+  if (!log.knowsStart) {
+    const wanted = `index ${start.index}, term ${start.term}`;
+    throw new WalError('snapshot-missing', `wal: snapshot not found: ${wanted} in '${directory}'`);
+  }
+  const { metadata, hardState, lastIndex } = log;
+  return { metadata, hardState, lastIndex, tornTail: reader.tornTail, end: reader.position, crc: reader.crc };
+}
+
+/**
+ * The snapshots that the log has records of, oldest first, without those above
+ * the commit index of the newest hard state: a crash between writing the
+ * snapshot record and the hard state leaves such a record, and it is not valid.
+ */
+export function readSnapshotMarks(files: FileSystem, directory: string): SnapshotMark[] {
+  const marks: SnapshotMark[] = [];
+  let { commit } = EMPTY_HARD_STATE;
+  scan(files, listSegments(files, directory), ({ type, data, position }) => {
+    if (type === RecordType.SNAPSHOT) marks.push(decodeSnapshotMark(data, position));
+    if (type === RecordType.STATE) ({ commit } = decodeHardState(data, position));
+  });
+  return marks.filter((mark) => mark.index <= commit);
+}
+
+/** Passes all records to `take`. Returns the closed reader, which still has the position and checksum of the end. */
+function scan(files: FileSystem, segments: Segments, take: (record: LogRecord) => void): RecordReader {
+  const reader = new RecordReader(files, segments);
+  try {
+    for (let record = reader.next(); record; record = reader.next()) take(record);
+  } finally {
+    reader.close();
+  }
+  return reader;
+}
+
+/** The state of the log after the records read so far. */
+class LogState {
+  readonly #start: SnapshotMark;
+  readonly #visit: EntryVisitor;
+  metadata: Uint8Array | undefined;
+  hardState = EMPTY_HARD_STATE;
+  lastIndex = 0n;
+  knowsStart = false;
+  /** The index of the last entry after `start`. The next entry's index may be at most one higher. */
+  #lastEntry: bigint;
+
+  constructor(start: SnapshotMark, visit: EntryVisitor) {
+    this.#start = start;
+    this.#visit = visit;
+    this.#lastEntry = start.index;
+  }
+
+  take(record: LogRecord): void {
+    const { type, data, position } = record;
+    switch (type) {
+      case RecordType.ENTRY:
+        return this.#entry(record);
+      case RecordType.STATE:
+        this.hardState = decodeHardState(data, position);
+        return undefined;
+      case RecordType.METADATA:
+        if (this.metadata && Buffer.compare(this.metadata, data) !== 0) {
+          throw new WalError('metadata-conflict', 'wal: conflicting metadata found', position);
+        }
+        this.metadata = Uint8Array.from(data);
+        return undefined;
+      case RecordType.SNAPSHOT:
+        return this.#snapshot(record);
+      case RecordType.CRC:
+        return undefined; // RecordReader has checked it.
+      default:
+        throw new WalError('corrupt', `unexpected block type ${type}`, position);
+    }
+  }
+
+  #entry({ data, position }: LogRecord): void {
+    const entry = decodeEntry(data, position);
+    if (entry.index > this.#start.index) {
+      if (entry.index > this.#lastEntry + 1n) {
+        throw new WalError('corrupt', `wal: entry ${entry.index} follows entry ${this.#lastEntry}`, position);
+      }
+      this.#lastEntry = entry.index;
+      this.#visit(entry);
+    }
+    this.lastIndex = entry.index;
+  }
+
+  #snapshot({ data, position }: LogRecord): void {
+    const mark = decodeSnapshotMark(data, position);
+    if (this.lastIndex < mark.index) this.lastIndex = mark.index;
+    if (mark.index !== this.#start.index) return;
+    if (mark.term !== this.#start.term) {
+      const terms = `term ${mark.term} where ${this.#start.term} was expected`;
+      throw new WalError('snapshot-mismatch', `wal: snapshot mismatch: ${terms}`, position);
+    }
+    this.knowsStart = true;
+  }
+}

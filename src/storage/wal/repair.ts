@@ -1,0 +1,67 @@
+import { type FileSystem, type LogSink, readFully, writeFully } from '../../base/index.ts';
+import { WalError } from './errors.ts';
+import { listSegments } from './names.ts';
+import { RecordReader, type TornTail } from './record-reader.ts';
+
+const COPY_BYTES = 1024 * 1024;
+
+export interface Repair {
+  readonly torn: TornTail;
+  /** The copy of the segment from before the repair. */
+  readonly brokenPath: string;
+}
+
+/**
+ * Repairs a log whose last record was cut short by a crash: copies the last segment to `<segment>.broken` (or
+ * `.broken-2` and so on if that exists), then truncates the segment before the record. No acknowledged data is lost,
+ * because a write is acknowledged only after it is durable. Returns undefined if there is nothing to repair. For any
+ * other damage it throws `corrupt` and does not change the log.
+ */
+export function repairLog(files: FileSystem, directory: string, log: LogSink = () => {}): Repair | undefined {
+  const segments = listSegments(files, directory);
+  const last = segments.at(-1) ?? segments[0];
+  log({ level: 'info', message: 'repairing', fields: { path: last.path } });
+  const reader = new RecordReader(files, [last]);
+  try {
+    while (reader.next());
+  } finally {
+    reader.close();
+  }
+  const torn = reader.tornTail;
+  if (!torn) return undefined;
+  if (torn.offset === 0 && segments.length === 1)
+    throw new WalError('corrupt', 'wal: no whole record in the log', torn);
+  const brokenPath = freePath(files, `${last.path}.broken`);
+  cutOff(files, directory, torn, brokenPath);
+  log({ level: 'info', message: 'repaired', fields: { path: last.path, error: 'unexpected EOF' } });
+  return { torn, brokenPath };
+}
+
+function freePath(files: FileSystem, path: string): string {
+  if (!files.stat(path)) return path;
+  let n = 2;
+  while (files.stat(`${path}-${n}`)) n++;
+  return `${path}-${n}`;
+}
+
+function cutOff(files: FileSystem, directory: string, torn: TornTail, brokenPath: string): void {
+  const segment = files.open(torn.path, 'update');
+  try {
+    const copy = files.open(brokenPath, 'create');
+    try {
+      const chunk = new Uint8Array(COPY_BYTES);
+      for (let at = 0, count = 0; (count = readFully(segment, chunk, at)) > 0; at += count) {
+        writeFully(copy, chunk.subarray(0, count), at);
+      }
+      copy.fsync();
+    } finally {
+      copy.close();
+    }
+    // The copy's directory entry must be durable before the original changes.
+    files.syncDirectory(directory);
+    segment.truncate(torn.offset);
+    segment.fsync();
+  } finally {
+    segment.close();
+  }
+}

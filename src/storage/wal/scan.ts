@@ -1,0 +1,73 @@
+import { crc32c } from '../../base/index.ts';
+import { FRAME_HEADER_BYTES, readFrameHeader } from './frame.ts';
+import { decodeRecord } from './record-reader.ts';
+import { RecordType } from './records.ts';
+
+const ZEROS = Buffer.alloc(64 * 1024);
+const TYPE_TAG = 0x08;
+const CRC_TAG = 0x10;
+
+/** A record with a correct checksum (`data` is a view of the segment), or a place where records are lost. */
+export type Scanned =
+  | { readonly offset: number; readonly type: number; readonly data: Uint8Array; readonly damage?: undefined }
+  | { readonly offset: number; readonly damage: string };
+
+/**
+ * Reads the records of damaged segments. Unlike `RecordReader` it continues after damage: each record stores the running
+ * checksum, so the first record after the damage is enough to verify those that follow it.
+ */
+export class RecordScanner {
+  #crc: number | undefined;
+  /** Whether the last segment ended with preallocated space. A segment that was cut, or that had a successor, has none. */
+  hasFreeSpace = false;
+
+  /** Call it for each segment, in order. */
+  *scan(segment: Buffer): Generator<Scanned> {
+    const end = endOfContent(segment);
+    if (end === 0) yield { offset: 0, damage: 'the segment is empty' };
+    let isInDamage = false;
+    let offset = 0;
+    while (offset < end) {
+      const record = recordAt(segment, offset);
+      const damage = record ? this.#check(record) : 'invalid or incomplete record';
+      if (damage !== undefined && !isInDamage) yield { offset, damage };
+      if (damage === undefined && record) yield { offset, type: record.type, data: record.data };
+      isInDamage = damage !== undefined;
+      offset += record?.frameBytes ?? FRAME_HEADER_BYTES;
+    }
+    this.hasFreeSpace = offset + FRAME_HEADER_BYTES <= segment.length;
+  }
+
+  #check({ type, crc, data }: FramedRecord): string | undefined {
+    const previous = this.#crc;
+    this.#crc = crc;
+    if (type !== RecordType.CRC) return crc32c(data, previous ?? 0) === crc ? undefined : 'crc mismatch';
+    return previous === undefined || previous === crc ? undefined : 'does not continue the previous segment';
+  }
+}
+
+interface FramedRecord {
+  readonly type: number;
+  readonly crc: number;
+  readonly data: Uint8Array;
+  readonly frameBytes: number;
+}
+
+function recordAt(segment: Buffer, offset: number): FramedRecord | undefined {
+  const start = offset + FRAME_HEADER_BYTES;
+  if (segment[start] !== TYPE_TAG || segment[start + 2] !== CRC_TAG) return undefined;
+  const header = readFrameHeader(segment.subarray(offset, start));
+  if (!header) return undefined;
+  const frameBytes = FRAME_HEADER_BYTES + header.recordBytes + header.paddingBytes;
+  if (frameBytes % FRAME_HEADER_BYTES !== 0 || offset + frameBytes > segment.length) return undefined;
+  const record = decodeRecord(segment.subarray(start, start + header.recordBytes));
+  return record && { type: record.type, crc: record.crc, data: record.data, frameBytes };
+}
+
+/** The offset after the last byte that is not zero. */
+function endOfContent(segment: Buffer): number {
+  let end = segment.length;
+  while (end >= ZEROS.length && ZEROS.equals(segment.subarray(end - ZEROS.length, end))) end -= ZEROS.length;
+  while (end > 0 && segment[end - 1] === 0) end--;
+  return end;
+}

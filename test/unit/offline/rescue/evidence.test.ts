@@ -1,0 +1,329 @@
+import { describe, expect, it } from 'vitest';
+import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
+import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
+import { liveKeys } from '../../../../src/offline/snapshot/index.ts';
+import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
+import type { MemoryFiles } from '../../../support/memory-files.ts';
+import { Random } from '../../../support/random.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
+import { randomRequests } from './random-requests.ts';
+
+/** A write as Kubernetes sends it: only if the key has this revision. */
+const ifAt = (key: string, revision: number, success: object): Request => ({
+  txn: {
+    compare: [{ key: Buffer.from(key), target: Compare_CompareTarget.MOD, mod_revision: BigInt(revision) }],
+    success: [success],
+    failure: [{ request_range: { key: Buffer.from(key) } }],
+  },
+});
+const update = (key: string, revision: number, value: string): Request =>
+  ifAt(key, revision, { request_put: put(key, value).put });
+const remove = (key: string, revision: number): Request =>
+  ifAt(key, revision, { request_delete_range: { key: Buffer.from(key) } });
+const leased = (key: string, lease: bigint): Request => ({ put: { ...put(key).put, lease } });
+const compact = (revision: number): Request => ({ compaction: { revision: BigInt(revision) } });
+const NOTHING: Request = { range: {} };
+/** Makes a revision, and leaves no key in the model. */
+const TICK = put('~', 'tick');
+
+/** A member whose log lacks its start, and whose database comes from other requests than the log has. */
+async function member(logged: Request[], applied = logged, later: Request[] = []): Promise<MemoryFiles> {
+  const files = new Log()
+    .restored()
+    .add(...logged, ...later)
+    .commit()
+    .files();
+  files.put(
+    DB,
+    await new Log()
+      .add(...applied)
+      .commit()
+      .database(),
+  );
+  return files;
+}
+
+async function keysOf(files: MemoryFiles): Promise<Record<string, string>> {
+  const keys: Record<string, string> = {};
+  for await (const found of liveKeys(openDatabase('/out.db', files))) {
+    const { value, modRevision: revision } = found.read();
+    keys[Buffer.from(found.key).toString()] = `${Buffer.from(value).toString()}@${revision}`;
+  }
+  delete keys['~'];
+  return keys;
+}
+
+async function outcome(files: MemoryFiles) {
+  const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
+  const { verdict, doubts } = await run(files);
+  const named = doubts.flatMap(({ keys = [] }) => keys.map(String));
+  return { starts: members[0]?.starts, verdict, named, keys: await keysOf(files) };
+}
+
+describe('a log without its start', () => {
+  it('restores a key that a transaction created, with its revision', async () => {
+    const end = [update('b', 0, 'two'), compact(3)];
+    expect(await outcome(await member([update('a', 0, 'one'), ...end], [TICK, ...end]))).toEqual({
+      starts: 'unsafe',
+      verdict: 'doubtful',
+      named: ['a'],
+      keys: { a: 'one@2', b: 'two@3' },
+    });
+  });
+
+  it('corrects a value that a transaction wrote', async () => {
+    const files = await member([
+      update('a', 0, 'one'),
+      update('b', 0, 'first'),
+      update('b', 3, 'other'),
+      update('c', 0, 'x'),
+    ]);
+    corrupt(files, DB, 'other');
+    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', named: ['b'], keys: { b: 'other@4' } });
+  });
+
+  it('applies an update and a deletion that the database lacks, but no conflicting update', async () => {
+    const start = [update('a', 0, 'old'), update('b', 0, 'gone')];
+    const end = [update('c', 0, 'last'), compact(6)];
+    const lost = [update('a', 2, 'new'), update('a', 2, 'conflict'), remove('b', 3)];
+    const found = await outcome(await member([...start, ...lost, ...end], [...start, TICK, NOTHING, TICK, ...end]));
+    expect([found.starts, found.keys]).toEqual(['unsafe', { a: 'new@4', c: 'last@6' }]);
+    expect(found.named).toEqual(expect.arrayContaining(['a', 'b']));
+  });
+
+  it('restores keys that it only updates, if revisions show that the updates succeeded', async () => {
+    const end = [put('z', 'x'), compact(8)];
+    const updates = ['a', 'b', 'c'].map((key, i) => update(key, 2 + i, 'new'));
+    const idle = [NOTHING, NOTHING, NOTHING];
+    const atStart = await member([...idle, ...updates, ...end], [...Array<Request>(6).fill(put('z', 'old')), ...end]);
+    expect(await outcome(atStart)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@5', b: 'new@6', c: 'new@7' } });
+
+    const start = [put('first', 'x')];
+    const last = [put('z', 'x'), compact(5)];
+    const old = put('z', 'old');
+    const between = await member([NOTHING, ...start, update('a', 2, 'new'), ...last], [old, ...start, old, ...last]);
+    expect(await outcome(between)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@4' } });
+  });
+
+  describe('with a transaction on a key whose record is lost', () => {
+    const old = put('~', 'old');
+    /** Revision 2 is the lost record, 3 is `first`, and `applied` stands for what `logged` did after it. */
+    async function salvaged(logged: Request[], applied: Request[], writes: number, later: Request[] = []) {
+      const end = [put('last', 'x'), put('~', 'end'), compact(5 + writes)];
+      const first = put('first', 'x');
+      const files = await member([NOTHING, first, ...logged, ...end], [old, first, ...applied, ...end], later);
+      const { doubts } = await run(files);
+      const about = doubts.filter(({ keys = [] }) => keys.map(String).includes('a'));
+      return { a: (await keysOf(files)).a, message: about.map(({ message }) => message).join() };
+    }
+
+    it('does not apply a creation for which no revision is left', async () => {
+      const { a, message } = await salvaged([update('a', 0, 'rejected')], [NOTHING], 0);
+      expect([a, message]).toEqual([undefined, expect.stringContaining('the result lacks them')]);
+    });
+
+    it('applies the update that follows a failed creation', async () => {
+      const logged = [update('a', 0, 'rejected'), put('b', 'x'), update('a', 2, 'new')];
+      expect((await salvaged(logged, [NOTHING, put('b', 'x'), old], 2)).a).toBe('new@5');
+    });
+
+    it('replays an update after the database, although the creation failed', async () => {
+      expect((await salvaged([update('a', 0, 'rejected')], [NOTHING], 0, [update('a', 2, 'new')])).a).toBe('new@6');
+    });
+
+    it('says that a creation may have failed if there are too few revisions for all', async () => {
+      const { message } = await salvaged([update('a', 0, 'one'), update('b', 0, 'two')], [NOTHING, old], 1);
+      expect(message).toContain('may have failed');
+    });
+
+    it('does not doubt the value if the number of revisions confirms it', async () => {
+      const { a, message } = await salvaged([update('a', 0, 'one')], [old], 1);
+      expect([a, message]).toEqual(['one@4', expect.stringContaining('revisions and versions may differ')]);
+    });
+  });
+
+  it('applies later transactions on a key that was lost with its page', async () => {
+    const end = [put('b', 'x'), compact(4)];
+    const later = [update('old', 2, 'new'), put('c', 'y'), update('c', 6, 'z')];
+    const files = await member([NOTHING, put('a', 'x'), ...end], [TICK, TICK, ...end], later);
+    expect((await outcome(files)).keys).toEqual({ a: 'x@3', b: 'x@4', old: 'new@5', c: 'z@7' });
+  });
+
+  describe('with lost records', () => {
+    const grant: Request = { lease_grant: { ID: 5n, TTL: 60n } };
+    const revoke: Request = { lease_revoke: { ID: 5n } };
+    /** Gives the keys a page of their own. */
+    const LARGE = put('~', 'x'.repeat(2000));
+    const loseRoot = (files: MemoryFiles): void => {
+      // Without meta pages, the root is found by the name of its first bucket.
+      corrupt(files, DB, 'alarm');
+      files.put(DB, Buffer.from(files.bytes(DB)).fill(0, 0, 2 * 4096));
+    };
+    /** Revision 2 is lost, and older than the log. Of revision 3, only the log has the key `a`. */
+    const after = async (...later: Request[]) => {
+      const end = [put('b', 'x'), compact(4)];
+      return outcome(await member([NOTHING, NOTHING, put('a', 'x'), ...end], [grant, TICK, TICK, ...end], later));
+    };
+
+    it('applies transactions whose revisions are shifted by the expiry of a lost key', async () => {
+      const updates = [update('c', 0, 'one'), update('c', 6, 'two'), update('c', 6, 'conflict')];
+      const found = await after(revoke, ...updates, update('d', 0, 'gone'), remove('d', 8));
+      expect([found.keys, found.named]).toEqual([{ a: 'x@3', b: 'x@4', c: 'two@6' }, ['a', 'c', 'd']]);
+    });
+
+    it('names the keys of a transaction that compares a lost key, and of those that depend on it', async () => {
+      const ifExists = (compared: string, key: string): Request => ({
+        txn: {
+          compare: [{ key: Buffer.from(compared), target: Compare_CompareTarget.VERSION, version: 1n }],
+          success: [{ request_put: put(key).put }],
+        },
+      });
+      const found = await after(ifExists('lost', 'c'), ifExists('c', 'd'), ifExists('lost', 'e'), put('e'), put('f'));
+      expect(found.named).toEqual(['a', 'c', 'd']);
+    });
+
+    it('names a key whose update on a lost page is only assumed to have failed', async () => {
+      const end = [put('b', 'x'), compact(4)];
+      const files = await member([put('a', 'x'), update('c', 99, 'new'), ...end], [TICK, TICK, ...end]);
+      expect((await outcome(files)).named).toEqual(['a', 'c']);
+    });
+
+    it('recovers a key whose first creation failed because its lease was granted later', async () => {
+      const early = ifAt('a', 0, { request_put: { ...put('a', 'rejected').put, lease: 5n } });
+      const end = [put('b', 'x'), compact(3)];
+      const files = await member([early, grant, update('a', 0, 'new'), ...end], [NOTHING, grant, TICK, ...end]);
+      expect((await outcome(files)).keys).toEqual({ a: 'new@2', b: 'x@3' });
+    });
+
+    it('recovers keys if the setting for authentication is lost, and a write without a user has a record', async () => {
+      const start = [put('first', 'x'), update('a', 0, 'damaged')];
+      const end = [put('b', 'x'), put('c', 'x')];
+      const files = await member([...start, update('a', 3, 'new'), ...end], [...start, LARGE, ...end]);
+      corrupt(files, DB, 'damaged');
+      loseRoot(files);
+      await run(files);
+      expect(await keysOf(files)).toEqual({ first: 'x@2', a: 'new@4', b: 'x@5', c: 'x@6' });
+    });
+
+    it('keeps the records after the end of a cut log, although the index of the database is lost', async () => {
+      const files = await member([LARGE, put('a', 'old'), put('a', 'new'), put('b', 'x')]);
+      const log = Buffer.from(files.bytes(WAL));
+      files.put(WAL, log.subarray(0, log.indexOf('new')));
+      loseRoot(files);
+      await run(files);
+      expect(await keysOf(files)).toEqual({ a: 'new@4', b: 'x@5' });
+    });
+
+    it('keeps a record whose entry is damaged, and not the conflicting update after it', async () => {
+      const updates = [update('a', 0, 'old'), update('a', 3, 'winner'), update('a', 3, 'conflict')];
+      const files = await member([LARGE, ...updates, put('b', 'x'), put('c', 'x')]);
+      corrupt(files, WAL, 'winner');
+      loseRoot(files);
+      await run(files);
+      expect(await keysOf(files)).toEqual({ a: 'winner@4', b: 'x@5', c: 'x@6' });
+    });
+
+    it('doubts the compacted revisions too if the first ones after them are missing', async () => {
+      const requests = [LARGE, put('a', 'x'), compact(3), put('b', 'x'), put('c', 'x')];
+      const files = await member(
+        requests.map(() => NOTHING),
+        requests,
+      );
+      // Leaves only the last record in the page, as if the root pointed to a later leaf.
+      const bytes = Buffer.from(files.bytes(DB));
+      const page = [...openDatabase(DB, files).bucket('key')!.leaves()][0]!;
+      const [first, last] = [page.id * 4096 + 16, page.id * 4096 + 16 * page.count];
+      const record = last + bytes.readUInt32LE(last + 4);
+      bytes.copy(bytes, first, last, last + 16);
+      bytes.copy(bytes, first + 16, record, record + 100);
+      bytes.writeUInt32LE(16, first + 4);
+      bytes.writeUInt16LE(1, first - 6);
+      files.put(DB, bytes);
+      expect((await run(files)).doubts[0]?.revisions).toEqual([{ from: 1n, to: 5n }]);
+    });
+
+    it('does not take an outdated key for proof that its lease exists', async () => {
+      const start = [grant, leased('lock', 5n)];
+      const end = [put('b', 'x'), leased('rejected', 5n), grant];
+      const files = await member(
+        [...start, revoke, ...end, put('c', 'x')],
+        [...start, TICK, put('b', 'x'), NOTHING, NOTHING, NOTHING],
+      );
+      expect((await outcome(files)).keys).toEqual({ b: 'x@4', c: 'x@5' });
+    });
+  });
+
+  it('does not apply entries twice to a database that is ahead of its index', async () => {
+    const requests = [put('a', '1'), put('b', '2'), put('c', '3')];
+    const files = await member([NOTHING, ...requests], requests);
+    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', verdict: 'doubtful', keys: { c: '3@4' } });
+  });
+
+  it('does not bring back, or name, a key whose lease was revoked', async () => {
+    const lock = [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('lock', 5n), { lease_revoke: { ID: 5n } }];
+    const end = [put('b', 'x'), compact(5)];
+    const found = await outcome(await member([...lock, put('a', 'x'), ...end], [...lock, TICK, ...end]));
+    expect([found.keys, found.named]).toEqual([{ a: 'x@4', b: 'x@5' }, ['a']]);
+  });
+
+  it('does not put its keys into the database of another cluster', async () => {
+    expect(await outcome(await member([put('a')], [put('b', 'x')]))).toMatchObject({
+      keys: { b: 'x@2' },
+      named: ['a'],
+    });
+  });
+
+  it('raises no doubt about the put of a transaction whose other branch made the revision', async () => {
+    const txn = { ...update('x', 2, 'new').txn, failure: [{ request_put: put('c').put }] };
+    const files = await member([put('a'), { txn }, put('b'), put('c', 'last')]);
+    expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });
+  });
+
+  it('finds nothing wrong with the intact databases of random requests', async () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const random = new Random(seed);
+      const all = randomRequests(random, 10 + random.below(30), seed % 2 === 0 ? 1e6 : 3);
+      const first = random.below(all.length);
+      const files = await member(
+        all.map((request, i) => (i < first ? NOTHING : request)),
+        all,
+      );
+      const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
+      expect(
+        members[0]?.findings.filter(({ part }) => part === 'database'),
+        `seed ${seed}`,
+      ).toEqual([]);
+    }
+  }, 60_000);
+
+  const alarm = (action: 1 | 2): Request => ({ alarm: { action, memberID: 1n, alarm: 1 } });
+
+  it.each<[string, Request[], Request[]]>([
+    ['transactions that fail', [put('a', 'old'), put('b', 'old')], [update('a', 0, 'old'), update('b', 9, 'new')]],
+    [
+      'updates of keys that do not exist',
+      [put('a')],
+      [...['x', 'y', 'z'].map((key) => update(key, 2, 'new')), put('b'), update('w', 2, 'new'), put('c'), compact(4)],
+    ],
+    ['a put with a lease that is granted later', [], [leased('a', 5n), { lease_grant: { ID: 5n, TTL: 60n } }]],
+    ['a put during an alarm from before the log', [alarm(1)], [put('a'), alarm(2)]],
+    [
+      'a put without permission',
+      ENABLE_AUTH,
+      [{ ...put('a'), header: { ID: 1n, username: 'eve', auth_revision: 9n } }],
+    ],
+    [
+      'a key that existed with an older lease',
+      [{ lease_grant: { ID: 5n, TTL: 60n } }, leased('a', 5n)],
+      [update('a', 0, 'new'), { lease_revoke: { ID: 5n } }],
+    ],
+    [
+      'a put that keeps the value',
+      [put('a')],
+      [remove('a', 3), { put: { key: Buffer.from('a'), ignore_value: true } }],
+    ],
+  ])('raises no doubt about %s', async (_, before, logged) => {
+    const files = await member([...before.map(() => NOTHING), ...logged], [...before, ...logged]);
+    expect(await outcome(files)).toMatchObject({ starts: 'yes', verdict: 'unverified' });
+  });
+});

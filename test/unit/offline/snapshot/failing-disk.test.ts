@@ -1,0 +1,51 @@
+/** Exhaustive tests of restore, which are too slow for mutation testing. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import { FileError } from '../../../../src/base/index.ts';
+import { type RestoreOptions, SnapshotError } from '../../../../src/offline/snapshot/index.ts';
+import { RestoreBench, SNAPSHOT } from './restore-bench.ts';
+import { databaseBytes, withDigest } from './sample-snapshot.ts';
+
+let bench: RestoreBench;
+beforeEach(() => {
+  bench = new RestoreBench();
+});
+
+describe('a failure at any call', () => {
+  it.each([
+    ['ENOSPC', undefined],
+    ['EIO', undefined],
+    ['EACCES', '/logs/wal'],
+  ])('with %s (log in %s) is told and leaves nothing behind', async (code, walDir) => {
+    const more: Partial<RestoreOptions> = walDir === undefined ? {} : { walDir };
+    const first = bench.files.calls.length;
+    await bench.restore(more);
+    const calls = bench.files.calls.length - first;
+    expect(calls).toBeGreaterThan(50);
+    for (let at = 0; at < calls; at++) {
+      const { files } = (bench = new RestoreBench());
+      let failed = '';
+      // Once a disk is full or broken it stays so, but what is there can be removed.
+      files.fault = (operation, path, call) => {
+        if (operation === 'remove' || call < first + at) return undefined;
+        failed ||= `${operation} ${path}`;
+        return code;
+      };
+      const outcome: unknown = await bench.restore(more).catch((error: unknown) => error);
+      files.fault = () => undefined;
+      expect(outcome, failed).toSatisfy((error) => error instanceof FileError || error instanceof SnapshotError);
+      expect(bench.made(), failed).toEqual([]);
+    }
+  });
+
+  it('that fails once in the background is not forgotten', async () => {
+    bench.files.put(SNAPSHOT, withDigest(databaseBytes(undefined, 20 * 1024 * 1024)));
+    let failed = false;
+    bench.files.fault = (operation, path) => {
+      if (failed || operation !== 'sync' || !path.endsWith('/db')) return undefined;
+      failed = true;
+      return 'EIO';
+    };
+    await expect(bench.restore()).rejects.toThrow('input/output error');
+    expect(bench.made()).toEqual([]);
+  });
+});

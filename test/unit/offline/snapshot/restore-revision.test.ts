@@ -1,0 +1,129 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import {
+  type MemberRestoreOptions,
+  type RestoredMember,
+  restoreMember,
+} from '../../../../src/offline/snapshot/index.ts';
+import { MemoryFiles } from '../../../support/memory-files.ts';
+import { contentOf, databaseBytes, revisionKey, SAMPLE, uint64, withDigest } from './sample-snapshot.ts';
+
+const SNAPSHOT = '/in/snap.db';
+const DATA = '/out/data';
+const DATABASE = `${DATA}/member/snap/db`;
+const OLD = '/out/data.old-20261217T193000Z';
+
+const record = (id: number, name: string, more: object = {}) =>
+  JSON.stringify({ id, peerURLs: [`https://10.0.0.${id}:2380`], name, ...more });
+
+/** Three voting members, a learner, and one that never started. */
+const MEMBERS = {
+  '1': record(1, 'm1', { clientURLs: ['https://10.0.0.1:2379'] }),
+  '2': record(2, 'm2'),
+  '3': record(3, 'm3'),
+  '4': record(4, 'm4', { isLearner: true }),
+  '5': record(5, ''),
+};
+
+const snapshotOf = (members: Readonly<Record<string, string>>, more: object = {}) =>
+  withDigest(databaseBytes({ ...SAMPLE, ...more, members }));
+
+let files: MemoryFiles;
+let given: { to: object; paths: readonly string[] }[];
+beforeEach(() => {
+  files = new MemoryFiles();
+  files.put(SNAPSHOT, snapshotOf(MEMBERS));
+  files.makeDirectories('/out');
+  given = [];
+});
+
+const machine: MemberRestoreOptions['machine'] = {
+  lock: () => ({ held: true, release: () => undefined }),
+  freeBytes: () => 1e12,
+  ownerOf: (directory) => (files.stat(directory) ? { uid: 7, gid: 8 } : undefined),
+  giveTo: (to, paths) => void given.push({ to, paths }),
+};
+
+const restore = (name: string, more: Partial<MemberRestoreOptions> = {}): Promise<RestoredMember> =>
+  restoreMember({
+    source: SNAPSHOT,
+    dataDir: DATA,
+    name,
+    now: new Date('2026-12-17T19:30:00.123Z'),
+    machine,
+    files,
+    ...more,
+  });
+
+/** Restores to a directory of its own, with the same options otherwise. */
+const onHost = (name: string, more: Partial<MemberRestoreOptions> = {}) =>
+  restore(name, { dataDir: `/out/${name}-${Math.random()}`, ...more });
+
+describe('the revision of a restored member', () => {
+  const auto = { replace: true, autoBump: true };
+  /** A member that has served clients up to a revision, and compacted it. */
+  function oldMember(revision: number, memberDir = `${DATA}/member`): void {
+    const meta = { consistent_index: uint64(2), scheduledCompactRev: revisionKey(revision) };
+    files.put(`${memberDir}/snap/db`, databaseBytes({ ...SAMPLE, meta, key: { [revisionKey(revision)]: '' } }));
+    files.put(`${memberDir}/wal/1.wal`, Uint8Array.of(1));
+  }
+
+  it.each([
+    [2, 1],
+    [500_000_008, 1],
+    [500_000_009, 2],
+    [1_000_000_002, 2],
+    [1_000_000_009, 2],
+    [2_000_000_500, 3],
+  ])('exceeds revision %i of the old one', async (revision, steps) => {
+    oldMember(revision);
+    const warning = `the old member had reached revision ${revision}: restore every other host with --bump-revision=${steps}000000000, also those that are done`;
+    expect(await restore('m1', auto)).toMatchObject({
+      oldRevision: BigInt(revision),
+      revisionNow: BigInt(steps * 1e9 + 9),
+      warnings: steps === 1 ? [] : [warning],
+    });
+    expect(contentOf(files, DATABASE).meta?.scheduledCompactRev).toBe(revisionKey(steps * 1e9 + 9));
+  });
+
+  it('is the same on a host that lagged, repeats the command, or is given the amount', async () => {
+    oldMember(1_000_000_500);
+    oldMember(1_000_000_020, '/out/m2/member');
+    const { clusterId } = await restore('m1', auto);
+    expect(await restore('m1', auto)).toMatchObject({ clusterId });
+    expect(await restore('m2', { ...auto, dataDir: '/out/m2' })).toMatchObject({ clusterId });
+    expect(await onHost('m3', { bumpRevision: 2_000_000_000n })).toMatchObject({ clusterId });
+  });
+
+  it.each([`${OLD}/member`, `${DATA}/member.old-2`])(
+    'exceeds that of %s, which a killed restore moved aside',
+    async (path) => {
+      oldMember(1_000_000_500, path);
+      oldMember(5, `${DATA}/member.old-1`);
+      expect(await restore('m1', { ...auto, peers: ['m2=', 'm3='] })).toMatchObject({
+        revisionNow: 2_000_000_009n,
+        oldRevision: undefined,
+        warnings: [],
+      });
+    },
+  );
+
+  it('is raised by one step without an old member, whatever the order of the peers', async () => {
+    const peers = ['x=https://a:1', 'y=https://b:1'];
+    const { clusterId } = await onHost('m1', { ...auto, peers });
+    expect(await onHost('m2', { ...auto, peers: peers.toReversed() })).toMatchObject({
+      clusterId,
+      revisionNow: 1_000_000_009n,
+    });
+    expect(given).toEqual([]);
+  });
+
+  it('goes back only on request, with a warning', async () => {
+    oldMember(20);
+    expect((await restore('m1', { replace: true, bumpRevision: 10n })).warnings).toEqual([
+      'the revision goes back from 20 to 19: restart all clients that watch, or restore with --bump-revision=1000000000 on every host',
+    ]);
+    expect((await restore('m1', auto)).revisionNow).toBe(1_000_000_009n);
+    oldMember(20);
+    expect((await restore('m1', { replace: true, bumpRevision: 11n })).warnings).toEqual([]);
+  });
+});

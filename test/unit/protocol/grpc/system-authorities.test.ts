@@ -1,0 +1,45 @@
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readSystemAuthorities } from '../../../../src/protocol/grpc/system-authorities.ts';
+
+const pem = (body: string): string => `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----`;
+let directory: string;
+const path = (name: string): string => join(directory, name);
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'authorities-'));
+  await mkdir(path('one'));
+  await mkdir(path('two'));
+  await writeFile(path('bundle'), `# comment\n${pem('AAAA')}\n${pem('BBBB')}`);
+  await writeFile(path('one/a.pem'), pem('AAAA'));
+  await writeFile(path('one/c.crt'), `${pem('CCCC')}\n${pem('DDDD')}\n`);
+  await writeFile(path('one/notes.txt'), 'no certificate');
+  await symlink('c.crt', path('one/12345678.0'));
+  await writeFile(path('elsewhere'), pem('EEEE'));
+  await symlink(path('elsewhere'), path('two/e.pem'));
+  await mkdir(path('empty'));
+});
+afterAll(() => rm(directory, { recursive: true, force: true }));
+
+/** The bodies of the certificates found, in a line. */
+const found = (file: string, ...directories: string[]): string =>
+  (readSystemAuthorities({ file: path(file), directories: directories.map(path).join(':') })?.toString() ?? 'none')
+    .match(/^[A-Z]{4}$/gm)
+    ?.join(' ') ?? '';
+
+describe('SSL_CERT_FILE and SSL_CERT_DIR', () => {
+  it.each([
+    ['bundle', ['empty'], 'AAAA BBBB'],
+    ['bundle', ['one'], 'AAAA BBBB CCCC DDDD'],
+    ['missing', ['one', 'two'], 'AAAA CCCC DDDD EEEE'],
+    ['missing', ['nowhere', 'two'], 'EEEE'],
+  ])('%s and %s', (file, directories, expected) => {
+    expect(found(file, ...directories)).toBe(expected);
+  });
+
+  it('without a certificate trust no server', () => {
+    expect(readSystemAuthorities({ file: path('missing'), directories: path('empty') })).toEqual([]);
+  });
+});

@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../../../src/base/index.ts';
+import { AppendWindow } from '../../../../src/server/member/consensus/append-window.ts';
+import { message } from '../../../../src/server/raft/index.ts';
+
+const entry = { term: 1n, type: 'EntryNormal', data: new Uint8Array(1) } as const;
+
+function world() {
+  const clock = new VirtualClock();
+  const limits: number[] = [];
+  const window = new AppendWindow(clock, (messages) => void limits.push(messages));
+  let index = 0n;
+  const commit = (durationMs: number): void => {
+    window.sent(message('MsgApp', { index, entries: [{ ...entry, index: index + 1n }] }));
+    index += 1n;
+    clock.advance(durationMs);
+    window.committed(index);
+  };
+  const commits = (durationMs: number, count: number): void => {
+    for (let i = 0; i < count; i++) commit(durationMs);
+  };
+  return { limits, window, clock, commit, commits };
+}
+
+describe('the number of appends under way', () => {
+  it('is one at first, and while commits are fast', () => {
+    const { limits, commits } = world();
+    commits(1, 100);
+    expect(new Set(limits)).toEqual(new Set([1]));
+  });
+
+  it('is that of etcd when the fastest commit takes as long as a distant network', () => {
+    const { limits, commits } = world();
+    commits(20, 40);
+    expect(limits).toEqual([1, 512]);
+  });
+
+  it('stays one when only most commits are slow, as on a busy machine', () => {
+    const { limits, commit, commits } = world();
+    commits(20, 20);
+    commit(1);
+    commits(20, 11);
+    expect(limits).toEqual([1, 1]);
+  });
+
+  it('becomes one again when the network does', () => {
+    const { limits, commits } = world();
+    commits(20, 32);
+    commits(1, 32);
+    expect(limits).toEqual([1, 512, 1]);
+  });
+
+  it('does not count the time without a leader', () => {
+    const { limits, window, clock, commits } = world();
+    window.sent(message('MsgApp', { index: 0n, entries: [{ ...entry, index: 1n }] }));
+    clock.advance(5000);
+    window.reset();
+    commits(1, 32);
+    expect(limits).toEqual([1, 1]);
+  });
+});
+
+it.each([
+  { commitMs: 1, isFull: true },
+  { commitMs: 20, isFull: false },
+])('proposals wait for a commit only if it is fast: $commitMs ms', ({ commitMs, isFull }) => {
+  const { window, commits } = world();
+  commits(commitMs, 32);
+  window.sent(message('MsgApp', { index: 32n, entries: [{ ...entry, index: 33n }] }));
+  expect([window.isFull(32n), window.isFull(33n)]).toEqual([isFull, false]);
+});

@@ -1,0 +1,218 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../../src/base/index.ts';
+import { type DriverEvents, RaftDriver } from '../../../../src/server/member/consensus/driver.ts';
+import { MemoryLogStore } from '../../../../src/server/member/consensus/log-store.ts';
+import { encodeConfChange, type Message, message, RaftNode } from '../../../../src/server/raft/index.ts';
+import { randomFrom, settle } from './support.ts';
+
+/** Member 1 of three, driven by hand. What it does is noted in order. */
+function world(isFollowerOf: bigint | undefined, isOnDisk = false) {
+  const log = Object.assign(new MemoryLogStore(), { isOnDisk });
+  const done: string[] = [];
+  const dropped: string[] = [];
+  const node = new RaftNode({
+    id: 1n,
+    storage: log.storage,
+    electionTicks: 10,
+    heartbeatTicks: 1,
+    randomInt: randomFrom(1),
+    maxInflightMessages: 512,
+    asyncStorageWrites: true,
+  });
+  node.bootstrap([{ id: 1n }, { id: 2n }, { id: 3n }]);
+  const events: DriverEvents = {
+    leadershipChanged: () => undefined,
+    committed: () => undefined,
+    apply: (entries) => {
+      for (const entry of entries) {
+        done.push(`apply ${entry.index}`);
+        if (entry.type === 'EntryConfChange') {
+          driver.applyConfChange({ id: 0n, type: 'ConfChangeAddNode', nodeId: 4n, context: new Uint8Array(0) });
+        }
+      }
+    },
+    install: () => undefined,
+    readable: () => undefined,
+    send: (messages) => {
+      for (const m of messages) done.push(`send ${m.type}`);
+    },
+    sendSnapshot: () => undefined,
+    failed: (error) => done.push(`failed: ${String(error)}`),
+  };
+  const clock = new VirtualClock();
+  const driver: RaftDriver = new RaftDriver(node, log, clock, events);
+  driver.start();
+  const receive = (type: Message['type'], fields: Parameters<typeof message>[1]): void =>
+    driver.receive(message(type, { from: isFollowerOf ?? 2n, to: 1n, term: 2n, ...fields }));
+  const propose = (data: Uint8Array, isWanted = true): void =>
+    driver.propose({ data, isWanted: () => isWanted, dropped: (error) => void dropped.push(error.message) });
+  return { log, driver, node, clock, done, dropped, receive, propose };
+}
+
+describe('a driver', () => {
+  it('[inv 11] of a follower sends nothing before changes of the membership are applied', async () => {
+    const { done, receive } = world(2n);
+    await settle(2);
+    done.length = 0;
+    const { type, data } = encodeConfChange({
+      id: 0n,
+      type: 'ConfChangeAddNode',
+      nodeId: 4n,
+      context: new Uint8Array(0),
+    });
+    receive('MsgApp', { logTerm: 1n, index: 3n, entries: [{ term: 2n, index: 4n, type, data }], commit: 3n });
+    await settle(2);
+    done.length = 0;
+    receive('MsgHeartbeat', { commit: 4n });
+    await settle(2);
+    expect(done).toEqual(['apply 4', 'send MsgHeartbeatResp']);
+  });
+
+  it('lets proposals wait for a leader, and forgets those that no one waits for any more', async () => {
+    const { receive, propose, node, done } = world(2n);
+    await settle(2);
+    propose(Uint8Array.of(1));
+    propose(Uint8Array.of(2), false);
+    await settle(2);
+    done.length = 0;
+    receive('MsgHeartbeat', {});
+    await settle(2);
+    expect(done).toContain('send MsgProp');
+    expect(node.basicStatus().lead).toBe(2n);
+  });
+
+  /** Makes a leader of it. */
+  async function lead({ driver, receive }: ReturnType<typeof world>): Promise<void> {
+    await settle(2);
+    for (let i = 0; i < 20; i++) driver.tick();
+    await settle(2);
+    for (const from of [2n, 3n]) receive('MsgVoteResp', { from, term: 2n });
+    await settle(2);
+    receive('MsgAppResp', { from: 2n, term: 2n, index: 4n });
+    await settle(2);
+  }
+
+  const entries = [{ type: 'EntryNormal' as const, term: 0n, index: 0n, data: Uint8Array.of(7) }];
+
+  it('keeps proposals while leadership is transferred, its own and forwarded ones, for the next leader', async () => {
+    const it = world(undefined);
+    await lead(it);
+    it.driver.transferLeader(3n);
+    it.propose(Uint8Array.of(1));
+    it.receive('MsgProp', { from: 2n, term: 0n, entries });
+    await settle(2);
+    expect(it.done).not.toContain('send MsgProp');
+    it.receive('MsgHeartbeat', { from: 3n, term: 3n });
+    await settle(2);
+    expect(it.done.filter((what) => what === 'send MsgProp')).toHaveLength(2);
+    expect(it.dropped).toEqual([]);
+  });
+
+  it('keeps what was forwarded to it until it knows who leads, but not for ever', async () => {
+    const { receive, done, driver, clock } = world(2n);
+    await settle(2);
+    receive('MsgProp', { from: 3n, term: 0n, entries });
+    clock.advance(4_999);
+    driver.tick();
+    receive('MsgHeartbeat', {});
+    await settle(2);
+    expect(done).toContain('send MsgProp');
+
+    const late = world(2n);
+    await settle(2);
+    late.receive('MsgProp', { from: 3n, term: 0n, entries });
+    late.clock.advance(5_000);
+    late.receive('MsgHeartbeat', {});
+    await settle(2);
+    expect(late.done).not.toContain('send MsgProp');
+  });
+
+  describe('with a log on disk, while an append is not committed', () => {
+    async function waiting() {
+      const it = world(undefined, true);
+      await lead(it);
+      const append = vi.spyOn(it.log, 'append');
+      for (let turn = 0; turn < 3; turn++) {
+        it.propose(Uint8Array.of(turn));
+        it.receive('MsgProp', { term: 0n, entries });
+        await settle(2);
+      }
+      const written = () => append.mock.calls.map(([each]) => each.entries.length).filter((count) => count > 0);
+      expect(written()).toEqual([]);
+      return { ...it, written };
+    }
+
+    it('collects its own and forwarded proposals for one write after the commit', async () => {
+      const { receive, written } = await waiting();
+      receive('MsgAppResp', { from: 3n, index: 4n });
+      await settle(2);
+      expect(written()).toEqual([6]);
+    });
+
+    it('waits until the next tick at most', async () => {
+      const { driver, written } = await waiting();
+      driver.tick();
+      await settle(2);
+      expect(written()).toEqual([6]);
+    });
+
+    it('drops no forwarded proposal, however many arrive', async () => {
+      const { driver, receive, written } = await waiting();
+      for (let count = 0; count < 2500; count++) receive('MsgProp', { term: 0n, entries });
+      driver.tick();
+      await settle(2);
+      expect(written()).toEqual([2506]);
+    });
+
+    it('forwards what waits to a new leader', async () => {
+      const { receive, done, dropped } = await waiting();
+      receive('MsgHeartbeat', { from: 3n, term: 3n });
+      await settle(2);
+      expect([done.filter((what) => what === 'send MsgProp').length, dropped]).toEqual([4, []]);
+    });
+  });
+
+  it('rejects the proposal when it fails', async () => {
+    const it = world(undefined);
+    await lead(it);
+    it.node.applyConfChange({ id: 0n, type: 'ConfChangeRemoveNode', nodeId: 1n, context: new Uint8Array(0) });
+    it.propose(Uint8Array.of(1));
+    await settle(2);
+    expect(it.dropped).toEqual(['raft proposal dropped']);
+  });
+
+  it('does not take a leader for one that it has just lost', async () => {
+    const { receive, propose, done, dropped, driver } = world(2n);
+    await settle(2);
+    receive('MsgHeartbeat', {});
+    await settle(2);
+    // The node stands for election in the same breath in which the proposal comes.
+    for (let i = 0; i < 20; i++) driver.tick();
+    propose(Uint8Array.of(1));
+    await settle(2);
+    expect([dropped, done.includes('send MsgProp')]).toEqual([[], false]);
+    receive('MsgHeartbeat', { from: 3n, term: 9n });
+    await settle(2);
+    expect(done).toContain('send MsgProp');
+  });
+
+  it('drops impossible messages, and continues', async () => {
+    const { receive, done } = world(2n);
+    await settle(2);
+    receive('MsgHup', {});
+    receive('MsgAppResp', { from: 9n });
+    await settle(2);
+    expect(done.filter((what) => what.startsWith('failed'))).toEqual([]);
+  });
+
+  it('ends when the node contradicts itself', async () => {
+    const { receive, done, driver } = world(2n);
+    await settle(2);
+    receive('MsgHeartbeat', { commit: 1000n });
+    await settle(2);
+    expect(done.at(-1)).toMatch(/^failed: .*1000/);
+    driver.tick();
+    await settle(2);
+    expect(done.at(-1)).toMatch(/^failed/);
+  });
+});

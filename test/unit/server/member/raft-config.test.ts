@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { type LogEvent, VirtualClock } from '../../../../src/base/index.ts';
+import { limitsOf } from '../../../../src/server/member/limits.ts';
+import { raftConfig } from '../../../../src/server/member/consensus/raft-config.ts';
+import { MemoryStorage } from '../../../../src/server/raft/index.ts';
+
+it('logs entries that were acknowledged twice for debugging alone, and elections for all', () => {
+  const events: LogEvent[] = [];
+  const log = (event: LogEvent): void => void events.push(event);
+  const limits = limitsOf({
+    name: 'm0',
+    peerUrls: [],
+    clientUrls: [],
+    initialCluster: new Map(),
+    storage: 'memory',
+    clock: new VirtualClock(),
+    network: { join: () => expect.unreachable(), clusterAt: () => expect.unreachable() },
+    randomInt: () => 0,
+  });
+  const { logger } = raftConfig(1n, new MemoryStorage(), 0n, limits, { randomInt: () => 0, log, preVote: true });
+  logger?.info('entry at index 8 missing from unstable log; ignoring');
+  logger?.info('1 became leader at term 2');
+  expect(events.map(({ level, message }) => [level, message])).toEqual([
+    ['debug', 'entry at index 8 missing from unstable log; ignoring'],
+    ['info', '1 became leader at term 2'],
+  ]);
+});
