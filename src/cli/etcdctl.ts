@@ -1,4 +1,4 @@
-import { etcdctlTree } from './commands/tree.ts';
-import { runProcess } from './run-process.ts';
+import { etcdctlTree } from './etcdctl-tree.ts';
+import { runProcess } from './process/run-process.ts';
 
 void runProcess(etcdctlTree);

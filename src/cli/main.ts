@@ -1,10 +1,10 @@
 import { setPrintedConnection } from '../base/index.ts';
-import type { AnyCommand, Invocation } from './command.ts';
-import type { CommandNode } from './command-node.ts';
+import type { AnyCommand, Invocation } from './program/command.ts';
+import type { CommandNode } from './program/command-node.ts';
 import { bypassedContext } from './contexts/choose.ts';
-import { readEnvironment, variableName } from './environment.ts';
-import { CliError } from './errors.ts';
-import { ExitCode } from './exit-codes.ts';
+import { readEnvironment, variableName } from './settings/environment.ts';
+import { CliError } from './errors/errors.ts';
+import { ExitCode } from './errors/exit-codes.ts';
 import {
   type FlagSpecs,
   type FlagValues,
@@ -13,15 +13,15 @@ import {
   splitCommand,
   unknownCommand,
 } from './flags/index.ts';
-import type { GlobalValues } from './globals.ts';
-import type { Io } from './io.ts';
-import { LiveContext, type OpenClient, openRealClient } from './live-context.ts';
-import { Notices } from './notices.ts';
-import { defaultSettings, formatOf, isDocument, type Settings } from './settings.ts';
+import type { GlobalValues } from './settings/globals.ts';
+import type { Io } from './io/io.ts';
+import { LiveContext, type OpenClient, openRealClient } from './program/live-context.ts';
+import { Notices } from './io/notices.ts';
+import { defaultSettings, formatOf, isDocument, type Settings } from './settings/settings.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
-import { helpFlag, inheritedFlags, type Parsed, runProgram } from './program.ts';
-import { reportError } from './report.ts';
-import { withUsageHint } from './usage-hint.ts';
+import { helpFlag, inheritedFlags, type Parsed, runProgram } from './program/program.ts';
+import { reportError } from './errors/report.ts';
+import { withUsageHint } from './program/usage-hint.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
 async function answerCompletion(
@@ -30,7 +30,7 @@ async function answerCompletion(
   [command, ...words]: readonly string[],
   openClient?: OpenClient,
 ): Promise<number> {
-  await (await import('./complete.ts')).complete(tool, words, io, command !== '__completeNoDesc', openClient);
+  await (await import('./program/complete.ts')).complete(tool, words, io, command !== '__completeNoDesc', openClient);
   return ExitCode.Success;
 }
 
@@ -73,7 +73,7 @@ export async function main(
   } catch (error) {
     notices.release();
     const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, argv, io.env));
-    if (showUsage) io.stderr.write((await import('./help.ts')).usageText(path, await path.at(-1)?.load?.()));
+    if (showUsage) io.stderr.write((await import('./program/help.ts')).usageText(path, await path.at(-1)?.load?.()));
     return exitCode;
   } finally {
     setPrintedConnection();
@@ -92,14 +92,14 @@ async function showParent(io: Io, { path, args: words }: Found): Promise<number>
   const isHelp = parsed.kind === 'help' || parsed.values['help'];
   const unknown = isHelp ? undefined : parsed.args[0];
   if (unknown !== undefined) throw unknownCommand(path, unknown);
-  io.stdout.write((await import('./help.ts')).helpText(path));
+  io.stdout.write((await import('./program/help.ts')).helpText(path));
   return ExitCode.Success;
 }
 
 async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyCommand, parsed: Parsed): Promise<number> {
   const { io } = run;
   if (parsed.values['help'] === true) {
-    io.stdout.write((await import('./help.ts')).helpText(path, command));
+    io.stdout.write((await import('./program/help.ts')).helpText(path, command));
     return ExitCode.Success;
   }
   const { values, invocation } = parsed;
@@ -159,7 +159,7 @@ async function runOnline(
   if (reading.fatal !== undefined) throw new CliError(ExitCode.Error, reading.fatal);
   for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
 
-  const { resolveSettings } = await import('./resolve-settings.ts');
+  const { resolveSettings } = await import('./settings/resolve-settings.ts');
   const set = new Set([...invocation.given, ...reading.values.keys()]);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../src/cli/flags/index.ts';
 import { writeManPages } from '../../tools/release/man-pages.ts';
 import { allCommands } from '../support/command-tree.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
 import { findReleases } from '../support/binaries.ts';
 import { describeReleases } from '../support/describe-etcd.ts';

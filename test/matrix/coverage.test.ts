@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { CommandNode } from '../../src/cli/command-node.ts';
-import { etcdutlTree } from '../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import type { CommandNode } from '../../src/cli/program/command-node.ts';
+import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { fileRows, onlineRows } from './rows/index.ts';
 
 const below = (parent: string, names: string): string[] => names.split(' ').map((name) => `${parent} ${name}`);

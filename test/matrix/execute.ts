@@ -1,7 +1,7 @@
 /** Runs a command line: in this process, which is quick, or as a process that can be paused, killed and limited. */
 import { fileURLToPath } from 'node:url';
-import { etcdutlTree } from '../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
 import { fakeIo } from '../support/fake-io.ts';
 import { run } from '../support/run.ts';

@@ -1,5 +1,5 @@
-import { etcdutlTree } from '../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
 import type { Client, ClientConfig } from '../../src/client/index.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from './fake-io.ts';

@@ -1,5 +1,5 @@
-import type { AnyCommand } from '../../src/cli/command.ts';
-import type { CommandNode } from '../../src/cli/command-node.ts';
+import type { AnyCommand } from '../../src/cli/program/command.ts';
+import type { CommandNode } from '../../src/cli/program/command-node.ts';
 
 /** Loads all commands of a tool, by their names such as `member add`. */
 export async function allCommands(node: CommandNode, name = ''): Promise<(readonly [string, AnyCommand])[]> {

@@ -8,8 +8,8 @@ import { AS_SCRIPT, bundle, external, FOR_NODE, replace } from './bundle.ts';
 /** The files that `etcdctl get` and `etcdutl version` import lazily. test/integration/start-up.test.ts checks them. */
 const SHORT_COMMANDS = {
   etcdctl: [
-    'src/cli/commands/get.ts',
-    'src/cli/resolve-settings.ts',
+    'src/cli/commands/get/get.ts',
+    'src/cli/settings/resolve-settings.ts',
     'src/cli/printers/index.ts',
     'src/cli/printers/simple/kv.ts',
     'src/client/index.ts',

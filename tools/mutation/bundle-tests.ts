@@ -7,7 +7,7 @@ import { build, type Plugin, transform } from 'esbuild';
 
 const TESTS =
   /^test\/unit\/(operations\/|cli\/contexts\/|cli\/commands\/context\/|offline\/snapshot\/(restore|bootstrap)).*\.test\.ts$/;
-const SOURCES = /^src\/(operations|snapshot\/restore|cli\/contexts)\/.*\.ts$/;
+const SOURCES = /^src\/(operations|offline\/snapshot\/restore|cli\/contexts)\/.*\.ts$/;
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
 
 const filesIn = (directory: string, pattern: RegExp): string[] =>

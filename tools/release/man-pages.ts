@@ -1,12 +1,12 @@
 /** Makes a man page for each command of etcdctl and etcdutl, from the trees that their help comes from. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CommandNode } from '../../src/cli/command-node.ts';
-import { etcdutlTree } from '../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../src/cli/commands/tree.ts';
+import type { CommandNode } from '../../src/cli/program/command-node.ts';
+import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
-import { examplesOf } from '../../src/cli/help.ts';
-import { helpFlag, inheritedFlags } from '../../src/cli/program.ts';
+import { examplesOf } from '../../src/cli/program/help.ts';
+import { helpFlag, inheritedFlags } from '../../src/cli/program/program.ts';
 import { version } from '../project.ts';
 
 type Path = readonly CommandNode[];

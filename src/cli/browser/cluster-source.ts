@@ -12,9 +12,9 @@ import {
 import type { ClusterAccess } from '../../operations/index.ts';
 import { KeyReader } from '../../operations/keys/index.ts';
 import { type ListEntry, listInParts } from '../../operations/list/index.ts';
-import { clusterAccess } from '../cluster-access.ts';
-import { prefixKeys } from '../commands/ranges.ts';
-import type { Context } from '../context.ts';
+import { clusterAccess } from '../shared/cluster-access.ts';
+import { prefixKeys } from '../shared/ranges.ts';
+import type { Context } from '../program/context.ts';
 import { hostsOf } from '../contexts/hosts.ts';
 import { entryOf, idOf, type LiveSource, type Source } from './source.ts';
 

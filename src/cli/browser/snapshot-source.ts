@@ -1,6 +1,6 @@
 import { readSnapshotHistory } from '../../operations/history/index.ts';
 import { type Database, groupKeys, type KeyGroup, liveKeys } from '../../offline/snapshot/index.ts';
-import { prefixKeys } from '../commands/ranges.ts';
+import { prefixKeys } from '../shared/ranges.ts';
 import { storedRange } from '../commands/snapshot/key-space.ts';
 import { readKeyValue } from '../printers/stored.ts';
 import { idOf, type Source } from './source.ts';

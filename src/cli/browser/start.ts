@@ -1,11 +1,11 @@
-import { wantsColor } from '../colors.ts';
-import { keyBytes } from '../commands/ranges.ts';
-import { readEncryptionConfig } from '../commands/values/encryption-config.ts';
-import { valueFlags } from '../commands/values/flags.ts';
-import { CliError } from '../errors.ts';
-import { ExitCode, interruptExitCode } from '../exit-codes.ts';
+import { wantsColor } from '../io/colors.ts';
+import { keyBytes } from '../shared/ranges.ts';
+import { readEncryptionConfig } from '../shared/values/encryption-config.ts';
+import { valueFlags } from '../shared/values/flags.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { string } from '../flags/index.ts';
-import type { Io } from '../io.ts';
+import type { Io } from '../io/io.ts';
 import type { Source } from './source.ts';
 
 /** The flags of `browse` and `snapshot browse`. */

@@ -1,8 +1,8 @@
 import { parseInt64 } from '../../base/index.ts';
-import { clusterAccess } from '../cluster-access.ts';
-import { defineCommand, type Invocation } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
+import { clusterAccess } from '../shared/cluster-access.ts';
+import { defineCommand, type Invocation } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
 import { bool, type FlagValues, uint64 } from '../flags/index.ts';
 
 const flags = {

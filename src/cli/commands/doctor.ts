@@ -9,14 +9,14 @@ import {
   requiredChecks,
   runDoctor,
 } from '../../operations/doctor/index.ts';
-import { clusterAccess } from '../cluster-access.ts';
-import { defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badFeature, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { clusterAccess } from '../shared/cluster-access.ts';
+import { defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badFeature, CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, stringSlice } from '../flags/index.ts';
-import { isDocument } from '../settings.ts';
-import { statusLine } from '../status-line.ts';
+import { isDocument } from '../settings/settings.ts';
+import { statusLine } from '../io/status-line.ts';
 
 const flags = {
   hash: bool(false, "compare the members' data too (reads each database whole)"),

@@ -1,13 +1,13 @@
 import { formatSize, systemClock } from '../../base/index.ts';
 import { measureHistory, measureUsage, type Usage, type UsageOptions } from '../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
+import { defineCommand, type Invocation } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
 import { bool, type FlagValues, int, string } from '../flags/index.ts';
-import { progressBar } from '../progress.ts';
-import { allowsStale, consistencyFlag, readWithProgress } from './key-reading.ts';
-import { keyBytes } from './ranges.ts';
-import { byFlag, groupingOf } from './usage/grouping.ts';
+import { progressBar } from '../io/progress.ts';
+import { allowsStale, consistencyFlag, readWithProgress } from '../shared/key-reading.ts';
+import { keyBytes } from '../shared/ranges.ts';
+import { byFlag, groupingOf } from '../shared/grouping.ts';
 
 const flags = {
   ...byFlag,

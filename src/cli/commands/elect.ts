@@ -1,12 +1,12 @@
 import { Election, observe, openSession } from '../../client/concurrency/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs, CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { bool } from '../flags/index.ts';
-import { giveUp, heldUntil, withSession } from './holding.ts';
-import { keyBytes } from './ranges.ts';
+import { giveUp, heldUntil, withSession } from '../shared/holding.ts';
+import { keyBytes } from '../shared/ranges.ts';
 
 const ttlSeconds = 60;
 

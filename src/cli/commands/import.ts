@@ -1,14 +1,14 @@
 import { Spool } from '../../base/spool.ts';
 import { applyImport, checkedExport, type ImportOptions, planImport } from '../../operations/transfer/index.ts';
-import { defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
+import { defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
 import { bool, string } from '../flags/index.ts';
-import { chunksOf } from '../pipes.ts';
-import { progressBar } from '../progress.ts';
-import { spoolOptions } from '../spooled-output.ts';
-import { writingAccess } from './writing-access.ts';
-import { keyBytes } from './ranges.ts';
+import { chunksOf } from '../process/pipes.ts';
+import { progressBar } from '../io/progress.ts';
+import { spoolOptions } from '../io/spooled-output.ts';
+import { writingAccess } from '../shared/writing-access.ts';
+import { keyBytes } from '../shared/ranges.ts';
 
 /** How much of an export is held in memory if the temporary file cannot be written. */
 const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;

@@ -1,13 +1,13 @@
 import type { Client } from '../../client/index.ts';
 import { Mutex, openSession, type Session } from '../../client/concurrency/index.ts';
-import { defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs, CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { int } from '../flags/index.ts';
-import type { ChildExit } from '../io.ts';
-import { giveUp, heldUntil, withSession } from './holding.ts';
-import { keyBytes } from './ranges.ts';
+import type { ChildExit } from '../io/io.ts';
+import { giveUp, heldUntil, withSession } from '../shared/holding.ts';
+import { keyBytes } from '../shared/ranges.ts';
 
 const defaultTtlSeconds = 10;
 

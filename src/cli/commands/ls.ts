@@ -8,18 +8,18 @@ import {
   listTree,
 } from '../../operations/list/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
+import { defineCommand, type Invocation } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
 import { bool, duration, type FlagValues, int64, string, uint } from '../flags/index.ts';
 import { createPrinter } from '../printers/index.ts';
 import { treeLine } from '../printers/simple/tree.ts';
-import { withSpooledOutput } from '../spooled-output.ts';
-import { withTimeLimit } from '../time-limit.ts';
-import { allowsStale, consistencyFlag, readDependencies } from './key-reading.ts';
-import { keyBytes } from './ranges.ts';
+import { withSpooledOutput } from '../io/spooled-output.ts';
+import { withTimeLimit } from '../shared/time-limit.ts';
+import { allowsStale, consistencyFlag, readDependencies } from '../shared/key-reading.ts';
+import { keyBytes } from '../shared/ranges.ts';
 import { printInBatches } from './snapshot/batches.ts';
-import { byFlag, groupingOf } from './usage/grouping.ts';
+import { byFlag, groupingOf } from '../shared/grouping.ts';
 
 const flags = {
   ...byFlag,

@@ -1,10 +1,10 @@
 import { messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
-import { defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
-import { only } from './arguments.ts';
+import { defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
+import { only } from '../shared/arguments.ts';
 import { findMember } from './member/find-member.ts';
 
 function transferee(text: string): bigint {

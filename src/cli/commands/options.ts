@@ -1,7 +1,7 @@
-import type { AnyCommand } from '../command.ts';
-import { defineCommand } from '../command.ts';
-import type { CommandNode } from '../command-node.ts';
-import { optionsText } from '../help.ts';
+import type { AnyCommand } from '../program/command.ts';
+import { defineCommand } from '../program/command.ts';
+import type { CommandNode } from '../program/command-node.ts';
+import { optionsText } from '../program/help.ts';
 
 /** The `options` command of a tool, which lists the global flags. */
 export const optionsCommand = (tool: CommandNode): AnyCommand =>

@@ -2,12 +2,12 @@ import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import { etcdctl, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
-import { type AnyCommand, defineCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { type AnyCommand, defineCommand } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs, CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, type FlagValues, int, string } from '../flags/index.ts';
-import type { ChildExit, Io } from '../io.ts';
+import type { ChildExit, Io } from '../io/io.ts';
 
 const flags = {
   size: int(1, 'number of members'),

@@ -1,10 +1,10 @@
 import { findLargestKeys, type Rank } from '../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../command.ts';
-import type { Context } from '../context.ts';
-import { badArgs } from '../errors.ts';
+import { defineCommand, type Invocation } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
 import { type FlagValues, string, uint } from '../flags/index.ts';
-import { allowsStale, consistencyFlag, readWithProgress } from './key-reading.ts';
-import { keyBytes } from './ranges.ts';
+import { allowsStale, consistencyFlag, readWithProgress } from '../shared/key-reading.ts';
+import { keyBytes } from '../shared/ranges.ts';
 
 const ranks = ['size', 'versions'] as const;
 

@@ -1,5 +1,5 @@
-import type { AnyCommand } from '../command.ts';
-import { defineCommand } from '../command.ts';
+import type { AnyCommand } from '../program/command.ts';
+import { defineCommand } from '../program/command.ts';
 import { apiVersion, version } from '../version.ts';
 
 export const versionCommand = (tool: string): AnyCommand =>

@@ -1,8 +1,8 @@
-import { variableName } from '../environment.ts';
-import { globalFlags } from '../globals.ts';
-import type { Io } from '../io.ts';
-import type { Notices } from '../notices.ts';
-import type { SettingsSource } from '../settings.ts';
+import { variableName } from '../settings/environment.ts';
+import { globalFlags } from '../settings/globals.ts';
+import type { Io } from '../io/io.ts';
+import type { Notices } from '../io/notices.ts';
+import type { SettingsSource } from '../settings/settings.ts';
 import { besideFlags, connectionFlags, type StoredContext } from './connection.ts';
 import { ContextStore } from './store.ts';
 

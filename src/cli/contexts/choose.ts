@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { decodeSavedText, fileError, inputLimits, readLimitedFile } from '../../base/index.ts';
-import { homeDirectory, variableName } from '../environment.ts';
-import type { Io } from '../io.ts';
+import { homeDirectory, variableName } from '../settings/environment.ts';
+import type { Io } from '../io/io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,4 +1,4 @@
-import type { GlobalValues } from '../globals.ts';
+import type { GlobalValues } from '../settings/globals.ts';
 
 /** The flags of a connection through kubectl. */
 export const kubeFlags = ['kubePod', 'kubeContext', 'kubeconfig'] as const;

@@ -8,9 +8,9 @@ import {
   messageOf,
   parseJson,
 } from '../../base/index.ts';
-import { expandHome } from '../environment.ts';
-import { CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { expandHome } from '../settings/environment.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName, nearestFlag, parseCsvLine } from '../flags/index.ts';
 import {
   type Connection,

@@ -1,6 +1,6 @@
-import type { Context } from '../context.ts';
-import { globalFlags } from '../globals.ts';
-import { settingsOf } from '../resolve-settings.ts';
+import type { Context } from '../program/context.ts';
+import { globalFlags } from '../settings/globals.ts';
+import { settingsOf } from '../settings/resolve-settings.ts';
 import type { Connection } from './connection.ts';
 
 const loopback = /^\w+:\/\/(localhost|127\.|\[::1\])/;

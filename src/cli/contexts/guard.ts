@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { ClientError } from '../../client/index.ts';
-import type { Mutation } from '../command.ts';
-import { canAsk, confirm } from '../confirm.ts';
-import type { Context } from '../context.ts';
-import { variableName } from '../environment.ts';
-import { CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import type { Mutation } from '../program/command.ts';
+import { canAsk, confirm } from '../io/confirm.ts';
+import type { Context } from '../program/context.ts';
+import { variableName } from '../settings/environment.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
 import { type BypassedContext, configFolder } from './choose.ts';
 import { accessFlags, type StoredContext, targetFlags } from './connection.ts';

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { fileError, inputLimits, messageOf, nodeFiles, readLimitedFile } from '../../base/index.ts';
-import { CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import type { Connection } from './connection.ts';
 import { readPastedText } from './pasted-text.ts';
 

@@ -1,6 +1,6 @@
-import { variableName } from '../environment.ts';
+import { variableName } from '../settings/environment.ts';
 import { editDistance, flagName, type FlagSpec } from '../flags/index.ts';
-import { globalFlags } from '../globals.ts';
+import { globalFlags } from '../settings/globals.ts';
 import { type Connection, type ConnectionFlag, connectionFlags, fileFlags, secretFlags } from './connection.ts';
 import { inDirectory } from './shell/builtins.ts';
 import type { Call } from './shell/programs.ts';

@@ -15,10 +15,10 @@ import {
   replacePrivateText,
   shellWord,
 } from '../../base/index.ts';
-import { homeDirectory } from '../environment.ts';
-import { badArgs, CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
-import type { Io } from '../io.ts';
+import { homeDirectory } from '../settings/environment.ts';
+import { badArgs, CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import type { Io } from '../io/io.ts';
 import { configFolder, currentContext } from './choose.ts';
 import { type Connection, type FileContents, fileFlags } from './connection.ts';
 import { formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';

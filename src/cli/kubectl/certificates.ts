@@ -1,5 +1,5 @@
 import { type Connection, fileFlags, isInCluster } from '../contexts/connection.ts';
-import { badArgs } from '../errors.ts';
+import { badArgs } from '../errors/errors.ts';
 import { KubectlError, routeError } from './errors.ts';
 import { contextCommand, sshCommands } from './fetch-advice.ts';
 import type { Kubectl } from './kubectl.ts';

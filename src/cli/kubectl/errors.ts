@@ -1,5 +1,5 @@
-import { CliError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 
 /** The first pattern that matches kubectl's message gives the reason. */
 const reasons = [

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/index.ts';
 import { objectsAt } from '../../kubernetes/fields.ts';
-import type { Io } from '../io.ts';
+import type { Io } from '../io/io.ts';
 import { KubectlError, routeError } from './errors.ts';
 import { Kubectl } from './kubectl.ts';
 import { type Pod, type Pods, readPod } from './pod.ts';

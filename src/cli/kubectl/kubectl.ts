@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process';
 import { delimiter } from 'node:path';
 import { InputLimitError, inputLimits, printable, shellWord } from '../../base/index.ts';
-import type { Io } from '../io.ts';
+import type { Io } from '../io/io.ts';
 import { endWithProcess } from './children.ts';
 import { KubectlError, runtimeErrorIn, withoutLogLines } from './errors.ts';
 import type { KubeTarget } from './target.ts';

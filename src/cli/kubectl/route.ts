@@ -2,7 +2,7 @@
 import { Deadline, shellWord } from '../../base/index.ts';
 import type { Client, ClientConfig } from '../../client/index.ts';
 import type { Connection } from '../contexts/connection.ts';
-import type { Io } from '../io.ts';
+import type { Io } from '../io/io.ts';
 import { readCertificates, suggestedFiles } from './certificates.ts';
 import { KubectlError, routeError } from './errors.ts';
 import { contextCommand } from './fetch-advice.ts';

@@ -1,5 +1,5 @@
 import type { Connection } from '../contexts/connection.ts';
-import { badArgs } from '../errors.ts';
+import { badArgs } from '../errors/errors.ts';
 
 /** Empty values stand for kubectl's defaults. */
 export interface KubeTarget {

@@ -1,8 +1,8 @@
-import { badFeature } from '../errors.ts';
-import { layoutOf } from '../environment.ts';
-import type { Io } from '../io.ts';
-import type { Settings } from '../settings.ts';
-import { styles, wantsColor } from '../colors.ts';
+import { badFeature } from '../errors/errors.ts';
+import { layoutOf } from '../settings/environment.ts';
+import type { Io } from '../io/io.ts';
+import type { Settings } from '../settings/settings.ts';
+import { styles, wantsColor } from '../io/colors.ts';
 import type { Paint, Printer, PrinterFactory, PrinterMethod, PrinterOptions } from './printer.ts';
 import { stepsPrinter } from './steps.ts';
 

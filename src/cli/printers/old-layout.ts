@@ -1,7 +1,7 @@
 /** The layouts of etcdctl 3.3 to 3.5, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
 import { formatJson, printable, quote } from '../../base/index.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
-import { badFeature } from '../errors.ts';
+import { badFeature } from '../errors/errors.ts';
 import { answered } from './endpoints.ts';
 import type { Printer, PrinterOptions } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows } from './rows.ts';

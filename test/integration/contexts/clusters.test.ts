@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../src/cli/main.ts';
 import { RangeResponse } from '../../../src/protocol/wire/codecs.ts';
 import { AuthenticateRequest, AuthenticateResponse } from '../../../src/protocol/wire/gen/rpc/auth.ts';

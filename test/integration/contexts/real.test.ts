@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../src/cli/main.ts';
 import { describeEtcd } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';

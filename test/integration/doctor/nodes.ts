@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../src/cli/main.ts';
 import { issueAuthority } from '../../../src/server/pki/index.ts';
 import type { Balancer } from '../../support/balancers.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { LineSplitter, nodeFiles, peek, readLimited } from '../../../src/base/index.ts';
 import { Spool } from '../../../src/base/spool.ts';
-import { LineReader } from '../../../src/cli/input.ts';
+import { LineReader } from '../../../src/cli/io/input.ts';
 import { parseEncryptionConfig } from '../../../src/kubernetes/index.ts';
 import { readExport } from '../../../src/operations/transfer/read-export.ts';
 

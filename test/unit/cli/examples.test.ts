@@ -1,11 +1,11 @@
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
 import { describe, expect, it } from 'vitest';
-import { etcdutlTree } from '../../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { splitCommand } from '../../../src/cli/flags/index.ts';
 import { createPrinter } from '../../../src/cli/printers/index.ts';
-import { runProgram } from '../../../src/cli/program.ts';
-import { formatOf } from '../../../src/cli/settings.ts';
+import { runProgram } from '../../../src/cli/program/program.ts';
+import { formatOf } from '../../../src/cli/settings/settings.ts';
 import { runOffline } from '../../support/cli.ts';
 import { allCommands } from '../../support/command-tree.ts';
 import { fakeIo } from '../../support/fake-io.ts';

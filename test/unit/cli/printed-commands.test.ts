@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { etcdctlAt } from '../../../src/base/index.ts';
-import { etcdutlTree } from '../../../src/cli/commands/etcdutl-tree.ts';
-import { etcdctlTree } from '../../../src/cli/commands/tree.ts';
+import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName, scanFlags, splitCommand } from '../../../src/cli/flags/index.ts';
-import { helpFlag, inheritedFlags } from '../../../src/cli/program.ts';
+import { helpFlag, inheritedFlags } from '../../../src/cli/program/program.ts';
 import { allCommands } from '../../support/command-tree.ts';
 
 function* nodesOf(node: ts.Node): Generator<ts.Node> {
@@ -62,7 +62,9 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
 
 /** Help is written for no cluster in particular, and the builder itself names the tools. */
 const isExempt = (node: ts.Node): boolean =>
-  /^src\/(base\/printed-command|cli\/(globals|commands\/help-topics)\.ts)/.test(node.getSourceFile().fileName) ||
+  /^src\/(base\/printed-command|cli\/(settings\/globals|commands\/help\/topics)\.ts)/.test(
+    node.getSourceFile().fileName,
+  ) ||
   ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==
     undefined;
 

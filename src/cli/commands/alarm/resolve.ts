@@ -3,17 +3,17 @@ import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/ind
 import { type AlarmResolution, alarmNames, usageText } from '../../../operations/alarms/report.ts';
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { CliError, SilentExit } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError, SilentExit } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, uint64 } from '../../flags/index.ts';
 import { usageName } from '../../printers/usage-rows.ts';
-import { exactly } from '../arguments.ts';
+import { exactly } from '../../shared/arguments.ts';
 import { percentFlag } from '../defrag/flags.ts';
 import { defragDependencies, explainFailure } from '../defrag/output.ts';
 import { clusterMembers } from '../endpoint/targets.ts';
-import { keyBytes } from '../ranges.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 
 const flags = {
   dryRun: bool(false, 'print what would be done'),
@@ -25,7 +25,7 @@ const shownPrefixes = 5;
 
 async function largestPrefixes(context: Context): Promise<string[]> {
   const { measureUsage } = await import('../../../operations/usage/index.ts');
-  const { readDependencies } = await import('../key-reading.ts');
+  const { readDependencies } = await import('../../shared/key-reading.ts');
   const everything = {
     prefix: keyBytes(''),
     by: 'prefix',

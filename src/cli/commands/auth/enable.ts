@@ -1,7 +1,7 @@
 import { ClientError } from '../../../client/index.ts';
 import type { AuthApi, CallBounds } from '../../../client/index.ts';
-import { defineCommand } from '../../command.ts';
-import { exactly } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import { exactly } from '../../shared/arguments.ts';
 
 /** Enables authentication. If the root user lacks the root role, grants it first, as etcdctl does. */
 async function enable(auth: AuthApi, bounds: CallBounds): Promise<void> {

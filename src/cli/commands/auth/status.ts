@@ -1,9 +1,9 @@
 import { type Client, ClientError } from '../../../client/index.ts';
 import { StatusCode } from '../../../protocol/grpc/index.ts';
 import type { AuthStatusResponse } from '../../../protocol/wire/index.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { exactly } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { exactly } from '../../shared/arguments.ts';
 
 /** Before 3.5, only the error of a login tells. The revision stays unknown. */
 async function statusByLogin(

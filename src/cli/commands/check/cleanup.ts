@@ -1,9 +1,9 @@
 import { Deadline, etcdctl, etcdctlAt, quote } from '../../../base/index.ts';
 import { ClientError, type Client } from '../../../client/index.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { keyRange, type KeyRange } from '../ranges.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { keyRange, type KeyRange } from '../../shared/ranges.ts';
 import type { CheckFlags } from './models.ts';
 
 const prefixRange = (prefix: string): KeyRange => keyRange(prefix, { prefix: true, fromKey: false });

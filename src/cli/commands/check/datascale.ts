@@ -1,8 +1,8 @@
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { SilentExit } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
-import { keyBytes } from '../ranges.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { SilentExit } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 import { deleteKeys, reclaim, requireNoKeys } from './cleanup.ts';
 import { residentMemory } from './memory.ts';
 import { type CheckFlags, checkFlags, type Model, modelOf } from './models.ts';

@@ -1,4 +1,4 @@
-import { badFeature } from '../../errors.ts';
+import { badFeature } from '../../errors/errors.ts';
 import { bool, type FlagValues, string } from '../../flags/index.ts';
 
 /** The size of a check's workload: the number of clients, and of threads if the machine has enough processors. */

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { type LoadResult, merge } from './latencies.ts';
 import type { LoadPlan } from './load.ts';
 import { divide, runShare, type Share } from './share.ts';

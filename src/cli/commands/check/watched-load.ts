@@ -1,5 +1,5 @@
-import type { Context } from '../../context.ts';
-import { progressBar } from '../../progress.ts';
+import type { Context } from '../../program/context.ts';
+import { progressBar } from '../../io/progress.ts';
 import type { LoadResult } from './latencies.ts';
 import type { LoadPlan } from './load.ts';
 import { runSpread } from './threads.ts';

@@ -1,7 +1,7 @@
 import { etcdctl, FileError, nodeFiles, printable } from '../../../base/index.ts';
-import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
-import { confirm } from '../../confirm.ts';
-import type { Context } from '../../context.ts';
+import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
+import { confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
 import {
   besideFlags,
   type Connection,
@@ -14,11 +14,11 @@ import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
 import { isLayout } from '../../contexts/layouts.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { homeDirectory } from '../../environment.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { homeDirectory } from '../../settings/environment.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, flagName, type FlagValues, string } from '../../flags/index.ts';
-import { connectionSpecs } from '../../globals.ts';
+import { connectionSpecs } from '../../settings/globals.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables, sources } from './source.ts';
 
 const flags = {

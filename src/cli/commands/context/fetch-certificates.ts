@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { printable } from '../../../base/index.ts';
-import { confirm } from '../../confirm.ts';
-import type { Context } from '../../context.ts';
+import { confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
 import { type Connection, type FileContents, fileFlags, isInCluster } from '../../contexts/connection.ts';
-import { badArgs, type CliError } from '../../errors.ts';
+import { badArgs, type CliError } from '../../errors/errors.ts';
 import { readSource, suggestedFiles } from '../../kubectl/certificates.ts';
 import { routeError } from '../../kubectl/errors.ts';
 import type { Kubectl } from '../../kubectl/kubectl.ts';

@@ -1,7 +1,7 @@
 import { readAnyEntry } from '../../contexts/entry.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { defineCommand } from '../../command.ts';
-import { exactly } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import { exactly } from '../../shared/arguments.ts';
 import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({

@@ -1,6 +1,6 @@
 import { ContextStore } from '../../contexts/store.ts';
-import { defineCommand } from '../../command.ts';
-import { only } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import { only } from '../../shared/arguments.ts';
 
 export const command = defineCommand({
   usage: '<name>',

@@ -1,10 +1,10 @@
 import { etcdctl } from '../../../base/index.ts';
 import { readEntry } from '../../contexts/entry.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { defineCommand } from '../../command.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { globalFlags } from '../../globals.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { globalFlags } from '../../settings/globals.ts';
 import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({

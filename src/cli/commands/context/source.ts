@@ -3,12 +3,12 @@ import { inputLimits, limited, readLimited } from '../../../base/index.ts';
 import { type Connection, connectionFlags } from '../../contexts/connection.ts';
 import { isLayout, presentLayouts, layoutConnection } from '../../contexts/layouts.ts';
 import { readPastedText } from '../../contexts/pasted-text.ts';
-import type { Context } from '../../context.ts';
-import { readEnvironment, variableName } from '../../environment.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { globalFlags } from '../../globals.ts';
-import { LineReader } from '../../input.ts';
+import type { Context } from '../../program/context.ts';
+import { readEnvironment, variableName } from '../../settings/environment.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { globalFlags } from '../../settings/globals.ts';
+import { LineReader } from '../../io/input.ts';
 
 /** The values of `--from`. */
 export const sources = ['alias', 'context', 'flags', 'k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
-import type { Context } from '../../context.ts';
+import type { Context } from '../../program/context.ts';
 import { besideFlags, type Connection, fileFlags, isInCluster } from '../../contexts/connection.ts';
 import { includesEndpoint } from '../../contexts/hosts.ts';
 import type { KubectlExec } from '../../contexts/kubectl-exec.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { expandHome, homeDirectory } from '../../environment.ts';
-import type { Io } from '../../io.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { expandHome, homeDirectory } from '../../settings/environment.ts';
+import type { Io } from '../../io/io.ts';
 import { readCertificates } from '../../kubectl/certificates.ts';
 import { Kubectl } from '../../kubectl/kubectl.ts';
 import { locate } from '../../kubectl/route.ts';

@@ -8,12 +8,12 @@ import {
 } from '../../../operations/defrag/index.ts';
 import { type DefragResult, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import type { Context } from '../../context.ts';
-import { layoutOf } from '../../environment.ts';
-import { CliError, SilentExit } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
-import { statusLine } from '../../status-line.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import type { Context } from '../../program/context.ts';
+import { layoutOf } from '../../settings/environment.ts';
+import { CliError, SilentExit } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { statusLine } from '../../io/status-line.ts';
 
 /**
  * Creates the dependencies of a defragmentation, which print its progress. `clear` erases the status line.

@@ -1,10 +1,10 @@
 import { equalBytes, quote } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { StatusCode } from '../../../protocol/grpc/index.ts';
-import { confirm } from '../../confirm.ts';
-import type { Context } from '../../context.ts';
+import { confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
-import { type KeyRange, prefixKeys, zeroByte } from '../ranges.ts';
+import { type KeyRange, prefixKeys, zeroByte } from '../../shared/ranges.ts';
 
 /**
  * Asks on a terminal before a range is deleted, with the number of its keys. For all keys of the store, the number has

@@ -1,6 +1,6 @@
 import { etcdctl } from '../../../base/index.ts';
-import type { Invocation } from '../../command.ts';
-import type { Context } from '../../context.ts';
+import type { Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
 
 /**
  * Shows the command that reverts a deletion. `ssh -t` and `kubectl exec -it` merge stderr into the output that a script

@@ -1,5 +1,5 @@
 import { DowngradeRequest_DowngradeAction } from '../../../protocol/wire/index.ts';
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 
 export const command = defineCommand({
   usage: '',

@@ -1,5 +1,5 @@
-import type { Invocation } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
+import type { Invocation } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
 
 /** Returns the version argument, e.g. `3.6`. The server validates it. */
 export function targetVersion({ args }: Invocation): string {

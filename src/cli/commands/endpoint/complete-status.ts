@@ -2,8 +2,8 @@
 import type { Client } from '../../../client/index.ts';
 import { createInspector, memberStatus, withAlarms, withSizes } from '../../../operations/cluster/index.ts';
 import type { StatusResponse } from '../../../protocol/wire/index.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import type { Context } from '../../context.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import type { Context } from '../../program/context.ts';
 import type { StatusColumn } from '../../printers/status-columns.ts';
 
 /**

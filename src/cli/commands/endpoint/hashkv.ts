@@ -1,9 +1,9 @@
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { HashKVResponse } from '../../../protocol/wire/index.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
 import { int64 } from '../../flags/index.ts';
-import { clusterFlag } from '../../globals.ts';
+import { clusterFlag } from '../../settings/globals.ts';
 import { answered } from '../../printers/endpoints.ts';
 import type { EndpointHashKv } from '../../printers/index.ts';
 import { askEach, findTargets, noteFailure } from './targets.ts';

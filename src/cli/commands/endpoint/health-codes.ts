@@ -1,7 +1,7 @@
 import { Deadline } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import { hasNoLeader } from '../../../operations/cluster/index.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Finding } from './check-endpoint.ts';
 
 /** The exit codes of `endpoint health --exit-codes`. Scripts depend on them. */

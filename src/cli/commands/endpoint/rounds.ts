@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import type { Io } from '../../io.ts';
-import { statusLine } from '../../status-line.ts';
+import type { Io } from '../../io/io.ts';
+import { statusLine } from '../../io/status-line.ts';
 import type { Finding } from './check-endpoint.ts';
 
 /** The result of checking all endpoints once. */

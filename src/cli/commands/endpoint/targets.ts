@@ -8,8 +8,8 @@ import {
   requestFailure,
 } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import type { Context } from '../../context.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import type { Context } from '../../program/context.ts';
 import { type Answered, missedMembers } from './coverage.ts';
 
 interface Targets {

@@ -1,7 +1,7 @@
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
-import { leaseIdArgument, only } from '../arguments.ts';
+import { leaseIdArgument, only } from '../../shared/arguments.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {

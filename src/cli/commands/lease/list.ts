@@ -1,4 +1,4 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { asBadConnection } from './failures.ts';
 
 export const command = defineCommand({

@@ -1,6 +1,6 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
-import { leaseIdArgument, only } from '../arguments.ts';
+import { leaseIdArgument, only } from '../../shared/arguments.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {

@@ -1,9 +1,9 @@
 import type { TlsFiles } from '../../../client/index.ts';
-import type { ConfigChanges } from '../../context.ts';
-import { readCredentials } from '../../credentials.ts';
-import { badArgs } from '../../errors.ts';
+import type { ConfigChanges } from '../../program/context.ts';
+import { readCredentials } from '../../settings/credentials.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, string } from '../../flags/index.ts';
-import type { Io } from '../../io.ts';
+import type { Io } from '../../io/io.ts';
 
 /** The flags for the destination's client. It does not inherit the corresponding flags of the source. */
 export const destinationFlags = {

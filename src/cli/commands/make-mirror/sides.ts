@@ -1,7 +1,7 @@
 import { redirectCommands } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { SideError } from '../../../operations/mirror/index.ts';
-import type { ConfigChanges } from '../../context.ts';
+import type { ConfigChanges } from '../../program/context.ts';
 
 /** Adds to a client error which of the two clusters it concerns. */
 export function explainSide({ side, cause: error }: SideError, forDestination: (text: string) => string): ClientError {

@@ -1,7 +1,7 @@
 import type { MirrorProgress } from '../../../operations/mirror/index.ts';
-import type { Context } from '../../context.ts';
-import { progressBar, type ProgressBar } from '../../progress.ts';
-import { type StatusLine, statusLine } from '../../status-line.ts';
+import type { Context } from '../../program/context.ts';
+import { progressBar, type ProgressBar } from '../../io/progress.ts';
+import { type StatusLine, statusLine } from '../../io/status-line.ts';
 
 const REPORT_INTERVAL_MS = 30_000;
 const grouped = (count: number): string => count.toLocaleString('en');

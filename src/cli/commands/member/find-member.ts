@@ -4,10 +4,10 @@ import { ClientError } from '../../../client/index.ts';
 import { listMembers } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 
 /** A member that a command is about. */
 export interface FoundMember {

@@ -1,6 +1,6 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
-import { isSerializable } from '../get.ts';
+import { isSerializable } from '../get/get.ts';
 
 const flags = {
   consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'] }),

@@ -1,5 +1,5 @@
 import { parsePeerUrls } from '../../../base/peer-urls.ts';
-import { badArgs } from '../../errors.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 
 export const peerUrlsFlag = string('', 'comma separated peer URLs of the member');

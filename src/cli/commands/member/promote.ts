@@ -1,12 +1,12 @@
 import { limitToWait, promoteMember } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import { defineCommand } from '../../command.ts';
-import { SilentExit } from '../../errors.ts';
-import { interruptExitCode } from '../../exit-codes.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import { SilentExit } from '../../errors/errors.ts';
+import { interruptExitCode } from '../../errors/exit-codes.ts';
 import { duration } from '../../flags/index.ts';
-import { statusLine } from '../../status-line.ts';
-import { memberIdArgument, only } from '../arguments.ts';
+import { statusLine } from '../../io/status-line.ts';
+import { memberIdArgument, only } from '../../shared/arguments.ts';
 import { findMember } from './find-member.ts';
 
 export const command = defineCommand({

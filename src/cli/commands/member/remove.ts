@@ -1,9 +1,9 @@
 import { followsLeader, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import { defineCommand } from '../../command.ts';
-import { canAsk, confirm } from '../../confirm.ts';
-import type { Context } from '../../context.ts';
-import { memberIdArgument, only } from '../arguments.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import { canAsk, confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
+import { memberIdArgument, only } from '../../shared/arguments.ts';
 import { type FoundMember, findMember } from './find-member.ts';
 
 /** Asks on a terminal, with what is known about the member. */

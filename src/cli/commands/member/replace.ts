@@ -14,16 +14,16 @@ import {
   type ReplacementReport,
   replaceMember,
 } from '../../../operations/replace-member/index.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import { defineCommand } from '../../command.ts';
-import { confirm } from '../../confirm.ts';
-import type { Context } from '../../context.ts';
-import { badArgs, CliError, SilentExit } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import { confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError, SilentExit } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration, string } from '../../flags/index.ts';
 import { addedText, leaderMovedText, promotedText, removedText, startSettings } from '../../printers/member-text.ts';
-import { type StatusLine, statusLine } from '../../status-line.ts';
-import { memberIdArgument, only } from '../arguments.ts';
+import { type StatusLine, statusLine } from '../../io/status-line.ts';
+import { memberIdArgument, only } from '../../shared/arguments.ts';
 import { findMember } from './find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 

@@ -1,6 +1,6 @@
 import { Permission_Type } from '../../../protocol/wire/index.ts';
-import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { permissionFlags, permissionRange } from './permission-range.ts';
 
 const types: Readonly<Record<string, Permission_Type>> = Permission_Type;

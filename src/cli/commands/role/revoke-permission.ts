@@ -1,6 +1,6 @@
 import { rawText } from '../../../base/index.ts';
-import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { permissionFlags, permissionRange } from './permission-range.ts';
 
 export const command = defineCommand({

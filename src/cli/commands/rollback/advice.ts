@@ -10,9 +10,9 @@ import {
   type RollbackResult,
   spanOf,
 } from '../../../operations/rollback/index.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { rollbackCommand } from './commands.ts';
 import type { Options } from './options.ts';
 

@@ -1,8 +1,8 @@
 import { etcdutl, nodeFiles } from '../../../base/index.ts';
 import type { Past } from '../../../operations/rollback/index.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { storedRange, withKeys } from '../snapshot/key-space.ts';
 import { isStored } from '../snapshot/source.ts';
 import type { Options } from './options.ts';

@@ -1,8 +1,8 @@
 import { snapshotSource } from '../../browser/snapshot-source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../../browser/start.ts';
-import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
-import { keyBytes } from '../ranges.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 

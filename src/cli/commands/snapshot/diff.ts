@@ -1,12 +1,12 @@
 import { etcdutl, messageOf } from '../../../base/index.ts';
 import type { KeyChange, KeyRange, LiveKey } from '../../../offline/snapshot/index.ts';
-import { defineCommand, type Invocation } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
-import { keyRange } from '../ranges.ts';
-import { valueFlags, type ValueOptions, valueOptions } from '../values/flags.ts';
+import { keyRange } from '../../shared/ranges.ts';
+import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
 import { printInBatches } from './batches.ts';
 import { storedRange, withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -44,7 +44,7 @@ type Print = (changes: readonly KeyChange[]) => void | Promise<void>;
 async function printerOf({ print }: Context, { form, encryptionConfig }: ValueOptions): Promise<Print> {
   if (form !== 'decoded') return (changes) => print.snapshotDiff(changes);
   const { decoderFor } = await import('../../../kubernetes/index.ts');
-  const { readEncryptionConfig } = await import('../values/encryption-config.ts');
+  const { readEncryptionConfig } = await import('../../shared/values/encryption-config.ts');
   const encryption = await readEncryptionConfig(encryptionConfig);
   return async (changes) => {
     const sides = changes.flatMap(({ before, after }) => [before ?? [], after ?? []].flat());
@@ -75,7 +75,7 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
 
 /** The error of a damaged page does not say which file has it. */
 async function blameEither(error: unknown, paths: readonly string[]): Promise<never> {
-  const { damageOf } = await import('../../offline-hints.ts');
+  const { damageOf } = await import('../../errors/offline-hints.ts');
   if (damageOf(error) === undefined) throw error;
   const details = paths.map(
     (path) => `hint: check whether this file is the damaged one: ${etcdutl`snapshot verify ${path}`}`,

@@ -1,10 +1,10 @@
 import type { Grouping } from '../../../operations/usage/index.ts';
 import type { KeyGroup } from '../../../offline/snapshot/index.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, int } from '../../flags/index.ts';
-import { byFlag, groupingOf } from '../usage/grouping.ts';
+import { byFlag, groupingOf } from '../../shared/grouping.ts';
 import { printInBatches } from './batches.ts';
 import { withKeys } from './key-space.ts';
 import { type GroupCommandOptions, groupFlags, groupOptions, withGroups } from './ls.ts';

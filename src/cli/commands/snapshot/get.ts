@@ -2,13 +2,13 @@ import { etcdutl, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
-import { defineCommand, type Invocation } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
-import { getFlags, mustExist, noSuchKey } from '../get.ts';
-import { keyRange } from '../ranges.ts';
+import { getFlags, mustExist, noSuchKey } from '../get/get.ts';
+import { keyRange } from '../../shared/ranges.ts';
 import {
   objectFlags,
   objectOptions,
@@ -17,9 +17,9 @@ import {
   selectionOf,
   selectsObjects,
   type ValueOptions,
-} from '../values/flags.ts';
-import type { PrintRange } from '../values/print.ts';
-import { rangeMethod, rangePrinter } from '../values/printer.ts';
+} from '../../shared/values/flags.ts';
+import type { PrintRange } from '../../shared/values/print.ts';
+import { rangeMethod, rangePrinter } from '../../shared/values/printer.ts';
 import { storedRange, withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';
@@ -99,7 +99,7 @@ async function run(context: Context, options: Options): Promise<void> {
 
 async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
   const { snapshotStore } = await import('./object-store.ts');
-  const { printObjects } = await import('../values/objects.ts');
+  const { printObjects } = await import('../../shared/values/objects.ts');
   const header = await headerOf(database);
   const source = {
     store: snapshotStore(database, options.revision, signal),

@@ -1,8 +1,8 @@
 import { readSnapshotHistory } from '../../../operations/history/index.ts';
-import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { historyFlags, type HistoryRequest, historyRequest, printHistory } from '../history/output.ts';
-import { watchMethod } from '../values/printer.ts';
+import { watchMethod } from '../../shared/values/printer.ts';
 import { storedRange, withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';

@@ -1,6 +1,6 @@
 import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
-import type { Context } from '../../context.ts';
-import type { KeyRange as WireRange } from '../ranges.ts';
+import type { Context } from '../../program/context.ts';
+import type { KeyRange as WireRange } from '../../shared/ranges.ts';
 import { type AnySource, withSource } from './source.ts';
 
 /** Opens a database to read its keys, and closes it after `work`. */

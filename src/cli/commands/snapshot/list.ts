@@ -1,11 +1,11 @@
 import { formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
 import { listBackups } from '../../../operations/backup/index.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { progressBar } from '../../progress.ts';
-import { only } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { progressBar } from '../../io/progress.ts';
+import { only } from '../../shared/arguments.ts';
 import { orInterrupted } from './source.ts';
 
 async function run(context: Context, directory: string): Promise<void> {

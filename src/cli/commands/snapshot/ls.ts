@@ -1,11 +1,11 @@
 import type { Grouping } from '../../../operations/usage/index.ts';
 import type { GroupOptions, KeyGroup } from '../../../offline/snapshot/index.ts';
-import { defineCommand, type Invocation } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, int64, string } from '../../flags/index.ts';
-import { keyBytes, prefixKeys } from '../ranges.ts';
-import { byFlag, groupingOf } from '../usage/grouping.ts';
+import { keyBytes, prefixKeys } from '../../shared/ranges.ts';
+import { byFlag, groupingOf } from '../../shared/grouping.ts';
 import { printInBatches } from './batches.ts';
 import { storedRange, withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';

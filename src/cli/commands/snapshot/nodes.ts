@@ -1,5 +1,5 @@
-import type { CommandNode } from '../../command-node.ts';
-import { leaf } from '../nodes.ts';
+import type { CommandNode } from '../../program/command-node.ts';
+import { leaf } from '../../program/nodes.ts';
 
 /** The snapshot subcommands that etcdctl and etcdutl share. */
 export const offlineSnapshotNodes = (tool: string): readonly CommandNode[] => [

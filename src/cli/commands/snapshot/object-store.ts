@@ -2,7 +2,7 @@ import type { ObjectStore } from '../../../operations/objects/index.ts';
 import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { wireKeyValue } from '../../printers/stored.ts';
-import { zeroByte } from '../ranges.ts';
+import { zeroByte } from '../../shared/ranges.ts';
 import { storedRange } from './key-space.ts';
 
 /** The keys of a database file at a revision. The file is ordered by revision, so each call scans it once. */

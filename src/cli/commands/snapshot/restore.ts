@@ -1,12 +1,12 @@
 import { formatSize, type LogSink } from '../../../base/index.ts';
 import type { MemberRestoreOptions, RestoredMember, RestoreOptions } from '../../../offline/snapshot/index.ts';
-import { type AnyCommand, defineCommand, type Invocation } from '../../command.ts';
-import { consoleLog } from '../../console-log.ts';
-import type { Context } from '../../context.ts';
-import { badArgs } from '../../errors.ts';
+import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
+import { consoleLog } from '../../io/console-log.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
-import { progressBar } from '../../progress.ts';
-import { only } from '../arguments.ts';
+import { progressBar } from '../../io/progress.ts';
+import { only } from '../../shared/arguments.ts';
 import type { Repeated } from './next-steps.ts';
 import { orInterrupted, snapshotSource, withDamageHint } from './source.ts';
 

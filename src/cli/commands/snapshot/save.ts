@@ -18,14 +18,14 @@ import {
   type SourceMember,
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { clusterAccess } from '../../cluster-access.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, string, uint } from '../../flags/index.ts';
-import { progressBar } from '../../progress.ts';
-import { only } from '../arguments.ts';
+import { progressBar } from '../../io/progress.ts';
+import { only } from '../../shared/arguments.ts';
 
 const directoryFlags = {
   dir: string('', 'save to a new file in this directory, and verify it'),

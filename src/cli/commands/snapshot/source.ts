@@ -1,11 +1,11 @@
 import { tmpdir } from 'node:os';
 import { messageOf, nodeFiles } from '../../../base/index.ts';
 import type { SnapshotSource } from '../../../offline/snapshot/index.ts';
-import type { Context } from '../../context.ts';
-import { badArgs, CliError, SilentExit } from '../../errors.ts';
-import { ExitCode, interruptExitCode } from '../../exit-codes.ts';
-import type { Io } from '../../io.ts';
-import { pipeAt } from '../../pipes.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError, SilentExit } from '../../errors/errors.ts';
+import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import type { Io } from '../../io/io.ts';
+import { pipeAt } from '../../process/pipes.ts';
 import { lockTimeoutMs } from './lock-flags.ts';
 
 /** The database that a command reads. */
@@ -38,7 +38,7 @@ export async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<
 
 /** The hints for a failure to read the file or data directory at `path`. */
 export async function hintsFor(error: unknown, path: SnapshotSource): Promise<string[]> {
-  const { damageOf, offlineHints } = await import('../../offline-hints.ts');
+  const { damageOf, offlineHints } = await import('../../errors/offline-hints.ts');
   const fault = damageOf(error);
   if (fault === undefined || !isStored(path)) return offlineHints(error);
   const { damageHint } = await import('../../../offline/snapshot/index.ts');
@@ -56,7 +56,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
   try {
     return await work();
   } catch (error) {
-    const { damageOf } = await import('../../offline-hints.ts');
+    const { damageOf } = await import('../../errors/offline-hints.ts');
     if (error instanceof CliError || damageOf(error) === undefined) throw error;
     throw new CliError(ExitCode.Error, messageOf(error), { details: await hintsFor(error, path), cause: error });
   }

@@ -1,7 +1,7 @@
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { progressBar } from '../../progress.ts';
-import { only } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { progressBar } from '../../io/progress.ts';
+import { only } from '../../shared/arguments.ts';
 import { lockFlags } from './lock-flags.ts';
 import { type SourceOptions, withSource } from './source.ts';
 import { formatSize } from '../../../base/index.ts';

@@ -4,9 +4,9 @@ import { discardTree, equalBytes, nodeFiles } from '../../../base/index.ts';
 import { type CurrentSnapshot, PartFile, type SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../offline/snapshot/source/digest.ts';
 import { SPOOL_PREFIX } from '../../../offline/snapshot/source/spool-prefix.ts';
-import { badArgs } from '../../errors.ts';
-import type { Io } from '../../io.ts';
-import { spoolOptions } from '../../spooled-output.ts';
+import { badArgs } from '../../errors/errors.ts';
+import type { Io } from '../../io/io.ts';
+import { spoolOptions } from '../../io/spooled-output.ts';
 
 /**
  * Writes a snapshot to stdout. The output cannot be read again, so the digest is computed while

@@ -1,11 +1,11 @@
 import { etcdutl, formatSize, nodeFiles } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
-import { defineCommand } from '../../command.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { progressBar } from '../../progress.ts';
-import { only } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { progressBar } from '../../io/progress.ts';
+import { only } from '../../shared/arguments.ts';
 import { lockFlags } from './lock-flags.ts';
 import { hintsFor, type SourceOptions, withSource } from './source.ts';
 

@@ -1,6 +1,6 @@
 import { parseInt64, quote, scanQuoted } from '../../../base/index.ts';
 import { type Compare, Compare_CompareResult, Compare_CompareTarget, type Init } from '../../../protocol/wire/index.ts';
-import { invalidInput } from '../../errors.ts';
+import { invalidInput } from '../../errors/errors.ts';
 
 const results: Readonly<Record<string, Compare_CompareResult>> = {
   '=': Compare_CompareResult.EQUAL,

@@ -1,10 +1,10 @@
 import type { Init, RequestOp } from '../../../protocol/wire/index.ts';
-import { CliError, invalidInput } from '../../errors.ts';
+import { CliError, invalidInput } from '../../errors/errors.ts';
 import { FlagError, type FlagSpecs, parseFlags } from '../../flags/index.ts';
-import { delFlags, type DelOptions, delOptions } from '../del.ts';
-import { getFlags, getOptions } from '../get.ts';
-import { putFlags, putOptions, putRequest } from '../put.ts';
-import { splitShellArgs } from '../split-shell-args.ts';
+import { delFlags, type DelOptions, delOptions } from '../del/del.ts';
+import { getFlags, getOptions } from '../get/get.ts';
+import { putFlags, putOptions, putRequest } from '../put/put.ts';
+import { splitShellArgs } from '../../shared/split-shell-args.ts';
 
 /**
  * One request of a transaction. `del` is set for del requests, so that the caller can warn about a

@@ -1,5 +1,5 @@
-import { defineCommand } from '../../command.ts';
-import { only } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import { only } from '../../shared/arguments.ts';
 
 export const command = defineCommand({
   usage: '<user name>',

@@ -1,5 +1,5 @@
-import { defineCommand } from '../../command.ts';
-import { exactly } from '../arguments.ts';
+import { defineCommand } from '../../program/command.ts';
+import { exactly } from '../../shared/arguments.ts';
 
 export const command = defineCommand({
   usage: '',

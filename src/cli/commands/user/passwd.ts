@@ -1,6 +1,6 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
-import { only } from '../arguments.ts';
+import { only } from '../../shared/arguments.ts';
 import { askNewPassword, readPasswordWord } from './password.ts';
 
 const flags = {

@@ -1,6 +1,6 @@
 import { inputLimits, LineSplitter, messageOf, rawText } from '../../../base/index.ts';
-import { badArgs } from '../../errors.ts';
-import type { Io } from '../../io.ts';
+import { badArgs } from '../../errors/errors.ts';
+import type { Io } from '../../io/io.ts';
 
 /**
  * Prompts for a new password twice, without echo.

@@ -1,8 +1,8 @@
 import { messageOf } from '../../../base/index.ts';
-import { consoleLog } from '../../console-log.ts';
-import type { Context } from '../../context.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { consoleLog } from '../../io/console-log.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { lockTimeoutMs } from '../snapshot/lock-flags.ts';
 import { hintsFor, orInterrupted } from '../snapshot/source.ts';
 

@@ -1,4 +1,4 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
 import { lockFlags } from '../snapshot/lock-flags.ts';
 import { defragDataDir } from './defrag-data-dir.ts';

@@ -1,4 +1,4 @@
-import { defineCommand } from '../../command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { int64 } from '../../flags/index.ts';
 import { lockFlags } from '../snapshot/lock-flags.ts';
 import { withSource } from '../snapshot/source.ts';

@@ -1,6 +1,6 @@
-import { defineCommand } from '../../command.ts';
-import { badArgs } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { inspectionReport } from '../../printers/rescue.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';

@@ -1,6 +1,6 @@
-import { defineCommand } from '../../command.ts';
-import { consoleLog } from '../../console-log.ts';
-import { badArgs } from '../../errors.ts';
+import { defineCommand } from '../../program/command.ts';
+import { consoleLog } from '../../io/console-log.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, string } from '../../flags/index.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
 import { withDamageHint } from '../snapshot/source.ts';

@@ -2,8 +2,8 @@ import { lockFile } from '../../../base/file-lock.ts';
 import { nodeFiles } from '../../../base/index.ts';
 import type { RescueDependencies } from '../../../offline/rescue/index.ts';
 import { string } from '../../flags/index.ts';
-import type { Io } from '../../io.ts';
-import { statusLine } from '../../status-line.ts';
+import type { Io } from '../../io/io.ts';
+import { statusLine } from '../../io/status-line.ts';
 import { orInterrupted } from '../snapshot/source.ts';
 
 export const walDirFlag = string('', 'directory of the write-ahead log, if it is not in the data directory');

@@ -1,6 +1,6 @@
-import type { Invocation } from '../../command.ts';
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import type { Invocation } from '../../program/command.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { flagName } from '../../flags/index.ts';
 
 /**

@@ -1,11 +1,11 @@
-import { defineCommand } from '../../command.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, string, uint64 } from '../../flags/index.ts';
 import type { Report } from '../../printers/printer.ts';
 import { entriesReport, entryReport } from '../../printers/rescue.ts';
-import { only } from '../arguments.ts';
-import { keyBytes, prefixKeys } from '../ranges.ts';
+import { only } from '../../shared/arguments.ts';
+import { keyBytes, prefixKeys } from '../../shared/ranges.ts';
 import { realFiles, walDirFlag } from './rescue.ts';
 
 const flags = {

@@ -1,10 +1,10 @@
 import { quote } from '../../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../../client/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
-import type { Context } from '../../context.ts';
-import { SilentExit } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import type { UpdatePrinter } from '../values/print.ts';
+import type { Context } from '../../program/context.ts';
+import { SilentExit } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { UpdatePrinter } from '../../shared/values/print.ts';
 import type { WatchOrder } from './request.ts';
 
 /**

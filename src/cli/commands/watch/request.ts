@@ -1,9 +1,9 @@
 import { prefixEnd, quote } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
-import { badArgs, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, int64 } from '../../flags/index.ts';
-import { keyBytes, zeroByte } from '../ranges.ts';
+import { keyBytes, zeroByte } from '../../shared/ranges.ts';
 
 /** The flags of one watch. In interactive mode, each line has its own. */
 export const watchFlags = {

@@ -1,10 +1,10 @@
 import { assert, formatMs, systemClock } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
-import type { Context } from '../../context.ts';
-import { badArgs, badFeature, CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { duration, type FlagValues, string } from '../../flags/index.ts';
-import type { UpdatePrinter } from '../values/print.ts';
+import type { UpdatePrinter } from '../../shared/values/print.ts';
 import { follow } from './follow.ts';
 import type { WatchOrder } from './request.ts';
 

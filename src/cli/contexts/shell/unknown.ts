@@ -1,5 +1,5 @@
-import { CliError } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 
 /**
  * Returns the placeholder for a value that only a running shell knows, such as `$(hostname)`. It is hex between two

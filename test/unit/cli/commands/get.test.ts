@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getFlags, getOptions } from '../../../../src/cli/commands/get.ts';
+import { getFlags, getOptions } from '../../../../src/cli/commands/get/get.ts';
 import { parseFlags } from '../../../../src/cli/flags/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
-import type { ChildExit } from '../../../../src/cli/io.ts';
+import type { ChildExit } from '../../../../src/cli/io/io.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fake-client.ts';
 import { fakeIo } from '../../../support/fake-io.ts';

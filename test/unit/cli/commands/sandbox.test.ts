@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { sandboxCommand, type StartSandbox } from '../../../../src/cli/commands/sandbox.ts';
-import { etcdctlTree } from '../../../../src/cli/commands/tree.ts';
-import type { CommandNode } from '../../../../src/cli/command-node.ts';
-import type { ChildExit, ChildOptions } from '../../../../src/cli/io.ts';
+import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
+import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
+import type { ChildExit, ChildOptions } from '../../../../src/cli/io/io.ts';
 import { main } from '../../../../src/cli/main.ts';
 import type { RunningSandbox, SandboxOptions } from '../../../../src/embed/sandbox/index.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';

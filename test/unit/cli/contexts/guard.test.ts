@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { etcdctlTree } from '../../../../src/cli/commands/tree.ts';
+import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';

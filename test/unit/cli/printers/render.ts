@@ -1,6 +1,6 @@
 /** Prints one response in one format and gives what came out; used by the tests of printers. */
 import { describe, expect, it } from 'vitest';
-import { CliError } from '../../../../src/cli/errors.ts';
+import { CliError } from '../../../../src/cli/errors/errors.ts';
 import {
   type Format,
   formats,

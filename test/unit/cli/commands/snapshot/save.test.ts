@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { etcdctlTree } from '../../../../../src/cli/commands/tree.ts';
-import type { ClientNotices } from '../../../../../src/cli/live-context.ts';
+import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
+import type { ClientNotices } from '../../../../../src/cli/program/live-context.ts';
 import { main } from '../../../../../src/cli/main.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';

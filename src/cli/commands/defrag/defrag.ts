@@ -1,0 +1,78 @@
+import type { DefragOptions } from '../../../operations/defrag/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, duration, string } from '../../flags/index.ts';
+import { minFreeFlag, percentFlag } from './flags.ts';
+import { clusterMembers, givenEndpoints } from '../endpoint/targets.ts';
+import { lockFlags } from '../snapshot/lock-flags.ts';
+
+const flags = {
+  cluster: bool(false, 'defragment every voting member, one after the other, the leader last'),
+  dataDir: string('', 'instead, defragment the data directory of a member that is not running'),
+  dryRun: bool(false, 'print what would be done'),
+  minFree: minFreeFlag,
+  maxUsage: percentFlag(undefined, 'despite --min-free, include members whose file uses this share of the quota (80%)'),
+  moveLeader: bool(
+    false,
+    'move leadership away before the leader is defragmented (with --cluster the default is true)',
+  ),
+  waitBetween: duration('0s', 'wait this long between two members'),
+} as const;
+
+interface Options extends DefragOptions {
+  readonly cluster: boolean;
+  /** Empty to defragment running members over the network. */
+  readonly dataDir: string;
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const { dataDir } = options;
+  if (dataDir === '') return defragMembers(context, options);
+  const { defragDataDir } = await import('../utl/defrag-data-dir.ts');
+  await defragDataDir(context, { dataDir, timeout: lockFlags.timeout.default });
+}
+
+async function defragMembers(context: Context, options: Options): Promise<void> {
+  const { clusterQueue, defragment, endpointQueue, findScope, requestBounds } = await import(
+    '../../../operations/defrag/index.ts'
+  );
+  const { defragDependencies, explainFailure } = await import('./output.ts');
+  const deps = defragDependencies(context, (line) => context.print.line(line));
+  const queue = options.cluster
+    ? clusterQueue(deps, await findScope(deps, await clusterMembers(deps.access, () => requestBounds(deps))))
+    : endpointQueue(deps, givenEndpoints(context));
+  const result = await defragment(deps, queue, options).finally(() => deps.clear());
+  context.print.defrag(result.report);
+  if (!result.report.ok) throw explainFailure(context, result, deps.signal);
+}
+
+/** The flags that have no meaning for a data directory. */
+const onlineFlags = {
+  cluster: '--cluster',
+  dryRun: '--dry-run',
+  minFree: '--min-free',
+  maxUsage: '--max-usage',
+  moveLeader: '--move-leader',
+  waitBetween: '--wait-between',
+};
+
+export const command = defineCommand({
+  usage: '',
+  examples: ['etcdctl defrag --cluster', 'etcdctl defrag --cluster --min-free=100MiB,45% --dry-run'],
+  flags,
+  prints: () => ['line', 'defrag'],
+  options: ({ minFree, maxUsage, moveLeader, waitBetween, dryRun, ...rest }, { given }): Options => {
+    const online = Object.entries(onlineFlags).find(([name]) => given.has(name));
+    if (rest.dataDir !== '' && online !== undefined) throw badArgs(`${online[1]} cannot be used with --data-dir`);
+    return {
+      ...rest,
+      thresholds: { minFree, maxUsage },
+      movesLeader: given.has('moveLeader') ? moveLeader : rest.cluster,
+      waitBetweenMs: waitBetween,
+      isDryRun: dryRun,
+    };
+  },
+  mutatesCluster: ({ dataDir, isDryRun }) => dataDir === '' && !isDryRun,
+  run,
+});

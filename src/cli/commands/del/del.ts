@@ -1,0 +1,104 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import { canAsk } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, type FlagValues } from '../../flags/index.ts';
+import { type KeyRange, keyRange } from '../../shared/ranges.ts';
+
+export const delFlags = {
+  prefix: bool(false, 'delete all keys that begin with the key'),
+  prevKv: bool(false, 'print the deleted key-value pairs'),
+  fromKey: bool(false, 'delete all keys from the key on, in byte order'),
+  range: bool(false, 'delete a range without a warning or question'),
+} as const;
+
+type DelFlags = FlagValues<typeof delFlags>;
+
+export interface DelOptions {
+  readonly request: KeyRange & Pick<DeleteRangeRequest, 'prev_kv'>;
+  /** Whether --range was given, which says that a range is meant. */
+  readonly isAnnounced: boolean;
+  /** The key and range end to warn about, if a range was given without --range. */
+  readonly unannouncedRange: readonly [key: string, rangeEnd: string] | undefined;
+}
+
+/** Validates the arguments of `del` in etcdctl's order. Also used for `del` lines in txn. */
+export function delOptions(flags: DelFlags, args: readonly string[]): DelOptions {
+  const [key, rangeEnd] = args;
+  if (key === undefined || args.length > 2) {
+    throw badArgs('del command needs one argument as key and an optional argument as range_end');
+  }
+  if (flags.prefix && flags.fromKey)
+    throw badArgs('`--prefix` and `--from-key` cannot be set at the same time, choose one');
+  if (rangeEnd !== undefined && (flags.prefix || flags.fromKey)) {
+    throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
+  }
+  return {
+    request: { ...keyRange(key, flags, rangeEnd), prev_kv: flags.prevKv },
+    isAnnounced: flags.range,
+    unannouncedRange: rangeEnd !== undefined && !flags.range ? [key, rangeEnd] : undefined,
+  };
+}
+
+const graceMs = 2000;
+
+/**
+ * Since 3.6, etcdctl warns about a range without --range and waits two seconds so that the user can
+ * cancel. Without a terminal on stderr nobody can react, so there is no warning and no delay.
+ */
+export async function warnOfRange(context: Context, options: DelOptions): Promise<void> {
+  const { stdin, stderr } = context.io;
+  if (options.unannouncedRange === undefined || context.settings.yes || !stderr.isTty) return;
+  const [key, rangeEnd] = options.unannouncedRange;
+  const isWatched = stdin.isTty;
+  const advice = isWatched ? ` Please interrupt the command within next ${graceMs / 1000} seconds to cancel.` : '';
+  context.note(
+    `Warning: Keys between "${key}" and "${rangeEnd}" will be deleted.${advice} You can provide \`--range\` flag to avoid the delay.`,
+  );
+  if (isWatched) await sleep(graceMs);
+}
+
+interface Options extends DelOptions {
+  readonly dryRun: boolean;
+  readonly flags: DelFlags;
+  readonly invocation: Invocation;
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const { request, dryRun } = options;
+  const { kv } = await context.client();
+  if (dryRun) {
+    const { prev_kv, ...range } = request;
+    const { header, count, kvs } = await kv.range({ ...range, count_only: !prev_kv }, context.bounds);
+    context.print.del({ header, deleted: count, prev_kvs: kvs });
+    context.inform('nothing was deleted (--dry-run)');
+    return;
+  }
+  // Scripts for Go's etcdctl also run on terminals, so only a protected context asks.
+  if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
+  else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
+  const response = await kv.deleteRange(request, context.freshBounds());
+  context.print.del(response);
+  if (request.range_end.length > 0 && response.deleted > 0n && response.header && context.io.stderr.isTty) {
+    const { showUndoHint } = await import('./undo-hint.ts');
+    showUndoHint(context, options.flags, options.invocation, response.header.revision);
+  }
+}
+
+export const command = defineCommand({
+  usage: '[options] <key> [range_end]',
+  examples: ['etcdctl del /app/name', 'etcdctl del /app/ --prefix --dry-run', 'etcdctl del /app/ --prefix --prev-kv'],
+  completions: 'keys',
+  flags: { ...delFlags, dryRun: bool(false, 'print how many keys would be deleted, and with --prev-kv which') },
+  mutatesCluster: ({ dryRun }) => !dryRun,
+  prints: () => ['del'],
+  options: (flags, invocation): Options => ({
+    ...delOptions(flags, invocation.args),
+    dryRun: flags.dryRun,
+    flags,
+    invocation,
+  }),
+  run,
+});

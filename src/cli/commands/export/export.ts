@@ -1,0 +1,51 @@
+import { exportKeys, type ExportOptions } from '../../../operations/transfer/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, badFeature } from '../../errors/errors.ts';
+import { bool, int64 } from '../../flags/index.ts';
+import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
+import { allowsStale, consistencyFlag, readDependencies, readWithProgress } from '../../shared/key-reading.ts';
+import { keyBytes } from '../../shared/ranges.ts';
+import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
+
+type Options = ExportOptions & { readonly values: ValueOptions };
+
+async function run(context: Context, { values, ...options }: Options): Promise<void> {
+  const { io, settings } = context;
+  const { format } = settings;
+  if (format !== 'simple' && format !== 'json') throw badFeature(`${format} not supported as output format`);
+  const decodedLines =
+    values.form === 'decoded' ? await (await import('./decoded.ts')).decodedLines(values) : undefined;
+  await withSpooledOutput(io, (out) => {
+    const output = { write: (chunk: string | Uint8Array) => out.write(chunk), spool: spoolOptions(io), decodedLines };
+    // A progress bar would be mixed with the keys.
+    if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
+    return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));
+  });
+}
+
+export const command = defineCommand({
+  usage: '[options] [prefix]',
+  completions: 'keys',
+  mutatesCluster: false,
+  long: `Write the keys below a prefix, or all, to stdout as JSON Lines, all of one revision. import reads them.
+Keys with a lease have its time to live. With --decode, the file is for reading only.`,
+  examples: ['etcdctl export /app/ >keys.jsonl', 'etcdctl export /registry/configmaps/ --decode --rev=1200'],
+  flags: {
+    ...consistencyFlag,
+    rev: int64(0n, 'read the keys as of this revision'),
+    ...valueFlags,
+    decode: bool(false, 'write values decoded: Kubernetes objects, JSON and text'),
+  },
+  options: ({ rev, consistency, ...flags }, { args, given }): Options => {
+    const [prefix = '', ...more] = args;
+    if (more.length > 0) throw badArgs('export takes one prefix as argument, or none');
+    return {
+      prefix: keyBytes(prefix),
+      allowStale: allowsStale(consistency),
+      revision: rev > 0n ? rev : 0n,
+      values: valueOptions(flags, given),
+    };
+  },
+  run,
+});

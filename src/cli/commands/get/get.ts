@@ -1,0 +1,186 @@
+import type { Selection } from '../../../operations/objects/index.ts';
+import {
+  type Init,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+} from '../../../protocol/wire/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
+import { printOne, printRange } from './range.ts';
+import { mergeRangeStream } from './stream.ts';
+import { keyRange } from '../../shared/ranges.ts';
+import {
+  objectFlags,
+  objectOptions,
+  readingFlags,
+  type TypedRead,
+  selectionOf,
+  selectsObjects,
+  type ValueOptions,
+} from '../../shared/values/flags.ts';
+import type { PrintRange } from '../../shared/values/print.ts';
+import { isPlain, rangeMethod, rangePrinter } from '../../shared/values/printer.ts';
+
+export const getFlags = {
+  consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'] }),
+  order: string('', 'order of results: ASCEND or DESCEND (ASCEND by default)', { values: ['ASCEND', 'DESCEND'] }),
+  sortBy: string('', 'what to sort by: CREATE, KEY, MODIFY, VALUE or VERSION', {
+    values: ['CREATE', 'KEY', 'MODIFY', 'VALUE', 'VERSION'],
+  }),
+  limit: int64(0n, 'maximum number of results'),
+  prefix: bool(false, 'get all keys that begin with the key'),
+  fromKey: bool(false, 'get all keys from the key on, in byte order'),
+  rev: int64(0n, 'read the keys as of this revision'),
+  keysOnly: bool(false, 'get only the keys'),
+  countOnly: bool(false, 'get only the count (with --write-out=fields)'),
+  printValueOnly: bool(false, 'print only the values (with --write-out=simple)'),
+  minCreateRev: int64(0n, 'lowest create revision'),
+  maxCreateRev: int64(0n, 'highest create revision'),
+  minModRev: int64(0n, 'lowest modification revision'),
+  maxModRev: int64(0n, 'highest modification revision'),
+  stream: bool(false, 'let the server send the range in parts (etcd 3.7 and later)'),
+} as const;
+
+type GetFlags = FlagValues<typeof getFlags>;
+
+/** A flag of commands that print keys, but not of `get` lines in txn. */
+export const mustExist = bool(false, 'fail with exit code 1 if no key was found');
+
+export const noSuchKey = (): CliError => new CliError(ExitCode.Error, 'no such key');
+
+export interface GetOptions {
+  readonly request: Init<RangeRequest>;
+  readonly countOnly: boolean;
+  readonly keysOnly: boolean;
+  readonly valueOnly: boolean;
+  readonly stream: boolean;
+}
+
+/** Validates the arguments of `get` in etcdctl's order and builds the request. Also used for `get` lines in txn. */
+export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions {
+  const [key, rangeEnd] = args;
+  if (key === undefined) throw badArgs('get command needs one argument as key and an optional argument as range_end');
+  if (flags.prefix && flags.fromKey)
+    throw badArgs('`--prefix` and `--from-key` cannot be set at the same time, choose one');
+  if (flags.keysOnly && flags.countOnly)
+    throw badArgs('`--keys-only` and `--count-only` cannot be set at the same time, choose one');
+  const serializable = isSerializable(flags.consistency);
+  if (rangeEnd !== undefined && (flags.prefix || flags.fromKey)) {
+    throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
+  }
+  const sort = sortOf(flags.order, flags.sortBy);
+  checkBounds('CreateRev', flags.minCreateRev, flags.maxCreateRev);
+  checkBounds('ModRev', flags.minModRev, flags.maxModRev);
+  const request: Init<RangeRequest> = {
+    ...keyRange(key, flags, rangeEnd),
+    ...sort,
+    serializable,
+    limit: flags.limit,
+    revision: positive(flags.rev),
+    keys_only: flags.keysOnly,
+    count_only: flags.countOnly,
+    min_create_revision: positive(flags.minCreateRev),
+    max_create_revision: positive(flags.maxCreateRev),
+    min_mod_revision: positive(flags.minModRev),
+    max_mod_revision: positive(flags.maxModRev),
+  };
+  const { keysOnly, countOnly, printValueOnly: valueOnly, stream } = flags;
+  return { request, keysOnly, countOnly, valueOnly, stream };
+}
+
+const positive = (value: bigint): bigint => (value > 0n ? value : 0n);
+
+/** Converts `--consistency` to the `serializable` field of a request. */
+export function isSerializable(consistency: string): boolean {
+  if (consistency !== 'l' && consistency !== 's') throw badFeature(`unknown consistency flag "${consistency}"`);
+  return consistency === 's';
+}
+
+type Sort = Pick<RangeRequest, 'sort_order' | 'sort_target'>;
+
+const { NONE, ASCEND, DESCEND } = RangeRequest_SortOrder;
+const { KEY, VERSION, CREATE, MOD, VALUE } = RangeRequest_SortTarget;
+const orders: Readonly<Record<string, Sort['sort_order']>> = { '': NONE, ASCEND, DESCEND };
+const targets: Readonly<Record<string, Sort['sort_target']>> = {
+  '': KEY,
+  KEY,
+  VERSION,
+  CREATE,
+  MODIFY: MOD,
+  VALUE,
+};
+
+function sortOf(order: string, target: string): Sort {
+  const sort_order = orders[order.toUpperCase()];
+  if (sort_order === undefined) throw badFeature(`bad sort order ${order}`);
+  const sort_target = targets[target.toUpperCase()];
+  if (sort_target === undefined) throw badFeature(`bad sort target ${target}`);
+  // Results are already in ascending key order. With an explicit ASCEND the server would sort them again.
+  return { sort_order: sort_order === ASCEND && sort_target === KEY ? NONE : sort_order, sort_target };
+}
+
+function checkBounds(name: string, min: bigint, max: bigint): void {
+  if (max > 0n && min > max) throw badFeature(`getMin${name}(=${min}) > getMax${name}(=${max})`);
+}
+
+interface Options extends GetOptions {
+  readonly mustExist: boolean;
+  readonly values: ValueOptions;
+  readonly selection: Selection | undefined;
+  readonly typed: TypedRead;
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const { format } = context.settings;
+  if (options.countOnly && format !== 'fields') throw badArgs('--count-only is only for `--write-out=fields`');
+  if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
+  const found =
+    options.selection !== undefined || options.values.form === 'manifest'
+      ? await getObjects(context, options)
+      : await getRange(context, options, await rangePrinter(context, options.values, options));
+  if (options.mustExist && !found) throw noSuchKey();
+}
+
+async function getRange(context: Context, options: Options, print: PrintRange): Promise<boolean> {
+  if (options.stream) {
+    const { kv } = await context.client();
+    const response = await mergeRangeStream(kv.rangeStream(options.request, context.bounds));
+    return printOne(response, options.request, { print });
+  }
+  const plain = isPlain(context, options.values.form) ? options : undefined;
+  return printRange(context, options.request, { print, plain });
+}
+
+async function getObjects(context: Context, options: Options): Promise<boolean> {
+  const { clusterSource } = await import('./objects.ts');
+  const { printObjects } = await import('../../shared/values/objects.ts');
+  const source = clusterSource(context, options.request, options.typed, (print) => getRange(context, options, print));
+  return printObjects(context, source, { ...options, limit: options.request.limit ?? 0n });
+}
+
+export const command = defineCommand({
+  usage: '[options] <key> [range_end]',
+  completions: 'keys',
+  examples: [
+    'etcdctl get /app/config',
+    'etcdctl get /app/ --prefix --keys-only',
+    'etcdctl get --namespace shop --kind deployments,services --decode',
+    'etcdctl get --namespace shop --manifest --rev 4711 | kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
+    'etcdctl get --namespace shop --field-managers --rev 4711 | sh',
+  ],
+  mutatesCluster: false,
+  flags: { ...getFlags, ...objectFlags, mustExist },
+  prints: ({ values }) => [rangeMethod(values)],
+  options: (flags, { args, given }): Options => ({
+    ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
+    selection: selectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
+    typed: { args, flags: readingFlags(flags, given) },
+    mustExist: flags.mustExist,
+    values: objectOptions(flags, given),
+  }),
+  run,
+});

@@ -1,0 +1,37 @@
+import { etcdctl } from '../../../base/index.ts';
+import type { ReadRange } from '../../../client/pages.ts';
+import { clusterStore } from '../../../operations/objects/index.ts';
+import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';
+import type { Context } from '../../program/context.ts';
+import type { TypedRead } from '../../shared/values/flags.ts';
+import type { ObjectSource } from '../../shared/values/object-source.ts';
+
+/** The cluster as a source of Kubernetes objects, at the revision and with the consistency of `request`. */
+export function clusterSource(
+  context: Context,
+  { revision = 0n, serializable = false }: Init<RangeRequest>,
+  { args, flags }: TypedRead,
+  readRange: ObjectSource['readRange'],
+): ObjectSource {
+  let header: ResponseHeader | undefined;
+  const read: ReadRange = async (request) => {
+    const { kv } = await context.client();
+    const response = await kv.range({ ...request, serializable }, context.freshBounds());
+    header ??= response.header;
+    return response;
+  };
+  const current = revision > 0n ? clusterStore(read, 0n) : undefined;
+  return {
+    store: clusterStore(read, revision),
+    current,
+    isSnapshot: false,
+    // Without a revision, a later command would read the restored objects.
+    command: (form) => etcdctl`get ${args} ${{ ...flags, rev: revision > 0n ? revision : header?.revision, ...form }}`,
+    header: () => header,
+    readRange: (receive) =>
+      readRange((response) => {
+        header ??= response.header;
+        return receive(response);
+      }),
+  };
+}

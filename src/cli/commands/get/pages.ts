@@ -1,0 +1,101 @@
+import type { CallBounds, Client } from '../../../client/index.ts';
+import {
+  type FirstPage,
+  isLate,
+  isTooLarge,
+  type PageOfKeys,
+  pagesAfter,
+  type ReadRange,
+  readPages,
+} from '../../../client/pages.ts';
+import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../../protocol/wire/index.ts';
+import { type PackedRange, packedRange } from '../../../protocol/wire/packed-range.ts';
+import type { Context } from '../../program/context.ts';
+import type { Output } from '../../io/io.ts';
+import type { GetPrintOptions } from '../../printers/index.ts';
+import { type RangePrinter, rangePrinterFor } from '../../printers/range/index.ts';
+import { withSpooledOutput } from '../../io/spooled-output.ts';
+import type { PrintRange } from '../../shared/values/print.ts';
+
+export interface RangeOutput {
+  /** Prints a whole range. */
+  readonly print: PrintRange;
+  /** Set if values are printed as they are stored: then most formats can print a range in parts. */
+  readonly plain: GetPrintOptions | undefined;
+}
+
+/** Larger than the usual pages: all keys are wanted, and from a distant server each request takes long. */
+const pageSize = { keys: 500_000, bytes: 32 * 1024 * 1024 };
+const MAX_ATTEMPTS = 3;
+
+/**
+ * Reads a range in pages at one revision, and prints it as one answer. Returns whether it has keys.
+ * @param first the first page; if undefined, it was too large
+ */
+export async function printPages(
+  context: Context,
+  client: Client,
+  request: Init<RangeRequest>,
+  { print, plain }: RangeOutput,
+  first: FirstPage | undefined,
+): Promise<boolean> {
+  const { format, hex } = context.settings;
+  const printAll = async (out: Output): Promise<boolean | undefined> => {
+    const printer = plain && (await rangePrinterFor(format, { out, hex }, plain));
+    return printer && printParts(context, client, request, printer, first);
+  };
+  // The output of one page fits into memory, so that a fast reader needs no file.
+  const found = await withSpooledOutput(context.io, printAll, 2 * pageSize.bytes);
+  if (found !== undefined) return found;
+  const read = pageReader(context, client, ({ kv }) => kv.range);
+  const range = first ? pagesAfter(read, request, first, pageSize) : await readPages(read, request, pageSize);
+  const { header, count, pages } = range;
+  const kvs: KeyValue[] = [];
+  for await (const page of pages) for (const kv of page) kvs.push(kv);
+  await print({ header, kvs, more: false, count });
+  return kvs.length > 0;
+}
+
+async function printParts(
+  context: Context,
+  client: Client,
+  request: Init<RangeRequest>,
+  printer: RangePrinter,
+  first: FirstPage | undefined,
+): Promise<boolean> {
+  const read = pageReader(context, client, ({ kv }) => kv.packedRange);
+  const { header, count, pages } = first
+    ? pagesAfter(read, request, { ...first, response: packed(first.response) }, pageSize)
+    : await readPages(read, request, pageSize);
+  let found = false;
+  printer.begin(header);
+  for await (const kvs of pages) {
+    found ||= kvs.length > 0;
+    printer.keys(kvs);
+  }
+  printer.end(count);
+  return found;
+}
+
+const packed = (response: RangeResponse): PackedRange => packedRange.decode(packedRange.encodeResponse(response));
+
+const pageReader =
+  <Kvs extends PageOfKeys>(
+    context: Context,
+    client: Client,
+    methodOf: (client: Client) => (request: Init<RangeRequest>, bounds: CallBounds) => ReturnType<ReadRange<Kvs>>,
+  ): ReadRange<Kvs> =>
+  async (page) => {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await methodOf(client)(page, context.freshBounds());
+      } catch (error) {
+        // One key cannot be divided, so only the user's own limit counts.
+        if (page.limit === 1n && isTooLarge(error)) {
+          return methodOf(await context.client())(page, context.freshBounds());
+        }
+        // The process was suspended with its pager, or a proxy sent the request to a member without a quorum.
+        if (!isLate(error) || attempt === MAX_ATTEMPTS) throw error;
+      }
+    }
+  };

@@ -1,0 +1,54 @@
+import type { Init, RangeRequest, RangeResponse } from '../../../protocol/wire/index.ts';
+import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../../protocol/wire/index.ts';
+import type { Context } from '../../program/context.ts';
+import type { RangeOutput } from './pages.ts';
+import { pageLimits } from '../../shared/page-limits.ts';
+
+/** A range with at most this many keys needs one request. */
+const firstKeys = 1000;
+/** Several pages, because the values of the next one may be larger. */
+const receiveBytes = 128 * 1024 * 1024;
+
+/** Reads a range of any size, and prints it as one answer. Returns whether it has keys. */
+export async function printRange(context: Context, request: Init<RangeRequest>, output: RangeOutput): Promise<boolean> {
+  if (!hasPages(request)) {
+    const { kv } = await context.client();
+    return printOne(await kv.range(request, context.bounds), request, output);
+  }
+  const client = await context.connect(pageLimits(context.settings.client, receiveBytes));
+  const rest = async (first?: RangeResponse): Promise<boolean> => {
+    const { printPages } = await import('./pages.ts');
+    return printPages(context, client, request, output, first && { response: first, limit: firstKeys });
+  };
+  let first: RangeResponse;
+  try {
+    first = await client.kv.range({ ...request, limit: BigInt(firstKeys) }, context.bounds);
+  } catch (error) {
+    const { isTooLarge } = await import('../../../client/pages.ts');
+    if (isTooLarge(error)) return rest();
+    throw error;
+  }
+  return first.more ? rest(first) : printOne(first, request, output);
+}
+
+/** Prints a whole answer. Returns whether it has keys. */
+export async function printOne(
+  response: RangeResponse,
+  request: Init<RangeRequest>,
+  { print }: Pick<RangeOutput, 'print'>,
+): Promise<boolean> {
+  await print(response);
+  return request.count_only === true ? response.count > 0n : response.kvs.length > 0;
+}
+
+/** Whether pages in the order of the keys make up the answer: the server neither sorts, filters nor shortens it. */
+const hasPages = (request: Init<RangeRequest>): boolean =>
+  (request.range_end?.length ?? 0) > 0 &&
+  request.sort_order === RangeRequest_SortOrder.NONE &&
+  request.sort_target === RangeRequest_SortTarget.KEY &&
+  !request.limit &&
+  !request.count_only &&
+  !request.min_create_revision &&
+  !request.max_create_revision &&
+  !request.min_mod_revision &&
+  !request.max_mod_revision;

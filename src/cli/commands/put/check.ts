@@ -1,0 +1,35 @@
+import { encryptedBy, whyUnreadable } from '../../../kubernetes/index.ts';
+import type { Context } from '../../program/context.ts';
+import { invalidInput } from '../../errors/errors.ts';
+import { readEncryptionConfig } from '../../shared/values/encryption-config.ts';
+
+const LINE_FEED = 0x0a;
+
+/** Refuses a copy of a Kubernetes object that the API server could not read. */
+export async function checkObject(
+  context: Context,
+  key: Uint8Array,
+  value: Uint8Array,
+  encryptionConfig: string,
+): Promise<void> {
+  const encryption = await readEncryptionConfig(encryptionConfig);
+  const currentValue = async (): Promise<Uint8Array | undefined> => {
+    const { kv } = await context.client();
+    // The user may be permitted only to write. Any other failure is reported by the put.
+    const response = await kv.range({ key }, context.freshBounds()).catch(() => undefined);
+    return response?.kvs[0]?.value;
+  };
+  const problem = await whyUnreadable(key, value, { encryption, currentValue });
+  if (problem !== undefined) {
+    throw invalidInput(`this object would be unreadable for Kubernetes: ${problem}; use --raw`, [
+      'pipe the output of get <key> --raw into put; with kubectl exec use -i without -t',
+    ]);
+  }
+  // One of 256 valid ciphertexts ends with this byte, so it is no reason to refuse.
+  const { provider = '' } = encryptedBy(value) ?? {};
+  if (encryption === undefined && ['aesgcm', 'secretbox'].includes(provider) && value.at(-1) === LINE_FEED) {
+    context.note(
+      'Warning: the encrypted value ends with a line break; unless it came from --raw, put it again with --raw',
+    );
+  }
+}

@@ -1,0 +1,104 @@
+import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
+import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { keyBytes } from '../../shared/ranges.ts';
+
+export const putFlags = {
+  lease: string('0', 'lease ID (in hexadecimal) to attach to the key'),
+  prevKv: bool(false, 'print the previous key-value pair'),
+  ignoreValue: bool(false, 'keep the current value of the key'),
+  ignoreLease: bool(false, 'keep the current lease of the key'),
+} as const;
+
+type PutFlags = FlagValues<typeof putFlags>;
+
+export interface PutOptions {
+  readonly key: string;
+  /** Undefined: read the value from stdin. */
+  readonly value: string | undefined;
+  readonly lease: bigint;
+  readonly prevKv: boolean;
+  readonly ignoreValue: boolean;
+  readonly ignoreLease: boolean;
+}
+
+const needsValue = 'put command needs 1 argument and input from stdin or 2 arguments';
+
+/** Validates the arguments of `put` in etcdctl's order. Also used for `put` lines in txn. */
+export function putOptions(flags: PutFlags, args: readonly string[]): PutOptions {
+  const [key, value] = args;
+  if (key === undefined) throw badArgs(needsValue);
+  if (flags.ignoreValue && args.length > 1)
+    throw badArgs("put command needs only 1 argument when 'ignore-value' is set");
+  return {
+    key,
+    value: flags.ignoreValue ? '' : value,
+    lease: leaseId(flags.lease),
+    prevKv: flags.prevKv,
+    ignoreValue: flags.ignoreValue,
+    ignoreLease: flags.ignoreLease,
+  };
+}
+
+function leaseId(text: string): bigint {
+  try {
+    return parseInt64(text, 16);
+  } catch (error) {
+    throw badArgs(`bad lease ID (${messageOf(error)}), expecting ID in Hex`);
+  }
+}
+
+/** Builds the request from validated options. `value` is used if there is no value argument. */
+export function putRequest(options: PutOptions, value: Uint8Array): Init<PutRequest> {
+  return {
+    key: keyBytes(options.key),
+    value: options.value === undefined ? value : keyBytes(options.value),
+    lease: options.lease,
+    prev_kv: options.prevKv,
+    ignore_value: options.ignoreValue,
+    ignore_lease: options.ignoreLease,
+  };
+}
+
+async function run(context: Context, options: PutOptions & { readonly encryptionConfig: string }): Promise<void> {
+  const value = options.value === undefined ? await valueFromStdin(context) : keyBytes(options.value);
+  if (options.encryptionConfig !== '' || mayBeKubernetes(options.key, value)) {
+    const { checkObject } = await import('./check.ts');
+    await checkObject(context, keyBytes(options.key), value, options.encryptionConfig);
+  }
+  const { kv } = await context.client();
+  context.print.put(await kv.put(putRequest(options, value), context.bounds));
+}
+
+/** Spares other puts the loading of Kubernetes' formats. */
+const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
+  /^\/(registry|kubernetes\.io|openshift\.io)\//.test(key) || Buffer.from(value.subarray(0, 3)).toString() === 'k8s';
+
+async function valueFromStdin(context: Context): Promise<Uint8Array> {
+  if (context.io.stdin.isTty && context.io.stderr.isTty)
+    context.note('reading the value from the terminal; end it with Ctrl-D');
+  const limit = atLeast(inputLimits.value, context.settings.client.maxRequestBytes);
+  const value = await readLimited(context.io.stdin, limit);
+  if (value.length === 0) throw badArgs(needsValue);
+  return value;
+}
+
+export const command = defineCommand({
+  usage: '[options] <key> <value> (<value> can also be given from stdin)',
+  completions: 'keys',
+  examples: ['etcdctl put /app/mode fast', 'etcdctl put /app/config < config.json'],
+  flags: {
+    ...putFlags,
+    encryptionConfig: string(
+      '',
+      'refuse an encrypted Kubernetes object unless this EncryptionConfiguration decrypts it',
+    ),
+  },
+  mutatesCluster: true,
+  prints: () => ['put'],
+  options: (flags, { args }) => ({ ...putOptions(flags, args), encryptionConfig: flags.encryptionConfig }),
+  run,
+});

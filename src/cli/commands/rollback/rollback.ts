@@ -1,0 +1,140 @@
+import { once } from 'node:events';
+import { printable } from '../../../base/index.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
+import {
+  applyRollback,
+  checkRollback,
+  checkSpace,
+  type Past,
+  planRollback,
+  type RollbackPlan,
+  type RollbackResult,
+} from '../../../operations/rollback/index.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import { canAsk, confirm } from '../../io/confirm.ts';
+import type { Context } from '../../program/context.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { exceptionLines, planLines, rollbackReport } from '../../printers/rollback.ts';
+import { progressBar } from '../../io/progress.ts';
+import { checkPrefix, explainRefusal, requireComplete, stopError } from './advice.ts';
+import { undoCommand } from './commands.ts';
+import { flags, type Options, options } from './options.ts';
+import { withSnapshotPast } from './snapshot-past.ts';
+import { orInterrupted } from '../snapshot/source.ts';
+import { readEncryptionConfig } from '../../shared/values/encryption-config.ts';
+
+const MAX_LISTED_CHANGES = 50;
+
+/** Plans, checks and asks. Returns undefined if there is nothing to write. */
+async function prepare(
+  context: Context,
+  options: Options,
+  signal: AbortSignal,
+): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
+  const { io, print, settings } = context;
+  const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
+  const plan = await makePlan(context, options, signal);
+  warn(plan.warnings);
+  checkPrefix(context, options, plan);
+  const report = rollbackReport(plan, plan.store.revision);
+  const lines = planLines(report, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES).join('\n');
+  const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
+  if (options.dryRun || plan.changes.length === 0) {
+    print.line(`${lines}\nnothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
+    print.rollback(report);
+    warn((await checkSpace(deps, plan.store, plan.changes)).warnings);
+    requireComplete(options, plan.skipped);
+    return undefined;
+  }
+  if (settings.yes || !canAsk(io)) print.line(lines);
+  if (!settings.yes && !canAsk(io)) {
+    throw new CliError(ExitCode.Error, 'not confirmed: nothing was done', {
+      details: ['hint: without a terminal, add --yes'],
+    });
+  }
+  const { roomBytes, warnings } = await checkRollback(deps, plan);
+  warn(warnings);
+  signal.throwIfAborted();
+  await Promise.race([confirm(io, settings.yes, { text: `${lines}\nApply these changes?` }), once(signal, 'abort')]);
+  signal.throwIfAborted();
+  return { plan, roomBytes };
+}
+
+async function makePlan(context: Context, options: Options, signal: AbortSignal): Promise<RollbackPlan> {
+  const { range, toRev, undoRev, from, allowVolumeDeletion, includeLocks, skipConflicts } = options;
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const dropExpiredLeases = options.expiredLeases === 'permanent';
+  const common = { range, dropExpiredLeases, includeLocks, skipConflicts, allowVolumeDeletion, encryption };
+  const target =
+    undoRev.length > 0
+      ? ({ kind: 'undo', revisions: undoRev } as const)
+      : ({ kind: 'revision', revision: toRev } as const);
+  const plan = (snapshot?: Past): Promise<RollbackPlan> =>
+    planRollback({ access: clusterAccess(context), signal }, { ...common, target: { ...target, snapshot } });
+  return from === '' ? plan() : withSnapshotPast(context, options, signal, plan);
+}
+
+function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: AbortSignal): Promise<RollbackResult> {
+  const bar = progressBar(context.io, 'rollback');
+  const total = plan.changes.length;
+  let isFirst = true;
+  const onProgress = (written: number): void => {
+    // Now, because the process may be killed before it can print the undo command.
+    if (isFirst && written < total)
+      context.note(
+        `this takes several transactions after revision ${plan.store.revision}; if it is killed, run it again`,
+      );
+    isFirst = false;
+    bar.update(written, total);
+  };
+  return applyRollback(plan, { signal, roomBytes, onProgress }).finally(() => bar.clear());
+}
+
+function conclude(context: Context, options: Options, plan: RollbackPlan, result: RollbackResult): void {
+  const { print, settings } = context;
+  const { revisions, written, stop } = result;
+  const skipped = [...plan.skipped, ...result.skipped];
+  const permanent = [...plan.permanent, ...result.permanent];
+  const revision = revisions.at(-1) ?? plan.store.revision;
+  const transactions = revisions.length;
+  const undo = transactions > 0 ? undoCommand(options, result) : '';
+  for (const line of exceptionLines(result, settings.hex)) print.line(line);
+  for (const key of result.concurrent)
+    context.note(`Warning: another client modified ${printable(key)} during the rollback; it keeps that change`);
+  if (stop === undefined) {
+    const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
+    print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
+  } else if (undo) context.note(`to undo: ${undo}`);
+  print.rollback({ ...rollbackReport({ changes: written, skipped, permanent }, revision), transactions, undo });
+  if (stop !== undefined) throw stopError(options, plan, written.length, stop, context.io.interrupts());
+  requireComplete(options, skipped);
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  const signal = context.io.interrupts();
+  const prepared = await orInterrupted(signal, () => prepare(context, options, signal)).catch((error: unknown) => {
+    throw explainRefusal(error, options);
+  });
+  if (prepared === undefined) return;
+  const { plan, roomBytes } = prepared;
+  conclude(context, options, plan, await apply(context, plan, roomBytes, signal));
+}
+
+export const command = defineCommand({
+  usage: '[options] <key> [range_end]',
+  long: `Bring keys back to an earlier revision or to a snapshot, or revert some revisions. It shows the plan and asks;
+scripts need --yes. It never overwrites a change made after the plan, and can be run again if it was interrupted.`,
+  examples: [
+    'etcdctl rollback --undo-rev 1042',
+    'etcdctl rollback /app/ --prefix --undo-rev 1042-1050,1057',
+    'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run',
+    'etcdctl rollback /app/config --from backup.db --yes',
+  ],
+  flags,
+  mutatesCluster: ({ dryRun }: Options) => !dryRun,
+  prints: () => ['rollback'],
+  options,
+  run,
+});

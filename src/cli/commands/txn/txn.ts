@@ -1,0 +1,72 @@
+import { atLeast, inputLimits, limited } from '../../../base/index.ts';
+import type { Compare, Init, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { bool } from '../../flags/index.ts';
+import { LineReader, textOf } from '../../io/input.ts';
+import { exactly } from '../../shared/arguments.ts';
+import { warnOfRange } from '../del/del.ts';
+import { parseCompare } from './compare.ts';
+import { endOfInput, readRequests } from './read-requests.ts';
+
+const flags = {
+  interactive: bool(false, 'prompt for each part of the transaction', { short: 'i' }),
+} as const;
+
+/** The length of an escape such as `\xff`, which stands for one byte. */
+const ESCAPE_BYTES = 4;
+/** About as many operations as fit into a request of the default size. */
+const MAX_LINES = 250_000;
+
+/** Reads one part of the transaction up to an empty line, and calls `take` for each line. */
+async function readPart(lines: LineReader, take: (line: string) => void): Promise<void> {
+  for (;;) {
+    const line = (await lines.next())?.trim();
+    if (line === undefined) throw endOfInput();
+    if (line === '') return;
+    take(line);
+  }
+}
+
+async function readOps(context: Context, lines: LineReader): Promise<Init<RequestOp>[]> {
+  const ops: Init<RequestOp>[] = [];
+  await readRequests(lines, async ({ op, del }) => {
+    if (del) await warnOfRange(context, del);
+    ops.push(op);
+  });
+  return ops;
+}
+
+async function run(context: Context, interactive: boolean): Promise<void> {
+  const { kv } = await context.client();
+  const { io, settings } = context;
+  // Go's etcdctl prompts on stdout in every format that it has.
+  const output = settings.format === 'table' || settings.format === 'yaml' ? io.stderr : io.stdout;
+  const prompt = (text: string): void => {
+    if (interactive) output.write(`${text}\n`);
+  };
+  const limit = atLeast(inputLimits.transaction, ESCAPE_BYTES * settings.client.maxRequestBytes);
+  const lines = new LineReader(limited(textOf(io.stdin), limit), limit, MAX_LINES);
+  const compare: Init<Compare>[] = [];
+  prompt('compares:');
+  await readPart(lines, (line) => void compare.push(parseCompare(line)));
+  prompt('success requests (get, put, del):');
+  const success = await readOps(context, lines);
+  prompt('failure requests (get, put, del):');
+  const failure = await readOps(context, lines);
+  const request: Init<TxnRequest> = { compare, success, failure };
+  context.print.txn(await kv.txn(request, context.bounds));
+}
+
+export const command = defineCommand({
+  usage: '[options]',
+  examples: ['etcdctl txn --interactive', 'printf \'version("a") = "0"\\n\\nput a 1\\n\\nget a\\n\\n\' | etcdctl txn'],
+  flags,
+  mutatesCluster: true,
+  prints: () => ['txn'],
+  options: ({ interactive }, invocation) => {
+    exactly(0, invocation, 'txn command does not accept argument');
+    return interactive;
+  },
+  run,
+});

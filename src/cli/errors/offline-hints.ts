@@ -1,0 +1,71 @@
+import { etcdutl } from '../../base/index.ts';
+import { SPOOL_PREFIX } from '../../offline/snapshot/source/spool-prefix.ts';
+
+/**
+ * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.
+ * Errors are matched by name, so that the storage modules need not be loaded to report an unrelated
+ * failure.
+ */
+export function offlineHints(error: unknown): string[] {
+  const known = hints();
+  for (let at = error; at instanceof Error; at = at.cause) {
+    const hint = known[at.name] && (textOf(at, 'hint') ?? known[at.name]?.[keyOf(at)]);
+    if (hint !== undefined) return [`hint: ${hint}`];
+  }
+  return [];
+}
+
+/** The fault of an error that means a damaged file, for which `damageHint` has advice. */
+export function damageOf(error: unknown): string | undefined {
+  for (let at = error; at instanceof Error; at = at.cause) {
+    const fault = textOf(at, 'fault') ?? '';
+    if (textOf(at, 'hint') !== undefined) return undefined;
+    if (DAMAGES[at.name]?.includes(fault)) return fault;
+  }
+  return undefined;
+}
+
+const DAMAGES: Readonly<Record<string, readonly string[]>> = {
+  SnapshotError: ['digest-missing', 'digest-wrong'],
+  BboltError: ['invalid', 'checksum', 'truncated', 'corrupt'],
+  WalError: ['corrupt', 'gap', 'metadata-conflict', 'snapshot-missing', 'snapshot-mismatch'],
+};
+
+function keyOf(error: Error): string {
+  const key = textOf(error, 'fault') ?? textOf(error, 'code') ?? '';
+  return key === 'ENOSPC' && textOf(error, 'path')?.includes(SPOOL_PREFIX) ? 'ENOSPC of a spool' : key;
+}
+
+function textOf(error: Error, field: string): string | undefined {
+  const value: unknown = Reflect.get(error, field);
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** Damage gets these only if it is in a stream, which cannot be examined or salvaged. */
+const fromFile = (): string => `save it to a file and recover its data: ${etcdutl`salvage FILE --output=salvaged.db`}`;
+const anotherCopy = (): string =>
+  `it was cut short or damaged after it was written; use another copy of it, or ${fromFile()}`;
+
+const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => ({
+  SnapshotError: {
+    'digest-missing': `it was cut short, or is a database copied from a data directory, which lacks the last writes in the log; accept a copied database with --skip-hash-check, or ${fromFile()}`,
+    'digest-wrong': `it was damaged after it was written; use another copy of it, take it as it is with --skip-hash-check, or ${fromFile()}`,
+    exists:
+      'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
+  },
+  BboltError: {
+    invalid: 'give a snapshot, or member/snap/db of a data directory; if it is encrypted or encoded, decode it first',
+    'version-mismatch': 'this is a database of bbolt, but of a format that no etcd writes',
+    checksum: anotherCopy(),
+    truncated: anotherCopy(),
+    corrupt: anotherCopy(),
+  },
+  WalError: {
+    torn: 'the member was stopped while it wrote: start etcd on the directory once, which repairs its log',
+  },
+  FileError: {
+    EWOULDBLOCK: "stop that process, or wait longer with etcdutl's --timeout; of a member that runs, take a snapshot",
+    ENOSPC: 'free disk space, or choose another directory',
+    'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
+  },
+});

@@ -1,0 +1,36 @@
+import { escapeControls, inputLimits } from '../../base/index.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import { LineReader } from './input.ts';
+import type { Io } from './io.ts';
+
+/** A question before a change that cannot be taken back. */
+export interface Question {
+  /** One or more lines that end with the question, e.g. `Delete 348 keys under /registry/?` */
+  readonly text: string;
+  /** What has to be typed to go on, such as the name of a context. By default `y` or `yes`. */
+  readonly expected?: string;
+}
+
+/** Returns whether somebody can answer: questions are only asked if stdin and stderr are both terminals. */
+export const canAsk = ({ stdin, stderr }: Pick<Io, 'stdin' | 'stderr'>): boolean => stdin.isTty && stderr.isTty;
+
+/**
+ * Asks on stderr and returns if the answer is yes. Asks nothing with `--yes` or without a terminal,
+ * so that scripts go on. Call it before `io.interrupts()`, so that Ctrl-C ends the process at once.
+ * @param yes the value of `--yes` (`context.settings.yes`)
+ * @throws {CliError} exit code 1 for any other answer, Enter, or the end of the input
+ */
+export async function confirm(
+  io: Pick<Io, 'stdin' | 'stderr'>,
+  yes: boolean,
+  { text, expected }: Question,
+): Promise<void> {
+  if (yes || !canAsk(io)) return;
+  io.stderr.write(escapeControls(expected === undefined ? `${text} [y/N] ` : `${text}\nType ${expected} to go on: `));
+  const line = await new LineReader(io.stdin, inputLimits.answer).next();
+  if (line === undefined) io.stderr.write('\n');
+  const answer = line?.trim() ?? '';
+  const isYes = expected === undefined ? /^y(es)?$/i.test(answer) : answer === expected;
+  if (!isYes) throw new CliError(ExitCode.Error, 'not confirmed: nothing was done');
+}

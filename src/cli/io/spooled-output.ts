@@ -1,0 +1,63 @@
+import { tmpdir } from 'node:os';
+import { nodeFiles } from '../../base/index.ts';
+import { Spool, type SpoolOptions } from '../../base/spool.ts';
+import type { Io, Output } from './io.ts';
+
+const MEMORY_BYTES = 8 * 1024 * 1024;
+/** Chunks are joined, because each write waits for a turn of the event loop. */
+const WRITE_BYTES = 2 * 1024 * 1024;
+
+export const spoolOptions = ({ env }: Pick<Io, 'env'>, memoryBytes = MEMORY_BYTES): SpoolOptions => ({
+  files: nodeFiles,
+  directory: env['TMPDIR'] || tmpdir(),
+  memoryBytes,
+});
+
+/**
+ * Gives `work` a stdout that never blocks, so that a slow reader does not delay the requests for further pages until
+ * their revision is compacted. Returns or throws once the reader has taken all that was written.
+ */
+export async function withSpooledOutput<T>(
+  io: Pick<Io, 'env' | 'stdout'>,
+  work: (out: Output) => Promise<T>,
+  memoryBytes?: number,
+): Promise<T> {
+  const { writeAsync, isTty, columns } = io.stdout;
+  if (writeAsync === undefined) return work(io.stdout);
+  const spool = new Spool(spoolOptions(io, memoryBytes));
+  const failures: unknown[] = [];
+  let draining: Promise<void> | undefined;
+  const drain = async (): Promise<void> => {
+    try {
+      for (let bytes = take(spool); bytes.length > 0; bytes = take(spool)) await writeAsync(bytes);
+    } catch (error) {
+      failures.push(error);
+    }
+    draining = undefined;
+  };
+  const write = (chunk: string | Uint8Array): void => {
+    if (failures.length > 0) throw failures[0];
+    spool.push(typeof chunk === 'string' ? Buffer.from(chunk) : chunk);
+    draining ??= Promise.resolve().then(drain);
+  };
+  let result: T;
+  try {
+    result = await work({ write, isTty, columns });
+  } finally {
+    await draining;
+    spool.close();
+  }
+  if (failures.length > 0) throw failures[0];
+  return result;
+}
+
+function take(spool: Spool): Uint8Array {
+  const chunks: Uint8Array[] = [];
+  for (let bytes = 0; bytes < WRITE_BYTES; ) {
+    const chunk = spool.shift();
+    if (chunk === undefined) break;
+    chunks.push(chunk);
+    bytes += chunk.length;
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,52 @@
+import { escapeControls } from '../../base/index.ts';
+import type { Io } from './io.ts';
+
+/**
+ * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if stderr is
+ * not a terminal.
+ */
+export interface StatusLine {
+  /**
+   * Shows `text`, cut to the terminal's width. Redraws at most every 100 ms, so the text may appear
+   * slightly later.
+   */
+  show(text: string): void;
+  /** Erases the line to make width for other output. The next `show` draws it again. */
+  clear(): void;
+}
+
+const redrawEveryMs = 100;
+const eraseLine = '\r\u001b[K';
+const silent: StatusLine = { show: () => {}, clear: () => {} };
+
+export function statusLine({ stderr }: Pick<Io, 'stderr'>): StatusLine {
+  if (!stderr.isTty) return silent;
+  let latest = '';
+  let isShown = false;
+  let pause: NodeJS.Timeout | undefined;
+
+  const draw = (): void => {
+    // Leave the last column empty, because some terminals start a new line after it.
+    const width = Math.max(0, (stderr.columns ?? 80) - 1);
+    stderr.write(`\r${escapeControls(latest).slice(0, width)}\u001b[K`);
+    isShown = true;
+    const drawn = latest;
+    pause = setTimeout(() => {
+      pause = undefined;
+      if (latest !== drawn) draw();
+    }, redrawEveryMs).unref();
+  };
+
+  return {
+    show(text) {
+      latest = text;
+      if (pause === undefined) draw();
+    },
+    clear() {
+      clearTimeout(pause);
+      pause = undefined;
+      if (isShown) stderr.write(eraseLine);
+      isShown = false;
+    },
+  };
+}

@@ -1,0 +1,62 @@
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { constants, devNull } from 'node:os';
+import { sep } from 'node:path';
+import process from 'node:process';
+import { hasRawBytes } from '../../base/index.ts';
+import type { ChildExit, ChildOptions } from '../io/io.ts';
+
+const IS_WINDOWS = process.platform === 'win32';
+
+/**
+ * Runs a program with this process's stdout and stderr and returns how it ended. Loaded only when a
+ * command runs one.
+ */
+export async function childExit(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
+  const [file = '', ...args] = command;
+  // spawn would replace such bytes with U+FFFD.
+  if (command.some(hasRawBytes)) return { code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` };
+  // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
+  const start = IS_WINDOWS ? (await import('cross-spawn')).default : spawn;
+  return new Promise((resolve) => {
+    const child = start(file, args, {
+      stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
+      env: { ...process.env, ...options.env },
+      ...(options.signal && { signal: options.signal }),
+    });
+    child.stdin?.end();
+    child.on('error', (error: NodeJS.ErrnoException) => resolve({ code: -1, startError: startErrorText(file, error) }));
+    const terminate = (): void => void child.kill('SIGTERM');
+    options.terminate?.addEventListener('abort', terminate);
+    child.on('close', (code, signal) => {
+      options.terminate?.removeEventListener('abort', terminate);
+      resolve({
+        code: code ?? -1,
+        ...(signal && { signal: signalText(signal), signalNumber: constants.signals[signal] }),
+      });
+    });
+  });
+}
+
+/** `ignore` opens /dev/null, which an empty root does not have. */
+const emptyInput = (): 'ignore' | 'pipe' => (IS_WINDOWS || existsSync(devNull) ? 'ignore' : 'pipe');
+
+/** Go's error texts: a name without a slash is looked up on PATH, a path is started directly. */
+function startErrorText(file: string, error: NodeJS.ErrnoException): string {
+  const reason = error.code === 'EACCES' ? 'permission denied' : 'no such file or directory';
+  if (file.includes('/') || file.includes(sep)) return `fork/exec ${file}: ${reason}`;
+  return `exec: "${file}": executable file not found in ${IS_WINDOWS ? '%PATH%' : '$PATH'}`;
+}
+
+const signalWords: Readonly<Record<string, string>> = {
+  SIGKILL: 'killed',
+  SIGTERM: 'terminated',
+  SIGINT: 'interrupt',
+  SIGHUP: 'hangup',
+  SIGQUIT: 'quit',
+  SIGABRT: 'aborted',
+  SIGSEGV: 'segmentation fault',
+  SIGPIPE: 'broken pipe',
+};
+
+const signalText = (signal: string): string => signalWords[signal] ?? signal;

@@ -1,0 +1,75 @@
+import type { Context } from './context.ts';
+import type { FlagSpecs, FlagValues } from '../flags/index.ts';
+import type { Printer, PrinterMethod } from '../printers/printer.ts';
+import type { Settings } from '../settings/settings.ts';
+
+/** The parsed command line without flag values, as a command receives it. */
+export interface Invocation {
+  /** Positional arguments, without the names of the command and its parents. */
+  readonly args: readonly string[];
+  /** The number of `args` before `--`; undefined if the command line has no `--`. */
+  readonly argsBeforeDash: number | undefined;
+  /** The flags on the command line, by their names in the `FlagSpecs` record. */
+  readonly given: ReadonlySet<string>;
+}
+
+/**
+ * One command: its flags, and two steps. `options` validates the command line without contacting
+ * the cluster and may throw a CliError. `run` receives the validated options, and a context for
+ * everything else.
+ */
+interface CommandBase<Specs extends FlagSpecs, Options> {
+  /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
+  readonly usage: string;
+  /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
+  readonly long?: string;
+  /** Complete command lines for the help text and the man page, e.g. `etcdctl get --prefix /app/`. */
+  readonly examples: readonly string[];
+  readonly flags: Specs;
+  /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
+  readonly prints?: (options: Options) => readonly PrinterMethod[];
+  /**
+   * With `-w json` and `yaml`, prints a document if the connection cannot be set up, as when kubectl fails.
+   * @param startMs when the set-up began, by `performance.now`
+   */
+  readonly printsFailure?: (print: Printer, options: Options, error: unknown, startMs: number) => Promise<void>;
+  /** The command has no deadline. It retries while the server is unreachable, and reports the reason on stderr. */
+  readonly waits?: boolean | ((options: Options, settings: Settings) => boolean);
+  /** `ETCDCTL_*` variables that the command itself reads. */
+  readonly variables?: readonly string[];
+  /** Completion candidates for the positional arguments: words, the user's contexts, or the cluster's keys. */
+  readonly completions?: readonly string[] | 'contexts' | 'keys';
+  options(flags: FlagValues<Specs>, invocation: Invocation): Options | Promise<Options>;
+  /** Returns the exit code; undefined means 0. */
+  run(context: Context, options: Options): Promise<number | void>;
+}
+
+/** The cluster that a command changes: none, the one of its connection, or the one at other endpoints. */
+export type Mutation = boolean | { readonly endpoints: readonly string[] };
+
+interface OnlineCommand<Options> {
+  readonly offline?: false;
+  /** Which cluster's keys, members, users or settings the command changes. A protected context requires confirmation. */
+  readonly mutatesCluster: boolean | ((options: Options) => Mutation);
+}
+
+interface OfflineCommand {
+  /**
+   * The command does not contact a cluster. Of the global flags and ETCDCTL_* variables it uses
+   * only the output format, and only if it prints responses; and the flag `--yes`.
+   */
+  readonly offline: true;
+  readonly mutatesCluster?: never;
+}
+
+export type Command<Specs extends FlagSpecs, Options> = CommandBase<Specs, Options> &
+  (OnlineCommand<Options> | OfflineCommand);
+
+/** A command whose option type only the command itself knows. */
+export type AnyCommand = Command<FlagSpecs, unknown>;
+
+/** Infers a command's types, then hides them from the code that runs any command. */
+export function defineCommand<const Specs extends FlagSpecs, Options>(command: Command<Specs, Options>): AnyCommand {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what a command is made of is known to itself alone
+  return command as unknown as AnyCommand;
+}

@@ -1,0 +1,45 @@
+import type { CallBounds, Client, ClientConfig } from '../../client/index.ts';
+import type { Io } from '../io/io.ts';
+import type { Printer } from '../printers/printer.ts';
+import type { Settings } from '../settings/settings.ts';
+
+/**
+ * Client settings that replace the configured ones. For `tls`, `user` and `jwt`, undefined removes
+ * the configured value.
+ */
+export type ConfigChanges = Partial<Omit<ClientConfig, 'tls' | 'user' | 'jwt'>> & {
+  readonly [Name in 'tls' | 'user' | 'jwt']?: ClientConfig[Name] | undefined;
+};
+
+/** What a running command has access to. */
+export interface Context {
+  readonly io: Io;
+  readonly settings: Settings;
+  /** Prints responses to stdout in the selected output format. */
+  readonly print: Printer;
+  /**
+   * Returns the client for the configured endpoints. The first call creates it; it is closed when
+   * the command ends.
+   */
+  client(): Promise<Client>;
+  /**
+   * Creates a client for other endpoints or settings, such as one member or a mirror's destination.
+   * It is closed when the command ends.
+   * @param reword rewrites the client's messages about its settings, e.g. to name the command's own
+   * flags
+   */
+  connect(changes: ConfigChanges, reword?: (text: string) => string): Promise<Client>;
+  /** One deadline for a whole short command: `--command-timeout` after its first use. */
+  readonly bounds: CallBounds;
+  /**
+   * Returns a new deadline, `--command-timeout` from now, for commands that call several members
+   * one after another.
+   */
+  freshBounds(): CallBounds;
+  /** A deadline only if the user set `--command-timeout`, for commands that may take long. */
+  readonly explicitBounds: CallBounds;
+  /** Writes a line to stderr immediately: a failure or a problem. */
+  note(text: string): void;
+  /** Writes a line to stderr that only matters if the run fails. Without a terminal it is held back until then. */
+  inform(text: string): void;
+}

@@ -1,0 +1,126 @@
+import { Deadline } from '../../base/index.ts';
+import type { CallBounds, Client, ClientConfig, Explanation } from '../../client/index.ts';
+import type { ConfigChanges, Context } from './context.ts';
+import type { Io } from '../io/io.ts';
+import { Notices } from '../io/notices.ts';
+import type { Printer } from '../printers/printer.ts';
+import type { Settings } from '../settings/settings.ts';
+import { safeFor } from '../io/terminal-text.ts';
+
+/** Creates a client. Tests replace it with a fake. */
+export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promise<Client>;
+
+/** Callbacks for messages from the client that are not responses. */
+export interface ClientNotices {
+  warn(text: string): void;
+  /** Only set with --debug. */
+  debug?(text: string): void;
+  /** Only set for commands that retry while the server is unreachable. Called again whenever the causes change. */
+  onRetry?(explanations: readonly Explanation[]): void;
+}
+
+export const openRealClient: OpenClient = async (config, notices) =>
+  (await import('../../client/index.ts')).openClient(config, notices);
+
+/** The context for a real cluster. `close` closes all clients that the command opened. */
+export class LiveContext implements Context {
+  readonly io: Io;
+  readonly settings: Settings;
+  readonly print: Printer;
+  readonly #openClient: OpenClient;
+  readonly #waits: boolean;
+  readonly #notices: Notices;
+  readonly #opened: Client[] = [];
+  /** The connection that reported each retry. Several connections to one endpoint report the same. */
+  readonly #reporters = new Map<string, object>();
+  #bounds: CallBounds | undefined;
+  #client: Promise<Client> | undefined;
+
+  /** @param waits see Command.waits */
+  constructor(
+    io: Io,
+    settings: Settings,
+    print: Printer,
+    openClient: OpenClient = openRealClient,
+    waits = false,
+    notices = new Notices(io.stderr),
+  ) {
+    this.io = io;
+    this.settings = settings;
+    this.print = print;
+    this.#openClient = openClient;
+    this.#waits = waits;
+    this.#notices = notices;
+  }
+
+  /**
+   * The deadline starts at the first use, so time spent on reading stdin or on prompts before that
+   * does not count.
+   */
+  get bounds(): CallBounds {
+    this.#bounds ??= this.freshBounds();
+    return this.#bounds;
+  }
+
+  get explicitBounds(): CallBounds {
+    return this.settings.hasExplicitTimeout ? this.bounds : {};
+  }
+
+  client(): Promise<Client> {
+    this.#client ??= this.connect({});
+    return this.#client;
+  }
+
+  async connect(changes: ConfigChanges, reword = (text: string) => text): Promise<Client> {
+    const isOneOfSeveral = changes.endpoints?.length === 1 && this.settings.client.endpoints.length > 1;
+    const notices: ClientNotices = {
+      warn: (text) => this.inform(reword(`Warning: ${text}`)),
+      ...(this.settings.debug && { debug: (text: string) => this.note(text) }),
+      ...(this.#waits && {
+        onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
+      }),
+    };
+    const client = await this.#openClient(changedConfig(this.settings.client, changes), notices);
+    this.#opened.push(client);
+    // The start of kubectl, which may include a login, does not count against --command-timeout.
+    if (this.settings.route !== undefined) this.#bounds = undefined;
+    return client;
+  }
+
+  async #reportRetry(
+    explanations: readonly Explanation[],
+    reporter: object,
+    isOneOfSeveral: boolean,
+    reword: (text: string) => string,
+  ): Promise<void> {
+    const { explanationLines } = await import('../../client/index.ts');
+    const isReached = explanations.every(({ endpoint }) => endpoint === undefined);
+    const unreachable = isOneOfSeveral ? 'an endpoint cannot be reached' : 'no endpoint can be reached';
+    const what = isReached ? 'no leader can be reached' : unreachable;
+    const text = [`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword).join('\n  ');
+    if ((this.#reporters.get(text) ?? reporter) !== reporter) return;
+    this.#reporters.set(text, reporter);
+    this.note(text);
+  }
+
+  freshBounds(): CallBounds {
+    return { deadline: Deadline.after(this.settings.commandTimeoutMs) };
+  }
+
+  note(text: string): void {
+    this.io.stderr.write(safeFor(this.io.stderr, `${text}\n`));
+  }
+
+  inform(text: string): void {
+    this.#notices.add(text);
+  }
+
+  close(): void {
+    for (const client of this.#opened) client.close();
+  }
+}
+
+function changedConfig(config: ClientConfig, changes: ConfigChanges): ClientConfig {
+  const { tls, user, jwt, ...rest } = { ...config, ...changes };
+  return { ...rest, ...(tls && { tls }), ...(user && { user }), ...(jwt !== undefined && { jwt }) };
+}

@@ -1,0 +1,90 @@
+/** The v3 forms of the commands and flags of the v2 tool, which etcdctl 3.3 is without ETCDCTL_API=3. */
+import { etcdctl } from '../../base/index.ts';
+
+const NO_DIRECTORIES = 'there are no directories: a key may have any prefix';
+
+/** By the words after `etcdctl`. */
+const commands = (): Readonly<Record<string, string>> => ({
+  'cluster-health': etcdctl`endpoint health --cluster`,
+  backup: etcdctl`snapshot save FILE`,
+  set: etcdctl`put KEY VALUE`,
+  mk: `${etcdctl`txn`}, with the comparison create("KEY") = "0" and the request put KEY VALUE`,
+  update: `${etcdctl`txn`}, with the comparison create("KEY") > "0" and the request put KEY VALUE`,
+  rm: etcdctl`del KEY`,
+  rmdir: etcdctl`del DIRECTORY/ --prefix`,
+  mkdir: NO_DIRECTORIES,
+  setdir: NO_DIRECTORIES,
+  updatedir: NO_DIRECTORIES,
+  'exec-watch': etcdctl`watch KEY -- COMMAND`,
+  'user remove': etcdctl`user delete NAME`,
+  'role remove': etcdctl`role delete NAME`,
+});
+
+const GLOBAL_FLAGS: Readonly<Record<string, string>> = {
+  '--ca-file': '--cacert',
+  '--cert-file': '--cert',
+  '--key-file': '--key',
+  '--peers -C --endpoint': '--endpoints',
+  '--username -u': '--user',
+  '--output -o': '--write-out',
+  '--timeout': '--dial-timeout',
+  '--total-timeout': '--command-timeout',
+  '-D': '--discovery-srv',
+  '--no-sync': 'omit it: only the given endpoints are used',
+};
+
+const COMPARE = 'a comparison in txn';
+
+/** By the first word of the command. */
+const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>>>> => {
+  const ttl = { '--ttl': `--lease, with the ID from \`${etcdctl`lease grant SECONDS`}\`` };
+  const watch = {
+    '--forever -f': 'omit it: watch runs until it is stopped, unless --once is given',
+    '--recursive -r': '--prefix',
+    '--after-index': '--rev, which is the first revision to show',
+  };
+  const set = { ...ttl, '--swap-with-value --swap-with-index': COMPARE };
+  const rm = { '--recursive -r --dir': '--prefix', '--with-value --with-index': COMPARE };
+  return {
+    '': { '--version -v': etcdctl`version` },
+    get: { '--quorum -q': 'omit it: reads are linearizable by default', '--sort': '--sort-by=KEY' },
+    ls: { '--sort': 'omit it: the list is sorted', '-p': 'omit it: a level always ends in the delimiter' },
+    watch,
+    'exec-watch': watch,
+    set,
+    put: set,
+    mk: { ...ttl, '--in-order': 'any unique key, and get --sort-by=CREATE' },
+    update: ttl,
+    rm,
+    del: rm,
+    'cluster-health': { '--forever -f': '--wait, which checks until the cluster is healthy' },
+    user: { '--roles': `\`${etcdctl`user grant-role USER ROLE`}\` or \`${etcdctl`user revoke-role USER ROLE`}\`` },
+    role: {
+      '--path': `\`${etcdctl`role grant-permission ROLE readwrite KEY`}\` or \`${etcdctl`role revoke-permission ROLE KEY`}\``,
+      '--read --write --readwrite --rw': 'the argument read, write or readwrite',
+    },
+  };
+};
+
+/**
+ * Returns a line for the command, if it is one of the v2 tool, and for each of its flags. Values are never repeated.
+ * @param command the words of the command as far as they are known, such as `user remove`
+ * @param isKnown whether this command has a flag of that spelling
+ */
+export function v2Hints(command: string, argv: readonly string[], isKnown: (flag: string) => boolean): string[] {
+  const forms = new Map(Object.entries(commands()));
+  const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  // A flag without a value, such as --no-sync, hides the name of the command from the parser.
+  const afterFlag = words.includes('--no-sync') ? words[words.indexOf('--no-sync') + 1] : undefined;
+  const name = afterFlag !== undefined && forms.has(afterFlag) ? afterFlag : command;
+  const own = new Map(Object.entries(commandFlags())).get(name.split(' ')[0] ?? '');
+  const flags = Object.entries({ ...GLOBAL_FLAGS, ...own });
+  const typed = new Set(words.map((word) => word.replace(/=.*/s, '')).filter((word) => !isKnown(word)));
+  const hints = [...typed].flatMap((flag) => {
+    const form = flags.find(([spellings]) => spellings.split(' ').includes(flag))?.[1];
+    return form === undefined ? [] : [`${flag} is a flag of the v2 API; in v3: ${form}`];
+  });
+  const form = forms.get(name);
+  if (form === undefined) return hints;
+  return [`${name} is a command of the v2 API; in v3: ${form}`, ...hints, 'keys of the v2 API are not visible in v3'];
+}

@@ -1,0 +1,19 @@
+import type { Credentials } from '../../client/index.ts';
+import type { Io } from '../io/io.ts';
+
+/**
+ * Resolves a user flag and a password flag, whatever the command calls them. The user is
+ * `name[:password]`, or only the name if the password has its own flag. Prompts for a missing
+ * password.
+ */
+export async function readCredentials(
+  { stdin }: Pick<Io, 'stdin'>,
+  { user, password }: { readonly user: string; readonly password: string },
+  prompt: string,
+): Promise<Credentials | undefined> {
+  if (user === '') return undefined;
+  if (password !== '') return { name: user, password };
+  const colon = user.indexOf(':');
+  if (colon >= 0) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
+  return { name: user, password: await stdin.readSecret(prompt) };
+}

@@ -1,0 +1,100 @@
+import { sep } from 'node:path';
+import { messageOf } from '../../base/index.ts';
+import { type FlagSpecs, flagName } from '../flags/index.ts';
+
+/** The result of reading the `ETCDCTL_*` variables. */
+export interface EnvironmentReading {
+  /** Values from variables, by flag name. Flags on the command line are not included. */
+  readonly values: ReadonlyMap<string, unknown>;
+  /** Warnings for stderr. */
+  readonly warnings: readonly string[];
+  /** An error message for a variable with which the command cannot run. */
+  readonly fatal?: string;
+}
+
+const prefix = 'ETCDCTL_';
+
+/** The variables of the v2 tool, and the flags whose variables replace them. */
+const v2Variables = new Map([
+  ['CA_FILE', 'cacert'],
+  ['CERT_FILE', 'cert'],
+  ['KEY_FILE', 'key'],
+  ['PEERS', 'endpoints'],
+  ['ENDPOINT', 'endpoints'],
+  ['USERNAME', 'user'],
+]);
+
+function unrecognized(variable: string): string {
+  const flag = v2Variables.get(variable.slice(prefix.length));
+  const hint = flag === undefined ? '' : `: it is for the v2 API; in v3: ${variableName(flag)}`;
+  return `unrecognized environment variable ${variable}${hint}`;
+}
+
+/** `insecureSkipTlsVerify` -> `ETCDCTL_INSECURE_SKIP_TLS_VERIFY`. */
+export const variableName = (flag: string): string => prefix + flagName(flag).toUpperCase().replaceAll('-', '_');
+
+/**
+ * Reads the `ETCDCTL_*` variables. A flag on the command line overrides its variable, with a
+ * warning if the values differ (Go's etcdctl fails in that case). A variable with an invalid value
+ * or without a matching flag is ignored with a warning.
+ * @param given the flags on the command line, with their values
+ * @param silent variables that the command itself reads
+ */
+export function readEnvironment(
+  env: Readonly<Record<string, string | undefined>>,
+  specs: FlagSpecs,
+  given: ReadonlyMap<string, unknown>,
+  silent: readonly string[] = [],
+): EnvironmentReading {
+  const values = new Map<string, unknown>();
+  const warnings: string[] = [];
+  let known: ReadonlyMap<string, string> | undefined;
+
+  for (const [variable, text] of Object.entries(env)) {
+    if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
+    if (variable === 'ETCDCTL_RUNTIME') continue; // has no effect, but scripts may set it
+    if (variable === 'ETCDCTL_LAYOUT') continue; // read by the printers
+    if (variable === 'ETCDCTL_API') {
+      if (text === '2') return { values, warnings, fatal: apiTwo };
+      if (text !== '3' && text !== '') warnings.push(`ETCDCTL_API=${text} is ignored: there is only the v3 API`);
+      continue;
+    }
+    known ??= new Map(Object.keys(specs).map((flag) => [variableName(flag), flag]));
+    const name = known.get(variable);
+    const spec = name === undefined ? undefined : specs[name];
+    if (name === undefined || spec === undefined) warnings.push(unrecognized(variable));
+    else if (text !== '') {
+      try {
+        const value = spec.parse(text);
+        if (!given.has(name)) values.set(name, value);
+        // A printed command names the user, and leaves the password in the variable.
+        else if (
+          name === 'user' &&
+          !given.has('password') &&
+          !env['ETCDCTL_PASSWORD'] &&
+          !given.has('context') &&
+          text.split(':')[0] === given.get(name)
+        )
+          values.set(name, value);
+        else if (String(value) !== String(given.get(name)))
+          warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
+      } catch (error) {
+        warnings.push(`${variable} is ignored: ${messageOf(error)}`);
+      }
+    }
+  }
+  return { values, warnings };
+}
+
+/** The release of etcdctl whose output is printed. The printers check the value. */
+export const layoutOf = (env: Readonly<Record<string, string | undefined>>): string => env['ETCDCTL_LAYOUT'] || '3.7';
+
+export const apiTwo = 'ETCDCTL_API=2 is not supported: etcd 3.6 removed the v2 API (unset ETCDCTL_API or set it to 3)';
+
+/** Returns the user's home directory, or an empty string. On Windows, only shells such as Git Bash set HOME. */
+export const homeDirectory = (env: Readonly<Record<string, string | undefined>>): string =>
+  env['HOME'] || (process.platform === 'win32' && env['USERPROFILE']) || '';
+
+/** Replaces `~` at the start of a path. */
+export const expandHome = (path: string, home: string): string =>
+  path.startsWith('~/') || path.startsWith(`~${sep}`) ? home + path.slice(1) : path;

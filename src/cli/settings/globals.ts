@@ -1,0 +1,47 @@
+import { bool, duration, type FlagValues, int, string, stringSlice } from '../flags/index.ts';
+
+/** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
+export const connectionSpecs = {
+  endpoints: stringSlice(['127.0.0.1:2379'], 'gRPC endpoints'),
+  insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
+  insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
+  insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
+  cert: string('', 'identify secure client using this TLS certificate file'),
+  key: string('', 'identify secure client using this TLS key file'),
+  cacert: string('', 'verify certificates of TLS-enabled secure servers using this CA bundle'),
+  authJwtToken: string('', 'JWT token used for authentication (--user and --password are then ignored)'),
+  user: string('', 'username[:password] for authentication (prompt if password is not supplied)'),
+  password: string('', 'password for authentication (--user is then only the name)'),
+  discoverySrv: string('', 'domain name to query for SRV records describing cluster endpoints', { short: 'd' }),
+  discoverySrvName: string('', 'service name to query when using DNS discovery'),
+  kubePod: string('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it'),
+  kubeContext: string('', "kubectl's context for --kube-pod"),
+  kubeconfig: string('', "kubectl's configuration file for --kube-pod"),
+  metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs'),
+} as const;
+
+/** The flags that every command accepts. Only `etcdctl options` lists them; the help of other commands does not. */
+export const globalFlags = {
+  ...connectionSpecs,
+  debug: bool(false, 'print the effective settings and what the client does to stderr'),
+  writeOut: string('simple', 'set the output format (fields, json, protobuf, simple, table, yaml)', {
+    short: 'w',
+    values: ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'],
+  }),
+  hex: bool(false, 'print byte strings as hex encoded strings'),
+  dialTimeout: duration('2s', 'dial timeout for client connections'),
+  commandTimeout: duration('5s', 'timeout for short running command'),
+  keepaliveTime: duration('2s', 'keepalive time for client connections'),
+  keepaliveTimeout: duration('6s', 'keepalive timeout for client connections'),
+  maxRequestBytes: int(0, 'largest request that is sent, in bytes (0 means 2097152)'),
+  maxRecvBytes: int(0, 'largest response that is accepted, in bytes (0 means 2147483647)'),
+  context: string('', 'connect as this context says (etcdctl context ls lists them); "" uses none'),
+  yes: bool(false, 'answer yes to the questions that a terminal is asked before a change'),
+} as const;
+
+/** The flag that the subcommands of `endpoint` inherit. */
+export const clusterFlag = {
+  cluster: bool(false, 'use all endpoints from the cluster member list'),
+} as const;
+
+export type GlobalValues = FlagValues<typeof globalFlags>;

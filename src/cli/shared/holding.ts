@@ -1,0 +1,58 @@
+import { ClientError } from '../../client/index.ts';
+import type { Session } from '../../client/concurrency/index.ts';
+import type { Context } from '../program/context.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+
+/** Why a lock or a leadership is no longer held. */
+export type Ending = 'interrupted' | 'lost';
+
+/** Waits until the user sends a signal or the session's lease is lost. */
+export function heldUntil(interrupted: AbortSignal, { lost }: Session): Promise<Ending> {
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (!interrupted.aborted && !lost.aborted) return;
+      interrupted.removeEventListener('abort', check);
+      lost.removeEventListener('abort', check);
+      resolve(interrupted.aborted ? 'interrupted' : 'lost');
+    };
+    interrupted.addEventListener('abort', check);
+    lost.addEventListener('abort', check);
+    check();
+  });
+}
+
+/**
+ * Runs `use`, then revokes the session's lease, even after a failure. Other clients then need not
+ * wait for the TTL, as they do with etcdctl. A failed revocation is ignored, because the lease
+ * expires anyway.
+ * @param use may start the revocation beside its last request, which saves a round trip
+ */
+export async function withSession<T>(
+  context: Context,
+  session: Session,
+  use: (startRevoking: () => void) => Promise<T>,
+): Promise<T> {
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= session.close(context.freshBounds()).catch(() => undefined));
+  try {
+    return await use(() => void close());
+  } finally {
+    await close();
+  }
+}
+
+/**
+ * Releases a lock or leadership, so that other clients can acquire it immediately.
+ * @param what names it in the error message, e.g. `the lock`
+ * @throws {CliError} with the cause, and how long other clients may have to wait
+ */
+export async function giveUp(what: string, { ttlSeconds }: Session, release: () => Promise<void>): Promise<void> {
+  try {
+    await release();
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    const consequence = `${what} may stay taken until its lease runs out, ${ttlSeconds}s after it was last renewed`;
+    throw new CliError(ExitCode.Error, error.message, { details: [consequence, ...error.lines()], cause: error });
+  }
+}

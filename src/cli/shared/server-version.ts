@@ -1,0 +1,22 @@
+import { ClientError } from '../../client/index.ts';
+import { isDenied, requestFailure } from '../../operations/cluster/index.ts';
+import { type Feature, firstRelease, supports } from '../../protocol/wire/releases.ts';
+import type { Context } from '../program/context.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+
+/** Returns the version of the server if it lacks a feature whose request it would accept without an error. */
+export async function versionWithout(context: Context, feature: Feature): Promise<string | undefined> {
+  const { maintenance } = await context.client();
+  const status = await maintenance.status(context.freshBounds()).catch(requestFailure);
+  if (!(status instanceof ClientError)) return supports(status.version, feature) ? undefined : status.version;
+  // Old releases tell every user their version.
+  if (isDenied(status)) return undefined;
+  throw status;
+}
+
+/** @param effect what the server would do with the request */
+export const tooOldError = (version: string, flag: string, feature: Feature, effect: string): CliError =>
+  new CliError(ExitCode.Error, `${flag} needs etcd ${firstRelease(feature)} or later on all members, not ${version}`, {
+    details: [`nothing was changed: etcd ${version} would ${effect}`],
+  });

@@ -1,0 +1,35 @@
+import { messageOf, rawText, unquote } from '../../base/index.ts';
+import { invalidInput } from '../errors/errors.ts';
+
+/** The group repeats for each escape, not for each character, because each repetition takes space on a stack. */
+const word = /"(?<double>[^"\\]*(?:\\.[^"\\]*)*)"|'(?<single>[^']*)'|(?<bare>[^'"\s]\S*)/gs;
+
+/**
+ * Splits a line into words like a shell, for txn and interactive watch. Words can be double-quoted
+ * with Go's escapes, single-quoted without escapes, or unquoted. An unterminated quote is dropped.
+ * Bytes that are not valid UTF-8 are encoded as in rawText.
+ * @throws {CliError} if a double-quoted word has invalid escapes
+ */
+export function splitShellArgs(line: string): string[] {
+  return Array.from(line.matchAll(word), ({ groups = {} }) => {
+    const { double, single, bare } = groups;
+    return double === undefined ? (single ?? bare ?? '') : withoutEscapes(double);
+  });
+}
+
+/** Returns the quote that begins a word of the line and is not closed. */
+export const openQuote = (line: string): string | undefined => /["']/.exec(line.replaceAll(word, ''))?.[0];
+
+/** Line feeds are kept, except after a backslash, as in a shell. */
+const escapeLines = (quoted: string): string =>
+  quoted.replaceAll(/\\(?<escaped>.)|\n/gs, (all: string, escaped?: string) =>
+    escaped === undefined ? '\\n' : escaped === '\n' ? '' : all,
+  );
+
+function withoutEscapes(quoted: string): string {
+  try {
+    return rawText(unquote(`"${escapeLines(quoted)}"`));
+  } catch (error) {
+    throw invalidInput(messageOf(error));
+  }
+}

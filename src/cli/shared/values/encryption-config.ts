@@ -1,0 +1,18 @@
+import { inputLimits, messageOf, nodeFiles, readBytes, readLimited } from '../../../base/index.ts';
+import { type EncryptionConfig, parseEncryptionConfig } from '../../../kubernetes/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { pipeAt } from '../../process/pipes.ts';
+
+/** Reads the file that `--encryption-config` names; returns undefined for an empty path. */
+export async function readEncryptionConfig(path: string): Promise<EncryptionConfig | undefined> {
+  if (path === '') return undefined;
+  try {
+    const pipe = pipeAt(path);
+    return await parseEncryptionConfig(
+      pipe === undefined ? readBytes(nodeFiles, path) : await readLimited(pipe, inputLimits.configFile),
+    );
+  } catch (error) {
+    throw new CliError(ExitCode.Error, `--encryption-config=${path}: ${messageOf(error)}`);
+  }
+}

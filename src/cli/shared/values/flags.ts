@@ -1,0 +1,101 @@
+import type { PrintedFlags } from '../../../base/index.ts';
+import type { Selection } from '../../../operations/objects/index.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts';
+
+/** The flags of all commands that print values. */
+export const valueFlags = {
+  decode: bool(false, 'print values decoded: Kubernetes objects, JSON and text (default with --write-out=yaml)'),
+  encryptionConfig: string('', "file with the API server's EncryptionConfiguration, to read values that it encrypted"),
+} as const;
+
+/** The flags of commands that read values at once. */
+export const objectFlags = {
+  ...valueFlags,
+  manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
+  fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
+  namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional'),
+  kind: stringSlice([], 'only Kubernetes objects of these kinds, named as for kubectl; the key is then optional'),
+  raw: bool(false, 'print the bytes of one value and nothing else'),
+} as const;
+
+/** How values are printed. `auto`: as stored, but Kubernetes objects decoded with --write-out=yaml. */
+export type ValueForm = 'auto' | 'stored' | 'decoded' | 'manifest' | 'raw';
+
+export interface ValueOptions {
+  readonly form: ValueForm;
+  /** With the form `manifest`: the script that follows the manifests is printed instead. */
+  readonly isFieldManagers?: boolean;
+  /** A path; empty if there is none. */
+  readonly encryptionConfig: string;
+}
+
+export function valueOptions(flags: FlagValues<typeof valueFlags>, given: ReadonlySet<string>): ValueOptions {
+  const { decode, encryptionConfig } = flags;
+  if (given.has('decode') && !decode) {
+    if (encryptionConfig !== '')
+      throw badArgs('--encryption-config needs values to be decoded: leave out --decode=false');
+    return { form: 'stored', encryptionConfig };
+  }
+  return { form: decode || encryptionConfig !== '' ? 'decoded' : 'auto', encryptionConfig };
+}
+
+type ObjectFlags = FlagValues<typeof objectFlags> & { readonly keysOnly: boolean };
+
+/** @throws {CliError} exit code 128 if two forms are asked for */
+export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): ValueOptions {
+  const { fieldManagers, raw, decode, keysOnly, encryptionConfig } = flags;
+  const manifest = flags.manifest || fieldManagers;
+  if (keysOnly && (manifest || raw)) throw badArgs('--keys-only leaves no value for --manifest and --raw');
+  if (Number(manifest) + Number(raw) + Number(decode) > 1)
+    throw badArgs('--decode, --manifest and --raw exclude each other');
+  if (raw && encryptionConfig !== '')
+    throw badArgs('--raw prints a value as it is stored, so --encryption-config has no use');
+  if (manifest || raw) return { form: manifest ? 'manifest' : 'raw', isFieldManagers: fieldManagers, encryptionConfig };
+  return valueOptions(flags, given);
+}
+
+/** What a command line says to read. */
+export interface TypedRead {
+  readonly args: readonly string[];
+  readonly flags: PrintedFlags;
+}
+
+/** Returns the given flags of a command that say what it reads, for a printed command that reads the same. */
+export function readingFlags(flags: Readonly<Record<string, unknown>>, given: ReadonlySet<string>): PrintedFlags {
+  const names = ['prefix', 'fromKey', 'namespace', 'kind', 'rev', 'limit', 'encryptionConfig', ...orderFlags];
+  return Object.fromEntries(
+    names
+      .filter((name) => given.has(name))
+      .map((name) => [name, typeof flags[name] === 'boolean' ? flags[name] : String(flags[name])]),
+  );
+}
+
+const orderFlags = ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'];
+
+export const selectsObjects = (given: ReadonlySet<string>): boolean => given.has('namespace') || given.has('kind');
+
+/** Validates --namespace and --kind. An empty value, as from an unset variable, must not select everything. */
+export function selectionOf(
+  { namespace, kind: kinds, manifest, fieldManagers }: ObjectFlags,
+  given: ReadonlySet<string>,
+  range: Selection['range'],
+): Selection | undefined {
+  if (!selectsObjects(given)) return undefined;
+  if (given.has('namespace') && !/^[a-z\d][a-z\d-]*$/.test(namespace)) {
+    throw badArgs('--namespace must be the name of one Kubernetes namespace');
+  }
+  if (given.has('kind') && (kinds.length === 0 || kinds.includes(''))) throw badArgs('--kind must not be empty');
+  if ([...orderFlags, 'stream'].some((name) => given.has(name))) {
+    throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
+  }
+  if ((manifest || fieldManagers) && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
+  const key = range === undefined || range.range_end.length > 0 ? '' : Buffer.from(range.key).toString();
+  // No key of Kubernetes lacks a slash, so this is a name, as kubectl takes it.
+  const isName = /^[^/]+$/.test(key);
+  return {
+    ...(isName ? { range: undefined, name: key } : { range }),
+    namespace: namespace === '' ? undefined : namespace,
+    kinds,
+  };
+}

@@ -1,0 +1,85 @@
+import { etcdctl, printable, type PrintedFlags, shellWord } from '../../../base/index.ts';
+import { type EncryptionConfig, fieldManagerScript, isApplied, RESTORE_MANAGER } from '../../../kubernetes/index.ts';
+import { buildManifests, type Manifests, type Selection } from '../../../operations/objects/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { ObjectOptions, ObjectSource } from './object-source.ts';
+import type { PrintRange } from './print.ts';
+
+const MAX_LISTED_NAMES = 10;
+
+/** Prints the manifests of a response, or the script of --field-managers. */
+export function manifestPrinter(
+  context: Context,
+  source: ObjectSource,
+  { selection, values }: ObjectOptions,
+  encryption: EncryptionConfig | undefined,
+): PrintRange {
+  const isSimple = context.settings.format === 'simple';
+  if (values.isFieldManagers && !isSimple) throw badArgs('--field-managers is only for `--write-out=simple`');
+  return async ({ kvs }) => {
+    if (kvs.length === 0) throw notFound(selection?.namespace, source);
+    const namespace = wholeNamespace(selection, kvs);
+    const manifests = await buildManifests({ ...source, encryption }, kvs, {
+      isWholeNamespace: namespace !== undefined,
+    });
+    if (values.isFieldManagers) return context.io.stdout.write(fieldManagerScript(manifests.objects));
+    for (const warning of manifests.warnings) context.note(`Warning: ${warning}`);
+    for (const line of omissionLines(manifests)) context.note(line);
+    const command = (form: PrintedFlags): string =>
+      source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
+    for (const line of nextSteps(manifests, namespace, command)) context.note(line);
+    context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
+  };
+}
+
+function nextSteps(
+  { objects, rebindsVolumes }: Manifests,
+  namespace: string | undefined,
+  command: ObjectSource['command'],
+): string[] {
+  if (!rebindsVolumes && !objects.some(({ stored }) => isApplied(stored))) return [];
+  // Only apply binds a retained volume again. Create changes no existing object.
+  const verb = namespace === undefined ? 'create' : 'apply --server-side --force-conflicts';
+  const lines = [
+    "Restore in these two steps, or the owner's next apply or Helm upgrade may conflict, or keep or remove other fields than before:",
+    `  ${command({ manifest: true })} | kubectl ${verb} --field-manager=${RESTORE_MANAGER} -f -`,
+    `  ${command({ fieldManagers: true })} | sh`,
+  ];
+  if (!rebindsVolumes) return lines;
+  const annotate = `kubectl annotate pvc --all -n ${shellWord(namespace ?? '')} pv.kubernetes.io/bind-completed-`;
+  return [...lines, `The first binds retained volumes again. If their claims still exist, follow it with: ${annotate}`];
+}
+
+/** Returns the selected namespace, unless kinds or a range select only a part of it. */
+function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue[]): string | undefined {
+  if (selection?.namespace === undefined || selection.kinds.length > 0 || selection.name !== undefined)
+    return undefined;
+  const { namespace, range } = selection;
+  const isNamespace = ({ key }: KeyValue): boolean => Buffer.from(key).toString().endsWith(`/namespaces/${namespace}`);
+  return range === undefined || kvs.some(isNamespace) ? namespace : undefined;
+}
+
+function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource): CliError {
+  if (namespace === undefined) return new CliError(ExitCode.Error, 'no such key');
+  const hint = isSnapshot
+    ? 'if it was deleted, use an earlier snapshot'
+    : `if it was deleted, use --rev; this lists its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
+  return new CliError(ExitCode.Error, `found no such objects in the namespace ${namespace}`, { details: [hint] });
+}
+
+function omissionLines({ omitted }: Manifests): string[] {
+  const groups = new Map<string, string[]>();
+  for (const { kind, name, reason } of omitted) {
+    const title = `${kind} (${reason})`;
+    const names = groups.get(title) ?? [];
+    names.push(printable(name));
+    groups.set(title, names);
+  }
+  return [...groups].map(([title, names]) => {
+    const more = names.length > MAX_LISTED_NAMES ? ', ...' : '';
+    return `Left out ${names.length} ${title}: ${names.slice(0, MAX_LISTED_NAMES).join(', ')}${more}`;
+  });
+}

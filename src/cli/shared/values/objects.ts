@@ -1,0 +1,41 @@
+import { printable } from '../../../base/index.ts';
+import type { EncryptionConfig } from '../../../kubernetes/index.ts';
+import { selectObjects } from '../../../operations/objects/index.ts';
+import type { Context } from '../../program/context.ts';
+import { readEncryptionConfig } from './encryption-config.ts';
+import { manifestPrinter } from './manifests.ts';
+import type { ObjectOptions, ObjectSource } from './object-source.ts';
+import { decodingPrinter, type PrintRange } from './print.ts';
+import { isPlain } from './printer.ts';
+
+/** Runs a `get` that has --namespace, --kind or --manifest. Returns whether it found keys. */
+export async function printObjects(context: Context, source: ObjectSource, options: ObjectOptions): Promise<boolean> {
+  const { selection, values, limit, countOnly } = options;
+  const encryption = await readEncryptionConfig(values.encryptionConfig);
+  const print = printerFor(context, source, options, encryption);
+  if (selection === undefined) {
+    // Only --manifest has no selection, and it fails without keys.
+    await source.readRange(print);
+    return true;
+  }
+  const keysOnly = options.keysOnly || countOnly;
+  const { kvs, unknownKinds } = await selectObjects(source.store, selection, { keysOnly, encryption });
+  const where = selection.range === undefined ? '' : ' in this range of keys';
+  for (const kind of unknownKinds) context.note(`Warning: found no objects of the kind ${printable(kind)}${where}`);
+  const count = BigInt(kvs.length);
+  const more = limit > 0n && count > limit;
+  await print({ header: source.header(), kvs: countOnly ? [] : more ? kvs.slice(0, Number(limit)) : kvs, more, count });
+  return count > 0n;
+}
+
+function printerFor(
+  context: Context,
+  source: ObjectSource,
+  options: ObjectOptions,
+  encryption: EncryptionConfig | undefined,
+): PrintRange {
+  const { values } = options;
+  if (isPlain(context, values.form)) return (response) => context.print.get(response, options);
+  if (values.form !== 'manifest') return decodingPrinter(context, values.form, options, encryption);
+  return manifestPrinter(context, source, options, encryption);
+}

@@ -1,0 +1,95 @@
+import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
+import type { WatchUpdate } from '../../../client/index.ts';
+import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { GetPrintOptions } from '../../printers/index.ts';
+import type { ValueForm, ValueOptions } from './flags.ts';
+import { readEncryptionConfig } from './encryption-config.ts';
+
+/** Prints a response, or a part of one. */
+export type PrintRange = (response: RangeResponse) => void | Promise<void>;
+
+export interface UpdatePrinter {
+  readonly print: (update: WatchUpdate) => void | Promise<void>;
+  /** Whether it compares values with the ones before. */
+  readonly needsPrevious: boolean;
+}
+
+/** See `rangePrinter`. */
+export async function objectPrinter(
+  context: Context,
+  { form, encryptionConfig }: ValueOptions,
+  how: GetPrintOptions,
+): Promise<PrintRange> {
+  return decodingPrinter(context, form, how, await readEncryptionConfig(encryptionConfig));
+}
+
+/** As `objectPrinter`, with the encryption configuration already read. Manifests are printed by objects.ts. */
+export function decodingPrinter(
+  context: Context,
+  form: ValueForm,
+  how: GetPrintOptions,
+  encryption: EncryptionConfig | undefined,
+): PrintRange {
+  if (form === 'raw') return rawPrinter(context);
+  return async (response) => {
+    if (form === 'auto' && !response.kvs.some(({ value }) => isKubernetes(value)))
+      return context.print.get(response, how);
+    const decode = await decoderOf(form, response.kvs, encryption);
+    context.print.decodedGet(response, decode, { ...how, hasDecimalIds: form === 'auto' && !context.settings.hex });
+  };
+}
+
+/** Without --decode, a value that is no object must not change its form because an object is beside it. */
+async function decoderOf(
+  form: ValueForm,
+  kvs: readonly KeyValue[],
+  encryption: EncryptionConfig | undefined,
+): Promise<Decoder> {
+  const decode = await decoderFor(kvs, encryption);
+  if (form !== 'auto') return decode;
+  return (kv) => {
+    const decoded = decode(kv);
+    return decoded.type === 'json' ? { type: 'text', value: Buffer.from(kv.value).toString() } : decoded;
+  };
+}
+
+function rawPrinter({ io, settings }: Context): PrintRange {
+  if (settings.format !== 'simple') throw badArgs('--raw is only for `--write-out=simple`');
+  if (io.stdout.isTty) {
+    throw failure('a terminal changes the bytes of a value', [
+      'write it to a file or a pipe',
+      'kubectl exec -t makes a terminal of its own: use -i without -t',
+    ]);
+  }
+  return ({ kvs }: RangeResponse) => {
+    const [kv] = kvs;
+    if (kv === undefined || kvs.length > 1)
+      throw failure(kv === undefined ? 'no such key' : `--raw prints one value, and the range has ${kvs.length}`);
+    io.stdout.write(kv.value);
+  };
+}
+
+const failure = (message: string, details: readonly string[] = []): CliError =>
+  new CliError(ExitCode.Error, message, { details });
+
+/** See `updatePrinter`. */
+export async function objectUpdatePrinter(
+  { io, settings, print }: Context,
+  { form, encryptionConfig }: ValueOptions,
+): Promise<UpdatePrinter> {
+  const encryption = await readEncryptionConfig(encryptionConfig);
+  const isForPeople = settings.format === 'simple' && io.stdout.isTty;
+  return {
+    needsPrevious: isForPeople,
+    print: async (update) => {
+      const kvs = update.events.flatMap(({ kv, prev_kv }) => [kv ?? [], prev_kv ?? []].flat());
+      if (form === 'auto' && !kvs.some(({ value }) => isKubernetes(value))) return print.watch(update);
+      const decode = await decoderOf(form, kvs, encryption);
+      if (isForPeople) print.decodedChanges(update, decode, new Date());
+      else print.decodedWatch(update, decode, { hasDecimalIds: form === 'auto' && !settings.hex });
+    },
+  };
+}

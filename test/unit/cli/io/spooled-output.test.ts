@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { Spool } from '../../../../src/base/spool.ts';
+import { withSpooledOutput } from '../../../../src/cli/io/spooled-output.ts';
+import { eachKey, readPages } from '../../../../src/client/pages.ts';
+import { readAhead } from '../../../../src/client/read-ahead.ts';
+import { runCli } from '../../../support/cli.ts';
+import { fakeIo } from '../../../support/fake-io.ts';
+import { bytes, KeyStore, memorySpool, text } from '../../../support/key-store.ts';
+import { until } from '../../../support/until.ts';
+
+const storeOf = (length: number): KeyStore =>
+  new KeyStore(Object.fromEntries(Array.from({ length }, (_, n) => [`k${1000 + n}`, 'v'])));
+
+describe('a spool', () => {
+  it.each([
+    ['nothing', 2],
+    ['open', 0],
+    ['write', 1],
+  ])('keeps the order and leaves no file if %s fails', (failing, writes) => {
+    const options = memorySpool(3);
+    const { files } = options;
+    files.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
+    const spool = new Spool(options);
+    for (const chunk of ['ab', 'cd', 'e', 'fg']) spool.push(bytes(chunk));
+    expect(spool.shift()).toEqual(bytes('ab'));
+    spool.push(bytes('hi'));
+    expect([...spool].map(text)).toEqual(['cd', 'e', 'fg', 'hi']);
+    expect(files.calls.filter((call) => call.startsWith('write'))).toHaveLength(writes);
+    files.fault = () => undefined;
+    expect(files.list('/')).toEqual([]);
+  });
+});
+
+describe('a slow reader', () => {
+  it.each(['get k --prefix', 'export', 'ls'])('does not delay the requests of %s', async (line) => {
+    const store = storeOf(1100);
+    const { out } = await runCli(line.split(' '), store.client);
+    const requests = store.client.calls.length;
+    const [io, reader] = [fakeIo(), fakeIo()];
+    const writeAsync = async (chunk: Uint8Array): Promise<void> => {
+      await until(async () => store.client.calls.length === 2 * requests);
+      reader.stdout.write(chunk);
+    };
+    const { code } = await runCli(line.split(' '), store.client, {
+      io: { ...io, stdout: { ...io.stdout, writeAsync } },
+    });
+    expect([code, reader.out()]).toEqual([0, out]);
+  });
+
+  it('gets all pages after a compaction', async () => {
+    const store = storeOf(700);
+    const { pages } = await readPages(store.client.kv.packedRange, { key: bytes('k'), range_end: bytes('l') });
+    const found: string[] = [];
+    for await (const { key } of eachKey(readAhead(pages, memorySpool(500)))) {
+      if (found.push(text(key)) > 1) continue;
+      await new Promise((resolve) => setImmediate(resolve));
+      store.compact();
+    }
+    expect(found).toEqual(Object.keys(store.keys()));
+  });
+
+  it('fails the command if the last write fails', async () => {
+    const stdout = { ...fakeIo().stdout, writeAsync: () => Promise.reject(new Error('EIO')) };
+    await expect(withSpooledOutput({ env: {}, stdout }, async (out) => out.write('x'))).rejects.toThrow('EIO');
+  });
+});

@@ -1,0 +1,62 @@
+import { describe, expect, it } from 'vitest';
+import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
+
+const run = (line: string, env = {}) => runCli(line.split(' '), fakeClient(), { env });
+
+describe('a command line of the v2 tool', () => {
+  it.each([
+    ['cluster-health', 'etcdctl endpoint health --cluster'],
+    ['set a b --ttl 5', 'etcdctl put KEY VALUE', '--lease'],
+    ['rm -r a', 'etcdctl del KEY', '--prefix'],
+    ['mk a b', 'create("KEY") = "0"'],
+    ['update a b', 'create("KEY") > "0"'],
+    ['rmdir a', '--prefix'],
+    ['mkdir a', 'no directories'],
+    ['setdir a', 'no directories'],
+    ['updatedir a', 'no directories'],
+    ['backup --data-dir d', 'etcdctl snapshot save FILE'],
+    ['exec-watch a -- true', 'etcdctl watch KEY -- COMMAND'],
+    ['--ca-file c --cert-file=c --key-file k member list', 'v3: --cacert', 'v3: --cert\n', 'v3: --key\n'],
+    ['-C a:1 -o json get a', 'v3: --endpoints', 'v3: --write-out'],
+    ['--no-sync cluster-health', 'endpoint health', '--no-sync is a flag'],
+    ['--no-sync ls /', '--no-sync is a flag'],
+    ['--total-timeout 5s get a -q', '--command-timeout', 'linearizable'],
+    ['watch a --recursive --after-index 5', '--prefix', '--rev'],
+    ['user remove a', 'etcdctl user delete NAME'],
+    ['user grant a --roles r', 'user grant-role USER ROLE'],
+    ['role grant r --path /a --read', 'role grant-permission', 'the argument read'],
+    ['--version', 'etcdctl version'],
+  ])('%s is refused with its v3 form', async (line, ...forms) => {
+    const { code, out, err } = await run(line);
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    for (const form of forms) expect(err).toContain(form);
+  });
+
+  it('gets no suggestion of a command with a similar name, and its password is not repeated', async () => {
+    expect((await run('-u root:secret set a b')).err).toBe(`Error: unknown command "set" for "etcdctl"
+  set is a command of the v2 API; in v3: etcdctl put KEY VALUE
+  -u is a flag of the v2 API; in v3: --user
+  keys of the v2 API are not visible in v3
+`);
+  });
+
+  it('gets the v3 form with ETCDCTL_API=2 too', async () => {
+    expect((await run('rm a', { ETCDCTL_API: '2' })).err).toMatch(/API=2 is not supported.*\n.*etcdctl del KEY/);
+  });
+
+  it.each(['ls --timeout=1s -r --bogus', 'constructor', 'get a --bogus -- --ca-file'])(
+    'is not seen in %s',
+    async (line) => {
+      expect((await run(line)).err).not.toContain('v2');
+    },
+  );
+
+  it('is told the variable that replaces one of its own', async () => {
+    expect((await run('get a', { ETCDCTL_CA_FILE: 'ca.crt' })).err).toContain('in v3: ETCDCTL_CACERT');
+  });
+
+  it('is told the flag for the URL of member update', async () => {
+    expect((await run('member update a1 https://127.0.0.1:1')).err).toContain('--peer-urls=https://127.0.0.1:1');
+  });
+});
