@@ -17,7 +17,7 @@
  * - If the history is compacted beyond the revision meanwhile, the iteration throws an error for which `isCompacted` is
  *   true. The keys of a later revision are then to be read from the start.
  */
-import { atTurnEnd, equalBytes, etcdctl } from '../base/index.ts';
+import { atTurnEnd, equalBytes, etcdctl, type KeyRange } from '../base/index.ts';
 import { StatusCode } from '../protocol/grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../protocol/wire/index.ts';
 import { ClientError } from './errors.ts';
@@ -126,11 +126,6 @@ export const isFutureRevision = (error: unknown): boolean =>
 export const isLate = (error: unknown): boolean =>
   error instanceof ClientError && error.code === StatusCode.DeadlineExceeded && error.obstacle === undefined;
 
-interface Range {
-  readonly key: Uint8Array;
-  readonly range_end: Uint8Array;
-}
-
 export interface FirstPage<Kvs extends PageOfKeys = KeyValue[]> {
   readonly response: RangeAnswer<Kvs>;
   /** The number of keys that was asked for. */
@@ -210,7 +205,7 @@ const membersDiffer = (message: string): ClientError =>
 export async function readPage<Kvs extends PageOfKeys>(
   read: ReadRange<Kvs>,
   request: PagesRequest,
-  range: Range,
+  range: KeyRange,
   limit: number,
 ): Promise<Page<Kvs>> {
   for (let keys = limit; ; keys = Math.ceil(keys / GROWTH)) {

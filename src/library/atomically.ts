@@ -1,4 +1,4 @@
-import { Deadline, rawText, sharedSignal } from '../base/index.ts';
+import { Deadline, rangeContains, rawText, sharedSignal } from '../base/index.ts';
 import { pause, within } from '../client/index.ts';
 import {
   type Compare,
@@ -12,7 +12,7 @@ import { CALL, check, checkFields, FUNCTION } from './check.ts';
 import type { Draft, LeaseOrTtl, Key, KeyRange } from './data.ts';
 import { EtcdError, invalid, toEtcdError } from './errors.ts';
 import { ExpiringPuts } from './expiring.ts';
-import { contains, type WireRange } from './keys.ts';
+import type { WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
 import { read } from './reads.ts';
 import type { Scope } from './scope.ts';
@@ -131,7 +131,7 @@ class Attempt<Value> implements Draft<Value> {
     const key = this.#scope.key(name);
     const encoded = this.#scope.encode(key, value);
     const kept: LeaseOrTtl = this.#isDeleted(key) ? {} : (this.#puts.get(rawText(key))?.expiry ?? { lease: 'keep' });
-    this.#deletes = this.#deletes.filter((range) => range.range_end !== undefined || !contains(range, key));
+    this.#deletes = this.#deletes.filter((range) => range.range_end !== undefined || !rangeContains(range, key));
     if (this.#isDeleted(key)) throw invalid('etcd cannot put a key in a range that the same transaction deletes');
     const keepsLease = (options.lease ?? 'keep') === 'keep' && options.ttlSeconds === undefined;
     this.#puts.set(rawText(key), { key, value: encoded, expiry: keepsLease ? kept : { ...options } });
@@ -140,7 +140,7 @@ class Attempt<Value> implements Draft<Value> {
   delete(keys: KeyRange): void {
     this.#checkOpen();
     const range = this.#scope.range(keys);
-    for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);
+    for (const [id, { key }] of this.#puts) if (rangeContains(range, key)) this.#puts.delete(id);
     this.#deletes.push(range);
   }
 
@@ -172,7 +172,7 @@ class Attempt<Value> implements Draft<Value> {
   }
 
   #isDeleted(key: Uint8Array): boolean {
-    return this.#deletes.some((range) => contains(range, key));
+    return this.#deletes.some((range) => rangeContains(range, key));
   }
 
   #read(key: Uint8Array): Promise<RangeResponse> {

@@ -41,8 +41,3 @@ export function rangeIn(namespace: Uint8Array, keys: KeyRange): WireRange {
   if (compareBytes(key, end) > 0 || equalBytes(end, ZERO)) throw invalid('to must be a key that is not before from');
   return { key, range_end: end };
 }
-
-export function contains({ key: start, range_end: end }: WireRange, key: Uint8Array): boolean {
-  if (end === undefined) return equalBytes(start, key);
-  return compareBytes(key, start) >= 0 && (equalBytes(end, ZERO) || compareBytes(key, end) < 0);
-}

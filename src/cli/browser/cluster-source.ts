@@ -1,4 +1,4 @@
-import { equalBytes, prefixEnd } from '../../base/index.ts';
+import { equalBytes, prefixEnd, prefixRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { eachKey, readPages } from '../../client/pages.ts';
 import {
@@ -13,7 +13,6 @@ import type { ClusterAccess } from '../../operations/index.ts';
 import { KeyReader } from '../../operations/keys/index.ts';
 import { type ListEntry, listInParts } from '../../operations/list/index.ts';
 import { clusterAccess } from '../shared/cluster-access.ts';
-import { prefixKeys } from '../shared/ranges.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../contexts/hosts.ts';
 import { entryOf, idOf, type LiveSource, type Source } from './source.ts';
@@ -28,7 +27,7 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
   const access = clusterAccess(context);
   /** Each action has a proof of its own that what it reads is current. */
   const readerOf = async (prefix: Uint8Array, signal: AbortSignal): Promise<KeyReader['range']> =>
-    (await KeyReader.on(client, { access, signal, onWarning: () => undefined }, prefixKeys(prefix).key)).range;
+    (await KeyReader.on(client, { access, signal, onWarning: () => undefined }, prefixRange(prefix).key)).range;
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
@@ -48,7 +47,7 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
       const sizes = new Map<string, number>();
       const level = [idOf(prefix), idOf(delimiter)] as const;
       for await (const { key, value } of eachKey(
-        (await readPages(await readerOf(prefix, signal), prefixKeys(prefix))).pages,
+        (await readPages(await readerOf(prefix, signal), prefixRange(prefix))).pages,
       )) {
         const entry = entryOf(idOf(key), ...level);
         sizes.set(entry, (sizes.get(entry) ?? 0) + key.length + value.length);
@@ -72,11 +71,11 @@ function liveSource(context: Context, client: Client): LiveSource {
   const inspector = createInspector(context.settings.client);
   return {
     async ping(prefix) {
-      const { header } = await proveCurrent(client, { access: clusterAccess(context) }, prefixKeys(prefix).key);
+      const { header } = await proveCurrent(client, { access: clusterAccess(context) }, prefixRange(prefix).key);
       return header?.revision;
     },
     async *watch(prefix, signal) {
-      const { key, range_end: rangeEnd } = prefixKeys(prefix);
+      const { key, range_end: rangeEnd } = prefixRange(prefix);
       for await (const { canceled, cancelReason, events } of client.watch.watch(
         { key, rangeEnd },
         { signal, yieldCreated: true },

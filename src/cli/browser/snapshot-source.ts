@@ -1,15 +1,14 @@
+import { prefixRange } from '../../base/index.ts';
 import { readSnapshotHistory } from '../../operations/history/index.ts';
 import { type Database, groupKeys, type KeyGroup, liveKeys } from '../../offline/snapshot/index.ts';
-import { prefixKeys } from '../shared/ranges.ts';
-import { storedRange } from '../commands/snapshot/key-space.ts';
 import { readKeyValue } from '../printers/stored.ts';
 import { idOf, type Source } from './source.ts';
 
-const only = (key: Uint8Array) => storedRange({ key, range_end: new Uint8Array(0) });
+const only = (key: Uint8Array) => ({ key, range_end: new Uint8Array(0) });
 
 export function snapshotSource(database: Database, path: string, delimiter: Uint8Array): Source {
   const list = (prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<KeyGroup> =>
-    groupKeys(liveKeys(database, { range: storedRange(prefixKeys(prefix)), signal }), {
+    groupKeys(liveKeys(database, { range: prefixRange(prefix), signal }), {
       skip: prefix.length,
       delimiter,
       depth,

@@ -1,5 +1,5 @@
-import { formatMs } from '../../base/index.ts';
-import { type KeyReader, openKeyReader, prefixRange } from '../../operations/keys/index.ts';
+import { formatMs, prefixRange } from '../../base/index.ts';
+import { type KeyReader, openKeyReader } from '../../operations/keys/index.ts';
 import {
   type ListEntry,
   listInParts,

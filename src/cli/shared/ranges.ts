@@ -1,4 +1,4 @@
-import { prefixEnd, rawTextBytes } from '../../base/index.ts';
+import { allKeys, type KeyRange, prefixRange, rawTextBytes } from '../../base/index.ts';
 
 /**
  * A single zero byte. As a key it is the smallest possible key; as a range end it means "to the end
@@ -9,17 +9,6 @@ export const zeroByte = Uint8Array.of(0);
 /** Converts an argument to the bytes that the user typed. */
 export const keyBytes = rawTextBytes;
 
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly range_end: Uint8Array;
-}
-
-/** Returns the range of all keys with a prefix, which may be empty. */
-export const prefixKeys = (prefix: Uint8Array): KeyRange => ({
-  key: prefix.length === 0 ? zeroByte : prefix,
-  range_end: prefixEnd(prefix),
-});
-
 /**
  * Builds the range from a key argument and the range flags. An empty key with --prefix or
  * --from-key selects all keys, because etcd does not allow empty keys.
@@ -29,9 +18,9 @@ export function keyRange(
   flags: { readonly prefix: boolean; readonly fromKey: boolean },
   rangeEnd = '',
 ): KeyRange {
-  if (key === '' && (flags.prefix || flags.fromKey)) return { key: zeroByte, range_end: zeroByte };
+  if (key === '' && (flags.prefix || flags.fromKey)) return allKeys();
   const bytes = keyBytes(key);
-  if (flags.prefix) return { key: bytes, range_end: prefixEnd(bytes) };
+  if (flags.prefix) return prefixRange(bytes);
   if (flags.fromKey) return { key: bytes, range_end: zeroByte };
   return { key: bytes, range_end: keyBytes(rangeEnd) };
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { concatBytes, prefixEnd, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { allKeys, concatBytes, prefixRange, utf8Decode, utf8Encode } from '../../base/index.ts';
 import type { Caller, MemberApi } from '../../server/member/index.ts';
 import { rangeOf } from '../../server/api/index.ts';
 
@@ -7,9 +7,6 @@ export interface KeyAndValue {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
-
-/** etcd's form of "all keys". */
-const EVERY_KEY = { key: new Uint8Array(1), range_end: new Uint8Array(1) };
 
 /** Puts that wait for the log at the same time. */
 const PUTS_AT_ONCE = 100;
@@ -24,14 +21,13 @@ export async function putKeys({ kv }: MemberApi, entries: readonly KeyAndValue[]
 }
 
 export async function deleteAllKeys({ kv }: MemberApi, caller: Caller): Promise<void> {
-  await kv.deleteRange({ ...EVERY_KEY, prev_kv: false }, caller);
+  await kv.deleteRange({ ...allKeys(), prev_kv: false }, caller);
 }
 
 /** Returns the keys that begin with a prefix, in ascending order, with their values. */
 export async function readKeys({ kv }: MemberApi, prefix: string, caller: Caller): Promise<Record<string, string>> {
-  const key = utf8Encode(prefix);
-  const request = prefix === '' ? rangeOf(EVERY_KEY.key, EVERY_KEY) : rangeOf(key, { range_end: prefixEnd(key) });
-  const { kvs } = await kv.range(request, caller);
+  const range = prefixRange(utf8Encode(prefix));
+  const { kvs } = await kv.range(rangeOf(range.key, range), caller);
   return Object.fromEntries(kvs.map((found) => [utf8Decode(found.key), utf8Decode(found.value)]));
 }
 

@@ -13,7 +13,6 @@ export { SnapshotError, type SnapshotFault } from './errors.ts';
 export { hashKv, type HashKvOptions, type KvHash } from './read/hash-kv.ts';
 export { eachRecord } from './read/each-record.ts';
 export { groupKeys, groupKeysBy, type GroupOptions, type KeyGroup, prefixLength } from './read/key-groups.ts';
-export { type KeyRange, prefixRange } from './read/key-range.ts';
 export { canFollow, type Lineage, lineage, withDatabase } from './read/lineage.ts';
 export { liveKeys, type LiveKey, type LiveKeysOptions, type StoredKeyValue } from './read/live-keys.ts';
 export { migrate, type MigrateOptions } from './migrate/migrate.ts';

@@ -1,10 +1,10 @@
-import { rawText } from '../../base/index.ts';
+import { type KeyRange, rawText } from '../../base/index.ts';
 import { eachKey, isCompacted } from '../../client/pages.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
 import { replay } from './replay.ts';
-import { connectCurrent, type KeyRange, type Store } from './store.ts';
+import { connectCurrent, type Store } from './store.ts';
 
 interface HistoryDependencies {
   readonly access: ClusterAccess;

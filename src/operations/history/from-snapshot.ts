@@ -1,4 +1,5 @@
-import type { Database, KeyRange } from '../../offline/snapshot/index.ts';
+import type { KeyRange } from '../../base/index.ts';
+import type { Database } from '../../offline/snapshot/index.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
 
 /** Reads the history of a range from a database file. @throws SnapshotError, BboltError, the signal's reason */

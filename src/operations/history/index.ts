@@ -2,5 +2,5 @@
 export type { HistoryOptions, KeyHistory } from './collector.ts';
 export { readHistory } from './from-cluster.ts';
 export { readSnapshotHistory } from './from-snapshot.ts';
-export { connectCurrent, type KeyRange, type Store } from './store.ts';
+export { connectCurrent, type Store } from './store.ts';
 export { replay } from './replay.ts';

@@ -1,8 +1,9 @@
+import type { KeyRange } from '../../base/index.ts';
 import type { CallBounds, Client, WatchUpdate } from '../../client/index.ts';
 import { keyAfter } from '../../client/pages.ts';
 import { reachesGrpcProxy, sleep } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { KeyRange, Store } from './store.ts';
+import type { Store } from './store.ts';
 
 /** etcd sends a watch that is behind its next events every 100 ms. */
 const POLL_MS = 120;

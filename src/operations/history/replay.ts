@@ -3,16 +3,14 @@
  * the last revision, or from the answer to a progress request. etcd's gRPC proxy drops that request, and releases before
  * 3.3.14 ignore it. Then the rest is read with a watch of all keys, which has an event for every revision.
  */
-import { childController, compareBytes, equalBytes, formatMs } from '../../base/index.ts';
+import { allKeys, childController, formatMs, type KeyRange, rangeContains } from '../../base/index.ts';
 import type { Client, WatchUpdate } from '../../client/index.ts';
-import { isBeforeEnd } from '../../client/range-windows.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
-import { prefixRange } from '../keys/index.ts';
 import { Poller } from './poller.ts';
-import type { KeyRange, Store } from './store.ts';
+import type { Store } from './store.ts';
 
 /** An early answer counts only after this many polls without an event. */
 const QUIET_POLLS = 4;
@@ -21,7 +19,7 @@ const SCAN_TIMEOUTS = 6;
 const MAX_STALE_WATCHES = 8;
 /** After this many watches on members that are behind, a member is picked again. */
 const WATCHES_PER_PICK = 3;
-const ALL_KEYS = prefixRange(new Uint8Array(0));
+const ALL_KEYS = allKeys();
 
 type Visit = (type: Event['type'], kv: KeyValue) => void;
 
@@ -114,7 +112,7 @@ class Replay {
     this.#isCreated = true;
     for (const { type, kv } of events) {
       if (kv === undefined) continue;
-      if (kv.mod_revision <= revision && contains(this.#range, kv.key)) this.#visit(type, kv);
+      if (kv.mod_revision <= revision && rangeContains(this.#range, kv.key)) this.#visit(type, kv);
       this.#next = kv.mod_revision + 1n;
     }
     if (this.#next > revision) return 'complete';
@@ -143,6 +141,3 @@ class Replay {
     });
   }
 }
-
-const contains = ({ key: start, range_end: end }: KeyRange, key: Uint8Array): boolean =>
-  end.length === 0 ? equalBytes(key, start) : compareBytes(key, start) >= 0 && isBeforeEnd(key, end);

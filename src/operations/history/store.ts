@@ -1,13 +1,9 @@
+import type { KeyRange } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { readPages } from '../../client/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { KeyReader } from '../keys/index.ts';
-
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly range_end: Uint8Array;
-}
 
 /** A cluster as of one linearizable read. */
 export interface Store {

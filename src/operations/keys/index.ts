@@ -1,5 +1,4 @@
 /** keys/: what the operations that read many keys share. */
 export { isTransient } from '../cluster/index.ts';
 export { forEachParallel } from './parallel.ts';
-export { hasPrefix, prefixRange } from './prefix.ts';
 export { connectToCurrent, KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';

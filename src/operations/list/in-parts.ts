@@ -1,7 +1,6 @@
-import { concatBytes } from '../../base/index.ts';
+import { concatBytes, prefixRange } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
 import { RoundTrip } from '../../client/round-trip.ts';
-import { prefixRange } from '../keys/prefix.ts';
 import { listKeys, type ListOptions, type ListPage } from './list-keys.ts';
 
 /** A part begins at each of these bytes after the prefix. */

@@ -1,5 +1,5 @@
+import { prefixRange } from '../../base/index.ts';
 import { type PageOfKeys, type ReadRange, readPages } from '../../client/pages.ts';
-import { prefixRange } from '../keys/prefix.ts';
 import type { ListEntry } from './list-keys.ts';
 
 /** Lists the namespaces or kinds of Kubernetes' objects, sorted by name. Reads all keys, without their values. */

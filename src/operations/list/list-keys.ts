@@ -1,9 +1,8 @@
-import { compareBytes, equalBytes, prefixEnd } from '../../base/index.ts';
+import { compareBytes, equalBytes, type KeyRange, prefixEnd, prefixRange } from '../../base/index.ts';
 import { keyAfter, type PageOfKeys, type ReadRange, readPage } from '../../client/pages.ts';
 import { isBeforeEnd, RangeWindows } from '../../client/range-windows.ts';
 import type { RoundTrip } from '../../client/round-trip.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
-import { prefixRange } from '../keys/prefix.ts';
 
 export interface ListOptions {
   readonly prefix: Uint8Array;
@@ -51,7 +50,7 @@ const FEW_PREFIXES = 4n;
 export async function* listKeys(
   read: ReadRange<PageOfKeys>,
   options: ListOptions,
-  part?: ReturnType<typeof prefixRange>,
+  part?: KeyRange,
 ): AsyncGenerator<ListPage, undefined> {
   const whole = part ?? prefixRange(options.prefix);
   let { revision = 0n } = options;

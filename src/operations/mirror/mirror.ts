@@ -1,6 +1,7 @@
+import { prefixRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { connectToCurrent, isTransient, prefixRange } from '../keys/index.ts';
+import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { copyKeys } from './align.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { checkedRename } from './rename.ts';

@@ -1,7 +1,6 @@
-import { concatBytes, quote } from '../../base/index.ts';
+import { concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { hasPrefix, prefixRange } from '../keys/index.ts';
 import type { Side } from './side.ts';
 
 /** Maps a key of the source to its name at the destination. */

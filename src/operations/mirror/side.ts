@@ -1,10 +1,10 @@
+import { type KeyRange, prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { eachKey, isCompacted, isLate, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { prefixRange } from '../keys/index.ts';
 
 const MAX_READ_ATTEMPTS = 3;
 
@@ -49,7 +49,7 @@ export class Side {
   readonly name: SideName;
   readonly client: Client;
   readonly prefix: Uint8Array;
-  readonly range: ReturnType<typeof prefixRange>;
+  readonly range: KeyRange;
   /** The highest revision that the cluster has reported. */
   revision = 0n;
   readonly #options: SideOptions;

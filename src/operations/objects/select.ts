@@ -1,4 +1,4 @@
-import { prefixEnd } from '../../base/index.ts';
+import { type KeyRange, prefixRange } from '../../base/index.ts';
 import {
   decoderFor,
   definitionsPath,
@@ -11,7 +11,7 @@ import {
   rootOf,
 } from '../../kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import type { KeyRange, ObjectStore } from './store.ts';
+import type { ObjectStore } from './store.ts';
 
 export interface Selection {
   /** Undefined: all keys of the API server. */
@@ -29,7 +29,7 @@ interface Options {
   readonly encryption: EncryptionConfig | undefined;
 }
 
-const under = (prefix: string): KeyRange => ({ key: Buffer.from(prefix), range_end: prefixEnd(Buffer.from(prefix)) });
+const under = (prefix: string): KeyRange => prefixRange(Buffer.from(prefix));
 
 /** Returns the selected pairs in key order, and the kinds of which no namespace has an object. */
 export async function selectObjects(

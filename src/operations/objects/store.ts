@@ -1,10 +1,6 @@
+import type { KeyRange } from '../../base/index.ts';
 import { eachKey, type ReadRange, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly range_end: Uint8Array;
-}
 
 /** The keys of a cluster or snapshot at one revision. */
 export interface ObjectStore {

@@ -1,9 +1,8 @@
-import { compareBytes, equalBytes } from '../../base/index.ts';
+import { compareBytes, equalBytes, type KeyRange, prefixRange } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { connectCurrent, type KeyRange, type Store } from '../history/index.ts';
-import { prefixRange } from '../keys/index.ts';
+import { connectCurrent, type Store } from '../history/index.ts';
 import type { Change, Skipped } from './changes.ts';
 import { expiredLeases, isLockKey, withoutExpired } from './leases.ts';
 import { type Difference, eachDifference, type RollbackTarget } from './targets.ts';

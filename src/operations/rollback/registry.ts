@@ -1,4 +1,4 @@
-import { type JsonObject, prefixEnd } from '../../base/index.ts';
+import { type JsonObject, prefixRange } from '../../base/index.ts';
 import { decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
 import { type Change, nameOf } from './changes.ts';
@@ -24,7 +24,7 @@ export class Registry {
   /** Returns the keys with a prefix that exist before or after the rollback. */
   async list(prefix: string): Promise<string[]> {
     const start = this.#bytes(prefix);
-    for await (const page of this.#store.pagesAt({ key: start, range_end: prefixEnd(start) }, this.#store.revision)) {
+    for await (const page of this.#store.pagesAt(prefixRange(start), this.#store.revision)) {
       for (const { key, value } of page) this.#listed.set(nameOf(key), value);
     }
     const names = [...this.#listed.keys(), ...this.#changes.keys()].filter((name) =>

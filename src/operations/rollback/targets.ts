@@ -1,9 +1,9 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
-import { compareBytes } from '../../base/index.ts';
+import { compareBytes, type KeyRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { type KeyRange, replay, type Store } from '../history/index.ts';
+import { replay, type Store } from '../history/index.ts';
 import { isSame, joinByKey, nameOf, type Pages, type Version } from './changes.ts';
 import { includesRevision, type Revisions, spanOf } from './revisions.ts';
 

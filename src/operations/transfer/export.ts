@@ -1,3 +1,4 @@
+import { prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/spool.ts';
 import { isCompacted, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
@@ -5,7 +6,7 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { openKeyReader, prefixRange, type ReadDependencies } from '../keys/index.ts';
+import { openKeyReader, type ReadDependencies } from '../keys/index.ts';
 import { endLine, entryLines, headerLine, type TtlOf } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
 

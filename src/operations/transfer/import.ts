@@ -1,8 +1,8 @@
-import { compareBytes, concatBytes, quote } from '../../base/index.ts';
+import { compareBytes, concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { connectToCurrent, hasPrefix, prefixRange } from '../keys/index.ts';
+import { connectToCurrent } from '../keys/index.ts';
 import type { Entry } from './format.ts';
 import { type Finding, preview } from './preview.ts';
 import { readExport } from './read-export.ts';

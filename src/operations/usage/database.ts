@@ -1,4 +1,4 @@
-import { prefixEnd } from '../../base/index.ts';
+import { prefixRange } from '../../base/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { UsageCounter } from './counter.ts';
 
@@ -18,7 +18,7 @@ export async function countDatabase(
   counter: UsageCounter,
 ): Promise<void> {
   const { eachRecord, liveKeys } = await import('../../offline/snapshot/index.ts');
-  const range = { start: prefix, end: prefix.every((byte) => byte === 0xff) ? undefined : prefixEnd(prefix) };
+  const range = prefixRange(prefix);
   for await (const { key, valueSize } of liveKeys(database, { range, revision, signal }))
     counter.addKey(key, valueSize);
   if (history) await eachRecord(database, { range, signal }, (key, valueSize) => counter.addRecord(key, valueSize));

@@ -1,7 +1,6 @@
 /** Without a prefix, `du` skips the levels that all keys share. On a Kubernetes cluster it begins below `/registry/`. */
-import { prefixEnd } from '../../base/index.ts';
+import { hasPrefix, prefixEnd, prefixRange } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
-import { hasPrefix, prefixRange } from '../keys/index.ts';
 import type { UsageCounter } from './counter.ts';
 import { byPrefix } from './grouping.ts';
 

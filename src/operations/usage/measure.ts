@@ -1,7 +1,7 @@
-import { type Clock, formatMs } from '../../base/index.ts';
+import { type Clock, formatMs, prefixRange } from '../../base/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { type KeyReader, openKeyReader, prefixRange, type ReadDependencies } from '../keys/index.ts';
+import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
 import { UsageCounter } from './counter.ts';
 import { countDatabase } from './database.ts';
 import { countSharedLevels, skipSharedLevels } from './first-level.ts';

@@ -1,8 +1,8 @@
+import type { KeyRange } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type { PutRequest, RequestOp, TxnRequest } from '../../protocol/wire/index.ts';
 import type { AuthState } from './auth-state.ts';
 import { type Identity, ANONYMOUS } from './identity.ts';
-import type { WireRange } from './key-ranges.ts';
 import { ROOT_ROLE } from './root.ts';
 
 /** Returns the keys that are attached to a lease. */
@@ -49,11 +49,11 @@ export class Access {
     if (!user.roles.includes(ROOT_ROLE)) throw etcdErrors.permissionDenied();
   }
 
-  checkRange(identity: Identity, range: WireRange): void {
+  checkRange(identity: Identity, range: KeyRange): void {
     this.#check(identity, range.key, range.range_end, 'read');
   }
 
-  checkDeleteRange(identity: Identity, request: WireRange & { readonly prev_kv: boolean }): void {
+  checkDeleteRange(identity: Identity, request: KeyRange & { readonly prev_kv: boolean }): void {
     this.#check(identity, request.key, request.range_end, 'write');
     if (request.prev_kv) this.#check(identity, request.key, request.range_end, 'read');
   }
@@ -75,7 +75,7 @@ export class Access {
     for (const op of request.failure) this.#checkOp(identity, op);
   }
 
-  checkWatch(identity: Identity | undefined, range: WireRange): void {
+  checkWatch(identity: Identity | undefined, range: KeyRange): void {
     const key = range.key.length === 0 ? FIRST_KEY : range.key;
     this.#check(identity ?? ANONYMOUS, key, range.range_end, 'read');
   }

@@ -1,13 +1,4 @@
-import { compareBytes } from '../../base/index.ts';
-
-/**
- * A range as in etcd's requests: an empty `range_end` means the single key, and a zero byte means all keys from `key`
- * on.
- */
-export interface WireRange {
-  readonly key: Uint8Array;
-  readonly range_end: Uint8Array;
-}
+import { compareBytes, type KeyRange } from '../../base/index.ts';
 
 /** The keys from `begin` (inclusive) to `end` (exclusive); without `end`, all keys from `begin` on. */
 interface Interval {
@@ -20,7 +11,7 @@ export class KeyRanges {
   /** Disjoint and in ascending order. */
   readonly #intervals: readonly Interval[];
 
-  constructor(ranges: readonly WireRange[]) {
+  constructor(ranges: readonly KeyRange[]) {
     this.#intervals = merged(ranges.map(intervalOf).filter(isNotEmpty));
   }
 
@@ -51,7 +42,7 @@ export class KeyRanges {
   }
 }
 
-function intervalOf({ key, range_end: rangeEnd }: WireRange): Interval {
+function intervalOf({ key, range_end: rangeEnd }: KeyRange): Interval {
   if (rangeEnd.length === 0) return { begin: key, end: followerOf(key) };
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return { begin: key, end: undefined };
   return { begin: key, end: rangeEnd };

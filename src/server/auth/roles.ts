@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, utf8Encode } from '../../base/index.ts';
+import { compareBytes, equalBytes, type KeyRange, utf8Encode } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import {
   type AuthRoleGrantPermissionRequest,
@@ -10,7 +10,6 @@ import {
 import type { AuthState } from './auth-state.ts';
 import { sortedAsGo } from './go-sort.ts';
 import { isPermissionRange } from './key-permissions.ts';
-import type { WireRange } from './key-ranges.ts';
 import { ROOT_ROLE } from './root.ts';
 
 /** Changes roles when log entries are applied, and reads them. */
@@ -98,5 +97,5 @@ const ALL_KEYS: Permission = {
   range_end: Uint8Array.of(0),
 };
 
-const isOn = (permission: Permission, range: WireRange): boolean =>
+const isOn = (permission: Permission, range: KeyRange): boolean =>
   equalBytes(permission.key, range.key) && equalBytes(permission.range_end, range.range_end);

@@ -3,13 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../src/base/index.ts';
+import { nodeFiles, prefixRange } from '../../../src/base/index.ts';
 import { copyCompacted, defragmentFile, openDatabase, runSteps, updateFile } from '../../../src/storage/bbolt/index.ts';
 import {
   hashKv as ourHashKv,
   liveKeys,
   type LiveKeysOptions,
-  prefixRange,
   snapshotStatus,
   verifySnapshot,
 } from '../../../src/offline/snapshot/index.ts';

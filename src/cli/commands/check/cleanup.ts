@@ -1,12 +1,10 @@
-import { Deadline, etcdctl, etcdctlAt, quote } from '../../../base/index.ts';
+import { Deadline, etcdctl, etcdctlAt, prefixRange, quote } from '../../../base/index.ts';
 import { ClientError, type Client } from '../../../client/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { keyRange, type KeyRange } from '../../shared/ranges.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 import type { CheckFlags } from './models.ts';
-
-const prefixRange = (prefix: string): KeyRange => keyRange(prefix, { prefix: true, fromKey: false });
 
 /** Deleting millions of keys, compacting and defragmenting can exceed `--command-timeout`. */
 const cleanupDeadline = (): { readonly deadline: Deadline } => ({ deadline: Deadline.after(120_000) });
@@ -18,7 +16,10 @@ const cleanupDeadline = (): { readonly deadline: Deadline } => ({ deadline: Dead
  * @throws {CliError} exit code 3
  */
 export async function requireNoKeys(context: Context, client: Client, prefix: string, mark = ''): Promise<void> {
-  const { kvs } = await client.kv.range({ ...prefixRange(prefix), limit: 1n, keys_only: true }, context.bounds);
+  const { kvs } = await client.kv.range(
+    { ...prefixRange(keyBytes(prefix)), limit: 1n, keys_only: true },
+    context.bounds,
+  );
   if (kvs.length > 0) {
     // The message is that of Go's etcdctl, whose command has no connection.
     const [bare, whole] = [etcdctlAt({})`del --prefix ${prefix}`, etcdctl`del --prefix ${prefix}`];
@@ -38,7 +39,7 @@ export async function requireNoKeys(context: Context, client: Client, prefix: st
  */
 export async function deleteKeys(context: Context, client: Client, prefix: string): Promise<bigint | undefined> {
   try {
-    const { header } = await client.kv.deleteRange(prefixRange(prefix), cleanupDeadline());
+    const { header } = await client.kv.deleteRange(prefixRange(keyBytes(prefix)), cleanupDeadline());
     return header?.revision ?? 0n;
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;

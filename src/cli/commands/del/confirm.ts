@@ -1,10 +1,10 @@
-import { equalBytes, quote } from '../../../base/index.ts';
+import { equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { StatusCode } from '../../../protocol/grpc/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
-import { type KeyRange, prefixKeys, zeroByte } from '../../shared/ranges.ts';
+import { zeroByte } from '../../shared/ranges.ts';
 
 /**
  * Asks on a terminal before a range is deleted, with the number of its keys. For all keys of the store, the number has
@@ -36,6 +36,6 @@ async function countKeys(context: Context, range: KeyRange): Promise<bigint | un
 
 function placeOf(key: Uint8Array, rangeEnd: Uint8Array): string {
   if (equalBytes(rangeEnd, zeroByte)) return `from ${quote(key)} to the last key`;
-  if (equalBytes(rangeEnd, prefixKeys(key).range_end)) return `under ${quote(key)}`;
+  if (equalBytes(rangeEnd, prefixRange(key).range_end)) return `under ${quote(key)}`;
   return `from ${quote(key)} to before ${quote(rangeEnd)}`;
 }

@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { KeyRange } from '../../../base/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
-import { type KeyRange, keyRange } from '../../shared/ranges.ts';
+import { keyRange } from '../../shared/ranges.ts';
 
 export const delFlags = {
   prefix: bool(false, 'delete all keys that begin with the key'),

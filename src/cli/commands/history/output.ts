@@ -1,11 +1,12 @@
 /** The flags and the output that `history` and `snapshot history` share. */
+import type { KeyRange } from '../../../base/index.ts';
 import { decoderFor, isKubernetes } from '../../../kubernetes/index.ts';
 import type { HistoryOptions, KeyHistory } from '../../../operations/history/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, uint } from '../../flags/index.ts';
 import { versionText } from '../../printers/history.ts';
-import { type KeyRange, keyRange } from '../../shared/ranges.ts';
+import { keyRange } from '../../shared/ranges.ts';
 import { readEncryptionConfig } from '../../shared/values/encryption-config.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
 

@@ -1,8 +1,9 @@
+import type { KeyRange } from '../../../base/index.ts';
 import { parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
-import { type KeyRange, keyRange } from '../../shared/ranges.ts';
+import { keyRange } from '../../shared/ranges.ts';
 import { valueFlags } from '../../shared/values/flags.ts';
 
 const undoRev: FlagSpec<Revisions> = {

@@ -3,7 +3,7 @@ import type { Past } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { storedRange, withKeys } from '../snapshot/key-space.ts';
+import { withKeys } from '../snapshot/key-space.ts';
 import { isStored } from '../snapshot/source.ts';
 import type { Options } from './options.ts';
 
@@ -42,13 +42,13 @@ export async function withSnapshotPast<T>(
       isLive: false,
       revision: revisionBounds(database, 0n).revision,
       async *pagesAt(range, revision) {
-        for await (const live of liveKeys(database, { range: storedRange(range), revision, signal })) {
+        for await (const live of liveKeys(database, { range: range, revision, signal })) {
           const { key, value, lease, createRevision, modRevision } = live.read();
           yield [{ key, value, lease, create_revision: createRevision, mod_revision: modRevision }];
         }
       },
       events: (range, first, visit) =>
-        eachRecord(database, { range: storedRange(range), signal }, (key, _size, { revision, keyValue }) => {
+        eachRecord(database, { range: range, signal }, (key, _size, { revision, keyValue }) => {
           if (revision.main < first) return;
           const { value, lease, createRevision } = keyValue;
           visit(

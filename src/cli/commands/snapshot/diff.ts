@@ -1,5 +1,5 @@
-import { etcdutl, messageOf } from '../../../base/index.ts';
-import type { KeyChange, KeyRange, LiveKey } from '../../../offline/snapshot/index.ts';
+import { etcdutl, type KeyRange, messageOf } from '../../../base/index.ts';
+import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -8,7 +8,7 @@ import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../../shared/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
 import { printInBatches } from './batches.ts';
-import { storedRange, withKeys } from './key-space.ts';
+import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 
 const flags = {
@@ -34,7 +34,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     throw badArgs('snapshot diff needs two filenames as arguments and an optional key');
   }
   if (first === '-' && second === '-') throw badArgs('only one of the two snapshots can come from stdin');
-  const range = key === undefined ? undefined : storedRange(keyRange(key, { prefix, fromKey: false }));
+  const range = key === undefined ? undefined : keyRange(key, { prefix, fromKey: false });
   return { paths: [first, second], range, exitCode, timeout, values: valueOptions(values, given) };
 }
 

@@ -1,6 +1,6 @@
-import { etcdutl, type PrintedFlags } from '../../../base/index.ts';
+import { etcdutl, type KeyRange, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
-import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
+import type { Database } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -20,7 +20,7 @@ import {
 } from '../../shared/values/flags.ts';
 import type { PrintRange } from '../../shared/values/print.ts';
 import { rangeMethod, rangePrinter } from '../../shared/values/printer.ts';
-import { storedRange, withKeys } from './key-space.ts';
+import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';
 
@@ -71,7 +71,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   return {
     path,
     timeout: values.timeout,
-    range: storedRange(range),
+    range: range,
     selection: selectionOf(values, given, key === undefined ? undefined : range),
     typed: { args, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,

@@ -3,7 +3,7 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { historyFlags, type HistoryRequest, historyRequest, printHistory } from '../history/output.ts';
 import { watchMethod } from '../../shared/values/printer.ts';
-import { storedRange, withKeys } from './key-space.ts';
+import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';
 
@@ -24,7 +24,7 @@ export const command = defineCommand({
   run: (context, options) =>
     printHistory(context, options, () =>
       withKeys(context, options, (database, signal) =>
-        readSnapshotHistory({ database, signal }, storedRange(options.range), options),
+        readSnapshotHistory({ database, signal }, options.range, options),
       ),
     ),
 });

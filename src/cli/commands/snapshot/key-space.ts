@@ -1,6 +1,5 @@
-import type { Database, KeyRange } from '../../../offline/snapshot/index.ts';
+import type { Database } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../program/context.ts';
-import type { KeyRange as WireRange } from '../../shared/ranges.ts';
 import { type AnySource, withSource } from './source.ts';
 
 /** Opens a database to read its keys, and closes it after `work`. */
@@ -18,13 +17,4 @@ export async function withKeys<T>(
       database.close();
     }
   });
-}
-
-/**
- * Converts a range from etcd's API (empty end: one key; zero byte: to the last key) to a range for
- * a database file.
- */
-export function storedRange({ key, range_end: end }: WireRange): KeyRange {
-  if (end.length === 0) return { start: key, end: Buffer.concat([key, Uint8Array.of(0)]) };
-  return { start: key, end: end.length === 1 && end[0] === 0 ? undefined : end };
 }

@@ -1,13 +1,14 @@
+import { prefixRange } from '../../../base/index.ts';
 import type { Grouping } from '../../../operations/usage/index.ts';
 import type { GroupOptions, KeyGroup } from '../../../offline/snapshot/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, int64, string } from '../../flags/index.ts';
-import { keyBytes, prefixKeys } from '../../shared/ranges.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 import { byFlag, groupingOf } from '../../shared/grouping.ts';
 import { printInBatches } from './batches.ts';
-import { storedRange, withKeys } from './key-space.ts';
+import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';
 
@@ -54,7 +55,7 @@ export async function withGroups<T>(
   work: (groups: AsyncIterable<KeyGroup>) => Promise<T>,
 ): Promise<T> {
   const { groupKeys, liveKeys } = await import('../../../offline/snapshot/index.ts');
-  const range = storedRange(prefixKeys(prefix));
+  const range = prefixRange(prefix);
   return withKeys(context, source, (database, signal) =>
     work(groupKeys(liveKeys(database, { range, revision, signal }), { skip: prefix.length, delimiter, depth })),
   );
@@ -86,7 +87,7 @@ async function listKubernetes(context: Context, options: GroupCommandOptions, by
   const { prefix, revision } = options;
   const { grouperOf } = await import('../../../operations/usage/index.ts');
   const nameOf = await grouperOf(by, { ...options, skip: prefix.length });
-  const range = storedRange(prefixKeys(prefix));
+  const range = prefixRange(prefix);
   const groups = await withKeys(context, options, (database, signal) =>
     groupKeysBy(liveKeys(database, { range, revision, signal }), (key) => nameOf(key.toString('latin1'))),
   );

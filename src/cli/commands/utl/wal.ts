@@ -1,3 +1,4 @@
+import { prefixRange } from '../../../base/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -5,7 +6,7 @@ import { bool, string, uint64 } from '../../flags/index.ts';
 import type { Report } from '../../printers/printer.ts';
 import { entriesReport, entryReport } from '../../printers/rescue.ts';
 import { only } from '../../shared/arguments.ts';
-import { keyBytes, prefixKeys } from '../../shared/ranges.ts';
+import { keyBytes } from '../../shared/ranges.ts';
 import { realFiles, walDirFlag } from './rescue.ts';
 
 const flags = {
@@ -32,7 +33,7 @@ Entries are requests: one that is listed may have been rejected. The exit code i
     const hasKey = invocation.given.has('key');
     if (prefix && !hasKey) throw badArgs('--prefix requires --key');
     if (toIndex > 0n && toIndex < fromIndex) throw badArgs('--to-index must not be less than --from-index');
-    const keys = prefix ? prefixKeys(keyBytes(key)) : { key: keyBytes(key) };
+    const keys = prefix ? prefixRange(keyBytes(key)) : { key: keyBytes(key) };
     return {
       dataDir,
       walDir: walDir || undefined,

@@ -2,7 +2,7 @@
  * Follows the keys through the end of a log without the state before it. What the log does not show is assumed: that a
  * request was not rejected, and that a transaction succeeded if nothing known contradicts its comparisons.
  */
-import { crc32c, equalBytes, maxInt64 } from '../../../base/index.ts';
+import { crc32c, equalBytes, maxInt64, rangeContains } from '../../../base/index.ts';
 import type { Compare, PutRequest, RequestOp } from '../../../protocol/wire/index.ts';
 import { max, type RevisionRange } from '../ranges.ts';
 import type { Records, Row } from '../records.ts';
@@ -12,7 +12,7 @@ import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from
 import type { Anchor } from './alignment.ts';
 import type { Tested } from './evidence.ts';
 import { findPreconditions, type Preconditions } from './preconditions.ts';
-import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
+import { type LogEntry, operationsOf, requestOps } from './requests.ts';
 import type { SurvivingLog } from './surviving-log.ts';
 import { type LastRecord, type LastWrite, type LastWrites, NO_WRITE } from './write-estimates.ts';
 
@@ -312,7 +312,7 @@ class Simulation {
       this.#records.eachIdIn(range.key, range.range_end, (id) => {
         const state = this.#stateOf(id);
         // A range has the ids of all keys that any input names, also of those that are created later.
-        const mayExist = state ? state !== ABSENT : contains({ key: range.key }, this.#records.keyOf(id));
+        const mayExist = state ? state !== ABSENT : rangeContains({ key: range.key }, this.#records.keyOf(id));
         if (mayExist) ids.push(id);
       });
     }

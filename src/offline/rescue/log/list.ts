@@ -1,10 +1,10 @@
-import { etcdutl, utf8Decode } from '../../../base/index.ts';
+import { etcdutl, type KeyOrRange, rangeContains, utf8Decode } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
 import { salvageCommand } from '../advice.ts';
 import { findLog } from '../paths.ts';
 import { type RescueDependencies, Workspace } from '../workspace.ts';
-import { contains, type KeyRange, type LogEntry, operationsOf } from './requests.ts';
+import { type LogEntry, operationsOf } from './requests.ts';
 import { SurvivingLog } from './surviving-log.ts';
 
 export interface ListOptions {
@@ -13,7 +13,7 @@ export interface ListOptions {
   readonly fromIndex?: bigint | undefined;
   readonly toIndex?: bigint | undefined;
   /** Selects the entries that write, delete or compare a key in this range. */
-  readonly keys?: KeyRange | undefined;
+  readonly keys?: KeyOrRange | undefined;
 }
 
 export interface ListedEntry {
@@ -71,7 +71,9 @@ function contentOf({ kind, request, change, v2 }: LogEntry): object {
   return Object.fromEntries(fields.map(([name, value]) => [name, SECRET_FIELD.test(name) && value ? '***' : value]));
 }
 
-function touches(entry: LogEntry, keys: KeyRange): boolean {
+function touches(entry: LogEntry, keys: KeyOrRange): boolean {
   const { puts, deletes, compares } = operationsOf(entry);
-  return [...puts, ...deletes, ...compares].some((range) => contains(range, keys.key) || contains(keys, range.key));
+  return [...puts, ...deletes, ...compares].some(
+    (range) => rangeContains(range, keys.key) || rangeContains(keys, range.key),
+  );
 }

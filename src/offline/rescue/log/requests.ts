@@ -1,4 +1,3 @@
-import { compareBytes } from '../../../base/index.ts';
 import { decodeRequest } from '../../../server/member/offline.ts';
 import { type ConfChangeV1, decodeConfChange } from '../../../server/raft/index.ts';
 import type { Entry } from '../../../storage/wal/index.ts';
@@ -82,14 +81,3 @@ export function changesData(entry: LogEntry): boolean {
 export const requestOps = ({ request }: LogEntry): RequestOp[] => [
   { request_put: request?.put, request_delete_range: request?.delete_range, request_txn: request?.txn },
 ];
-
-/** As in requests: an empty end means one key, and a zero byte means all keys from `key` on. */
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly range_end?: Uint8Array;
-}
-
-export function contains({ key: start, range_end: end }: KeyRange, key: Uint8Array): boolean {
-  if (!end?.length) return compareBytes(key, start) === 0;
-  return compareBytes(key, start) >= 0 && ((end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0);
-}

@@ -3,13 +3,13 @@
  * entry would have changed it, and no later entry can have led to it again. The test needs no revisions of entries and no
  * earlier state, so it also works on the end of a log, and on transactions.
  */
-import { equalBytes } from '../../../base/index.ts';
+import { equalBytes, rangeContains } from '../../../base/index.ts';
 import type { Compare, PutRequest, RequestOp } from '../../../protocol/wire/index.ts';
 import { max } from '../ranges.ts';
 import { Flag, type Records, type Row } from '../records.ts';
 import { type Admission, liftsRestriction } from './admission.ts';
 import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
-import { contains, type LogEntry, operationsOf, requestOps } from './requests.ts';
+import { type LogEntry, operationsOf, requestOps } from './requests.ts';
 
 /** An entry, and the number of entries up to it that can have made a revision. */
 export interface Position {
@@ -214,7 +214,7 @@ export class Traces {
     if (ops.some((op) => !op.request_txn && this.#admission.mayFail(op))) return false;
     return ops.some(({ request_put: put, request_delete_range: deletion, request_txn: txn }) => {
       if (put) return equalBytes(put.key, key);
-      if (deletion) return row !== undefined && contains(deletion, key);
+      if (deletion) return row !== undefined && rangeContains(deletion, key);
       if (!txn) return false;
       const state = row === undefined ? ABSENT : stateOf(this.#records.read(row));
       const isSuccess = allHold(txn.compare.map((compare) => holdsFor(compare, key, state)));

@@ -1,6 +1,6 @@
+import { allKeys, type KeyRange, rangeContains } from '../../../base/index.ts';
 import { type Bucket, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET } from '../../../storage/schema/index.ts';
-import { isInRange, type KeyRange, wholeRange } from './key-range.ts';
 import { KeyRecord } from './key-records.ts';
 
 export interface EachRecordOptions {
@@ -19,7 +19,7 @@ type Visit = (key: Buffer, valueSize: number, record: KeyRecord) => void;
  */
 export async function eachRecord(database: Database, options: EachRecordOptions, visit: Visit): Promise<void> {
   const bucket = database.bucket(KEY_BUCKET);
-  const { range = wholeRange(), signal } = options;
+  const { range = allKeys(), signal } = options;
   if (bucket) await runSteps(scan(bucket, range, visit), { signal });
 }
 
@@ -33,7 +33,7 @@ function* scan(bucket: Bucket, range: KeyRange, visit: Visit): Generator<void> {
       record.decode();
       const key = leaf.bytes.subarray(keyValue.keyStart, keyValue.keyEnd);
       // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
-      if (key.length > 0 && isInRange(key, range)) visit(key, keyValue.valueEnd - keyValue.valueStart, record);
+      if (key.length > 0 && rangeContains(range, key)) visit(key, keyValue.valueEnd - keyValue.valueStart, record);
     }
     if (counter.isStep(leaf)) yield;
   }

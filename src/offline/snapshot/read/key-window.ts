@@ -1,4 +1,4 @@
-import { isInRange, type KeyRange } from './key-range.ts';
+import { type KeyRange, rangeContains } from '../../../base/index.ts';
 import type { RevisionKey } from '../../../storage/schema/index.ts';
 
 /** Approximate memory for a key in the map, in addition to its own bytes. */
@@ -33,13 +33,13 @@ export class KeyWindow {
     this.#budget = budget;
   }
 
-  /** The end of the window; undefined if it includes the last key. */
-  get end(): Uint8Array | undefined {
-    return this.#range.end;
+  /** The end of the window: that of its range, unless it was shortened. */
+  get end(): Uint8Array {
+    return this.#range.range_end;
   }
 
   put(key: Buffer, revision: RevisionKey, valueSize: number): void {
-    if (!isInRange(key, this.#range)) return;
+    if (!rangeContains(this.#range, key)) return;
     const name = key.toString('latin1');
     const slot = this.#slots.get(name) ?? this.#add(name);
     const at = slot * STRIDE;
@@ -52,7 +52,7 @@ export class KeyWindow {
   }
 
   delete(key: Buffer): void {
-    if (isInRange(key, this.#range)) this.#remove(key.toString('latin1'));
+    if (rangeContains(this.#range, key)) this.#remove(key.toString('latin1'));
   }
 
   /** Returns the keys in order. */
@@ -99,7 +99,7 @@ export class KeyWindow {
       end = names.pop() ?? '';
       this.#remove(end);
     }
-    if (end !== undefined) this.#range = { ...this.#range, end: Buffer.from(end, 'latin1') };
+    if (end !== undefined) this.#range = { ...this.#range, range_end: Buffer.from(end, 'latin1') };
   }
 }
 

@@ -1,7 +1,7 @@
+import { allKeys, type KeyRange } from '../../../base/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { KeyRecord } from './key-records.ts';
-import { type KeyRange, wholeRange } from './key-range.ts';
 import {
   encodeRevisionKey,
   KEY_BUCKET,
@@ -56,19 +56,19 @@ export interface StoredKeyValue {
  * @throws SnapshotError `argument` for a compacted or future revision, `invalid`; BboltError; FileError
  */
 export async function* liveKeys(database: Database, options: LiveKeysOptions = {}): AsyncGenerator<LiveKey> {
-  const { range = wholeRange(), revision = 0n, signal, budget = DEFAULT_BUDGET } = options;
+  const { range = allKeys(), revision = 0n, signal, budget = DEFAULT_BUDGET } = options;
   const { revision: at } = revisionBounds(database, revision);
   const bucket = database.bucket(KEY_BUCKET);
   if (!bucket) return;
   const cursor = bucket.cursor();
-  for (let start: Uint8Array | undefined = range.start; start; ) {
-    const window: KeyWindow = new KeyWindow({ start, end: range.end }, budget);
+  for (let start: Uint8Array | undefined = range.key; start; ) {
+    const window: KeyWindow = new KeyWindow({ key: start, range_end: range.range_end }, budget);
     await runSteps(fill(window, bucket, revisionLimit(at)), { signal });
     for (const [key, place] of window.entries()) {
       // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
       if (key.length > 0) yield liveKey(cursor, key, place);
     }
-    start = window.end === range.end ? undefined : window.end;
+    start = window.end === range.range_end ? undefined : window.end;
   }
 }
 

@@ -1,7 +1,8 @@
 import { array, asyncProperty, assert as check, constantFrom, dictionary, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { prefixRange } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
-import { diffKeys, prefixRange } from '../../../../src/offline/snapshot/index.ts';
+import { diffKeys } from '../../../../src/offline/snapshot/index.ts';
 import { anyHistory } from './histories.ts';
 import { History } from './history.ts';
 

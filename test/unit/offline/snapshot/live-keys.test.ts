@@ -1,7 +1,7 @@
 import { assert, asyncProperty, constantFrom, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { allKeys, type KeyRange, prefixRange } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
-import { prefixRange, wholeRange, type KeyRange } from '../../../../src/offline/snapshot/read/key-range.ts';
 import { liveKeys, type LiveKeysOptions } from '../../../../src/offline/snapshot/read/live-keys.ts';
 import { KeyValueReader } from '../../../../src/storage/schema/index.ts';
 import { anyHistory } from './histories.ts';
@@ -31,7 +31,9 @@ async function found(history: History, options: LiveKeysOptions): Promise<Found[
 }
 
 /** The same by the records themselves. */
-function expected(history: History, revision: bigint, { start, end }: KeyRange): Found[] {
+function expected(history: History, revision: bigint, { key: start, range_end }: KeyRange): Found[] {
+  const end =
+    range_end.length === 0 ? Buffer.concat([start, Buffer.of(0)]) : range_end[0] === 0 ? undefined : range_end;
   const newest = new Map<string, Found | undefined>();
   const reader = new KeyValueReader();
   for (const record of history.records) {
@@ -51,12 +53,12 @@ function expected(history: History, revision: bigint, { start, end }: KeyRange):
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 const range = constantFrom<KeyRange>(
-  wholeRange(),
+  allKeys(),
   prefixRange(bytes('key1')),
   prefixRange(bytes('x')),
-  { start: bytes('key3'), end: bytes('key3\0') },
-  { start: bytes('key10'), end: bytes('key5') },
-  { start: bytes('key5'), end: undefined },
+  { key: bytes('key3'), range_end: bytes('') },
+  { key: bytes('key10'), range_end: bytes('key5') },
+  { key: bytes('key5'), range_end: bytes('\0') },
 );
 
 describe('the keys at a revision', () => {
@@ -108,20 +110,5 @@ describe('the keys at a revision', () => {
     const history = new History();
     history.commit([['a', '1']]);
     await expect(found(history, { signal: AbortSignal.abort(new Error('stopped')) })).rejects.toThrow('stopped');
-  });
-});
-
-describe('ranges', () => {
-  it.each([
-    ['foo', '666f6f', '666f70'],
-    ['a\u00ff', '61c3bf', '61c3c0'],
-    ['', '', undefined],
-  ])('of the prefix %j', (prefix, start, end) => {
-    const { start: from, end: to } = prefixRange(bytes(prefix));
-    expect([Buffer.from(from).toString('hex'), to && Buffer.from(to).toString('hex')]).toEqual([start, end]);
-  });
-
-  it('of a prefix of nothing but 0xff has no end', () => {
-    expect(prefixRange(Uint8Array.of(0xff, 0xff))).toEqual({ start: Uint8Array.of(0xff, 0xff), end: undefined });
   });
 });

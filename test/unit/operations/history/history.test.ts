@@ -1,14 +1,14 @@
 import { EventEmitter, on } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type KeyRange, prefixRange } from '../../../../src/base/index.ts';
 import { ClientError, type WatchSpec, type WatchUpdate } from '../../../../src/client/index.ts';
 import {
   type HistoryOptions,
   type KeyHistory,
-  type KeyRange,
   readHistory,
   readSnapshotHistory,
 } from '../../../../src/operations/history/index.ts';
-import { openDatabase, prefixRange } from '../../../../src/offline/snapshot/index.ts';
+import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
 import { stream } from '../../../support/fake-client.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { ALL, FakeStore, text } from './fake-store.ts';

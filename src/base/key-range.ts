@@ -1,0 +1,26 @@
+import { compareBytes, equalBytes, prefixEnd } from './bytes.ts';
+
+/** A range as in etcd's requests: an empty `range_end` means the single key, and a zero byte all keys from `key` on. */
+export interface KeyRange {
+  readonly key: Uint8Array;
+  readonly range_end: Uint8Array;
+}
+
+/** A range of a request that may leave out the end, which is the same as an empty one. */
+export type KeyOrRange = Pick<KeyRange, 'key'> & Partial<KeyRange>;
+
+/** Returns the range of all keys with a prefix. etcd refuses an empty key, so the empty prefix starts at a zero byte. */
+export const prefixRange = (prefix: Uint8Array): KeyRange => ({
+  key: prefix.length === 0 ? Uint8Array.of(0) : prefix,
+  range_end: prefixEnd(prefix),
+});
+
+export const allKeys = (): KeyRange => prefixRange(new Uint8Array(0));
+
+export function rangeContains({ key: start, range_end: end }: KeyOrRange, key: Uint8Array): boolean {
+  if (!end?.length) return equalBytes(start, key);
+  return compareBytes(key, start) >= 0 && ((end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0);
+}
+
+export const hasPrefix = (key: Uint8Array, prefix: Uint8Array): boolean =>
+  equalBytes(key.subarray(0, prefix.length), prefix);
