@@ -2,6 +2,7 @@ import type { ClientConfig } from '../../client/index.ts';
 import type { StoredContext } from '../contexts/connection.ts';
 import { badFeature } from '../errors/errors.ts';
 import type { GlobalValues } from './globals.ts';
+import type { LocalMember } from '../local/local-member.ts';
 import type { Route } from '../kubectl/route.ts';
 import { type Format, formats } from '../printers/printer.ts';
 
@@ -26,6 +27,8 @@ export interface Settings {
   readonly route?: Route;
   /** The context that the connection is from, if there is one. */
   readonly context?: StoredContext;
+  /** The member that `--local` has found. */
+  readonly local?: LocalMember;
 }
 
 /** The settings of a command that does not contact a cluster. */

@@ -1,0 +1,113 @@
+import { hostname } from 'node:os';
+import { basename, posix } from 'node:path';
+import { splitAssignment } from '../../contexts/shell/builtins.ts';
+import { unknown } from '../../contexts/shell/unknown.ts';
+import { below, exists, namesIn, readLines } from '../node-root.ts';
+import { findEtcd } from './command-line.ts';
+import type { Launch, Variables } from './definition.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
+
+/** In the order of their precedence. */
+export const unitFolders = [
+  '/etc/systemd/system',
+  '/run/systemd/system',
+  '/usr/local/lib/systemd/system',
+  '/usr/lib/systemd/system',
+  '/lib/systemd/system',
+];
+
+interface Directive {
+  readonly value: string;
+  readonly file: string;
+}
+
+/**
+ * Returns how a service runs etcd, with its drop-in files and environment files.
+ * @param dropInFolders where the folders `NAME.service.d` are, in the order of their precedence
+ */
+export function unitLaunch(file: string, name: string, dropInFolders: readonly string[], root: string): Launch {
+  const directives = directivesOf([file, ...dropIns(name, dropInFolders)], name);
+  const env: Variables = new Map();
+  for (const directive of directives.get('Environment') ?? []) {
+    for (const [variable, value] of wordsOf(directive.value).map(splitAssignment)) {
+      if (value !== undefined) env.set(variable, { value, file: directive.file });
+    }
+  }
+  for (const { value } of directives.get('EnvironmentFile') ?? []) {
+    const path = below(root, value.replace(/^-/, ''));
+    if (value.startsWith('-') && !exists(path)) continue;
+    for (const variable of parseEnvironmentFile(readLines(path), path)) env.set(...variable);
+  }
+
+  const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
+  const argFiles = new Map<string, string>();
+  const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
+    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? { value: '', file }) : undefined;
+    const parts = whole === undefined ? [substituted(word, env)] : wordsOf(whole.value);
+    for (const part of parts) argFiles.set(part, (whole ?? start).file);
+    return parts;
+  });
+  const call = findEtcd(words, env, start.file);
+  return {
+    source: file,
+    ...(call ?? { args: [], env, gaps: [`${start.file} starts etcd through another program`] }),
+    argFiles,
+    cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
+    pathOf: (path) => below(root, path),
+  };
+}
+
+function dropIns(name: string, folders: readonly string[]): string[] {
+  const paths = folders.flatMap((folder) =>
+    namesIn(`${folder}/${name}.d`).map((each) => `${folder}/${name}.d/${each}`),
+  );
+  const byName = new Map(paths.toReversed().map((path) => [basename(path), path]));
+  return [...byName]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([each, path]) => (each.endsWith('.conf') ? path : []));
+}
+
+/** Returns the directives of the section `[Service]` by name. An empty value removes the earlier ones. */
+function directivesOf(files: readonly string[], name: string): Map<string, Directive[]> {
+  const directives = new Map<string, Directive[]>();
+  for (const file of files) {
+    let section = '';
+    const lines = readLines(file)
+      .split('\n')
+      .map((line) => line.trim())
+      .filter((line) => !/^[#;]/.test(line));
+    for (const line of lines.join('\n').replaceAll('\\\n', ' ').split('\n')) {
+      if (line.startsWith('[')) section = line;
+      const [key, text] = splitAssignment(line);
+      if (section !== '[Service]' || text === undefined) continue;
+      const value = withSpecifiers(text.trim(), name);
+      directives.set(key.trim(), value === '' ? [] : [...(directives.get(key.trim()) ?? []), { value, file }]);
+    }
+  }
+  return directives;
+}
+
+function withSpecifiers(text: string, name: string): string {
+  const stem = posix.basename(name, '.service');
+  const specifiers: Record<string, string> = {
+    '%': '%',
+    n: name,
+    N: stem,
+    p: stem,
+    H: hostname(),
+    S: '/var/lib',
+    E: '/etc',
+  };
+  return text.replaceAll(/%([%a-zA-Z])/g, (match, letter: string) => specifiers[letter] ?? unknown(match));
+}
+
+const substituted = (word: string, env: Variables): string =>
+  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name === undefined ? '$' : (env.get(name)?.value ?? '')));
+
+/** Splits at spaces outside of quotes, and removes quotes and backslashes. */
+export const wordsOf = (text: string): string[] =>
+  (text.match(/(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s\\])+/g) ?? []).map((word) =>
+    word.replaceAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)/g, (_, double?: string, single?: string, escaped?: string) =>
+      double === undefined ? (single ?? escaped ?? '') : double.replaceAll(/\\(["'\\])/g, '$1'),
+    ),
+  );

@@ -1,0 +1,36 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished } from 'vitest';
+
+/** A folder that stands for the `/` of a node. It is removed when the test ends. */
+export class NodeRoot {
+  readonly path = realpathSync(mkdtempSync(join(tmpdir(), 'node-')));
+
+  constructor(files: Readonly<Record<string, string | Buffer>> = {}) {
+    onTestFinished(() => rmSync(this.path, { recursive: true, force: true }));
+    for (const [path, content] of Object.entries(files)) this.put(path, content);
+  }
+
+  at(path: string): string {
+    return join(this.path, path);
+  }
+
+  put(path: string, content: string | Buffer = ''): string {
+    mkdirSync(dirname(this.at(path)), { recursive: true });
+    writeFileSync(this.at(path), content);
+    return this.at(path);
+  }
+
+  link(path: string, target: string): void {
+    mkdirSync(dirname(this.at(path)), { recursive: true });
+    symlinkSync(target, this.at(path));
+  }
+
+  /** Writes what Linux shows of a process. */
+  process(pid: number, args: readonly string[], env: Readonly<Record<string, string>> = {}): void {
+    const joined = (words: readonly string[]): string => words.map((word) => `${word}\0`).join('');
+    this.put(`/proc/${pid}/cmdline`, joined(args));
+    this.put(`/proc/${pid}/environ`, joined(Object.entries(env).map((pair) => pair.join('='))));
+  }
+}
