@@ -1,0 +1,68 @@
+/** Runs the shell examples of the README and the manual. docs/internals/testing.md has the convention. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { blocksOf } from './pages/blocks.ts';
+import { checkPage } from './pages/check.ts';
+import { outsideSandbox } from './pages/command-lines.ts';
+import { isShown } from './pages/shown-output.ts';
+
+const pages = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)]
+  .filter((path) => path.endsWith('.md'))
+  .filter((path) => /```console|<!-- not run/.test(readFileSync(path, 'utf8')));
+
+it.concurrent.for(pages)('%s has examples that work as shown', { timeout: 180_000 }, async (path, context) => {
+  context.expect((await checkPage(readFileSync(path, 'utf8'))).join('\n\n')).toBe('');
+});
+
+const block = (language: string, ...lines: string[]): string => ['```' + language, ...lines, '```', ''].join('\n');
+
+describe('the check of a page', () => {
+  it('reports wrong output, wrong exit codes and failed set-ups, and nothing else', async () => {
+    const page = [
+      '<!-- setup: false\ntrue -->\n',
+      block('console', '$ echo a \\', '  b', 'a b', '$ cat <<END', 'x', 'END', 'x', '$ echo 1', '2'),
+      block('console', '$ false  # exit code 1', '$ true  # exit code 1', '$ test a = b', '$ echo Error:', 'Error:'),
+    ];
+    const commands = (await checkPage(page.join(''))).map((problem) => problem.split('\n')[0]);
+    expect(commands).toEqual(['$ false', '$ echo 1', '$ true  # exit code 1', '$ test a = b', '$ echo Error:']);
+  });
+
+  it.each([
+    'etcdctl member evict m1',
+    'etcdctl frobnicate',
+    'sudo etcdutl defrag --all',
+    'etcdctl sandbox -- etcdctl get --prefx a',
+    'x=$(etcdctl get --prefx a)',
+  ])('rejects %s in a block that is not run', async (command) => {
+    expect(await checkPage(`<!-- not run: a reason -->\n${block('sh', command)}`)).toHaveLength(1);
+  });
+
+  it.each([
+    ['a fence without a language', block('', 'etcdctl get a')],
+    ['a prompt in a text block', block('text', '$ etcdctl get a')],
+    ['"not run" without a reason', `<!-- not run: -->\n${block('sh', 'true')}`],
+  ])('rejects %s', (_, page) => {
+    expect(() => blocksOf(page)).toThrow(/^line 1: /);
+  });
+
+  it.each([
+    'sudo true',
+    'etcdctl --endpoints=other get a',
+    'etcdctl make-mirror other:2379',
+    'etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2380 get a',
+    'etcdutl defrag --data-dir=/var/lib/etcd',
+  ])('finds that %s leaves the sandbox', (command) => {
+    expect(outsideSandbox(command)).toHaveLength(1);
+  });
+
+  it.each([
+    ['8e9e05c52164694d, 127.0.0.1:2379, 20 kB, took 1.5ms', '91bc3c398fb3c146, 10.0.0.1:2379, 2.1 MB, took 2s', true],
+    ['a\nb\nc d e', 'a\n…\nc … e', true],
+    ['revision 3', 'revision 4', false],
+    ['a\nb', 'a', false],
+    ['a\nb', 'a…', false],
+    ['a', '', false],
+  ])('compares %j with %j: %s', (printed, shown, isEqual) => {
+    expect(isShown(printed, shown)).toBe(isEqual);
+  });
+});

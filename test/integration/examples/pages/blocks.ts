@@ -1,0 +1,66 @@
+/** Reads the shell examples of a Markdown page. docs/internals/testing.md has the convention. */
+
+export interface Step {
+  readonly command: string;
+  /** What the page shows as its output. Undefined in an `sh` block and in a set-up. */
+  readonly shown?: string;
+}
+
+export interface Block {
+  /** The line of the opening fence, from 1. */
+  readonly line: number;
+  readonly setup: readonly Step[];
+  readonly steps: readonly Step[];
+  /** The flags of a new sandbox that begins with this block. */
+  readonly sandbox: string | undefined;
+  /** Why the block cannot run. */
+  readonly notRun: string | undefined;
+}
+
+const COMMENT_OR_FENCE = /^ *<!-- *(setup|sandbox|not run):([^]*?)-->|^( *)```(.*)\n([^]*?)^ *```$/gm;
+const OTHER_LANGUAGES = ['text', 'json', 'jsonl', 'yaml', 'ini', 'js', 'ts', 'powershell'];
+
+/** @throws Error for whatever would leave an example out in silence */
+export function blocksOf(page: string): Block[] {
+  const blocks: Block[] = [];
+  let comments: (readonly [kind: string, text: string])[] = [];
+  const textsOf = (kind: string): string[] => comments.filter(([each]) => each === kind).map(([, text]) => text);
+  for (const match of page.matchAll(COMMENT_OR_FENCE)) {
+    const [, kind, comment = '', indent = '', language = '', indented = ''] = match;
+    const line = page.slice(0, match.index).split('\n').length;
+    if (kind !== undefined) {
+      if (kind === 'not run' && comment.trim() === '') throw new Error(`line ${line}: "not run" needs a reason`);
+      comments.push([kind, comment.trim()]);
+      continue;
+    }
+    const text = indented.replaceAll(new RegExp(`^${indent}`, 'gm'), '');
+    if (language !== 'console' && /^\$ /m.test(text)) throw new Error(`line ${line}: a prompt needs a console block`);
+    if (language === 'console' || language === 'sh') {
+      blocks.push({
+        line,
+        setup: textsOf('setup').map((command) => ({ command })),
+        steps: language === 'sh' ? [{ command: text.trimEnd() }] : promptedSteps(text, line),
+        sandbox: textsOf('sandbox')[0],
+        notRun: textsOf('not run')[0],
+      });
+    } else if (!OTHER_LANGUAGES.includes(language)) {
+      throw new Error(`line ${line}: the language must be console, sh, ${OTHER_LANGUAGES.join(', ')}`);
+    } else if (textsOf('setup').length + textsOf('sandbox').length > 0) {
+      throw new Error(`line ${line}: a set-up or sandbox needs a console or sh block`);
+    }
+    comments = [];
+  }
+  if (comments.length > 0) throw new Error('a comment for an example follows the last block');
+  return blocks;
+}
+
+function promptedSteps(text: string, line: number): Step[] {
+  const [before, ...parts] = text.split(/^\$ /m);
+  if (before !== '') throw new Error(`line ${line}: a console block begins with a prompt`);
+  return parts.map((part) => {
+    const [lines = ''] = /^(?:.*(?:\\|\||&&)\n)*.*\n/.exec(part) ?? [];
+    const delimiter = /(?<!<)<<-? *['"]?(\w+)/.exec(lines)?.[1];
+    const end = delimiter === undefined ? lines.length : part.indexOf(`\n${delimiter}\n`) + delimiter.length + 2;
+    return { command: part.slice(0, end).trimEnd(), shown: part.slice(end) };
+  });
+}

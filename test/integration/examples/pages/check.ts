@@ -1,0 +1,52 @@
+/** Finds what is wrong with the shell examples of a page. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Block, blocksOf, type Step } from './blocks.ts';
+import { outsideSandbox, unknownCommands } from './command-lines.ts';
+import { type Outcome, runSession } from './session.ts';
+import { isShown } from './shown-output.ts';
+
+async function problemsBeforeRun({ line, setup, steps, notRun }: Block): Promise<string[]> {
+  const commandsOf = (among: readonly Step[]): string[] => among.map(({ command }) => command);
+  const [running, others] = notRun === undefined ? [[...setup, ...steps], []] : [setup, steps];
+  const outside = commandsOf(running).flatMap(outsideSandbox);
+  const problems = [
+    ...outside.map((word) => `${word} is outside the sandbox: mark the block "not run"`),
+    ...(await Promise.all(commandsOf(others).map(unknownCommands))).flat(),
+  ];
+  return problems.map((problem) => `line ${line}: ${problem}`);
+}
+
+function problemsOf({ command, shown, printed, exitCode }: Outcome): string[] {
+  const stated = /#.*\bexit code (\d+)/.exec(command)?.[1];
+  const hasItsCode =
+    stated === undefined ? (exitCode !== 0) === /^Error:/m.test(shown ?? '') : exitCode === Number(stated);
+  if (hasItsCode && (shown === undefined || isShown(printed, shown))) return [];
+  return [
+    `$ ${command}\n${printed}(exit code ${exitCode})${shown === undefined ? '' : `, but the page has:\n${shown}`}`,
+  ];
+}
+
+function sessionsOf(blocks: readonly Block[]): { readonly flags: string; readonly steps: Step[] }[] {
+  const sessions = [{ flags: '', steps: [] as Step[] }];
+  for (const { sandbox, setup, steps, notRun } of blocks) {
+    if (sandbox !== undefined) sessions.push({ flags: sandbox, steps: [] });
+    sessions.at(-1)?.steps.push(...setup, ...(notRun === undefined ? steps : []));
+  }
+  return sessions.filter(({ steps }) => steps.length > 0);
+}
+
+export async function checkPage(page: string): Promise<string[]> {
+  const blocks = blocksOf(page);
+  const problems = (await Promise.all(blocks.map(problemsBeforeRun))).flat();
+  if (problems.length > 0) return problems;
+  const directory = mkdtempSync(join(tmpdir(), 'page-'));
+  try {
+    for (const { flags, steps } of sessionsOf(blocks))
+      problems.push(...(await runSession(directory, flags, steps)).flatMap(problemsOf));
+    return problems;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
