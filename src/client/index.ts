@@ -21,6 +21,6 @@ export type { ClientConfig, ClientTunnel, Credentials, Reach, TlsFiles } from '.
 export { ClientError, type ClientErrorKind, type Explanation, explanationLines, type Obstacle } from './errors.ts';
 export { type ClientDeps, openClient } from './open.ts';
 export { pause, within } from './pause.ts';
-export { hasReason } from './reasons.ts';
+export { failedWith, hasReason } from './reasons.ts';
 export { isRepeatable } from './retry.ts';
 export { RpcStream } from './rpc-stream.ts';

@@ -1,27 +1,64 @@
+import { ClientError } from './errors.ts';
+
 /**
  * etcd's reasons for an error, by their text. The status code alone does not tell them: a learner's refusal is Unavailable
  * in 3.5 and FailedPrecondition in 3.7, and `etcd grpc-proxy` passes most errors on as Unknown.
+ *
+ * No other file compares these texts. A specific reason stands before a general one that includes it.
  */
 const TEXTS = {
   'no-leader': /etcdserver: no leader$/,
+  'not-leader': /etcdserver: not leader$/,
   'leader-changed': /etcdserver: leader changed$/,
+  'leader-failed': /request timed out, possibly due to previous leader failure$/,
+  'peers-lost': /request timed out, possibly due to connection lost$/,
+  'apply-timed-out': /request timed out, waiting for the applied index/,
+  'transfer-timed-out': /request timed out, leader transfer/,
   'timed-out': /etcdserver: request timed out/,
   stopped: /etcdserver: server stopped$/,
+  overloaded: /etcdserver: too many requests$/,
+  corrupt: /etcdserver: corrupt cluster$/,
+  'deadline-exceeded': /context deadline exceeded/,
   /** The server or a proxy ended the request. */
   'given-up': /^(etcdserver: )?(context (deadline exceeded|canceled)|request canceled)$/,
-  overloaded: /etcdserver: too many requests$/,
+
+  unhealthy: /etcdserver: unhealthy cluster$/,
+  'too-few-started': /failed due to not enough started members$/,
+  'member-not-found': /etcdserver: member not found$/,
+  'bad-transferee': /etcdserver: bad leader transferee$/,
+  'bad-downgrade-target': /etcdserver: invalid downgrade target version$/,
   learner: /etcdserver: rpc not supported for learner$/,
-  compacted: /required revision has been compacted/,
+  'not-a-learner': /can only promote a learner member$/,
+  'learner-behind': /in sync with leader$/,
+
+  compacted: /revision has been compacted/,
   'future-revision': /required revision is a future revision/,
   'no-space': /database space exceeded/,
+  'too-many-operations': /too many operations in txn request/,
+  'request-too-large': /etcdserver: request is too large/,
+  'send-limit': /trying to send message larger than max/,
+  /** gRPC's limit, at either end. */
+  'receive-limit': /received message larger than max/,
   'lease-not-found': /requested lease not found/,
-  /** Before 3.6, the Maintenance service returned it with the prefix `auth: `. */
+  'lease-exists': /lease already exists/,
+  'ttl-too-large': /too large lease TTL$/,
+
+  /** Before 3.6, the Maintenance service returned it and the next with the prefix `auth: `. */
   'invalid-token': /(etcdserver|auth): invalid auth token$/,
+  'permission-denied': /(etcdserver|auth): permission denied/,
   /** Users or roles changed while the request was being sent. The server did not process it. */
   'old-auth-revision': /auth store is old$/,
   'no-user': /user name is empty$/,
-  'wrong-password': /authentication failed/,
-  'permission-denied': /permission denied/,
+  'user-not-found': /user name not found$/,
+  'user-without-password': /password was given for no password user$/,
+  'wrong-password': /(etcdserver|auth): authentication failed/,
+  'auth-disabled': /authentication is not enabled$/,
+  'no-root-user': /root user does not exist$/,
+  'no-root-role': /root user does not have root role$/,
+  'role-exists': /role name already exists$/,
+
+  /** Also matches the causes in `ClientError.summary()`, which the client finds out after a timeout. */
+  leaderless: /no leader|quorum is lost/,
 } as const;
 
 export type ServerReason = keyof typeof TEXTS;
@@ -29,3 +66,15 @@ export type ServerReason = keyof typeof TEXTS;
 /** @param text the details of a status, the reason of a cancelled watch, or the message of a ClientError */
 export const hasReason = (text: string, ...reasons: readonly ServerReason[]): boolean =>
   reasons.some((reason) => TEXTS[reason].test(text));
+
+/** Whether a call failed for one of these reasons. */
+export const failedWith = (error: unknown, ...reasons: readonly ServerReason[]): boolean =>
+  error instanceof ClientError && hasReason(error.message, ...reasons);
+
+const isReason = (name: string): name is ServerReason => name in TEXTS;
+
+/** Returns the most specific reason that a text has. */
+export const reasonIn = (text: string): ServerReason | undefined =>
+  Object.keys(TEXTS)
+    .filter(isReason)
+    .find((reason) => hasReason(text, reason));

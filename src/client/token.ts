@@ -5,6 +5,7 @@ import type { CallBounds } from './api.ts';
 import type { ClientConfig } from './config.ts';
 import { boundsError, within } from './pause.ts';
 import { mayBeLost } from './retry.ts';
+import { hasReason } from './reasons.ts';
 
 export type Authenticate = (request: Init<AuthenticateRequest>, bounds: CallBounds) => Promise<AuthenticateResponse>;
 
@@ -61,7 +62,7 @@ export class Token {
       this.value = (await this.#authenticate({ name, password }, bounds)).token;
       return true;
     } catch (error) {
-      if (!(error instanceof GrpcError) || error.details !== 'etcdserver: authentication is not enabled') throw error;
+      if (!(error instanceof GrpcError) || !hasReason(error.details, 'auth-disabled')) throw error;
       // Old servers reject every token while authentication is disabled, including the placeholder.
       this.#isPlaceholderRejected ||= this.value === PLACEHOLDER;
       this.value = this.#hasCertificate && !this.#isPlaceholderRejected ? PLACEHOLDER : '';

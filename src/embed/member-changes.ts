@@ -7,6 +7,7 @@ import type { NodeList } from './node-list.ts';
 import type { Patience } from './patience.ts';
 import type { RootRequests } from './root-requests.ts';
 import { isName, NAME_RULE } from './settings.ts';
+import { hasReason } from '../client/index.ts';
 
 export interface ChangeParts {
   readonly nodes: NodeList;
@@ -132,4 +133,4 @@ export class MemberChanges {
   }
 }
 
-const isBehind = (error: unknown): boolean => error instanceof Error && /in sync with leader/.test(error.message);
+const isBehind = (error: unknown): boolean => error instanceof Error && hasReason(error.message, 'learner-behind');

@@ -124,7 +124,7 @@ export function reasonOfText(message: string): EtcdErrorReason | undefined {
   if (hasReason(message, 'no-space')) return 'full';
   if (hasReason(message, 'permission-denied', 'invalid-token', 'wrong-password', 'no-user', 'old-auth-revision'))
     return 'denied';
-  return /message larger than max/.test(message) ? 'refused' : undefined;
+  return hasReason(message, 'send-limit', 'receive-limit') ? 'refused' : undefined;
 }
 
 function reasonOf({ kind, code, message, obstacle }: ClientError): EtcdErrorReason {
@@ -133,7 +133,7 @@ function reasonOf({ kind, code, message, obstacle }: ClientError): EtcdErrorReas
   if (known !== undefined) return known;
   if (obstacle !== undefined) return obstacle === 'certificate' ? 'denied' : 'unavailable';
   if (hasReason(message, 'no-leader', 'leader-changed', 'stopped')) return 'unavailable';
-  return /timed out|deadline exceeded/.test(message) ? 'timeout' : reasonOfStatus(code);
+  return hasReason(message, 'timed-out', 'deadline-exceeded') ? 'timeout' : reasonOfStatus(code);
 }
 
 function reasonOfStatus(code: number | undefined): EtcdErrorReason {

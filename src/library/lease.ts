@@ -1,14 +1,13 @@
 import { childController } from '../base/index.ts';
 import { openSession } from '../client/concurrency/index.ts';
-import { ClientError, hasReason } from '../client/index.ts';
+import { failedWith } from '../client/index.ts';
 import { CALL, check, checkFields, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import { ignoreOutage, isOutage } from './errors.ts';
 import type { GrantedLease } from './handles.ts';
 import type { CallOptions } from './options.ts';
 
-export const isLeaseGone = (error: unknown): boolean =>
-  error instanceof ClientError && hasReason(error.message, 'lease-not-found');
+export const isLeaseGone = (error: unknown): boolean => failedWith(error, 'lease-not-found');
 
 /** Resolves when the lease no longer exists. @throws EtcdError */
 export async function revokeLease(connection: Connection, ID: bigint, options: CallOptions): Promise<void> {

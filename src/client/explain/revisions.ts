@@ -2,6 +2,7 @@ import { Deadline } from '../../base/index.ts';
 import type { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Caller } from '../caller.ts';
 import type { Situation } from './situation.ts';
+import { hasReason } from '../reasons.ts';
 
 /** Limits the extra request, because it delays the report of the original error. */
 const TIMEOUT_MS = 500;
@@ -16,10 +17,8 @@ export async function askRevisions(
 ): Promise<Pick<Situation, 'revision' | 'compactRevision'>> {
   const bounds = { deadline: Deadline.after(TIMEOUT_MS) };
   try {
-    if (error.details === 'etcdserver: mvcc: required revision is a future revision')
-      return await askCurrent(caller, bounds);
-    if (error.details === 'etcdserver: mvcc: required revision has been compacted')
-      return await askCompacted(caller, bounds);
+    if (hasReason(error.details, 'future-revision')) return await askCurrent(caller, bounds);
+    if (hasReason(error.details, 'compacted')) return await askCompacted(caller, bounds);
   } catch {
     // Ignore this error: the original one is reported.
   }

@@ -3,112 +3,126 @@ import { type GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import { type Feature, firstRelease } from '../../protocol/wire/releases.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
+import { reasonIn, type ServerReason } from '../reasons.ts';
 
 /** Explains a gRPC error status from a server, with a fix. Returns undefined if its message needs no explanation. */
 export function explainServer(error: GrpcError, situation: Situation): Explanation | undefined {
-  // Before 3.6, the Maintenance service returned errors with the prefix `auth: `.
-  const said = error.details.replace(/^(etcdserver|auth): /, '');
+  const reason = reasonIn(error.details);
+  if (reason === undefined) return explainCode(error);
   return (
-    clusterCauses()[said] ??
-    requestCauses()[said] ??
-    explainRevision(said, situation) ??
-    explainAccess(said, situation) ??
-    explainSize(error) ??
+    clusterCauses()[reason] ??
+    requestCauses()[reason] ??
+    explainRevision(reason, situation) ??
+    explainAccess(reason, situation) ??
     explainCode(error)
   );
 }
 
+type Causes = Readonly<Partial<Record<ServerReason, Explanation>>>;
+
 const memberStatus = (): string => `to see the members: ${etcdctl`endpoint status --cluster -w table`}`;
 const showVersion = (): string => `to see the version: ${etcdctl`endpoint status`}`;
 
-const clusterCauses = (): Readonly<Record<string, Explanation>> => ({
-  'no leader': {
+const clusterCauses = (): Causes => ({
+  'no-leader': {
     cause: 'this member sees no leader: too few members are up, or it is cut off from them',
     hint: memberStatus(),
   },
-  'not leader': { cause: 'this member is not the leader, and only the leader can do this', hint: memberStatus() },
-  'leader changed': { cause: 'the leader changed while the request was under way', hint: 'try again' },
-  'request timed out': {
+  'not-leader': { cause: 'this member is not the leader, and only the leader can do this', hint: memberStatus() },
+  'leader-changed': { cause: 'the leader changed while the request was under way', hint: 'try again' },
+  'timed-out': {
     cause: 'the cluster did not agree in time: it is overloaded, or has lost its quorum',
     hint: memberStatus(),
   },
-  'request timed out, possibly due to previous leader failure': {
+  'leader-failed': {
     cause: 'the leader failed while the request was under way',
     hint: `try again; ${memberStatus()}`,
   },
-  'request timed out, possibly due to connection lost': {
+  'peers-lost': {
     cause: 'this member lost the connection to the others',
     hint: memberStatus(),
   },
-  'request timed out, waiting for the applied index took too long': {
+  'apply-timed-out': {
     cause: 'this member lags behind in applying what the cluster agreed on: its disk or processor is too slow',
     hint: memberStatus(),
   },
-  'server stopped': { cause: 'this member is shutting down', hint: 'try again, or another endpoint' },
-  'unhealthy cluster': {
+  stopped: { cause: 'this member is shutting down', hint: 'try again, or another endpoint' },
+  unhealthy: {
     cause: 'not all members have been connected long enough for a change of members',
     hint: memberStatus(),
   },
-  're-configuration failed due to not enough started members': {
+  'too-few-started': {
     cause: 'the change would leave too few started members for a quorum',
     hint: `first start the members that are listed as unstarted: ${etcdctl`member list`}`,
   },
-  'rpc not supported for learner': {
+  learner: {
     cause: 'this endpoint is a learner, which serves few requests',
     hint: 'name a voting member in --endpoints (ETCDCTL_ENDPOINTS)',
   },
-  'can only promote a learner member which is in sync with leader': {
+  'learner-behind': {
     cause: 'the learner has not caught up with the leader yet',
     hint: 'try again later',
   },
-  'member not found': {
+  'member-not-found': {
     cause: 'the cluster has no member with this ID',
     hint: `to see the IDs (hex): ${etcdctl`member list`}`,
   },
-  'bad leader transferee': {
+  'bad-transferee': {
     cause: 'leadership can only go to a voting member that is up',
     hint: `to see the members: ${etcdctl`member list`}`,
   },
 });
 
-const requestCauses = (): Readonly<Record<string, Explanation>> => ({
-  'mvcc: database space exceeded': {
+const requestCauses = (): Causes => ({
+  'no-space': {
     cause:
       'the database has reached its quota, and a NOSPACE alarm stops all writes; resolving it compacts the history',
     hint: etcdctl`alarm resolve`,
   },
-  'too many requests': { cause: 'the server has too many requests waiting', hint: 'try again with fewer at a time' },
-  'corrupt cluster': {
+  overloaded: { cause: 'the server has too many requests waiting', hint: 'try again with fewer at a time' },
+  corrupt: {
     cause: 'a CORRUPT alarm is on: the data of the members differ',
     hint: `replace the member that differs; to find it: ${etcdctl`doctor --hash`}`,
   },
-  'requested lease not found': {
+  'lease-not-found': {
     cause: 'the lease has expired or been revoked, or never was',
     hint: `to see the leases (hex): ${etcdctl`lease list`}`,
   },
-  'too large lease TTL': { cause: 'a lease lasts 9000000000 seconds at most' },
-  'root user does not exist': { cause: 'authentication needs a user root first', hint: etcdctl`user add root` },
-  'authentication is not enabled': {
+  'ttl-too-large': { cause: 'a lease lasts 9000000000 seconds at most' },
+  'no-root-user': { cause: 'authentication needs a user root first', hint: etcdctl`user add root` },
+  'auth-disabled': {
     cause: 'the server does not ask who you are',
     hint: `drop --user, or turn it on: ${etcdctl`auth enable`}`,
   },
-  'invalid downgrade target version': {
+  'bad-downgrade-target': {
     cause: 'a cluster goes down by one minor version at a time',
     hint: showVersion(),
+  },
+  'request-too-large': {
+    cause: "the request is larger than the server's limit (1.5 MiB unless set)",
+    hint: '--max-request-bytes on the servers raises it',
+  },
+  'send-limit': {
+    cause: 'the request is larger than the limit of this client',
+    hint: "--max-request-bytes (ETCDCTL_MAX_REQUEST_BYTES) raises it; the servers' --max-request-bytes must allow it too",
+  },
+  'receive-limit': {
+    cause: 'the response is larger than the limit of this client',
+    hint: '--max-recv-bytes (ETCDCTL_MAX_RECV_BYTES) raises it; get --limit makes smaller ones',
   },
 });
 
 const COMPACT_RPC = '/etcdserverpb.KV/Compact';
 
-function explainRevision(said: string, { revision, compactRevision, rpc }: Situation): Explanation | undefined {
+function explainRevision(reason: ServerReason, { revision, compactRevision, rpc }: Situation): Explanation | undefined {
   // `compaction` takes its revision as an argument.
   const isCompaction = rpc === COMPACT_RPC;
-  if (said === 'mvcc: required revision is a future revision') {
+  if (reason === 'future-revision') {
     const where =
       revision === undefined ? 'the cluster has not reached this revision' : `the cluster is at revision ${revision}`;
     return { cause: where, hint: isCompaction ? 'check the revision' : 'check --rev' };
   }
-  if (said === 'mvcc: required revision has been compacted') {
+  if (reason === 'compacted') {
     if (isCompaction) {
       const cause = 'the history is already compacted at this revision or a later one';
       return { cause, hint: 'to remove more of it, give a newer revision' };
@@ -126,12 +140,13 @@ const asksForKeys = (rpc: string): boolean => /^\/etcdserverpb\.(KV|Watch|Lease)
 const USER_FLAG = '--user NAME[:PASSWORD] (ETCDCTL_USER)';
 
 function explainAccess(
-  said: string,
+  reason: ServerReason,
   { userName, lacksPassword, usesJwt, tls, rpc }: Situation,
 ): Explanation | undefined {
   const named = userName === undefined ? undefined : `user ${JSON.stringify(userName)}`;
-  switch (said) {
-    case 'user name is empty':
+  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the other reasons are not about access
+  switch (reason) {
+    case 'no-user':
       if (lacksPassword)
         return {
           cause: `authentication is on, and ${named} came without a password`,
@@ -141,14 +156,14 @@ function explainAccess(
         cause: 'authentication is on, and the request came without a user',
         hint: `give ${USER_FLAG}, or a client certificate whose CN is a user`,
       };
-    case 'user name not found':
+    case 'user-not-found':
       // Requests about users get this message for the user that they name.
       if (named !== undefined || !tls?.certFile || rpc === undefined || rpc.includes('.Auth/')) return undefined;
       return {
         cause: `the CN in ${tls.certFile} is not a user of etcd`,
         hint: `give ${USER_FLAG}, or another certificate`,
       };
-    case 'permission denied': {
+    case 'permission-denied': {
       const who =
         named ??
         (usesJwt
@@ -167,45 +182,23 @@ function explainAccess(
         hint: `root can grant it with role grant-permission; to see the user's roles: ${etcdctl`user get ${userName ?? 'USER'} --detail --user=root`}`,
       };
     }
-    case 'authentication failed, invalid user ID or password':
+    case 'wrong-password':
       return {
         cause: `wrong password, or there is no ${named ?? 'such user'}`,
         hint: `check ${USER_FLAG} and --password (ETCDCTL_PASSWORD)`,
       };
-    case 'invalid auth token':
+    case 'invalid-token':
       if (usesJwt)
         return {
           cause: 'the server does not accept the token: it has expired, or was signed with another key',
           hint: 'check --auth-jwt-token (ETCDCTL_AUTH_JWT_TOKEN)',
         };
       return { cause: 'the token has expired, or the server has forgotten it', hint: 'try again' };
-    case 'revision of auth store is old':
+    case 'old-auth-revision':
       return { cause: 'users or roles changed while the request was under way', hint: 'try again' };
     default:
       return undefined;
   }
-}
-
-function explainSize({ details }: GrpcError): Explanation | undefined {
-  if (details === 'etcdserver: request is too large') {
-    return {
-      cause: "the request is larger than the server's limit (1.5 MiB unless set)",
-      hint: '--max-request-bytes on the servers raises it',
-    };
-  }
-  if (details.includes('trying to send message larger than max')) {
-    return {
-      cause: 'the request is larger than the limit of this client',
-      hint: "--max-request-bytes (ETCDCTL_MAX_REQUEST_BYTES) raises it; the servers' --max-request-bytes must allow it too",
-    };
-  }
-  if (details.includes('received message larger than max')) {
-    return {
-      cause: 'the response is larger than the limit of this client',
-      hint: '--max-recv-bytes (ETCDCTL_MAX_RECV_BYTES) raises it; get --limit makes smaller ones',
-    };
-  }
-  return undefined;
 }
 
 export const notEtcd: Explanation = {

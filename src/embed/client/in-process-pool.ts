@@ -1,5 +1,5 @@
 import { castGrpcError, type ICallable } from 'etcd3';
-import { isRepeatable, RpcStream } from '../../client/index.ts';
+import { isRepeatable, RpcStream, hasReason } from '../../client/index.ts';
 import {
   type Channel,
   GrpcError,
@@ -79,7 +79,7 @@ export class InProcessPool implements ICallable<Host> {
   }
 
   #mayTryAgain(error: GrpcError, path: string): boolean {
-    if (error.details === 'etcdserver: invalid auth token' && this.#login !== undefined) {
+    if (hasReason(error.details, 'invalid-token') && this.#login !== undefined) {
       this.#token = undefined;
       return true;
     }

@@ -1,13 +1,13 @@
-import { ClientError } from '../../client/index.ts';
+import { ClientError, hasReason } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 
 /** Whether a call failed because the cluster has no leader or did not agree in time, not because of the request. */
 export const lacksQuorum = ({ message }: ClientError): boolean =>
-  /^(context deadline exceeded|etcdserver: (no leader|request timed out|leader changed))/.test(message);
+  hasReason(message, 'deadline-exceeded', 'no-leader', 'timed-out', 'leader-changed');
 
-/** Whether the server is running but refuses this user. Before 3.6, the Maintenance service has the prefix `auth:`. */
+/** Whether the server is running but refuses this user. */
 export const isDenied = ({ message }: ClientError): boolean =>
-  /(etcdserver|auth): (permission denied|user name is empty|authentication failed|invalid auth token)/.test(message);
+  hasReason(message, 'permission-denied', 'no-user', 'wrong-password', 'invalid-token');
 
 /** Returns the failure of a request or a login as a value. Invalid settings and all other errors are thrown again. */
 export function requestFailure(error: unknown): ClientError {
@@ -15,10 +15,10 @@ export function requestFailure(error: unknown): ClientError {
   throw error;
 }
 
-export const isFromLearner = ({ message }: ClientError): boolean => message.includes('not supported for learner');
+export const isFromLearner = ({ message }: ClientError): boolean => hasReason(message, 'learner');
 
 /** Whether the member runs and has no leader. After a timeout, the client finds that out without a login. */
-export const hasNoLeader = (error: ClientError): boolean => /no leader|quorum is lost/.test(error.summary());
+export const hasNoLeader = (error: ClientError): boolean => hasReason(error.summary(), 'leaderless');
 
 /** Whether a request failed for lack of a connection, a leader or time. */
 export const isTransient = (error: unknown): boolean =>

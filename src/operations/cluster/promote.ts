@@ -1,6 +1,6 @@
 import { Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { ClientError } from '../../client/index.ts';
+import { ClientError, hasReason } from '../../client/index.ts';
 import type { MemberPromoteResponse } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -68,8 +68,8 @@ export async function promoteMember(
   throw new OperationError('interrupted', `${formatId(id)} is still a learner. To continue: ${again}`);
 }
 
-const isBehind = ({ message }: ClientError): boolean => message.includes('in sync with leader');
-const isVoter = ({ message }: ClientError): boolean => message === 'etcdserver: can only promote a learner member';
+const isBehind = ({ message }: ClientError): boolean => hasReason(message, 'learner-behind');
+const isVoter = ({ message }: ClientError): boolean => hasReason(message, 'not-a-learner');
 
 async function learnerState(access: ClusterAccess, id: bigint): Promise<string> {
   const directory = await listMembers(access);

@@ -4,7 +4,7 @@
  * NOSPACE alarm with a made-up member ID.
  */
 import { Deadline, etcdctl } from '../../base/index.ts';
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { type CallBounds, type Client, ClientError, hasReason } from '../../client/index.ts';
 import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../protocol/wire/index.ts';
 import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds } from './dependencies.ts';
@@ -63,7 +63,7 @@ export class DefragLock {
     const request = { ID: LEASE_ID, TTL: BigInt(TTL_MS / 1000) };
     const result = await lease.leaseGrant(request, requestBounds(this.#deps)).catch(requestFailure);
     if (result instanceof ClientError) {
-      if (/lease already exists|database space exceeded/.test(result.message)) return false;
+      if (hasReason(result.message, 'lease-exists', 'no-space')) return false;
       throw result;
     }
     this.#expiry = expiry;

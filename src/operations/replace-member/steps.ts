@@ -3,6 +3,7 @@ import type { Client } from '../../client/index.ts';
 import type { MemberAddResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, requestFailure, sleep } from '../cluster/index.ts';
 import type { ReplacementReport, StepReport } from './report.ts';
+import { failedWith } from '../../client/index.ts';
 
 export type ReplaceEvent =
   | { readonly kind: 'step' | 'waiting'; readonly text: string }
@@ -74,7 +75,7 @@ async function runWhenConnected(deps: ReplaceDependencies, step: Step): Promise<
     try {
       return await step.run(deps);
     } catch (error) {
-      if (requestFailure(error).message !== 'etcdserver: unhealthy cluster' || deadline.hasPassed) throw error;
+      if (!failedWith(requestFailure(error), 'unhealthy') || deadline.hasPassed) throw error;
     }
     await sleep(RETRY_MS, deps.signal);
   }

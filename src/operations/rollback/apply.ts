@@ -1,5 +1,5 @@
 import { messageOf } from '../../base/index.ts';
-import { type CallBounds, ClientError } from '../../client/index.ts';
+import { type CallBounds, ClientError, failedWith } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import { requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -138,7 +138,7 @@ class Run {
   async #recover(batch: readonly Change[], error: unknown): Promise<void> {
     if (error instanceof ConflictError) return this.#passConflict(error);
     if (!(error instanceof ClientError)) throw error;
-    if (error.message.includes('requested lease not found')) return this.#passExpired(error);
+    if (failedWith(error, 'lease-not-found')) return this.#passExpired(error);
     if (error.code === StatusCode.PermissionDenied || error.code === StatusCode.InvalidArgument) throw error;
     const revision = await this.#findWrite(batch).catch(() => 'unknown');
     if (typeof revision !== 'bigint') {

@@ -3,7 +3,7 @@
  * removes the history from which a rollback takes its values. So a rollback must know before it begins that it fits.
  */
 import { formatSize } from '../../base/index.ts';
-import { ClientError } from '../../client/index.ts';
+import { ClientError, failedWith } from '../../client/index.ts';
 import {
   type Inspector,
   isAnswering,
@@ -55,8 +55,7 @@ export class NoSpaceError extends OperationError<'no-space'> {
   }
 }
 
-export const isNoSpace = (error: unknown): boolean =>
-  error instanceof ClientError && error.message.includes('database space exceeded');
+export const isNoSpace = (error: unknown): boolean => failedWith(error, 'no-space');
 
 const costOf = ({ key, value }: Change): number => (value ? PUT_OVERHEAD_BYTES + key.length + value.length : 0);
 

@@ -1,4 +1,4 @@
-import { ClientError } from '../../client/index.ts';
+import { failedWith } from '../../client/index.ts';
 
 /** etcd's default for `--max-txn-ops`. */
 const MAX_TXN_OPS = 128;
@@ -16,11 +16,10 @@ interface Batching<Item> {
   readonly maxBytes?: number;
 }
 
-const hasTooManyOps = (error: unknown): boolean =>
-  error instanceof ClientError && error.message.includes('too many operations in txn request');
+const hasTooManyOps = (error: unknown): boolean => failedWith(error, 'too-many-operations');
 
 const hasTooManyBytes = (error: unknown): boolean =>
-  error instanceof ClientError && /request is too large|message larger than max/.test(error.message);
+  failedWith(error, 'request-too-large', 'send-limit', 'receive-limit');
 
 /**
  * Sends items in order, in batches. A server does not tell its limits, but rejects a request above them without

@@ -1,5 +1,4 @@
-import { ClientError } from '../../../client/index.ts';
-import type { AuthApi, CallBounds } from '../../../client/index.ts';
+import { type AuthApi, type CallBounds, failedWith } from '../../../client/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { exactly } from '../../shared/arguments.ts';
 
@@ -8,8 +7,7 @@ async function enable(auth: AuthApi, bounds: CallBounds): Promise<void> {
   try {
     await auth.authEnable(bounds);
   } catch (error) {
-    if (!(error instanceof ClientError && error.message === 'etcdserver: root user does not have root role'))
-      throw error;
+    if (!failedWith(error, 'no-root-role')) throw error;
     await addRootRole(auth, bounds);
     await auth.authEnable(bounds);
   }
@@ -19,7 +17,7 @@ async function addRootRole(auth: AuthApi, bounds: CallBounds): Promise<void> {
   try {
     await auth.roleAdd({ name: 'root' }, bounds);
   } catch (error) {
-    if (!(error instanceof ClientError && error.message === 'etcdserver: role name already exists')) throw error;
+    if (!failedWith(error, 'role-exists')) throw error;
   }
   await auth.userGrantRole({ user: 'root', role: 'root' }, bounds);
 }

@@ -1,4 +1,4 @@
-import { type Client, ClientError } from '../../../client/index.ts';
+import { type Client, ClientError, failedWith } from '../../../client/index.ts';
 import { StatusCode } from '../../../protocol/grpc/index.ts';
 import type { AuthStatusResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -16,9 +16,8 @@ async function statusByLogin(
     () => undefined,
     (error: unknown) => error,
   );
-  const message = failure instanceof ClientError ? failure.message : '';
-  if (!/authentication (is not enabled|failed)/.test(message)) throw failure ?? unimplemented;
-  return { header: undefined, enabled: message.includes('failed'), authRevision: 0n };
+  if (!failedWith(failure, 'auth-disabled', 'wrong-password')) throw failure ?? unimplemented;
+  return { header: undefined, enabled: failedWith(failure, 'wrong-password'), authRevision: 0n };
 }
 
 export const command = defineCommand({

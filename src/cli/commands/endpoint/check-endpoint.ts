@@ -1,4 +1,4 @@
-import { type CallBounds, type Client, ClientError } from '../../../client/index.ts';
+import { type CallBounds, type Client, ClientError, failedWith } from '../../../client/index.ts';
 import { AlarmType, type ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import type { EndpointHealth } from '../../printers/index.ts';
@@ -46,8 +46,7 @@ export async function checkEndpoint(
   const read = await send(bounds, (each) => client.kv.range({ key: keyBytes('health') }, each)).catch(asValue);
   const tookNs = BigInt(Math.round((performance.now() - startMs) * 1e6));
   // "Permission denied" also proves a quorum, because the server checks permissions after the linearizable read.
-  if (read instanceof ClientError && read.message !== 'etcdserver: permission denied')
-    return failed(endpoint, read, tookNs);
+  if (read instanceof ClientError && !failedWith(read, 'permission-denied')) return failed(endpoint, read, tookNs);
   const finding = { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds, send)) };
   if (!finding.health) return finding;
   if (!(read instanceof ClientError)) return { ...finding, header: read.header ?? finding.header };

@@ -1,6 +1,6 @@
 import { Deadline } from '../../../base/index.ts';
-import { type Client, ClientError } from '../../../client/index.ts';
-import { hasNoLeader } from '../../../operations/cluster/index.ts';
+import { type Client, ClientError, hasReason } from '../../../client/index.ts';
+import { hasNoLeader, isDenied } from '../../../operations/cluster/index.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Finding } from './check-endpoint.ts';
 
@@ -40,11 +40,9 @@ export async function failureCode(failure: ClientError): Promise<number> {
 async function troubleOf(error: ClientError, client: Client | undefined): Promise<Trouble | undefined> {
   const { message, obstacle } = error;
   if (obstacle !== undefined) return obstacle === 'certificate' ? 'certificate' : 'unreachable';
-  if (/authentication failed|user name is empty|invalid auth token|permission denied/.test(message)) {
-    return 'authentication';
-  }
-  if (hasNoLeader(error) || /request timed out|leader changed/.test(message)) return 'noLeader';
-  if (message !== 'context deadline exceeded') return undefined;
+  if (isDenied(error)) return 'authentication';
+  if (hasNoLeader(error) || hasReason(message, 'timed-out', 'leader-changed')) return 'noLeader';
+  if (!hasReason(message, 'deadline-exceeded')) return undefined;
   return (await answersStatus(client)) ? 'noLeader' : 'unreachable';
 }
 

@@ -1,6 +1,6 @@
 /** Says why a rollback is refused, stops or is incomplete, and what to run next. */
 import { etcdctl, etcdutl, messageOf, printable } from '../../../base/index.ts';
-import { ClientError } from '../../../client/index.ts';
+import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   type Change,
@@ -37,7 +37,7 @@ export function explainRefusal(error: unknown, options: Options): unknown {
   if (error instanceof NoSpaceError) return failure(error.message, [...error.details, ...spaceHints(options, error)]);
   if (error instanceof OperationError && error.reason === 'compacted')
     return failure(error.message, backupHints(options));
-  const isDenied = error instanceof ClientError && error.message.includes('permission denied');
+  const isDenied = error instanceof ClientError && hasReason(error.message, 'permission-denied');
   if (!isDenied || options.args.length > 0) return error;
   return failure(error.message, [
     ...error.lines(),

@@ -6,6 +6,7 @@ import { noMemberList } from '../proxy.ts';
 import type { Finding } from '../report.ts';
 import { compareRevisions, DIFFERENT_DATA_FIX, revisionOf } from '../revisions.ts';
 import type { Check } from './check.ts';
+import { hasReason } from '../../../client/index.ts';
 
 const MAX_ATTEMPTS = 4;
 const RETRY_MS = 200;
@@ -48,7 +49,7 @@ async function readHashes(facts: Facts, isLatest: boolean): Promise<{ hashes: Ha
   let [revision = 0n] = current.map(revisionOf).toSorted((a, b) => Number(a - b));
   let answers = await facts.hashes(revision);
   // Older releases refuse the very revision of a compaction. Revision 0 means each member's latest.
-  if (answers.some(({ error }) => error?.includes('compacted'))) {
+  if (answers.some(({ error }) => hasReason(error ?? '', 'compacted'))) {
     revision = 0n;
     answers = await facts.hashes(revision);
   }
@@ -62,7 +63,7 @@ async function readHashes(facts: Facts, isLatest: boolean): Promise<{ hashes: Ha
 
 function missingHash({ member, error }: Answer<HashKVResponse>): Finding[] {
   if (error === undefined) return [];
-  const fix = error.includes('deadline exceeded') && { fix: 'give it more time with --command-timeout' };
+  const fix = hasReason(error, 'deadline-exceeded') && { fix: 'give it more time with --command-timeout' };
   return [
     { level: 'unknown', code: 'hash-unavailable', member: memberName(member), text: `no hash: ${error}`, ...fix },
   ];
