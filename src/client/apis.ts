@@ -1,13 +1,11 @@
 import { GrpcError } from '../protocol/grpc/index.ts';
-import type { RangeRequest, RangeStreamResponse } from '../protocol/wire/index.ts';
-import type { Init } from '../protocol/wire/index.ts';
+import type { Init, RangeRequest, RangeStreamResponse } from '../protocol/wire/index.ts';
 import type { CallBounds, Client, KvApi, LeaseApi, MaintenanceApi, WatchApi } from './api.ts';
 import { Callable, type Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
 import { etcd3Clients, type Etcd3Clients, etcd3Streams } from './etcd3-clients.ts';
-import { StreamRetryPolicy } from './stream-retry-policy.ts';
-import { readStream } from './server-stream.ts';
 import type { LastingStreams, StreamSettings } from './lasting-streams.ts';
+import { StreamRetryPolicy } from './stream-retry-policy.ts';
 
 /** The dependencies of the API objects. */
 interface Parts {
@@ -101,4 +99,41 @@ function watchApi({ streams }: Parts): WatchApi {
     },
     requestProgress: () => loaded?.requestProgress(),
   };
+}
+
+/**
+ * Reads the responses of a server-streaming RPC. If the connection is lost before the first response, sends the request
+ * again, perhaps to another endpoint.
+ * @throws ClientError
+ */
+export async function* readStream<Res>(
+  open: () => Promise<AsyncIterable<Res>>,
+  recovery: StreamRetryPolicy,
+  bounds: CallBounds,
+  fail: Fail,
+): AsyncGenerator<Res, undefined, undefined> {
+  try {
+    for (;;) {
+      const failure = yield* relay(await open());
+      if (failure === undefined) return;
+      await recovery.after(failure, bounds);
+    }
+  } catch (error) {
+    throw await fail(error, bounds);
+  }
+}
+
+/** Returns the error if the stream failed before the first response; throws any later error. */
+async function* relay<Res>(stream: AsyncIterable<Res>): AsyncGenerator<Res, GrpcError | undefined, undefined> {
+  let isEmpty = true;
+  try {
+    for await (const message of stream) {
+      isEmpty = false;
+      yield message;
+    }
+    return undefined;
+  } catch (error) {
+    if (isEmpty && error instanceof GrpcError) return error;
+    throw error;
+  }
 }

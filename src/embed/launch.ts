@@ -1,19 +1,58 @@
-import { MAX_TIMER_MS } from '../base/index.ts';
 import { randomBytes, randomInt } from 'node:crypto';
-import { messageOf } from '../base/index.ts';
+import { MAX_TIMER_MS, messageOf } from '../base/index.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
-import { electFirst } from './first-election.ts';
-import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
+import { message } from '../server/raft/index.ts';
+import { ClusterEnvironment } from './cluster-environment.ts';
 import { openClusterStorage } from './cluster-storage.ts';
 import { clusterTls } from './cluster-tls.ts';
+import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
 import { firstKeys } from './data/first-keys.ts';
 import { type KeyAndValue, putKeys } from './data/key-space.ts';
 import type { Beginning, MemberProcess } from './member-process.ts';
+import type { MemberNetwork } from './network/index.ts';
 import type { ClusterNode } from './node.ts';
 import { type ClusterOptions, StartError } from './options.ts';
 import { enableAuth, rootCaller } from './root-user.ts';
 import { type Settings, settingsOf } from './settings.ts';
-import { ClusterEnvironment } from './cluster-environment.ts';
+
+/**
+ * How long a member may take to win before the next one campaigns. Both limits must pass: a busy machine delays either.
+ */
+const TURNS = 100;
+const WAIT_MS = 300;
+
+/**
+ * Makes one member campaign immediately, as in a leadership transfer, instead of waiting for an election timeout. If it
+ * does not win because another member's log is newer, each of the others campaigns once. Resolves when all members
+ * follow one leader.
+ */
+async function electFirst(
+  nodes: readonly ClusterNode[],
+  network: MemberNetwork,
+  isOver: () => boolean,
+): Promise<void> {
+  const waiting = [...nodes];
+  for (let turns = 0, sinceMs = Number.NEGATIVE_INFINITY; !isOver() && !isSettled(nodes); turns++) {
+    const [next] = waiting;
+    const isOverdue = turns > TURNS && performance.now() - sinceMs > WAIT_MS;
+    if (next !== undefined && mayCampaign(next, nodes) && (waiting.length === nodes.length || isOverdue)) {
+      waiting.shift();
+      turns = 0;
+      sinceMs = performance.now();
+      network.at(next.id)?.receiver.message(message('MsgTimeoutNow', { to: next.id, from: next.id }));
+    }
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+}
+
+/** The log of a new cluster starts with one entry per member. Raft does not campaign before they are applied. */
+const mayCampaign = ({ running }: ClusterNode, initialMembers: readonly ClusterNode[]): boolean =>
+  running !== undefined && running.leaderId === 0n && running.appliedIndex >= BigInt(initialMembers.length);
+
+function isSettled(nodes: readonly ClusterNode[]): boolean {
+  const leaders = new Set(nodes.map(({ running }) => running?.leaderId ?? 0n));
+  return leaders.size === 1 && !leaders.has(0n);
+}
 
 const SEEDS = 2 ** 47;
 const PASSWORD_BYTES = 18;

@@ -5,10 +5,29 @@ import { ClientError } from '../errors.ts';
 import { hasReason } from '../reasons.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
-import { Fragments } from './fragments.ts';
 import { History } from './history.ts';
 import { Position } from './position.ts';
 import { ended, isProgress, updateOf } from './update.ts';
+
+/** Joins the fragments of a watch response, should a server or proxy send one in parts. */
+class Fragments {
+  #head: WatchResponse | undefined;
+
+  /**
+   * Returns the complete response when its last fragment has arrived, else undefined. An incomplete response is
+   * discarded with its stream.
+   */
+  push(response: WatchResponse): WatchResponse | undefined {
+    const whole = this.#head === undefined ? response : join(this.#head, response);
+    this.#head = response.fragment ? whole : undefined;
+    return response.fragment ? undefined : whole;
+  }
+}
+
+function join(head: WatchResponse, tail: WatchResponse): WatchResponse {
+  for (const event of tail.events) head.events.push(event);
+  return head;
+}
 
 /** The watch ID of responses to a progress request, which apply to all watches of the stream. */
 const ALL_WATCHES = -1n;

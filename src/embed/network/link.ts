@@ -2,9 +2,8 @@ import type { Clock } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { PeerIdentity, PeerLink, PeerReceiver, PeerService, SnapshotImage } from '../../server/member/index.ts';
 import type { Message } from '../../server/raft/index.ts';
-import type { Faults } from './faults.ts';
 import type { Delivery } from './delivery.ts';
-import { remoteService } from './remote-service.ts';
+import type { Faults } from './faults.ts';
 
 /** Messages that a paused member keeps. Further ones are lost, as when its socket buffers are full. */
 const MAX_HELD_MESSAGES = 4096;
@@ -197,3 +196,18 @@ export class InProcessLink implements PeerLink {
 /** A heartbeat with a context is part of a read. */
 const isIdleHeartbeat = ({ type, context }: Message): boolean =>
   (type === 'MsgHeartbeat' || type === 'MsgHeartbeatResp') && context.length === 0;
+
+/** Returns a client for another member's service. Every call goes through `reach`. */
+function remoteService(
+  reach: <Result>(call: (service: PeerService) => Promise<Result>) => Promise<Result>,
+): PeerService {
+  return {
+    leaseRenew: (id) => reach((service) => service.leaseRenew(id)),
+    leaseTimeToLive: (request) => reach((service) => service.leaseTimeToLive(request)),
+    promote: (id) => reach((service) => service.promote(id)),
+    hashKv: (request) => reach((service) => service.hashKv(request)),
+    versions: () => reach((service) => service.versions()),
+    cluster: () => reach((service) => service.cluster()),
+    downgradeEnabled: () => reach((service) => service.downgradeEnabled()),
+  };
+}

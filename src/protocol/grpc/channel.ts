@@ -1,13 +1,15 @@
 import { defaultAuthority } from './address.ts';
+import { watchBounds } from './bounds.ts';
 import { StreamingCall } from './call.ts';
+import { decodeMessage, encodeMessage } from './codec.ts';
 import { Connector } from './connector.ts';
 import { GrpcError, type TransportFailure } from './errors.ts';
-import { establish } from './establish.ts';
-import { Exchange, type Receiver } from './exchange.ts';
-import { canceled, closedChannel, deadlineExceeded } from './outcomes.ts';
-import { type RequestTarget, requestHeaders } from './request-headers.ts';
+import { Exchange, type Receiver, type Start } from './exchange.ts';
+import type { SentHeaders } from './http2/index.ts';
+import { addMetadata } from './metadata.ts';
+import { canceled, closedChannel, deadlineExceeded, lostConnection, wrongMessageCount } from './outcomes.ts';
+import { formatTimeout } from './timeout-header.ts';
 import type { Address, Call, CallOptions, ChannelOptions, Method } from './types.ts';
-import { callUnary } from './unary.ts';
 
 const DEFAULT_MAX_RECEIVE_BYTES = 2 ** 31 - 1;
 const DEFAULT_USER_AGENT = 'grpc-node-http2';
@@ -122,4 +124,85 @@ export class Channel {
     if (signal?.aborted === true) throw canceled(signal.reason, true);
     if (deadline?.hasPassed === true) throw deadlineExceeded(this.#connector.connectionError, true);
   }
+}
+
+/**
+ * Waits until the connection is established, that is, until the server's SETTINGS have arrived.
+ * @throws GrpcError, always `unprocessed`.
+ */
+function establish(connector: Connector, bounds: Pick<CallOptions, 'deadline' | 'signal'>): Promise<void> {
+  const connection = connector.connection();
+  return new Promise((resolve, reject) => {
+    const settle = (error: GrpcError | undefined): void => {
+      stopWatch();
+      connection.release(holder);
+      if (error === undefined) resolve();
+      else reject(error);
+    };
+    const holder = { abandon: () => settle(closedChannel(true)) };
+    const stopWatch = watchBounds(bounds, {
+      deadlinePassed: () => settle(deadlineExceeded(connector.connectionError, true)),
+      aborted: (reason) => settle(canceled(reason, true)),
+    });
+    connection.hold(holder);
+    void connection.settled.then((failure) => settle(failure && lostConnection(failure, true)));
+  });
+}
+
+/** The request headers that are the same for all calls of a channel. */
+interface RequestTarget {
+  readonly scheme: 'http' | 'https';
+  readonly authority: string;
+  readonly userAgent: string;
+}
+
+/** @throws GrpcError if the metadata cannot be sent */
+function requestHeaders(target: RequestTarget, path: string, options: CallOptions): SentHeaders {
+  const headers: Record<string, string> = {
+    ':method': 'POST',
+    ':scheme': target.scheme,
+    ':path': path,
+    ':authority': target.authority,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    'user-agent': target.userAgent,
+  };
+  if (options.deadline?.isFinite === true) headers['grpc-timeout'] = formatTimeout(options.deadline.remainingMs());
+  if (options.metadata !== undefined) addMetadata(headers, options.metadata);
+  return headers;
+}
+
+/** Makes a unary call without the queue and the promises that a streaming call needs. */
+function callUnary<Req, Res>(
+  method: Method<Req, Res>,
+  request: Req,
+  maxSendBytes: number,
+  start: Start,
+): Promise<Res> {
+  return new Promise((resolve, reject) => {
+    const frame = encodeMessage(method, request, maxSendBytes);
+    let response: Uint8Array | undefined;
+    let messages = 0;
+    const settle = (error: GrpcError | undefined): Res => {
+      if (error !== undefined) throw error;
+      if (response === undefined || messages !== 1) throw wrongMessageCount(messages);
+      return decodeMessage(method, response);
+    };
+    const exchange = start({
+      message: (bytes) => {
+        response = bytes;
+        messages += 1;
+        if (messages > 1) exchange?.fail(wrongMessageCount(messages));
+      },
+      end: (_status, error) => {
+        try {
+          resolve(settle(error));
+        } catch (failure) {
+          reject(failure);
+        }
+      },
+    });
+    void exchange?.send(frame);
+    exchange?.halfClose();
+  });
 }

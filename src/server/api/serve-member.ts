@@ -1,12 +1,12 @@
 import type { Server } from 'node:http';
-import { type Clock, type LogSink, systemClock } from '../../base/index.ts';
-import { Metrics } from '../metrics/index.ts';
-import { type Address, Channel, type Transport } from '../../protocol/grpc/index.ts';
-import { GrpcServer, openPipe } from '../../protocol/grpc/server/index.ts';
+import { type Clock, type LogSink, messageOf, systemClock } from '../../base/index.ts';
+import { type Address, Channel, GrpcError, StatusCode, type Transport } from '../../protocol/grpc/index.ts';
+import { GrpcServer, openPipe, type Outcome } from '../../protocol/grpc/server/index.ts';
+import { EtcdError, etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type { MemberApi } from '../member/index.ts';
-import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
-import { Guard } from './guard.ts';
+import { Metrics } from '../metrics/index.ts';
 import { Gateway } from './gateway/index.ts';
+import { Guard } from './guard.ts';
 import { OPEN_ACCESS } from './http/access.ts';
 import { answerPlain, http1Server } from './http/carry.ts';
 import { HttpConnections } from './http/connections.ts';
@@ -15,7 +15,6 @@ import { LeaderLoss } from './leader-loss.ts';
 import { ProtocolListener, type Take } from './listen/protocol-listener.ts';
 import { CallCounts } from './metrics/call-counts.ts';
 import { CallTimes } from './metrics/call-times.ts';
-import { outcomeOf } from './outcome.ts';
 import { Registrar } from './registrar.ts';
 import { RequestStats } from './request-stats.ts';
 import { serveAuth } from './services/auth.ts';
@@ -163,4 +162,15 @@ function registerServices(
   serveLock(routes, member);
   serveElection(routes, member);
   serveHealth(routes);
+}
+
+/** Maps an error to a gRPC status. Errors other than EtcdError and GrpcError are bugs, so they are logged. */
+function outcomeOf(log: LogSink): (error: unknown, path: string) => Outcome {
+  return (error, path) => {
+    if (error instanceof EtcdError) return { code: error.code, details: error.message };
+    if (error instanceof GrpcError) return { code: error.code, details: error.details, trailers: error.metadata };
+    const details = messageOf(error);
+    log({ level: 'error', message: 'a request failed unexpectedly', fields: { path, error: details } });
+    return { code: StatusCode.Unknown, details };
+  };
 }

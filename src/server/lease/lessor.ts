@@ -1,11 +1,39 @@
-import type { BucketReader, Capture, Journal } from '../backend/index.ts';
-import type { Clock } from '../../base/index.ts';
-import { Metrics } from '../metrics/index.ts';
+import { type Clock, encodeUint64 } from '../../base/index.ts';
+import { LeaseRecord } from '../../protocol/wire/disk.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
+import type { BucketReader, Capture, Journal, Record } from '../backend/index.ts';
+import { Metrics } from '../metrics/index.ts';
 import { Deadlines, type LeaseCheckpoint } from './deadlines.ts';
 import { type Lease, LeaseState, MAX_TTL_SECONDS } from './lease.ts';
-import { captureRecords, readRecord, recordKey, recordValue } from './records.ts';
 import { REVOKES_PER_SECOND } from './spread.ts';
+
+/** The key of a lease's record: its id as eight bytes, big-endian. */
+const recordKey = (id: bigint): Uint8Array => encodeUint64(id);
+
+function recordValue(lease: Pick<LeaseState, 'id' | 'ttlSeconds' | 'checkpointSeconds'>): Uint8Array {
+  return LeaseRecord.encode({
+    ID: lease.id,
+    TTL: lease.ttlSeconds,
+    RemainingTTL: lease.checkpointSeconds,
+  }).finish();
+}
+
+/** Decodes a lease record. The store attaches the keys later, from the lease ids in the key-value records. */
+function readRecord(value: Uint8Array, minTtlSeconds: bigint): LeaseState {
+  const { ID, TTL, RemainingTTL } = LeaseRecord.decode(value);
+  return new LeaseState(ID, TTL < minTtlSeconds ? minTtlSeconds : TTL, RemainingTTL);
+}
+
+/** Copies the leases now and encodes their records lazily during iteration. */
+function captureRecords(leases: Iterable<LeaseState>): Iterable<Record> {
+  const seen = Array.from(leases, ({ id, ttlSeconds, checkpointSeconds }) => ({ id, ttlSeconds, checkpointSeconds }));
+  seen.sort((a, b) => (BigInt.asUintN(64, a.id) < BigInt.asUintN(64, b.id) ? -1 : 1));
+  return {
+    *[Symbol.iterator]() {
+      for (const lease of seen) yield [recordKey(lease.id), recordValue(lease)];
+    },
+  };
+}
 
 export interface LessorOptions {
   readonly journal: Journal;

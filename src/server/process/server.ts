@@ -1,18 +1,19 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { type FileSystem, logOf, type LogSink, nodeFiles, systemClock, unsyncedFiles } from '../../base/index.ts';
-import { Metrics } from '../metrics/index.ts';
+import { dataDirPaths, isLogFileName } from '../../storage/schema/index.ts';
 import { Member } from '../member/index.ts';
+import { Metrics } from '../metrics/index.ts';
+import { startCompactor } from './auto-compaction.ts';
+import { readRetention } from './check-settings.ts';
 import { initialClusterBySrv } from './discover-srv.ts';
 import { memberOptions } from './member-options.ts';
 import { gateFamily } from './metrics/gate-metrics.ts';
 import { MeasuredFiles } from './metrics/measured-files.ts';
 import { openPeers } from './open-peers.ts';
-import { listenForClients, serveClients, logServing } from './serve-clients.ts';
+import { listenForClients, logServing, serveClients } from './serve-clients.ts';
 import type { ServerSettings } from './settings.ts';
 import { summaryOf } from './summary.ts';
 import { withSelfSigned } from './tls/self-signed.ts';
-import { compactBySettings, defragmentAtStart } from './upkeep.ts';
-import { dataDirPaths, isLogFileName } from '../../storage/schema/index.ts';
 
 /** A running member with its listeners. */
 export interface RunningServer {
@@ -87,4 +88,36 @@ function isInitialized({ dataDir, walDir }: ServerSettings): boolean {
 async function withDiscovered(settings: ServerSettings, log: LogSink): Promise<ServerSettings> {
   if (settings.discoverySrv === '' || isInitialized(settings)) return settings;
   return { ...settings, initialCluster: await initialClusterBySrv(settings, log) };
+}
+
+/** Defragments the database if it has at least --bootstrap-defrag-threshold-megabytes of free space. */
+async function defragmentAtStart(
+  { bootstrapDefragMegabytes }: ServerSettings,
+  member: Member,
+  log: LogSink,
+): Promise<void> {
+  if (bootstrapDefragMegabytes === 0) return;
+  const { dbSize, dbSizeInUse } = await member.maintenance.status({ asRoot: true });
+  const free = dbSize - dbSizeInUse;
+  const threshold = BigInt(bootstrapDefragMegabytes) * 1024n * 1024n;
+  const fields = { 'current-db-size-bytes': dbSize, 'current-db-size-in-use-bytes': dbSizeInUse };
+  if (free < threshold) {
+    const more = { ...fields, 'experimental-bootstrap-defrag-threshold-bytes': threshold };
+    return log({ level: 'info', message: 'Skipping defragmentation', fields: more });
+  }
+  await member.maintenance.defragment({ asRoot: true });
+  log({ level: 'info', message: 'defragmented at the start', fields });
+}
+
+/** Starts automatic compaction (etcd's --auto-compaction-mode and -retention). Returns a function that stops it. */
+function compactBySettings(settings: ServerSettings, member: Member, log: LogSink): () => void {
+  const retention = readRetention(settings.autoCompaction.mode, settings.autoCompaction.retention);
+  if (retention === undefined) return () => {};
+  return startCompactor(retention, {
+    clock: systemClock,
+    log,
+    revision: () => member.header().revision,
+    isLeader: () => member.leaderId === member.id,
+    compact: (revision) => member.kv.compact({ revision, physical: false }, { asRoot: true }),
+  });
 }

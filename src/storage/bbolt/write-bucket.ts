@@ -1,12 +1,13 @@
 import { type BucketHeader, bytesOf, decodeBucketHeader } from './bucket.ts';
 import { checkSizes } from './bulk-builder.ts';
-import { BboltError } from './errors.ts';
-import { BUCKET_ELEMENT_FLAG } from './format.ts';
+import { BboltError, corruptPage } from './errors.ts';
+import { BUCKET_ELEMENT_FLAG, MAX_DEPTH } from './format.ts';
 import type { PageAllocator } from './page-allocator.ts';
 import type { PageReader } from './page-reader.ts';
+import { Page } from './page.ts';
 import type { SplitRule } from './split.ts';
 import { TreeEditor } from './tree-editor.ts';
-import { freeTree } from './free-tree.ts';
+import type { TreeRoot } from './tree-walker.ts';
 
 /** Shared by all buckets of one update. */
 export interface UpdateContext {
@@ -124,4 +125,24 @@ export class WriteBucket {
 
 function keyOf(name: Uint8Array): string {
   return Buffer.from(name).toString('latin1');
+}
+
+/** Frees all pages of a tree and of its nested buckets. @throws BboltError `corrupt` */
+function freeTree(reader: PageReader, root: TreeRoot, pages: PageAllocator): void {
+  if (root.inline) return;
+  let freed = 0;
+  const free = (id: number, depth: number): void => {
+    if (depth > MAX_DEPTH || ++freed > reader.pageCount) throw corruptPage(id, 'multiple references');
+    const page = new Page();
+    reader.load(id, page);
+    pages.free({ page: id, overflow: page.overflow });
+    for (let i = 0; i < page.count; i++) {
+      if (page.isBranch) free(page.child(i), depth + 1);
+      else if (page.isBucket(i)) {
+        const { root: within } = decodeBucketHeader(page.value(i));
+        if (!within.inline) free(within.page, depth + 1);
+      }
+    }
+  };
+  free(root.page, 0);
 }

@@ -1,15 +1,33 @@
 import http, { type IncomingMessage, type Server } from 'node:http';
 import { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { PlainRequest } from '../../../protocol/grpc/server/index.ts';
-import { type Gateway, isGatewayPath } from '../gateway/index.ts';
 import { fromHttp1, fromHttp2 } from '../gateway/carry.ts';
+import { type Gateway, isGatewayPath } from '../gateway/index.ts';
 import { clientOf } from '../listen/tls.ts';
 import { isWebSocketRequest, serveWebSocket } from '../websocket/index.ts';
 import { type AccessRules, admit, type Visit } from './access.ts';
 import type { HttpRouter } from './router.ts';
 import { destinationOf } from './target.ts';
-import { answerWithoutUpgrade } from './upgrades.ts';
+
+/** Headers that request a protocol upgrade. */
+const ASKING = /^(?:upgrade|connection|http2-settings)$/i;
+
+/**
+ * Answers an upgrade request as a normal request, which RFC 9110, 7.8 allows. Node leaves such requests to its
+ * `upgrade` listeners, so this puts the request back on the socket without the upgrade headers.
+ */
+function answerWithoutUpgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  const { method, url, httpVersion, rawHeaders } = request;
+  const lines = [`${method} ${url} HTTP/${httpVersion}`];
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const name = rawHeaders[at] ?? '';
+    if (!ASKING.test(name)) lines.push(`${name}: ${rawHeaders[at + 1] ?? ''}`);
+  }
+  socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
+  server.emit('connection', socket);
+}
 
 /** The handlers for HTTP requests that are not gRPC. */
 export interface HttpHandlers {

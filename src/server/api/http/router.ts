@@ -1,10 +1,9 @@
 import { formatJson, messageOf } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import type { MemberApi } from '../../member/index.ts';
+import { alarmName, type MemberApi } from '../../member/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import { metricsHandler, type MetricsSources } from '../metrics/handler.ts';
 import { failure, getOnly, type HttpAnswer, type HttpHandler, notFound, text } from './answer.ts';
-import { healthHandler } from './health.ts';
 import { MemberChecks } from './member-checks.ts';
 import { probeHandlers } from './probes.ts';
 
@@ -68,4 +67,28 @@ async function version(member: MemberApi): Promise<HttpAnswer> {
     storage: /^3\.[0-5]\./.test(status.version) ? undefined : status.storageVersion || 'unknown',
   });
   return { status: 200, headers: { 'content-type': 'application/json' }, body };
+}
+
+/** GET /health. `exclude=NOSPACE` ignores that alarm; `serializable=true` checks only this member. */
+function healthHandler(checks: MemberChecks, metrics: Metrics): HttpHandler {
+  return getOnly(async ({ query }) => {
+    const reason = await findTrouble(checks, new Set(query.getAll('exclude')), query.get('serializable') === 'true');
+    const isHealthy = reason === undefined;
+    metrics.add(isHealthy ? 'etcd_server_health_success' : 'etcd_server_health_failures');
+    const body = JSON.stringify({ health: String(isHealthy), reason: reason ?? '' });
+    return isHealthy ? text(body) : failure(503, body);
+  });
+}
+
+async function findTrouble(
+  checks: MemberChecks,
+  excluded: ReadonlySet<string>,
+  serializable: boolean,
+): Promise<string | undefined> {
+  const raised = checks.alarms.map(({ alarm }) => alarmName(alarm) ?? 'UNKNOWN');
+  const name = raised.find((alarm) => !excluded.has(alarm));
+  if (name !== undefined) return `ALARM ${name}`;
+  if (!serializable && !checks.hasLeader) return 'RAFT NO LEADER';
+  const failed = await checks.readFailure(serializable);
+  return failed === undefined ? undefined : `RANGE ERROR:${failed}`;
 }

@@ -5,9 +5,46 @@ import type { Address } from '../../../protocol/grpc/index.ts';
 import type { Peer } from '../../../protocol/grpc/server/index.ts';
 import type { Listener, ServerTls } from '../types.ts';
 import { openListener } from './open-listener.ts';
-import { tellTls } from './first-byte.ts';
-import { type Protocol, sniff } from './sniff.ts';
 import { clientOf, TlsAcceptor } from './tls.ts';
+
+/** The HTTP/2 connection preface. */
+const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+
+type Protocol = 'h2' | 'http/1.1';
+
+/** Detects the protocol from the first bytes, which stay readable. Never calls back if the client sends none. */
+function sniff(socket: Socket, tell: (protocol: Protocol) => void): void {
+  let seen = Buffer.alloc(0);
+  const look = (): void => {
+    const bytes: Buffer | null = socket.read();
+    if (bytes === null) return;
+    seen = Buffer.concat([seen, bytes]);
+    const begin = seen.subarray(0, PREFACE.length).toString('latin1');
+    if (begin.length < PREFACE.length && PREFACE.startsWith(begin)) return;
+    socket.removeListener('readable', look);
+    // Remove the listener before `unshift`, which makes the bytes readable again and would call `look` in an endless
+    // loop.
+    socket.unshift(seen);
+    tell(begin === PREFACE ? 'h2' : 'http/1.1');
+  };
+  socket.on('readable', look);
+}
+
+/** The TLS record type of a ClientHello. */
+const HANDSHAKE = 0x16;
+
+/** Detects from the first byte whether a client starts with TLS. The byte stays readable. */
+function tellTls(socket: Socket, tell: (isTls: boolean) => void): void {
+  const look = (): void => {
+    const bytes: Buffer | null = socket.read();
+    if (bytes === null) return;
+    socket.removeListener('readable', look);
+    // Remove the listener before `unshift`, as in `sniff`.
+    socket.unshift(bytes);
+    tell(bytes[0] === HANDSHAKE);
+  };
+  socket.on('readable', look);
+}
 
 /** Takes over a connection after its protocol has been detected. */
 export type Take = (protocol: Protocol, socket: Socket, peer: Peer, serves: Listener['serves']) => void;

@@ -1,18 +1,49 @@
-import { type Identity, ANONYMOUS } from '../../auth/index.ts';
 import type { Clock } from '../../../base/index.ts';
-import type { Metrics } from '../../metrics/index.ts';
 import type { InternalRaftRequest } from '../../../protocol/wire/disk.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
+import { compareVersions } from '../../../storage/schema/index.ts';
+import { ANONYMOUS, type Identity } from '../../auth/index.ts';
+import type { Metrics } from '../../metrics/index.ts';
 import { txnHasPut } from '../../mvcc/index.ts';
 import { leaseCost, putCost, type Quota, txnCost } from '../requests/quota.ts';
 import type { SlowRequests } from '../requests/slow-requests.ts';
 import type { State } from '../state.ts';
+import { majorMinor, parseVersion } from '../versions.ts';
 import { applyAuth, isAuthRequest, needsAdmin } from './apply-auth.ts';
-import { applyCluster, isClusterRequest } from './apply-cluster.ts';
 import { applyAlarm, applyCompaction, applyLease, fillHeader, isLeaseRequest } from './apply-state.ts';
 import { kindOf } from './kind.ts';
 import type { ApplyResult } from './result.ts';
+
+/**
+ * Requests that members themselves propose: their attributes, the cluster version and downgrades. They have no user.
+ */
+const isClusterRequest = (request: InternalRaftRequest): boolean =>
+  (request.cluster_version_set ??
+    request.cluster_member_attr_set ??
+    request.downgrade_info_set ??
+    request.downgrade_version_test) !== undefined;
+
+function applyCluster(state: State, request: InternalRaftRequest): object {
+  const { cluster_version_set: version, cluster_member_attr_set: attributes, downgrade_info_set: downgrade } = request;
+  if (version) setVersion(state, version.ver);
+  if (attributes) {
+    const { name = '', client_urls = [] } = attributes.member_attributes ?? {};
+    state.roster.setAttributes(attributes.member_ID, name, client_urls);
+  }
+  if (downgrade)
+    state.roster.setDowngrade({ enabled: downgrade.enabled, target: downgrade.enabled ? downgrade.ver : '' });
+  return { header: state.header() };
+}
+
+function setVersion(state: State, text: string): void {
+  const parsed = parseVersion(text);
+  if (!parsed) return;
+  const version = majorMinor(parsed);
+  const before = state.roster.version;
+  state.roster.setVersion(version);
+  state.clusterVersionChanged(before !== undefined && compareVersions(version, before) < 0);
+}
 
 /**
  * Applies requests from the log to the state. The checks run in this order: administrator role, active alarms, key

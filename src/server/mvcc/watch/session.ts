@@ -4,10 +4,71 @@ import type { Event, WatchCreateRequest, WatchRequest, WatchResponse } from '../
 import type { WatchOptions, WatchSession } from '../types.ts';
 import type { WatchHub } from './hub.ts';
 import { Outbox } from './outbox.ts';
-import { ProgressTimer } from './progress-timer.ts';
 import { fragments } from './response-size.ts';
 import { type Receiver, Watcher } from './watcher.ts';
-import { watchRefusal } from './watch-refusal.ts';
+
+const RANGE_IS_EMPTY = 'mvcc: watcher range is empty';
+const ID_IS_TAKEN = 'mvcc: duplicate watch ID provided on the WatchStream';
+
+/** The names of the gRPC status codes with which auth rejects a watch. */
+const CODE_NAMES: ReadonlyMap<number, string> = new Map([
+  [3, 'InvalidArgument'],
+  [7, 'PermissionDenied'],
+  [16, 'Unauthenticated'],
+]);
+
+interface WatchCheck {
+  /** Whether another watcher of the stream has this id. */
+  readonly isTaken: boolean;
+  denial(): EtcdError | undefined;
+}
+
+/** Returns etcd's message if a watcher must be rejected, or undefined. Only the first problem is reported. */
+function watchRefusal(watcher: Watcher, request: WatchCreateRequest, check: WatchCheck): string | undefined {
+  if (request.start_revision < 0n) return etcdErrors.compacted().message;
+  const denial = check.denial();
+  if (denial !== undefined) return denialText(denial);
+  if (watcher.isEmpty) return RANGE_IS_EMPTY;
+  return check.isTaken ? ID_IS_TAKEN : undefined;
+}
+
+/** Formats an error as Go prints a gRPC error. Any other status code is reported as a missing permission. */
+function denialText(denial: EtcdError): string {
+  const { code, message } = CODE_NAMES.has(denial.code) ? denial : etcdErrors.permissionDenied();
+  return `rpc error: code = ${CODE_NAMES.get(code)} desc = ${message}`;
+}
+
+const LEAST_INTERVAL_MS = 100;
+
+/** Calls `ring` at regular intervals after the first `start`. */
+class ProgressTimer {
+  readonly #clock: Clock;
+  readonly #intervalMs: number;
+  readonly #ring: () => void;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Clock, { progressIntervalMs, random }: WatchOptions, ring: () => void) {
+    const intervalMs = Math.max(LEAST_INTERVAL_MS, progressIntervalMs);
+    // Up to a tenth longer, so that streams that were opened together do not send their notifications at the same time.
+    this.#intervalMs = intervalMs + (random?.() ?? 0) * (intervalMs / 10);
+    this.#clock = clock;
+    this.#ring = ring;
+  }
+
+  start(): void {
+    if (this.#cancelTimer !== undefined) return;
+    this.#cancelTimer = this.#clock.after(this.#intervalMs, () => {
+      this.#cancelTimer = undefined;
+      this.#ring();
+      this.start();
+    });
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+}
 
 const FIRST_KEY = Uint8Array.of(0);
 /** In responses: no watcher, or all watchers of the stream. */

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { certificateProblem } from '../../../../src/client/explain/client-certificate.ts';
+import { certificateProblem } from '../../../../src/client/explain/tls.ts';
 import { type Authority, type CertificateRequest, issueAuthority } from '../../../support/pki.ts';
 
 let directory: string;

@@ -8,7 +8,7 @@ import {
   readDatabase,
   writeImage,
 } from '../../../../src/server/backend/index.ts';
-import { SizeTally } from '../../../../src/server/backend/size-tally.ts';
+import { SizeTally } from '../../../../src/server/backend/memory-backend.ts';
 import { compareBytes } from '../../../../src/base/index.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';
 import { BUCKETS } from '../../../../src/storage/schema/index.ts';

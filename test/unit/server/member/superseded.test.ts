@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutSuperseded } from '../../../../src/server/member/consensus/superseded.ts';
+import { withoutSuperseded } from '../../../../src/server/member/consensus/driver.ts';
 import { message } from '../../../../src/server/raft/index.ts';
 
 const entries = [{ term: 1n, index: 6n, type: 'EntryNormal', data: new Uint8Array(1) }] as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dialFailure } from '../../../../src/server/peer/remote-alert.ts';
+import { dialFailure } from '../../../../src/server/peer/request.ts';
 
 const failed = (code: string): Error => Object.assign(new Error(`openssl says ${code}`), { code });
 

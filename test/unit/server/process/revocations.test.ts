@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { configure } from '../../../../src/server/process/configure.ts';
 import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
-import { revokedSerials } from '../../../../src/server/process/tls/revocation-list.ts';
+import { revokedSerials } from '../../../../src/server/process/tls/revocations.ts';
 import { revocations } from '../../../../src/server/process/tls/revocations.ts';
 import { withSelfSigned } from '../../../../src/server/process/tls/self-signed.ts';
 
