@@ -19,7 +19,7 @@ import { Leaders } from './leaders.ts';
 import { MemberChanges } from './member-changes.ts';
 import type { ClusterNode } from './node.ts';
 import { NodeList } from './node-list.ts';
-import { Patience } from './patience.ts';
+import { ClusterPoller } from './cluster-poller.ts';
 import { RootRequests } from './root-requests.ts';
 import type { RootCredentials } from './root-user.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
@@ -42,7 +42,7 @@ export class EmbeddedCluster implements Cluster {
   readonly #openEtcd3: OpenEtcd3;
   readonly #firstKeys: readonly KeyAndValue[];
   readonly #nodes: NodeList;
-  readonly #patience: Patience;
+  readonly #poller: ClusterPoller;
   readonly #leaders: Leaders;
   readonly #requests: RootRequests;
   readonly #changes: MemberChanges;
@@ -56,14 +56,14 @@ export class EmbeddedCluster implements Cluster {
     this.#openEtcd3 = openEtcd3;
     this.#firstKeys = firstKeys;
     const nodes = new NodeList(created);
-    const patience = new Patience(environment);
-    const leaders = new Leaders(nodes, environment, patience);
-    const requests = new RootRequests(leaders, patience);
+    const poller = new ClusterPoller(environment);
+    const leaders = new Leaders(nodes, environment, poller);
+    const requests = new RootRequests(leaders, poller);
     this.#nodes = nodes;
-    this.#patience = patience;
+    this.#poller = poller;
     this.#leaders = leaders;
     this.#requests = requests;
-    this.#changes = new MemberChanges({ nodes, environment, leaders, requests, patience });
+    this.#changes = new MemberChanges({ nodes, environment, leaders, requests, poller });
     this.network = new NamedNetwork(environment.network, (member) => nodes.find(member).id);
   }
 
@@ -198,7 +198,7 @@ export class EmbeddedCluster implements Cluster {
   }
 
   async #stop(): Promise<void> {
-    this.#patience.end();
+    this.#poller.end();
     this.#ended.abort();
     for (const client of this.#opened) client.close();
     const nodes = [...this.members, ...this.#changes.joining];

@@ -2,7 +2,7 @@ import { message } from '../server/raft/index.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 import type { ClusterNode } from './node.ts';
 import type { NodeList } from './node-list.ts';
-import type { Patience } from './patience.ts';
+import type { ClusterPoller } from './cluster-poller.ts';
 
 const FAILURE = 'no member became leader';
 
@@ -10,12 +10,12 @@ const FAILURE = 'no member became leader';
 export class Leaders {
   readonly #nodes: NodeList;
   readonly #environment: ClusterEnvironment;
-  readonly #patience: Patience;
+  readonly #poller: ClusterPoller;
 
-  constructor(nodes: NodeList, environment: ClusterEnvironment, patience: Patience) {
+  constructor(nodes: NodeList, environment: ClusterEnvironment, poller: ClusterPoller) {
     this.#nodes = nodes;
     this.#environment = environment;
-    this.#patience = patience;
+    this.#poller = poller;
   }
 
   get current(): ClusterNode | undefined {
@@ -24,7 +24,7 @@ export class Leaders {
 
   /** @throws StartError after `timeoutMs` */
   wait(timeoutMs?: number): Promise<ClusterNode> {
-    return this.#patience.until(() => this.current, FAILURE, timeoutMs);
+    return this.#poller.waitFor(() => this.current, FAILURE, timeoutMs);
   }
 
   /**
@@ -32,11 +32,11 @@ export class Leaders {
    * the request for one times out.
    */
   waitForChange(): Promise<ClusterNode> {
-    const look = (): ClusterNode | undefined => {
+    const condition = (): ClusterNode | undefined => {
       const { current } = this;
       return current?.running?.header().raft_term === current?.running?.term ? current : undefined;
     };
-    return this.#patience.until(look, FAILURE);
+    return this.#poller.waitFor(condition, FAILURE);
   }
 
   /**

@@ -4,7 +4,7 @@ import type { Leaders } from './leaders.ts';
 import type { Beginning } from './member-process.ts';
 import type { ClusterNode } from './node.ts';
 import type { NodeList } from './node-list.ts';
-import type { Patience } from './patience.ts';
+import type { ClusterPoller } from './cluster-poller.ts';
 import type { RootRequests } from './root-requests.ts';
 import { isName, NAME_RULE } from './settings.ts';
 import { hasReason } from '../client/index.ts';
@@ -14,7 +14,7 @@ export interface ChangeParts {
   readonly environment: ClusterEnvironment;
   readonly leaders: Leaders;
   readonly requests: RootRequests;
-  readonly patience: Patience;
+  readonly poller: ClusterPoller;
 }
 
 /** Adds, promotes and removes members, and moves leadership. Each call resolves when the change is complete. */
@@ -28,7 +28,7 @@ export class MemberChanges {
   }
 
   async moveLeader(to: MemberName): Promise<void> {
-    const { nodes, leaders, requests, patience } = this.#parts;
+    const { nodes, leaders, requests, poller } = this.#parts;
     const target = nodes.find(to);
     const leader = await leaders.wait();
     if (leader === target) return;
@@ -38,11 +38,11 @@ export class MemberChanges {
     requests
       .begin(leader, ({ maintenance }, caller) => maintenance.moveLeader({ targetID: target.id }, caller))
       .catch((error: Error) => (failure = error));
-    const look = (): true | undefined => {
+    const condition = (): true | undefined => {
       if (failure !== undefined) throw failure;
       return target.isLeader || undefined;
     };
-    await patience.until(look, `member ${target.name} did not become leader`);
+    await poller.waitFor(condition, `member ${target.name} did not become leader`);
   }
 
   async add(name: string | undefined, isLearner: boolean): Promise<ClusterNode> {
@@ -74,7 +74,7 @@ export class MemberChanges {
   }
 
   async promote(learner: MemberName): Promise<void> {
-    const { nodes, leaders, requests, patience } = this.#parts;
+    const { nodes, leaders, requests, poller } = this.#parts;
     const node = nodes.find(learner);
     const promoted = async (): Promise<true | undefined> => {
       const leader = await leaders.waitForChange();
@@ -87,10 +87,10 @@ export class MemberChanges {
         throw error;
       }
     };
-    await patience.until(promoted, `learner ${node.name} did not catch up`);
+    await poller.waitFor(promoted, `learner ${node.name} did not catch up`);
     // It refuses requests until it has applied the promotion itself.
     const isVoter = (): true | undefined => !nodes.find(learner).isLearner || undefined;
-    await patience.until(isVoter, `member ${node.name} did not learn of its promotion`);
+    await poller.waitFor(isVoter, `member ${node.name} did not learn of its promotion`);
   }
 
   async remove(member: MemberName): Promise<void> {
@@ -104,32 +104,32 @@ export class MemberChanges {
 
   /** A new member asks any of the others for the members of the cluster, so all have to know it before it starts. */
   async #heardOf(node: ClusterNode, newId: bigint, leader: ClusterNode): Promise<void> {
-    const { nodes, environment, patience } = this.#parts;
+    const { nodes, environment, poller } = this.#parts;
     const isKnown = (): true | undefined =>
       nodes.all.every(
         ({ id, running, isPaused }) =>
           running === undefined || isPaused || environment.network.isCut(leader.id, id) || running.knows(newId),
       ) || undefined;
-    await patience.until(isKnown, `not every member heard of member ${node.name}`);
+    await poller.waitFor(isKnown, `not every member heard of member ${node.name}`);
   }
 
   /**
    * Waits until the cluster has the member's name. Until then it counts as not started and blocks membership changes.
    */
   async #known(node: ClusterNode): Promise<void> {
-    const { leaders, patience } = this.#parts;
+    const { leaders, poller } = this.#parts;
     let isKnown = false;
     let failure: Error | undefined;
     node.running?.whenReady.then(
       () => (isKnown = true),
       (error: Error) => (failure = error),
     );
-    const look = (): true | undefined => {
+    const condition = (): true | undefined => {
       if (failure !== undefined) throw failure;
       if (!isKnown) leaders.report(node);
       return isKnown || undefined;
     };
-    await patience.until(look, `member ${node.name} did not become part of the cluster`);
+    await poller.waitFor(condition, `member ${node.name} did not become part of the cluster`);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Caller, Member } from '../server/member/index.ts';
 import { holdingProcess } from './hold-process.ts';
 import type { Leaders } from './leaders.ts';
 import type { ClusterNode } from './node.ts';
-import type { Patience } from './patience.ts';
+import type { ClusterPoller } from './cluster-poller.ts';
 import { rootCaller, type RootCredentials } from './root-user.ts';
 
 /** Sends requests to members as root, on behalf of the cluster. */
@@ -10,15 +10,15 @@ export class RootRequests {
   /** Undefined without authentication. */
   credentials: RootCredentials | undefined;
   readonly #leaders: Leaders;
-  readonly #patience: Patience;
+  readonly #poller: ClusterPoller;
 
-  constructor(leaders: Leaders, patience: Patience) {
+  constructor(leaders: Leaders, poller: ClusterPoller) {
     this.#leaders = leaders;
-    this.#patience = patience;
+    this.#poller = poller;
   }
 
   ask<Result>(node: ClusterNode, call: (member: Member, caller: Caller) => Promise<Result>): Promise<Result> {
-    return holdingProcess(this.#patience.unlessStopped(this.begin(node, call)));
+    return holdingProcess(this.#poller.unlessStopped(this.begin(node, call)));
   }
 
   /** Like `ask`, but does not keep the process alive until there is an answer. */
@@ -40,6 +40,6 @@ export class RootRequests {
         throw error;
       }
     };
-    return this.#patience.until(attempt, 'no leader answered');
+    return this.#poller.waitFor(attempt, 'no leader answered');
   }
 }

@@ -122,7 +122,7 @@ function listenOf(listen: NonNullable<ClusterOptions['listen']>, size: number): 
   if (listen === false) return undefined;
   const { host = '127.0.0.1', port = 0 } = listen === true ? {} : listen;
   if (!Number.isInteger(port) || port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
-    throw new StartError(`listen.port is 0, or leaves room for ${size} ports up to ${LARGEST_PORT}: not ${port}`);
+    throw new StartError(`invalid listen.port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
   }
   return { host, port, isForOthers: listen !== true };
 }

@@ -12,7 +12,7 @@ import type { CallOptions, TurnOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
 import { Replica } from './replica.ts';
 import type { Scope } from './scope.ts';
-import { type Claims, enterQueue, hold, TURN } from './turn.ts';
+import { type Claims, acquire, hold, TURN } from './lock-queue.ts';
 
 /** See Etcd.lead. */
 export async function lead<T>(
@@ -26,7 +26,7 @@ export async function lead<T>(
   checkFields('options', options, { ...TURN, value: STRING });
   const { connection } = scope;
   for (;;) {
-    const [session, elections] = await enterQueue(
+    const [session, elections] = await acquire(
       connection,
       options,
       async (own, signal): Promise<Claims<Election>> => {

@@ -12,13 +12,13 @@ import { EtcdError } from './errors.ts';
 import type { Lock } from './handles.ts';
 import type { TurnOptions } from './options.ts';
 import type { Scope } from './scope.ts';
-import { type Claim, type Claims, enterQueue, hold, release, TURN } from './turn.ts';
+import { type Claim, type Claims, acquire, hold, release, TURN } from './lock-queue.ts';
 
 /** See Etcd.lock. */
 export async function lock<Value>(scope: Scope<Value>, name: string, options: TurnOptions): Promise<Lock> {
   checkFields('options', options, TURN);
   const key = scope.key(name);
-  const [session, claims] = await enterQueue(scope.connection, options, async (own, signal): Promise<Claims> => {
+  const [session, claims] = await acquire(scope.connection, options, async (own, signal): Promise<Claims> => {
     const mutex = new Mutex(own, rawText(key));
     await mutex.lock(signal);
     if (!options.etcd3) return [mutex];
@@ -42,7 +42,7 @@ export async function tryLock<Value>(
   const key = scope.key(name);
   const bounds = connection.bounds(options);
   const limited = { ...options, timeoutMs: bounds.deadline.remainingMs() };
-  const [session, claims] = await enterQueue(connection, limited, async (own, signal): Promise<Claims | undefined> => {
+  const [session, claims] = await acquire(connection, limited, async (own, signal): Promise<Claims | undefined> => {
     const mutex = new Mutex(own, rawText(key));
     if (!(await mutex.tryLock(signal))) return undefined;
     if (!options.etcd3) return [mutex];

@@ -9,7 +9,7 @@ import type { Registration, RegistrationOptions } from './handles.ts';
 import { isLeaseGone, revokeLease } from './lease.ts';
 import type { CallOptions } from './options.ts';
 import type { Scope } from './scope.ts';
-import { asRefusal } from './turn.ts';
+import { asRefusal } from './lock-queue.ts';
 
 const TTL_SECONDS = 30;
 const RETRY_MS = 100;

@@ -85,7 +85,7 @@ function jsonOf(key: string, value: unknown): string {
     const text: string | undefined = JSON.stringify(value);
     if (text !== undefined) return text;
   } catch (cause) {
-    throw new StartError(`data: the value of ${quote(key)} is no JSON: ${messageOf(cause)}`, { cause });
+    throw new StartError(`data: cannot store ${quote(key)} as JSON: ${messageOf(cause)}`, { cause });
   }
-  throw new StartError(`data: the value of ${quote(key)} is no JSON but ${typeof value}`);
+  throw new StartError(`data: cannot store ${quote(key)}: a value of type ${typeof value} is not JSON`);
 }

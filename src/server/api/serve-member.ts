@@ -8,7 +8,7 @@ import { Metrics } from '../metrics/index.ts';
 import { Gateway } from './gateway/index.ts';
 import { Guard } from './guard.ts';
 import { OPEN_ACCESS } from './http/access.ts';
-import { answerPlain, http1Server } from './http/carry.ts';
+import { answerPlain, http1Server } from './http/adapters.ts';
 import { HttpConnections } from './http/connections.ts';
 import { makeRouter, metricsOnly } from './http/router.ts';
 import { LeaderLoss } from './leader-loss.ts';

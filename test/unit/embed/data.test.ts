@@ -86,8 +86,8 @@ describe('a cluster begins with the keys', () => {
 
   it('unless there is no such file, or a value has no text', async () => {
     await expect(begun(join(directory, 'none'))).rejects.toThrow(/^data: ENOENT: no such file/);
-    await expect(begun({ a: () => 1 })).rejects.toThrow('data: the value of "a" is no JSON but function');
-    await expect(begun({ a: 1n })).rejects.toThrow('data: the value of "a" is no JSON: Do not know');
+    await expect(begun({ a: () => 1 })).rejects.toThrow('data: cannot store "a": a value of type function is not JSON');
+    await expect(begun({ a: 1n })).rejects.toThrow('data: cannot store "a" as JSON: Do not know');
     // @ts-expect-error -- what a program without types may give
     await expect(begun(['a'])).rejects.toThrow(
       "data is an object of keys and values, the path of a YAML, JSON or snapshot file, or the bytes of a snapshot, not [ 'a' ]",

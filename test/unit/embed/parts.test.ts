@@ -50,8 +50,8 @@ describe('options', () => {
     [{ names: ['a/b'] }, 'letters, digits and hyphens'],
     [{ names: ['-'] }, 'letters, digits and hyphens'],
     [{ auth: { rootPassword: '' } }, 'auth.rootPassword is empty'],
-    [{ listen: { port: 65_535 }, size: 2 }, 'leaves room for 2 ports'],
-    [{ listen: { port: -1 } }, 'listen.port is 0'],
+    [{ listen: { port: 65_535 }, size: 2 }, 'invalid listen.port 65535: must be 0 to 65534'],
+    [{ listen: { port: -1 } }, 'invalid listen.port -1'],
   ] satisfies [ClusterOptions, string][])('%o is refused by name', (options, message) => {
     expect(() => settingsOf(options, 1)).toThrow(StartError);
     expect(() => settingsOf(options, 1)).toThrow(message);

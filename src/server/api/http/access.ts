@@ -12,7 +12,7 @@ export interface AccessRules {
 export const OPEN_ACCESS: AccessRules = { cors: [], hostWhitelist: [] };
 
 /** The parts of a request that decide whether it is admitted. */
-export interface Visit {
+export interface RequestInfo {
   readonly method: string;
   /** The `Host` header, or `:authority` in HTTP/2. */
   readonly host: string;
@@ -36,7 +36,7 @@ const isOpen = (names: readonly string[]): boolean => names.length === 0 || name
  * server (DNS rebinding, CVE-2018-5702). Over TLS the server certificate already prevents that.
  */
 export function admit(
-  { method, host, origin, isSecure, gatewayName = '' }: Visit,
+  { method, host, origin, isSecure, gatewayName = '' }: RequestInfo,
   { cors, hostWhitelist, areNamesUsers }: AccessRules,
 ): Admission {
   const name = host.replace(/:\d*$/, '');

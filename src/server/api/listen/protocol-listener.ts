@@ -13,37 +13,37 @@ const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 type Protocol = 'h2' | 'http/1.1';
 
 /** Detects the protocol from the first bytes, which stay readable. Never calls back if the client sends none. */
-function sniff(socket: Socket, tell: (protocol: Protocol) => void): void {
+function detectProtocol(socket: Socket, callback: (protocol: Protocol) => void): void {
   let seen = Buffer.alloc(0);
-  const look = (): void => {
+  const onReadable = (): void => {
     const bytes: Buffer | null = socket.read();
     if (bytes === null) return;
     seen = Buffer.concat([seen, bytes]);
     const begin = seen.subarray(0, PREFACE.length).toString('latin1');
     if (begin.length < PREFACE.length && PREFACE.startsWith(begin)) return;
-    socket.removeListener('readable', look);
-    // Remove the listener before `unshift`, which makes the bytes readable again and would call `look` in an endless
+    socket.removeListener('readable', onReadable);
+    // Remove the listener before `unshift`, which makes the bytes readable again and would call `onReadable` in an endless
     // loop.
     socket.unshift(seen);
-    tell(begin === PREFACE ? 'h2' : 'http/1.1');
+    callback(begin === PREFACE ? 'h2' : 'http/1.1');
   };
-  socket.on('readable', look);
+  socket.on('readable', onReadable);
 }
 
 /** The TLS record type of a ClientHello. */
 const HANDSHAKE = 0x16;
 
 /** Detects from the first byte whether a client starts with TLS. The byte stays readable. */
-function tellTls(socket: Socket, tell: (isTls: boolean) => void): void {
-  const look = (): void => {
+function detectTls(socket: Socket, callback: (isTls: boolean) => void): void {
+  const onReadable = (): void => {
     const bytes: Buffer | null = socket.read();
     if (bytes === null) return;
-    socket.removeListener('readable', look);
-    // Remove the listener before `unshift`, as in `sniff`.
+    socket.removeListener('readable', onReadable);
+    // Remove the listener before `unshift`, as in `detectProtocol`.
     socket.unshift(bytes);
-    tell(bytes[0] === HANDSHAKE);
+    callback(bytes[0] === HANDSHAKE);
   };
-  socket.on('readable', look);
+  socket.on('readable', onReadable);
 }
 
 /** Takes over a connection after its protocol has been detected. */
@@ -132,7 +132,7 @@ export class ProtocolListener {
   /** Passes TLS connections to a TLS server that does not listen itself. */
   #eitherOf(plain: (socket: Socket) => void, secured: Server): (socket: Socket) => void {
     return (socket) => {
-      tellTls(socket, (isTls) => {
+      detectTls(socket, (isTls) => {
         if (isTls) secured.emit('connection', socket);
         else plain(socket);
       });
@@ -185,7 +185,7 @@ export class ProtocolListener {
   }
 
   #identify(socket: Socket, peer: Peer, serves: Listener['serves']): void {
-    sniff(socket, (protocol) => this.#hand([protocol, socket, peer, serves]));
+    detectProtocol(socket, (protocol) => this.#hand([protocol, socket, peer, serves]));
   }
 
   #track(socket: Socket): void {

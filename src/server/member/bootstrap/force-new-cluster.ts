@@ -45,7 +45,7 @@ function membersAt(commit: bigint, { storage }: LogStore, { roster, applied }: S
   if (commit <= applied.index) return members;
   const entries = storage.entries(applied.index + 1n, commit + 1n, Number.POSITIVE_INFINITY);
   if (entries === 'compacted' || entries === 'unavailable') {
-    throw new Error(`the log does not reach back to entry ${applied.index}, as of which the database is`);
+    throw new Error(`the WAL lacks the entries after the database's index ${applied.index}`);
   }
   for (const entry of entries) {
     const change = decodeConfChange(entry);

@@ -17,7 +17,7 @@ describe('messages', () => {
     expect(c.heard).toEqual([4n]);
   });
 
-  it('to who is not a peer are dropped', async () => {
+  it('are dropped if their peer was removed', async () => {
     const { a, b } = trio();
     a.link.removePeer(2n);
     a.say(2n, 1);

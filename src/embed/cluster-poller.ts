@@ -2,10 +2,10 @@ import type { ClusterEnvironment } from './cluster-environment.ts';
 import { StartError } from './options.ts';
 
 const POLL_MS = 2;
-const PATIENCE_MS = 10_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 
 /** Waits until something holds in a cluster, until the cluster is stopped. */
-export class Patience {
+export class ClusterPoller {
   readonly #environment: ClusterEnvironment;
   #isOver = false;
   readonly #waiting = new Set<(error: Error) => void>();
@@ -31,18 +31,18 @@ export class Patience {
   }
 
   /**
-   * Calls `look` until it returns something. Measures real time, whatever clock the cluster has.
+   * Calls `condition` until it returns something. Measures real time, whatever clock the cluster has.
    * @param failure what did not happen
    * @throws StartError after `timeoutMs`
    */
-  async until<Result>(
-    look: () => Result | undefined | Promise<Result | undefined>,
+  async waitFor<Result>(
+    condition: () => Result | undefined | Promise<Result | undefined>,
     failure: string,
-    timeoutMs = PATIENCE_MS,
+    timeoutMs = DEFAULT_TIMEOUT_MS,
   ): Promise<Result> {
     const endMs = performance.now() + timeoutMs;
     for (;;) {
-      const result = await look();
+      const result = await condition();
       if (result !== undefined) return result;
       if (this.#isOver) throw new StartError('the cluster was stopped');
       if (performance.now() > endMs) {

@@ -36,7 +36,7 @@ export interface Claim {
 export type Claims<Kind extends Claim = Claim> = readonly [Kind, ...Kind[]];
 
 /** Runs `enter` with a new session, and again if the session expires while it waits. @throws EtcdError */
-export async function enterQueue<Result>(
+export async function acquire<Result>(
   connection: Connection,
   { ttlSeconds = TTL_SECONDS, timeoutMs = Number.POSITIVE_INFINITY, signal }: TurnOptions,
   enter: (session: Session, signal: AbortSignal) => Promise<Result>,
@@ -127,7 +127,7 @@ async function untilFoundGone(
 }
 
 /**
- * Revokes the lease, which deletes all claims. In an outage it expires, or the next `enterQueue` revokes it.
+ * Revokes the lease, which deletes all claims. In an outage it expires, or the next `acquire` revokes it.
  * @throws EtcdError if etcd refuses both that and the deletion of `claims`
  */
 export async function release(

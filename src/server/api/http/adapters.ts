@@ -3,16 +3,16 @@ import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { PlainRequest } from '../../../protocol/grpc/server/index.ts';
-import { fromHttp1, fromHttp2 } from '../gateway/carry.ts';
+import { fromHttp1, fromHttp2 } from '../gateway/adapters.ts';
 import { type Gateway, isGatewayPath } from '../gateway/index.ts';
 import { clientOf } from '../listen/tls.ts';
 import { isWebSocketRequest, serveWebSocket } from '../websocket/index.ts';
-import { type AccessRules, admit, type Visit } from './access.ts';
+import { type AccessRules, admit, type RequestInfo } from './access.ts';
 import type { HttpRouter } from './router.ts';
 import { destinationOf } from './target.ts';
 
 /** Headers that request a protocol upgrade. */
-const ASKING = /^(?:upgrade|connection|http2-settings)$/i;
+const UPGRADE_HEADER = /^(?:upgrade|connection|http2-settings)$/i;
 
 /**
  * Answers an upgrade request as a normal request, which RFC 9110, 7.8 allows. Node leaves such requests to its
@@ -23,7 +23,7 @@ function answerWithoutUpgrade(server: Server, request: IncomingMessage, socket: 
   const lines = [`${method} ${url} HTTP/${httpVersion}`];
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const name = rawHeaders[at] ?? '';
-    if (!ASKING.test(name)) lines.push(`${name}: ${rawHeaders[at + 1] ?? ''}`);
+    if (!UPGRADE_HEADER.test(name)) lines.push(`${name}: ${rawHeaders[at + 1] ?? ''}`);
   }
   socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
   server.emit('connection', socket);
@@ -48,11 +48,11 @@ export function http1Server({ route, gateway, access }: HttpHandlers): Server {
     const method = request.method ?? '';
     const asked = normalizeLegacyPath(request.url ?? '');
     const { target, redirect } = destinationOf(method, asked, gateway !== undefined);
-    const { headers, answer = redirect } = admit(visitOf(request, target), access);
+    const { headers, answer = redirect } = admit(infoOf(request, target), access);
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
     if (answer === undefined && gateway !== undefined && isGatewayPath(target)) {
-      const [question, reply] = fromHttp1(request, response);
-      void gateway.handle({ ...question, path: target }, reply);
+      const [adapted, reply] = fromHttp1(request, response);
+      void gateway.handle({ ...adapted, path: target }, reply);
       return;
     }
     request.resume(); // Only gateway requests have a body that is read.
@@ -67,7 +67,7 @@ export function http1Server({ route, gateway, access }: HttpHandlers): Server {
   });
   server.on('upgrade', (request, socket, head) => {
     const path = normalizeLegacyPath(request.url ?? '');
-    const { headers: added, answer } = admit(visitOf(request, path), access);
+    const { headers: added, answer } = admit(infoOf(request, path), access);
     const isOurs = answer === undefined && gateway !== undefined && isGatewayPath(path) && isWebSocketRequest(request);
     if (isOurs && socket instanceof Socket) serveWebSocket(gateway, request, socket, { path, added, head });
     else answerWithoutUpgrade(server, request, socket, head);
@@ -79,7 +79,7 @@ export function http1Server({ route, gateway, access }: HttpHandlers): Server {
   return server;
 }
 
-const visitOf = ({ method = '', headers, socket }: IncomingMessage, target: string): Visit => {
+const infoOf = ({ method = '', headers, socket }: IncomingMessage, target: string): RequestInfo => {
   const isSecure = socket instanceof TLSSocket;
   return {
     method,
@@ -98,18 +98,18 @@ export function answerPlain(handlers: HttpHandlers, request: PlainRequest): bool
   const { target, redirect } = destinationOf(method, asked, handlers.gateway !== undefined);
   const isGateway = handlers.gateway !== undefined && isGatewayPath(target);
   if (!isGateway && !redirect && method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS') return false;
-  const visit = {
+  const info = {
     method,
     host: textOf(headers[':authority']),
     origin: textOf(headers['origin']),
     isSecure: true,
     gatewayName: isGateway ? request.peer.commonName : undefined,
   };
-  const { headers: added, answer = redirect } = admit(visit, handlers.access);
+  const { headers: added, answer = redirect } = admit(info, handlers.access);
   if (isGateway && answer === undefined) {
-    const [question, reply] = fromHttp2(request);
+    const [adapted, reply] = fromHttp2(request);
     const head: typeof reply.head = (status, fields) => reply.head(status, { ...added, ...fields });
-    void handlers.gateway?.handle({ ...question, path: target }, { ...reply, head });
+    void handlers.gateway?.handle({ ...adapted, path: target }, { ...reply, head });
     return true;
   }
   void Promise.resolve(answer ?? handlers.route(method, target)).then(({ status, headers: fields, body }) => {
