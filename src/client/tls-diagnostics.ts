@@ -55,7 +55,10 @@ const unusable = (message: string, explanation: Explanation, cause?: unknown): C
  * Reads TLS files that are not plain PEM, or whose certificate and key do not match. Loaded only for such files.
  * @throws ClientError of kind `config`, with the message of Go's etcdctl
  */
-export function loadAndDiagnose({ certFile, keyFile, caFile }: TlsFiles): { material: TlsMaterial; warnings: string[] } {
+export function loadAndDiagnose({ certFile, keyFile, caFile }: TlsFiles): {
+  material: TlsMaterial;
+  warnings: string[];
+} {
   const pair = certFile === '' ? {} : readPair(certFile, keyFile);
   if (caFile === '') return { material: pair, warnings: [] };
   const { warnings, ...authorities } = readAuthorities(caFile);

@@ -26,11 +26,7 @@ const WAIT_MS = 300;
  * does not win because another member's log is newer, each of the others campaigns once. Resolves when all members
  * follow one leader.
  */
-async function electFirst(
-  nodes: readonly ClusterNode[],
-  network: MemberNetwork,
-  isOver: () => boolean,
-): Promise<void> {
+async function electFirst(nodes: readonly ClusterNode[], network: MemberNetwork, isOver: () => boolean): Promise<void> {
   const waiting = [...nodes];
   for (let turns = 0, sinceMs = Number.NEGATIVE_INFINITY; !isOver() && !isSettled(nodes); turns++) {
     const [next] = waiting;

@@ -26,19 +26,15 @@ export async function lead<T>(
   checkFields('options', options, { ...TURN, value: STRING });
   const { connection } = scope;
   for (;;) {
-    const [session, elections] = await acquire(
-      connection,
-      options,
-      async (own, signal): Promise<Claims<Election>> => {
-        const campaign = async (directory: string): Promise<Election> => {
-          const election = new Election(own, rawText(scope.key(directory)));
-          await election.campaign(options.value ?? '', signal);
-          return election;
-        };
-        const first = await campaign(name);
-        return options.etcd3 ? [first, await campaign(`election/${name}`)] : [first];
-      },
-    );
+    const [session, elections] = await acquire(connection, options, async (own, signal): Promise<Claims<Election>> => {
+      const campaign = async (directory: string): Promise<Election> => {
+        const election = new Election(own, rawText(scope.key(directory)));
+        await election.campaign(options.value ?? '', signal);
+        return election;
+      };
+      const first = await campaign(name);
+      return options.etcd3 ? [first, await campaign(`election/${name}`)] : [first];
+    });
     const { lock, lose } = hold(scope, session, elections, options);
     const { signal, key, revision } = lock;
     try {

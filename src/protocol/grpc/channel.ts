@@ -173,12 +173,7 @@ function requestHeaders(target: RequestTarget, path: string, options: CallOption
 }
 
 /** Makes a unary call without the queue and the promises that a streaming call needs. */
-function callUnary<Req, Res>(
-  method: Method<Req, Res>,
-  request: Req,
-  maxSendBytes: number,
-  start: Start,
-): Promise<Res> {
+function callUnary<Req, Res>(method: Method<Req, Res>, request: Req, maxSendBytes: number, start: Start): Promise<Res> {
   return new Promise((resolve, reject) => {
     const frame = encodeMessage(method, request, maxSendBytes);
     let response: Uint8Array | undefined;

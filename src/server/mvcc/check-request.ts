@@ -1,5 +1,13 @@
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
-import { type DeleteRangeRequest, type PutRequest, type RangeRequest, RangeRequest_SortOrder, RangeRequest_SortTarget, type RequestOp, type TxnRequest } from '../../protocol/wire/index.ts';
+import {
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+  type RequestOp,
+  type TxnRequest,
+} from '../../protocol/wire/index.ts';
 import { IntervalSet } from './interval-set.ts';
 import { textOf } from './key-text.ts';
 

@@ -63,10 +63,10 @@ export const clusterRows: Rows = {
     ['root', 'voters', 'addresses'],
   ),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
-  'etcdctl endpoint health --cluster --wait=TIMEOUT': verdict(
-    ['quorum', 'members', 'space'],
-    ['root', 'voters', 'addresses'],
-  ),
+  'etcdctl endpoint health --cluster --wait=TIMEOUT': {
+    ...verdict(['quorum', 'members', 'space'], ['root', 'voters', 'addresses']),
+    disclaimer: /a gRPC proxy lists only itself/,
+  },
   'etcdctl endpoint status --cluster': answerOfEach,
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
   'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },

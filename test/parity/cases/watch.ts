@@ -25,7 +25,7 @@ export const watchCases: readonly Case[] = [
       name: 'watch of the past',
       line: 'exec etcdctl watch w1 --rev=$R --prev-kv',
       setup: PAST,
-      steps: [{ waitFor: 'DELETE\nw1' }, STOP],
+      steps: [{ waitFor: 'DELETE\nw1\nb\nw1\n\n' }, STOP],
     },
     {
       json: { versions: ['cancel reason in watch'], steps: [{ waitFor: '"type":1' }, STOP] },
@@ -87,7 +87,12 @@ export const watchCases: readonly Case[] = [
     steps: [BEGUN, { shell: 'etcdctl put any thing' }, { waitFor: 'any\nthing\n' }, STOP],
     covers: ['B-033'],
   },
-  { line: 'exec etcdctl watch w1 --rev=$R', setup: PAST, steps: [{ waitFor: 'DELETE' }, STOP], covers: ['B-034'] },
+  {
+    line: 'exec etcdctl watch w1 --rev=$R',
+    setup: PAST,
+    steps: [{ waitFor: 'DELETE\nw1\n\n' }, STOP],
+    covers: ['B-034'],
+  },
   { line: 'etcdctl watch w1 --rev=-1', setup: PAST, covers: ['B-034'] },
   {
     line: 'exec etcdctl watch w1 --prev-kv --hex',

@@ -76,7 +76,10 @@ async function checkAll(context: Context, access: ClusterAccess, clients: Client
   await Promise.all(targets.endpoints.map(check));
   const missed = targets.missed(findings);
   // Go's etcdctl ignores these members, and its command lines keep their exit code.
-  const isComplete = missed.length === 0 || (options.waitMs <= 0 && !options.hasExitCodes);
+  const isGoCommandLine = options.waitMs <= 0 && !options.hasExitCodes;
+  const isComplete = missed.length === 0 || isGoCommandLine;
+  // No wait would make them visible, so this is no failure.
+  if (targets.isProxy && !isGoCommandLine) missed.push('the members were not checked: a gRPC proxy lists only itself');
   return {
     findings,
     missed,

@@ -3,6 +3,7 @@ import {
   connectTo,
   connectToAny,
   isDenied,
+  isProxy,
   listMembers,
   type MemberDirectory,
   requestFailure,
@@ -14,6 +15,8 @@ import { type Answered, missedMembers } from './coverage.ts';
 
 interface Targets {
   readonly endpoints: readonly string[];
+  /** A gRPC proxy has listed itself in place of the members. */
+  readonly isProxy?: boolean;
   /** Names the members that are missing among the answers without a failure of their own. */
   missed(answers: readonly Answered[]): string[];
 }
@@ -33,6 +36,7 @@ export async function findTargets(
     context.note('Warning: the cluster has no leader: the list of members is that of one member');
   return {
     endpoints: directory.members.flatMap((member) => member.clientURLs),
+    isProxy: isProxy(directory),
     missed: (answers) => missedMembers(directory, answers),
   };
 }

@@ -2,7 +2,14 @@ import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/file-lock.ts'
 import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
 import { BboltError, openDatabase, updateFile } from '../../../storage/bbolt/index.ts';
-import { compareVersions, type DataDirPaths, existingDataDir, formatVersion, META_BUCKET, parseVersion } from '../../../storage/schema/index.ts';
+import {
+  compareVersions,
+  type DataDirPaths,
+  existingDataDir,
+  formatVersion,
+  META_BUCKET,
+  parseVersion,
+} from '../../../storage/schema/index.ts';
 import { EMPTY_SNAPSHOT, type Entry, readLog, readSnapshotMarks, WalError } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { followPlan, forceVersion, planMigration, storageVersion } from '../storage-version.ts';

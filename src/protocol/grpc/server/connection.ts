@@ -1,4 +1,10 @@
-import { Http2ErrorCode, type MemoryBudget, type ReceivedHeaders, ServerSession, type Stream } from '../http2/server.ts';
+import {
+  Http2ErrorCode,
+  type MemoryBudget,
+  type ReceivedHeaders,
+  ServerSession,
+  type Stream,
+} from '../http2/server.ts';
 import { encodePercent } from '../percent-encoding.ts';
 import { StatusCode } from '../status.ts';
 import type { Transport } from '../transport.ts';

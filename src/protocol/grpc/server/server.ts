@@ -10,7 +10,15 @@ import { canceledError } from './outcomes.ts';
 import { ResponseStream } from './responses.ts';
 import { type Intake, type Route, Routes } from './routes.ts';
 import { streamRoute, unaryRoute } from './single-request.ts';
-import type { DuplexHandler, GrpcServerOptions, Peer, Requests, ServedMethod, ServerStreamHandler, UnaryHandler } from './types.ts';
+import type {
+  DuplexHandler,
+  GrpcServerOptions,
+  Peer,
+  Requests,
+  ServedMethod,
+  ServerStreamHandler,
+  UnaryHandler,
+} from './types.ts';
 
 const DEFAULT_STREAM_MEMORY_BYTES = 512 * 1024 * 1024;
 const MIN_LARGEST_REQUESTS = 32;

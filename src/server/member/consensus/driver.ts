@@ -1,5 +1,17 @@
 import type { Clock } from '../../../base/index.ts';
-import { APPEND_THREAD, APPLY_THREAD, type ConfChange, type ConfState, type Entry, type Message, RaftError, type RaftNode, type ReadState, type Snapshot, type SoftState } from '../../raft/index.ts';
+import {
+  APPEND_THREAD,
+  APPLY_THREAD,
+  type ConfChange,
+  type ConfState,
+  type Entry,
+  type Message,
+  RaftError,
+  type RaftNode,
+  type ReadState,
+  type Snapshot,
+  type SoftState,
+} from '../../raft/index.ts';
 import { WorkScheduler } from '../work-scheduler.ts';
 import { AppendQueue } from './append-queue.ts';
 import { AppendWindow } from './append-window.ts';

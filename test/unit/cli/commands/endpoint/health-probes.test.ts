@@ -194,6 +194,15 @@ describe('endpoint health --exit-codes', () => {
 
 describe('endpoint health with members that it cannot check', () => {
   const first = { ID: 1n, name: 'm1', clientURLs: ['m1'] };
+  it.each([
+    ['--cluster', ''],
+    ['--wait=1m', 'Warning: the members were not checked: a gRPC proxy lists only itself\n'],
+  ])('succeeds behind a gRPC proxy, where %s warns %j', async (flag, err) => {
+    const stubs = { a: { cluster: { memberList: { members: [{ ID: 0n, clientURLs: ['p'] }] } } }, p: healthyAs(1n) };
+    const run = await runCli(['endpoint', 'health', '--endpoints=a', '--cluster', flag], clients(stubs));
+    expect(run).toMatchObject({ code: 0, err });
+  });
+
   describe.each([
     [{ ID: 2n, peerURLs: ['http://p:1'] }, 'member 2 (http://p:1) has not been started'],
     [{ ...first, ID: 2n, name: 'm2' }, 'member m2 was not checked: another server answers at m1'],
