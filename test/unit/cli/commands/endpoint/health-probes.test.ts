@@ -41,7 +41,7 @@ describe('endpoint health --wait', () => {
   });
 
   it('waits for the list of the members, too', async () => {
-    const list = { members: [{ clientURLs: ['m'] }] };
+    const list = { members: [{ ID: 1n, clientURLs: ['m'] }] };
     const run = await runCli(
       ['endpoint', 'health', '--endpoints=a', '--cluster', '--wait=20s'],
       clients({ a: { cluster: { memberList: [refused, refused, list, list] } }, m: healthy }),
