@@ -1,15 +1,19 @@
-/** Runs both sides of each row of docs/from-etcd3.md. */
+/** Runs each feature of etcd3 and each recipe of docs/from-etcd3.md with both clients, and compares the effects. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import * as etcd3 from 'etcd3';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import * as library from '../../../src/library/index.ts';
 import { all, open, setUp } from '../../unit/library/support.ts';
+import { until } from '../../support/until.ts';
+import { features, variants } from './etcd3-features.ts';
 
 const page = readFileSync('docs/from-etcd3.md', 'utf8');
-const rows = [...page.matchAll(/^\| `(.+?)`[^|]*\| `(.+?)`[^|]*\| (?:`(.+)` )?\|$/gm)];
+const recipes = [...page.matchAll(/^```js\n\/\/ etcd3\n([^]*?)^\/\/ here\n([^]*?)^```$/gm)].map(
+  ([, old = '', ours = '']) => [ours, old] as const,
+);
 
 class Etcd3 extends etcd3.Etcd3 {
   constructor(options: etcd3.IOptions) {
@@ -51,7 +55,8 @@ async function stateOf(etcd: library.Etcd) {
   };
 }
 
-async function run(code: string) {
+/** Starts the cluster on which every program begins, and returns the names that the program can use. */
+async function prepare(code: string) {
   const isSecure = code.includes('cert');
   const { cluster, etcd, access } = await setUp({
     tls: isSecure,
@@ -79,10 +84,18 @@ async function run(code: string) {
     client: new Etcd3({ hosts: [...cluster.endpoints] }),
     etcd: await open(access),
   };
+  return { etcd, before, names };
+}
+
+const evaluate = (body: string, names: object): Promise<unknown> =>
+  runInThisContext(`async (names) => { with (names) { ${body} } }`)(names);
+
+async function run(code: string) {
+  const { etcd, before, names } = await prepare(code);
   // The result is that of the last statement outside of braces.
   const statements = code.split(/; (?![^{]*\})/);
   const body = [...statements.slice(0, -1), `return ${statements.at(-1)}`].join(';');
-  const result: unknown = await runInThisContext(`async (names) => { with (names) { ${body} } }`)(names);
+  const result = await evaluate(body, names);
   return { result: plain(result), before, after: await stateOf(etcd) };
 }
 
@@ -91,25 +104,51 @@ function plain(value: unknown): unknown {
   return typeof value === 'bigint' ? Number(value) : value;
 }
 
-it.each(rows.map(([, old = '', ours = '', result]) => [ours, old, result] as const))(
-  '%s',
-  async (ours, old, result) => {
-    const [theirs, own] = await Promise.all([run(old), run(ours)]);
-    expect(own.after).toEqual(theirs.after);
-    if (result === undefined) expect(own.after).not.toEqual(own.before);
-    else expect([theirs.result, own.result]).toEqual(runInThisContext(`[${result}, ${result}]`));
-  },
-);
+it.each(features.map(([old, ours, result]) => [ours, old, result] as const))('%s', async (ours, old, result) => {
+  const [theirs, own] = await Promise.all([run(old), run(ours)]);
+  expect(own.after).toEqual(theirs.after);
+  if (result === undefined) expect(own.after).not.toEqual(own.before);
+  else expect([theirs.result, own.result]).toEqual(runInThisContext(`[${result}, ${result}]`));
+});
 
-it('runs every row, and has one for each public method and event of etcd3', () => {
-  expect(rows).toHaveLength(page.match(/^\| `/gm)!.length - page.match(/^\| `.*github\.com/gm)!.length);
+async function runRecipe(code: string) {
+  const { etcd, before, names } = await prepare(code);
+  const printed: unknown[] = [];
+  const log = (...words: unknown[]): void => void printed.push(plain(words));
+  if (code.includes('primary')) await etcd.put('election/primary/1', 'host-7');
+  const work = async (): Promise<void> => log('worked');
+  const ended = evaluate(code, { ...names, console: { log }, process: { exit: log }, migrate: work, schedule: work });
+  if (!code.includes('.watch(')) {
+    await ended;
+    return { printed, before, after: await stateOf(etcd) };
+  }
+  // Nothing tells when the watch exists, so the key is written until a change is seen.
+  await until(async () => (await etcd.put('config/a', 'new')) > 0n && printed.length > 0);
+  await names.etcd.close();
+  await ended;
+  return { printed: printed.slice(0, 1), before, after: before };
+}
+
+describe('the recipes of docs/from-etcd3.md', () => {
+  it('are all found', () => {
+    expect(recipes).toHaveLength(page.match(/^```js$/gm)!.length);
+  });
+
+  it.each(recipes)('recipe %$ has the same effect with both clients', async (ours, old) => {
+    const [theirs, own] = await Promise.all([runRecipe(old), runRecipe(ours)]);
+    expect([own.printed, own.after]).toEqual([theirs.printed, theirs.after]);
+    if (own.printed.length === 0) expect(own.after).not.toEqual(own.before);
+  });
+});
+
+it('has a feature for each public method and event of etcd3', () => {
   const files = ['index', 'namespace', 'builder', 'lease', 'lock', 'watch', 'stm', 'auth', 'range', 'election'];
   const declarations = files.map((name) => readFileSync(`node_modules/etcd3/lib/${name}.d.ts`, 'utf8')).join('');
   const names = [...declarations.matchAll(/^ {4}(?:on\(event: '(\w+)|(?:static |get )?(\w+)[(<])/gm)].map(
     ([, event, method]) => event ?? method,
   );
-  const leftColumn = rows.map(([row]) => row.split('|')[1]).join('\n');
-  const missing = [...new Set(names)].filter((name) => !new RegExp(`[.'\`]${name}\\b`).test(leftColumn));
+  const used = [...features.map(([old]) => old), ...variants.map((name) => `.${name}`)].join('\n');
+  const missing = [...new Set(names)].filter((name) => !new RegExp(`[.']${name}\\b`).test(used));
   // These are internal.
   expect(missing).toEqual(['constructor', 'mapOperations', 'attach', 'detach']);
 });

@@ -1,5 +1,4 @@
-/** What users of the package etcd3 report, and docs/from-etcd3.md lists: the names of the tests stand there. */
-import { readFileSync } from 'node:fs';
+/** Problems that users of the package etcd3 have reported, by the numbers of their issues in microsoft/etcd3. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
@@ -26,19 +25,13 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-const names: string[] = [];
-const report = (name: string, test: () => Promise<void>): void => {
-  names.push(name);
-  it(name, test);
-};
-
 const fired = async (signal: AbortSignal): Promise<void> => {
   if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
 };
 
 const valueOf = ({ value }: IteratorResult<Change>): string => (value.type === 'put' ? value.entry.value : '');
 
-report('a watch goes on after its connection was lost', async () => {
+it('a watch goes on after its connection was lost (etcd3 #72, #78)', async () => {
   const changes = await remote.watch('watched');
   for (const value of ['1', '2', '3']) {
     await etcd.put('watched', value);
@@ -49,7 +42,7 @@ report('a watch goes on after its connection was lost', async () => {
   }
 });
 
-report('a watch that is not permitted fails', async () => {
+it('a watch that is not permitted fails (etcd3 #114)', async () => {
   await using secure = await startCluster({ auth: { rootPassword: 'secret' } });
   const [root, nobody] = [secure.client(), { name: 'nobody', password: 'x' }];
   await root.user(nobody.name).create(nobody.password);
@@ -57,18 +50,18 @@ report('a watch that is not permitted fails', async () => {
   await expect(client.watch('key')).rejects.toMatchObject({ reason: 'denied' });
 });
 
-report('a watch without a server fails', async () => {
+it('a watch without a server fails (etcd3 #51)', async () => {
   await using lost = await connect({ endpoints: 'http://127.0.0.1:1', timeoutMs: 100 });
   await expect(lost.watch('key')).rejects.toMatchObject({ reason: 'unavailable' });
 });
 
-report('requests go to another endpoint when one is down', async () => {
+it('requests go to another endpoint when one is down (etcd3 #121)', async () => {
   await using client = await connect({ endpoints: ['http://127.0.0.1:1', ...cluster.endpoints] });
   await client.put('failover', 'works');
   expect((await client.get('failover'))?.value).toBe('works');
 });
 
-report('requests work again after their connection broke', async () => {
+it('requests work again after their connection broke (etcd3 #153)', async () => {
   await remote.put('broken', 'no');
   link.silence(() => true);
   await expect(remote.get('broken', { timeoutMs: 100 })).rejects.toMatchObject({ reason: 'timeout' });
@@ -77,7 +70,7 @@ report('requests work again after their connection broke', async () => {
   expect((await remote.get('broken'))?.value).toBe('no');
 });
 
-report('a leader that is cut off stops before the next one begins', async () => {
+it('a leader that is cut off stops before the next one begins (etcd3 #158)', async () => {
   const stop = new AbortController();
   let leader: Held | undefined;
   const cutOff = async (held: Held): Promise<void> => {
@@ -98,7 +91,7 @@ report('a leader that is cut off stops before the next one begins', async () => 
   await first.catch(() => undefined);
 });
 
-report('a candidate that gives up makes no other one the leader', async () => {
+it('a candidate that gives up makes no other one the leader (etcd3 #176)', async () => {
   const stop = new AbortController();
   const keys = async (count: number): Promise<void> => {
     while ((await etcd.count({ prefix: 'queue/' })) !== BigInt(count)) await sleep(2);
@@ -119,7 +112,7 @@ report('a candidate that gives up makes no other one the leader', async () => {
   expect(await third).toBe(false);
 });
 
-report('a lease is told to be lost when the network is silent', async () => {
+it('a lease is told to be lost when the network is silent (etcd3 #57, #110)', async () => {
   const lease = await remote.lease(1);
   await remote.put('leased', '', { lease });
   const changes = await etcd.watch('leased');
@@ -131,7 +124,7 @@ report('a lease is told to be lost when the network is silent', async () => {
   link.heal();
 });
 
-report('a closed client leaves nothing running', async () => {
+it('a closed client leaves nothing running (etcd3 #84)', async () => {
   const client = await connect({ endpoints: cluster.endpoints });
   const [lease, changes] = [await client.lease(600), await client.watch('key')];
   const next = changes.next();
@@ -140,10 +133,4 @@ report('a closed client leaves nothing running', async () => {
   await expect(client.get('key')).rejects.toThrow('the client is closed');
   await lease.stopRenewing();
   expect(lease.lost.aborted).toBe(false);
-});
-
-it('docs/from-etcd3.md lists them', () => {
-  const page = readFileSync('docs/from-etcd3.md', 'utf8');
-  const rows = [...page.matchAll(/^\| .*microsoft\/etcd3\/issues.* \| (.*) \|$/gm)].map(([, name]) => name);
-  expect(rows).toEqual(names);
 });
