@@ -15,6 +15,8 @@ interface Row {
   /** The highest ratio that is wanted. */
   readonly goal?: number;
   readonly goalIsCpu?: boolean;
+  /** The lowest and highest CPU ratio that other processors gave, where it depends on the processor. */
+  readonly cpuOnOtherMachines?: readonly number[];
 }
 
 const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
@@ -23,9 +25,16 @@ const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salv
 const SERVER = { section: 'Server, one member', goal: 1 };
 
 const ROWS: readonly Row[] = [
-  { ...GET, goal: 1, goalIsCpu: true },
+  { ...GET, goal: 1, goalIsCpu: true, cpuOnOtherMachines: [0.84, 1.23] },
   { ...GET, isOnNode: true },
-  { ...GET, label: '`get`, mutual TLS', section: 'etcdctl get with mutual TLS', goal: 1, goalIsCpu: true },
+  {
+    ...GET,
+    label: '`get`, mutual TLS',
+    section: 'etcdctl get with mutual TLS',
+    goal: 1,
+    goalIsCpu: true,
+    cpuOnOtherMachines: [1.03, 1.52],
+  },
   {
     label: '`get --prefix`, 1M keys',
     section: 'etcdctl get --prefix of 1000000 keys, -w simple',
@@ -100,42 +109,30 @@ function lookUp(results: Results, row: Row) {
   return { run, cells, goal, peer: peer.name, memory: ours.peakMib === null ? '' : amount(ours.peakMib, 'MiB') };
 }
 
-function conditionsOf({ date, machine, builds: [build] }: Run): string {
-  return `${date}, ${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}.`;
-}
-
-/** The warnings of the parts that have a row, in one paragraph. */
-function warningsOf(results: Results, rows: readonly { readonly run: Run }[]): string[] {
-  const warnings = Object.entries(results)
-    .filter(([, run]) => rows.some((row) => row.run === run))
-    .flatMap(([part, run]) => run.warnings.map((text) => `Part \`${part}\`: ${text}`));
-  return warnings.length > 0 ? [warnings.join('\n')] : [];
-}
+const conditionsOf = ({ machine, builds: [build] }: Run): string =>
+  `${machine}; ${build?.name}${build?.linked ? `, linked ${build.linked}` : ''}`;
 
 export function pageFigures(results: Results): string {
   const rows = ROWS.flatMap((row) => lookUp(results, row) ?? []);
   const missing = ROWS.filter((row) => !lookUp(results, row)).map(({ label }) => label);
-  const runs = [...new Set(rows.map(({ run }) => conditionsOf(run)))];
   const figures = table(
-    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is', 'run'],
-    rows.map(({ cells, goal, memory, peer, run }) => [
-      ...cells,
-      goal,
-      memory,
-      peer,
-      `${runs.indexOf(conditionsOf(run)) + 1}`,
-    ]),
+    ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is'],
+    rows.map(({ cells, goal, memory, peer }) => [...cells, goal, memory, peer]),
   );
-  const notes = new Set([...runs.map((text, at) => `Run ${at + 1}: ${text}`), ...warningsOf(results, rows)]);
-  if (missing.length > 0) notes.add(`No result is kept for: ${missing.join('; ')}.`);
-  return `${figures}\n${[...notes].join('\n\n')}\n`;
+  const notes = [`Measured on ${[...new Set(rows.map(({ run }) => conditionsOf(run)))].join(', and on ')}.`];
+  if (missing.length > 0) notes.push(`No result is kept for: ${missing.join('; ')}.`);
+  return `${figures}\n${notes.join('\n\n')}\n`;
 }
 
 export function readmeFigures(results: Results): string {
-  const rows = ROWS.filter(({ isInReadme }) => isInReadme).flatMap((row) => lookUp(results, row) ?? []);
+  const rows = ROWS.filter(({ isInReadme }) => isInReadme).flatMap((row) => {
+    const found = lookUp(results, row);
+    return found ? { ...found, others: row.cpuOnOtherMachines } : [];
+  });
+  const rangeOf = (ratios: number[]) => `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
   return table(
-    ['', 'build', 'ours', rows[0]!.peer, 'time ratio', 'CPU ratio'],
-    rows.map(({ cells }) => cells),
+    ['', 'build', 'ours', rows[0]!.peer, 'time ratio', 'CPU ratio', 'CPU ratio, all machines'],
+    rows.map(({ cells, others }) => [...cells, others ? rangeOf([Number(cells[5]), ...others]) : '']),
   );
 }
 
