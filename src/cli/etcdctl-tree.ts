@@ -22,6 +22,7 @@ const kv = inGroup('kv', [
     leaf('revoke', 'Revoke a lease and delete its keys', () => import('./commands/lease/revoke.ts')),
     leaf('timetolive', "Show a lease's remaining time and keys", () => import('./commands/lease/timetolive.ts')),
   ]),
+  leaf('ls', 'List one level of keys, or a tree', () => import('./commands/ls.ts')),
   leaf('put', 'Write a key', () => import('./commands/put/put.ts')),
   leaf(
     'rollback',
@@ -84,7 +85,6 @@ const cluster = inGroup('cluster', [
 const concurrency = inGroup('concurrency', [
   leaf('elect', 'Take part in an election or observe it', () => import('./commands/elect.ts')),
   leaf('lock', 'Hold a lock until interrupted, or while a command runs', () => import('./commands/lock.ts')),
-  leaf('ls', 'List one level of keys, or a tree', () => import('./commands/ls.ts')),
 ]);
 
 const auth = inGroup('auth', [
@@ -135,7 +135,7 @@ const utility = inGroup('utility', [
     leaf('add', 'Add a context, or replace one', () => import('./commands/context/add.ts')),
     leaf('ls', 'List the contexts', () => import('./commands/context/ls.ts')),
     leaf('rm', 'Remove a context', () => import('./commands/context/rm.ts')),
-    leaf('show', 'Show what a context says', () => import('./commands/context/show.ts')),
+    leaf('show', 'Show the settings of a context', () => import('./commands/context/show.ts')),
     leaf('use', 'Make a context the current one', () => import('./commands/context/use.ts')),
   ]),
   leaf(

@@ -5,23 +5,15 @@ import { bypassedContext } from './contexts/choose.ts';
 import { readEnvironment, variableName } from './settings/environment.ts';
 import { CliError } from './errors/errors.ts';
 import { ExitCode } from './errors/exit-codes.ts';
-import {
-  type FlagSpecs,
-  type FlagValues,
-  parseFlags,
-  type SplitCommand,
-  splitCommand,
-  unknownCommand,
-} from './flags/index.ts';
+import { FlagError, type FlagSpecs, type FlagValues, UnknownCommandError } from './flags/index.ts';
 import type { GlobalValues } from './settings/globals.ts';
 import type { Io } from './io/io.ts';
 import { LiveContext, type OpenClient, openRealClient } from './program/live-context.ts';
 import { Notices } from './io/notices.ts';
 import { defaultSettings, formatOf, isDocument, type Settings } from './settings/settings.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
-import { helpFlag, inheritedFlags, type Parsed, runProgram } from './program/program.ts';
+import { inheritedFlags, type Parsed, TreeCommand } from './program/program.ts';
 import { reportError } from './errors/report.ts';
-import { withUsageHint } from './program/usage-hint.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
 async function answerCompletion(
@@ -33,8 +25,6 @@ async function answerCompletion(
   await (await import('./program/complete.ts')).complete(tool, words, io, command !== '__completeNoDesc', openClient);
   return ExitCode.Success;
 }
-
-type Found = SplitCommand<CommandNode>;
 
 /** What each step of a run needs. */
 interface Run {
@@ -56,52 +46,51 @@ export async function main(
   io: Io,
   openClient?: OpenClient,
 ): Promise<number> {
-  let path: readonly CommandNode[] = [tool];
   const notices = new Notices(io.stderr);
+  let exitCode: number = ExitCode.Success;
+  const program = TreeCommand.program(tool, async (command, parsed) => {
+    exitCode = await runSelected({ io, notices, openClient }, command, parsed);
+  });
   try {
     if (argv[0]?.startsWith('__complete') === true && argv.length > 1)
       return await answerCompletion(io, tool, argv, openClient);
-    const found = splitCommand(tool, argv, (node) => flagsDuringLookup(tool, node));
-    path = found.path;
-    const { load } = found.command;
-    if (load === undefined) return await showParent(io, found);
-    const command = await load();
-    const run = { io, notices, openClient };
-    const exitCode = await runProgram(path, command, found.args, (parsed) => runLeaf(run, path, command, parsed));
+    await program.parseAsync(argv, { from: 'user' });
     if (exitCode !== ExitCode.Success) notices.release();
     return exitCode;
   } catch (error) {
     notices.release();
-    const { exitCode, showUsage } = await reportError(io, await withUsageHint(error, path, argv, io.env));
-    if (showUsage) io.stderr.write((await import('./program/help.ts')).usageText(path, await path.at(-1)?.load?.()));
-    return exitCode;
+    return await reportFailure(io, error, program.selected, argv);
   } finally {
     setPrintedConnection();
   }
 }
 
-/** The flags accepted before the command's name is complete. Like cobra, it accepts `--help` only at the root. */
-const flagsDuringLookup = (tool: CommandNode, node: CommandNode): FlagSpecs => ({
-  ...tool.persistentFlags,
-  ...(node === tool ? helpFlag(tool.name) : node.persistentFlags),
-});
+async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv: readonly string[]): Promise<number> {
+  const explained =
+    error instanceof FlagError || error instanceof UnknownCommandError
+      ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv, io.env)
+      : error;
+  const { exitCode, showUsage } = await reportError(io, explained);
+  if (showUsage) (await import('./program/help.ts')).printUsage(io, command);
+  return exitCode;
+}
 
-/** Prints the help of a parent command, or fails if the given subcommand does not exist. */
-async function showParent(io: Io, { path, args: words }: Found): Promise<number> {
-  const parsed = parseFlags({ ...inheritedFlags(path), ...helpFlag(path.at(-1)?.name ?? '') }, words);
-  const isHelp = parsed.kind === 'help' || parsed.values['help'];
-  const unknown = isHelp ? undefined : parsed.args[0];
-  if (unknown !== undefined) throw unknownCommand(path, unknown);
-  io.stdout.write((await import('./program/help.ts')).helpText(path));
+/** Runs a leaf command. A parent command prints its help, or fails if it was given a word that is no subcommand. */
+async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Promise<number> {
+  const { path, definition, node } = command;
+  if (parsed.values['help'] !== true) {
+    if (definition !== undefined) return runLeaf(run, path, definition, parsed);
+    const [unknown] = parsed.invocation.args;
+    if (unknown !== undefined) throw new UnknownCommandError(unknown);
+    if (parsed.values['version'] === true)
+      return runLeaf(run, path, (await import('./commands/version.ts')).versionCommand(node.name), parsed);
+  }
+  (await import('./program/help.ts')).printHelp(run.io, command);
   return ExitCode.Success;
 }
 
 async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyCommand, parsed: Parsed): Promise<number> {
   const { io } = run;
-  if (parsed.values['help'] === true) {
-    io.stdout.write((await import('./program/help.ts')).helpText(path, command));
-    return ExitCode.Success;
-  }
   const { values, invocation } = parsed;
   if (!command.offline) return runOnline(run, path, command, values, invocation);
   const options = await command.options(values, invocation);

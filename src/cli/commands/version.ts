@@ -5,7 +5,7 @@ import { apiVersion, version } from '../version.ts';
 export const versionCommand = (tool: string): AnyCommand =>
   defineCommand({
     usage: '',
-    examples: ['etcdctl version'],
+    examples: ['etcdctl version', `${tool} --version`],
     flags: {},
     offline: true,
     prints: () => ['outcome'],

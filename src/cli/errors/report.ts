@@ -2,7 +2,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import { messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
-import { FlagError, UnknownCommandError } from '../flags/index.ts';
+import { FlagError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { safeFor } from '../io/terminal-text.ts';
@@ -28,9 +28,6 @@ export async function reportError(io: Io, error: unknown): Promise<Reported> {
 async function asCliError(error: unknown): Promise<CliError> {
   if (error instanceof CliError) return error;
   if (error instanceof FlagError) return new CliError(ExitCode.Error, error.message, { showUsage: true, cause: error });
-  if (error instanceof UnknownCommandError) {
-    return new CliError(ExitCode.Error, `${error.message}\nRun '${error.parent} --help' for usage.`);
-  }
   const { ClientError } = await import('../../client/index.ts');
   if (error instanceof ClientError) {
     return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });

@@ -48,6 +48,17 @@ export class FlagError extends Error {
   }
 }
 
+/** The command line names a command that does not exist. */
+export class UnknownCommandError extends Error {
+  override readonly name = 'UnknownCommandError';
+  readonly typed: string;
+
+  constructor(typed: string) {
+    super(`unknown command ${quote(typed)}`);
+    this.typed = typed;
+  }
+}
+
 /** pflag reads shorthands as single bytes, so its message shows the first byte of a multi-byte character. */
 function firstByte(group: string): number {
   return utf8Encode(group)[0] ?? 0;

@@ -1,13 +1,21 @@
 /**
  * flags/: parses command lines like pflag 1.0.10 and cobra 1.10.2, with the same error messages.
- * `FlagSpecs` records define the flags, `splitCommand` finds the command, `parseFlags` parses its
- * flags, and `flagUsages` formats their help. This module does not know any command, and neither
+ * `FlagSpecs` records define the flags, `parseFlags` parses them,
+ * and `flagUsages` formats their help. This module does not know any command, and neither
  * prints nor exits.
  */
 export { formatCsvLine, parseCsvLine } from './csv.ts';
-export { FlagError, type FlagFault } from './errors.ts';
+export { FlagError, type FlagFault, UnknownCommandError } from './errors.ts';
 export { flagName } from './names.ts';
-export { flagValue, type HelpRequested, type ParsedFlags, parseFlags, type ParseOptions, scanFlags } from './parse.ts';
+export {
+  firstPositional,
+  flagValue,
+  type HelpRequested,
+  type ParsedFlags,
+  parseFlags,
+  type ParseOptions,
+  scanFlags,
+} from './parse.ts';
 export {
   bool,
   duration,
@@ -21,12 +29,5 @@ export {
   uint,
   uint64,
 } from './spec.ts';
-export {
-  type CommandLike,
-  splitCommand,
-  type SplitCommand,
-  unknownCommand,
-  UnknownCommandError,
-} from './split-command.ts';
 export { editDistance, nearestFlag, suggest } from './suggest.ts';
 export { flagUsages } from './usage.ts';

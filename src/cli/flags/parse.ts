@@ -1,5 +1,5 @@
 import { FlagError } from './errors.ts';
-import { type FlagIndex, indexFlags, type NamedFlag } from './names.ts';
+import { type FlagIndex, flagName, indexFlags, type NamedFlag } from './names.ts';
 import type { FlagSpecs, FlagValues } from './spec.ts';
 
 /** A parsed command line. */
@@ -63,6 +63,28 @@ export function flagValue({ name, spec }: NamedFlag, text: string, earlier: unkn
   } catch (cause) {
     throw FlagError.argumentInvalid(name, spec.short, text, cause);
   }
+}
+
+/**
+ * Returns the index of the word that cobra takes for the name of a subcommand, or the number of words if there is none.
+ * A flag without `=` consumes the next word unless it is known to need no value, so an unknown flag may consume a name.
+ */
+export function firstPositional(words: readonly string[], specs: FlagSpecs): number {
+  for (let at = 0; at < words.length && words[at] !== '--'; at++) {
+    const word = words[at] ?? '';
+    if (word !== '' && !word.startsWith('-')) return at;
+    if (takesNextWord(word, specs)) at++;
+  }
+  return words.length;
+}
+
+function takesNextWord(word: string, specs: FlagSpecs): boolean {
+  // Like cobra, checks only single shorthands. A group such as `-iw` is assumed not to consume the next word.
+  if (word.includes('=') || !/^(--|-[\0-\x7f]$)/.test(word)) return false;
+  const flag = Object.entries(specs).find(
+    ([key, { short }]) => word === `--${flagName(key)}` || word.slice(1) === short,
+  );
+  return flag?.[1].noValueText === undefined;
 }
 
 interface Assignment {

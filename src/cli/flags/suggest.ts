@@ -18,13 +18,20 @@ export function suggest(typed: string, names: readonly string[]): string[] {
  */
 export function nearestFlag(typed: string, names: readonly string[]): string | undefined {
   const [nearest] = names
-    .map((name) => ({ name, distance: editDistance(typed, name) }))
+    .map((name) => ({ name, distance: isSwapped(typed, name) ? 1 : editDistance(typed, name) }))
     .filter(({ name, distance }) => distance <= farthest && distance * 2 < name.length)
     .sort((a, b) => a.distance - b.distance);
   if (nearest !== undefined) return nearest.name;
   const longer = typed === '' ? [] : names.filter((name) => name.startsWith(typed.toLowerCase()));
   return longer.length === 1 ? longer[0] : undefined;
 }
+
+/** Whether swapping two adjacent letters gives the name. */
+const isSwapped = (typed: string, name: string): boolean =>
+  typed.length === name.length &&
+  typed
+    .split('')
+    .some((letter, at) => `${typed.slice(0, at)}${typed.charAt(at + 1)}${letter}${typed.slice(at + 2)}` === name);
 
 /** Levenshtein distance in bytes, ignoring case. */
 export function editDistance(a: string, b: string): number {

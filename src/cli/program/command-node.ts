@@ -1,7 +1,7 @@
 import type { AnyCommand } from './command.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 
-/** The headings of the command groups in the root help, in the order in which they are shown. */
+/** The headings of the command groups in the root help. */
 export const groups = {
   kv: 'Key-value commands',
   cluster: 'Cluster maintenance commands',
@@ -20,10 +20,25 @@ export interface CommandNode {
   readonly name: string;
   readonly summary: string;
   readonly group?: Group;
+  /** Leaves the command out of help and suggestions. */
+  readonly hidden?: boolean;
   readonly load?: () => Promise<AnyCommand>;
   readonly children?: readonly CommandNode[];
   /** Only set on the root: whether `ETCDCTL_*` variables can set its flags. */
   readonly readsVariables?: boolean;
   /** Flags that all subcommands inherit. */
   readonly persistentFlags?: FlagSpecs;
+}
+
+const OTHER_SPELLING = new Map([
+  ['list', 'ls'],
+  ['ls', 'list'],
+  ['remove', 'rm'],
+  ['rm', 'remove'],
+]);
+
+/** `list` and `ls` stand for each other, as do `remove` and `rm`, unless the parent has both. */
+export function aliasOf({ name }: CommandNode, parent: CommandNode): string | undefined {
+  const alias = OTHER_SPELLING.get(name);
+  return alias === undefined || parent.children?.some((sibling) => sibling.name === alias) ? undefined : alias;
 }

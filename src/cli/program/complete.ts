@@ -1,10 +1,9 @@
 import type { CommandNode } from './command-node.ts';
-import { findPath } from '../commands/help/help.ts';
-import { type FlagSpec, type FlagSpecs, flagName, splitCommand, UnknownCommandError } from '../flags/index.ts';
+import { type FlagSpec, type FlagSpecs, flagName } from '../flags/index.ts';
 import { globalFlags } from '../settings/globals.ts';
 import type { Io } from '../io/io.ts';
 import type { OpenClient } from './live-context.ts';
-import { helpFlag, inheritedFlags, shownInheritedFlags } from './program.ts';
+import { findCommand, helpFlag, shownInheritedFlags } from './program.ts';
 
 /**
  * What the shell does if there are no candidates: complete file names (0) or nothing (4). The
@@ -54,12 +53,10 @@ async function completionOf(
   io: Io,
   openClient: OpenClient | undefined,
 ): Promise<Completion> {
-  const found = find(tool, before);
+  const found = await findCommand(tool, before);
   if (found === undefined) return nothing;
-  const { path, command } = found;
-  const leaf = await command.load?.();
+  const { path, node: command, definition: leaf, flags: known } = found;
   const shown = { ...shownInheritedFlags(path), ...leaf?.flags, ...helpFlag(command.name) };
-  const known = { ...inheritedFlags(path), ...shown };
 
   const valueOf = flagAwaitingValue(known, before.at(-1), typed);
   if (valueOf !== undefined) {
@@ -67,11 +64,14 @@ async function completionOf(
     return { candidates: values.map((word) => ({ word })), directive: 'Default' };
   }
   if (typed.startsWith('-')) return { candidates: flagCandidates(shown, before, typed), directive: 'NoFileComp' };
-  if (command.name === 'help') return children(findPath(tool, found.args)?.at(-1), typed);
+  if (command.name === 'help') {
+    const topic = await findCommand(tool, found.words);
+    return children(topic?.words.length === 0 ? topic.node : undefined, typed);
+  }
   if (command.children !== undefined) return children(command, typed);
   if (leaf?.completions === 'keys') {
     const { completeKeys } = await import('./complete-keys.ts');
-    return keyCompletion(await completeKeys(io, { flags: known, args: found.args, typed }, openClient));
+    return keyCompletion(await completeKeys(io, { flags: known, args: found.words, typed }, openClient));
   }
   const words = leaf?.completions === 'contexts' ? await contextNames(io) : leaf?.completions;
   const fitting = words?.filter((word) => word.startsWith(typed));
@@ -90,15 +90,6 @@ async function contextNames(io: Io): Promise<readonly string[]> {
     return new ContextStore(io).names();
   } catch {
     return []; // Without contexts there is nothing to complete.
-  }
-}
-
-function find(tool: CommandNode, before: readonly string[]): ReturnType<typeof splitCommand<CommandNode>> | undefined {
-  try {
-    return splitCommand(tool, before, (node) => inheritedFlags([tool, node]));
-  } catch (error) {
-    if (error instanceof UnknownCommandError) return undefined;
-    throw error;
   }
 }
 

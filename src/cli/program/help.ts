@@ -1,26 +1,99 @@
+/** Help in cobra's layout, as etcdctl 3.7 prints it. commander writes it, with the configuration of this file. */
+import type { Help, Option } from 'commander';
 import type { AnyCommand } from './command.ts';
-import { type CommandNode, groups } from './command-node.ts';
-import { type FlagSpecs, flagUsages } from '../flags/index.ts';
-import { hasOptionsCommand, helpFlag, shownInheritedFlags } from './program.ts';
+import type { CommandNode } from './command-node.ts';
+import { flagUsages } from '../flags/index.ts';
+import type { Io } from '../io/io.ts';
+import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from './program.ts';
 
 const smallestNameColumn = 11; // cobra pads command names to at least this width
 
-/**
- * Formats help in cobra's layout, as etcdctl 3.7 does: description, usage, subcommands or flags,
- * and a reference to the global flags.
- * @param path from the root to the command
- * @param command the leaf command at the end of the path, if it is one
- */
-export function helpText(path: readonly CommandNode[], command?: AnyCommand): string {
-  const about = command?.long ?? path.at(-1)?.summary ?? '';
-  const usage = command === undefined ? parentUsage(path) : leafUsage(path, command, examplesBlock(path, command));
-  return `${about}\n\n${usage.trimEnd()}\n${optionsLine(path)}`;
+const OWN_FLAGS = 'Flags:';
+const INHERITED_FLAGS = 'Global Flags:';
+
+/** Prints the description, the usage with examples, and a reference to the global flags on stdout. */
+export function printHelp(io: Io, command: TreeCommand): void {
+  const { path, definition } = command;
+  configure(io, command, (helper) => {
+    const examples = definition === undefined ? '' : examplesBlock(path, definition);
+    return `${helper.commandDescription(command)}\n\n${usageBlock(command, helper, examples).trimEnd()}\n${optionsLine(path)}`;
+  });
+  command.outputHelp();
 }
 
-/** Formats only the usage block, which also follows a flag error. */
-export function usageText(path: readonly CommandNode[], command?: AnyCommand): string {
-  return command === undefined ? parentUsage(path) : leafUsage(path, command);
+/** Prints only the usage block, on stderr. It follows a flag error. */
+export function printUsage(io: Io, command: TreeCommand): void {
+  configure(io, command, (helper) => usageBlock(command, helper, ''));
+  command.outputHelp({ error: true });
 }
+
+function configure(io: Io, command: TreeCommand, format: (helper: Help) => string): void {
+  const { definition, node } = command;
+  registerFlags(command);
+  command
+    .description(definition?.long ?? node.summary)
+    .usage(definition === undefined ? '[command]' : `${definition.usage} [flags]`.trim())
+    .configureOutput({
+      writeOut: (text) => io.stdout.write(text),
+      writeErr: (text) => io.stderr.write(text),
+      // Like cobra's help, this is neither wrapped nor coloured. The defaults would open the streams of the process.
+      getOutHelpWidth: () => Infinity,
+      getErrHelpWidth: () => Infinity,
+      getOutHasColors: () => false,
+      getErrHasColors: () => false,
+    })
+    .configureHelp({
+      commandUsage: () => `${names(command.path)} ${command.usage()}`,
+      subcommandTerm: (child) => child.name(),
+      formatHelp: (_command, helper) => format(helper),
+    });
+}
+
+/** Registers every flag, under its heading or hidden. The root lists none, and a parent only its own. */
+function registerFlags(command: TreeCommand): void {
+  const { definition, node, path } = command;
+  const inherited = definition === undefined ? {} : shownInheritedFlags(path);
+  const own = path.length === 1 ? {} : { ...node.persistentFlags, ...definition?.flags, ...helpFlag(node.name) };
+  for (const [key, spec] of Object.entries(command.flags)) {
+    command
+      .optionFor(key, spec)
+      .helpGroup(key in inherited ? INHERITED_FLAGS : OWN_FLAGS)
+      .hideHelp(spec.hidden === true || !(key in inherited || key in own));
+  }
+}
+
+function usageBlock(command: TreeCommand, helper: Help, examples: string): string {
+  const usage = `Usage:\n  ${helper.commandUsage(command)}\n${aliasesBlock(command)}${examples}`;
+  const flags = [OWN_FLAGS, INHERITED_FLAGS].map((heading) => flagsBlock(heading, helper.visibleOptions(command)));
+  const more =
+    command.definition === undefined
+      ? `Use "${names(command.path)} [command] --help" for more information about a command.\n`
+      : '';
+  return `${usage}${commandBlocks(command, helper)}${flags.join('')}\n${more}`;
+}
+
+function commandBlocks(command: TreeCommand, helper: Help): string {
+  const children = helper.visibleCommands(command);
+  const blocks = helper.groupItems(children, children, (child) => child.helpGroup() || 'Available Commands:');
+  return [...blocks]
+    .map(([heading, group]) => {
+      const width = Math.max(smallestNameColumn, ...group.map((child) => helper.subcommandTerm(child).length));
+      const lines = group.map(
+        (child) => `  ${helper.subcommandTerm(child).padEnd(width)} ${helper.subcommandDescription(child)}\n`,
+      );
+      return `\n${heading}\n${lines.join('')}`;
+    })
+    .join('');
+}
+
+function flagsBlock(heading: string, options: readonly Option[]): string {
+  const flags = options.filter((option) => option instanceof FlagOption);
+  const specs = flags.filter((flag) => flag.helpGroupHeading === heading).map(({ key, spec }) => [key, spec]);
+  return specs.length === 0 ? '' : `\n${heading}\n${flagUsages(Object.fromEntries(specs))}`;
+}
+
+const aliasesBlock = (command: TreeCommand): string =>
+  command.aliases().length === 0 ? '' : `\nAliases:\n  ${[command.name(), ...command.aliases()].join(', ')}\n`;
 
 /** A command that both tools have shows its examples with the name of the tool that was run. */
 export function examplesOf(path: readonly CommandNode[], { examples }: AnyCommand): string[] {
@@ -37,40 +110,6 @@ const optionsLine = ([root]: readonly CommandNode[]): string =>
     : `Use "${root?.name} options" for a list of global command-line options (applies to all commands).\n`;
 
 const names = (path: readonly CommandNode[]): string => path.map((node) => node.name).join(' ');
-
-function parentUsage(path: readonly CommandNode[]): string {
-  const node = path.at(-1);
-  const children = node?.children ?? [];
-  const isGrouped = children.some((child) => child.group !== undefined) && path.length === 1;
-  const lists = isGrouped ? groupedLists(children) : `\nAvailable Commands:\n${list(children)}`;
-  const flags =
-    path.length === 1 ? '' : flagsBlock('Flags', { ...node?.persistentFlags, ...helpFlag(node?.name ?? '') });
-  const more = `\nUse "${names(path)} [command] --help" for more information about a command.\n`;
-  return `Usage:\n  ${names(path)} [command]\n${lists}${flags}${more}`;
-}
-
-function leafUsage(path: readonly CommandNode[], { usage, flags }: AnyCommand, examples = ''): string {
-  const words = [names(path), usage, '[flags]'].filter((word) => word !== '').join(' ');
-  const inherited = shownInheritedFlags(path);
-  const own = Object.fromEntries(Object.entries(flags).filter(([name]) => !(name in inherited)));
-  const blocks =
-    flagsBlock('Flags', { ...own, ...helpFlag(path.at(-1)?.name ?? '') }) + flagsBlock('Global Flags', inherited);
-  return `Usage:\n  ${words}\n${examples}${blocks}\n`;
-}
-
-function groupedLists(children: readonly CommandNode[]): string {
-  return Object.entries(groups)
-    .map(([group, title]) => `\n${title}\n${list(children.filter((node) => node.group === group))}`)
-    .join('');
-}
-
-function list(children: readonly CommandNode[]): string {
-  const width = Math.max(smallestNameColumn, ...children.map((node) => node.name.length));
-  return children.map((node) => `  ${node.name.padEnd(width)} ${node.summary}\n`).join('');
-}
-
-const flagsBlock = (title: string, flags: FlagSpecs): string =>
-  Object.keys(flags).length === 0 ? '' : `\n${title}:\n${flagUsages(flags)}`;
 
 /** The output of `etcdctl options`. */
 export function optionsText(tool: CommandNode): string {

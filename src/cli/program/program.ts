@@ -1,14 +1,21 @@
-import { Command as Commander, Option } from 'commander';
+/**
+ * The command tree in commander, which selects a command, converts the values of its flags and runs it. A command is
+ * registered when its parent is selected, and its module is loaded when it is selected itself.
+ */
+import { Command as Commander, Option, type ParseOptionsResult } from 'commander';
 import type { AnyCommand, Invocation } from './command.ts';
-import type { CommandNode } from './command-node.ts';
+import { aliasOf, type CommandNode, groups } from './command-node.ts';
 import {
   bool,
+  FlagError,
+  firstPositional,
   flagName,
   type FlagSpec,
   type FlagSpecs,
   flagValue,
   type FlagValues,
   scanFlags,
+  UnknownCommandError,
 } from '../flags/index.ts';
 
 /** A parsed command line. */
@@ -16,6 +23,9 @@ export interface Parsed {
   readonly values: FlagValues<FlagSpecs>;
   readonly invocation: Invocation;
 }
+
+/** Runs the selected command. That is a parent command if the command line names none of its subcommands. */
+type Action = (command: TreeCommand, parsed: Parsed) => void | Promise<void>;
 
 /** The flags that the command at the end of `path` inherits from its parents and the root. */
 export const inheritedFlags = (path: readonly CommandNode[]): FlagSpecs =>
@@ -36,51 +46,147 @@ export const helpFlag = (name: string): { readonly help: FlagSpec<boolean> } => 
   help: bool(false, `help for ${name}`, { short: 'h' }),
 });
 
-/**
- * Registers the selected command and its options with commander, which parses the command line and calls `action`.
- * Other commands are not registered, so that they need not be loaded. Scripts use spellings of pflag that commander
- * reads differently (`-w=json`, `--prefix=false`), so each flag is passed to it as `--name=value`.
- * @param path from the root to the command
- * @param argv the command line without the names in `path`
- * @returns the exit code from `action`
- * @throws {FlagError}
- */
-export async function runProgram(
-  path: readonly CommandNode[],
-  command: AnyCommand,
-  argv: readonly string[],
-  action: (parsed: Parsed) => Promise<number>,
-): Promise<number> {
-  const [tool, ...names] = path.map(({ name }) => name);
-  // Subcommands inherit these settings. Help is printed in cobra's layout by help.ts.
-  const program = new Commander(tool).helpOption(false).helpCommand(false).enablePositionalOptions().exitOverride();
-  const leaf = names.reduce((parent, name) => parent.command(name), program);
-  const specs = { ...inheritedFlags(path), ...command.flags, ...helpFlag(leaf.name()) };
-  const { assignments, args: operands, argsBeforeDash, stop } = scanFlags(specs, argv);
-  const given = new Set(assignments.map(({ flag }) => flag.key));
-  // Registering all global flags would slow down every start, so those that are not given only get their defaults.
-  const defaults: Record<string, unknown> = {};
-  for (const [key, spec] of Object.entries(specs)) {
-    if (given.has(key) || command.flags?.[key] !== undefined) addOption(leaf, key, spec);
-    else defaults[key] = spec.default;
-  }
+const versionFlag = { version: bool(false, 'print the version') };
 
-  let exitCode = 0;
-  leaf.argument('[args...]').action(async (args: string[], values: FlagValues<FlagSpecs>) => {
-    if (stop instanceof Error) throw stop;
-    exitCode = await action({ values: { ...defaults, ...values }, invocation: { args, argsBeforeDash, given } });
-  });
-  const flags = assignments.map(({ flag, text }) => `--${flag.name}=${text}`);
-  await program.parseAsync([...names, ...flags, '--', ...operands], { from: 'user' });
-  return exitCode;
+/** A flag as an option of commander. It always gets a value, because that is how `TreeCommand` passes it. */
+export class FlagOption extends Option {
+  readonly key: string;
+  readonly spec: FlagSpec<unknown>;
+
+  constructor(key: string, spec: FlagSpec<unknown>) {
+    super(`--${flagName(key)} <${spec.typeName}>`, spec.usage);
+    this.key = key;
+    this.spec = spec;
+    this.negate = false; // In pflag, --no-password is a flag of its own and not the opposite of --password.
+    this.argParser((text, earlier: unknown) => flagValue({ key, name: this.name(), spec }, text, earlier));
+  }
 }
 
-function addOption(command: Commander, key: string, spec: FlagSpec<unknown>): void {
-  const name = flagName(key);
-  const option = new Option(`--${name} <${spec.typeName}>`, spec.usage).default(spec.default);
-  option.negate = false; // In pflag, --no-password is a flag of its own and not the opposite of --password.
-  option.argParser((text, earlier: unknown) =>
-    flagValue({ key, name, spec }, text, command.getOptionValueSource(key) === 'cli' ? earlier : undefined),
-  );
-  command.addOption(option);
+/** A command of the tree. It rewrites the spellings of cobra and pflag to those that commander reads. */
+export class TreeCommand extends Commander {
+  declare readonly commands: readonly TreeCommand[];
+  readonly node: CommandNode;
+  /** From the root to this command. */
+  readonly path: readonly CommandNode[];
+  /** What the module of a leaf command defines, once the command is selected. */
+  definition: AnyCommand | undefined;
+  /** The command line without the names in `path`, once the command is selected. */
+  words: readonly string[] = [];
+  #subcommand: TreeCommand | undefined;
+  #given: ReadonlySet<string> = new Set();
+  #positional: Omit<Invocation, 'given'> = { args: [], argsBeforeDash: undefined };
+
+  private constructor(node: CommandNode, above: readonly CommandNode[]) {
+    super(node.name);
+    this.node = node;
+    this.path = [...above, node];
+  }
+
+  /** Creates a tool's root command, for one call of `parseAsync`. That throws a FlagError or an UnknownCommandError. */
+  static program(tool: CommandNode, action: Action): TreeCommand {
+    // `help` and `--help` are ordinary entries, so that `--help=false` and the order of errors are those of cobra.
+    const program = new TreeCommand(tool, []).helpOption(false).helpCommand(false).exitOverride();
+    program.#register(action);
+    return program;
+  }
+
+  /** The last command that commander has selected, from this one down. */
+  get selected(): TreeCommand {
+    return this.#subcommand?.selected ?? this;
+  }
+
+  /** All flags that the command accepts. */
+  get flags(): FlagSpecs {
+    const own = this.parent === null ? versionFlag : this.definition?.flags;
+    return { ...inheritedFlags(this.path), ...own, ...helpFlag(this.name()) };
+  }
+
+  /** Returns the option for a flag. Registering all flags would slow down every start, so it is done on first use. */
+  optionFor(key: string, spec: FlagSpec<unknown>): Option {
+    const registered = this.options.find((option) => option instanceof FlagOption && option.key === key);
+    if (registered !== undefined) return registered;
+    const option = new FlagOption(key, spec);
+    this.addOption(option);
+    return option;
+  }
+
+  /** commander calls this on each command that it selects, and dispatches to the subcommand in the first operand. */
+  override parseOptions(words: string[]): ParseOptionsResult {
+    this.words = words;
+    return (this.commands.length > 0 ? this.#nameFirst(words) : undefined) ?? this.#parseFlags(words);
+  }
+
+  /** Registers the subcommands and the action. */
+  #register(action: Action): void {
+    for (const node of this.node.children ?? []) {
+      const child = new TreeCommand(node, this.path).copyInheritedSettings(this).summary(node.summary);
+      const alias = aliasOf(node, this.node);
+      if (alias !== undefined) child.alias(alias);
+      if (node.group !== undefined) child.helpGroup(groups[node.group]);
+      this.addCommand(child, { hidden: node.hidden === true });
+    }
+    this.hook('preSubcommand', async (_parent, child) => {
+      if (!(child instanceof TreeCommand)) return;
+      this.#subcommand = child;
+      child.definition = await child.node.load?.();
+      child.#register(action);
+    });
+    this.action(() => action(this, this.#parsed()));
+  }
+
+  /**
+   * Moves the name of a subcommand before the flags, and completes it if it is abbreviated. Returns undefined if there
+   * is none. Like cobra, it fails for an unknown name only at the root; below it, flag errors come first.
+   */
+  #nameFirst(words: readonly string[]): ParseOptionsResult | undefined {
+    const isRoot = this.parent === null;
+    // Like cobra, only the root knows at this point that `--help` takes no value.
+    const at = firstPositional(words, isRoot ? this.flags : inheritedFlags(this.path));
+    const word = words[at];
+    if (word === undefined) return undefined;
+    const name = this.#unabbreviated(word);
+    if (name === undefined && isRoot) throw new UnknownCommandError(word);
+    return name === undefined ? undefined : { operands: [name], unknown: words.toSpliced(at, 1) };
+  }
+
+  /** Names come before aliases, so that an alias makes no abbreviation ambiguous. */
+  #unabbreviated(word: string): string | undefined {
+    const names = this.commands.map((command) => command.name()).filter((name) => name.startsWith(word));
+    const aliases = this.commands.flatMap((command) => command.aliases()).filter((alias) => alias.startsWith(word));
+    if (names.includes(word) || aliases.includes(word)) return word;
+    const candidates = names.length > 0 ? names : aliases;
+    return candidates.length === 1 ? candidates[0] : undefined;
+  }
+
+  /** commander reads `-w=json`, `-iw json` and `--prefix=false` differently, so it gets each flag as `--name=value`. */
+  #parseFlags(words: readonly string[]): ParseOptionsResult {
+    const { assignments, stop, ...positional } = scanFlags(this.flags, words);
+    for (const { flag } of assignments) this.optionFor(flag.key, flag.spec);
+    const result = super.parseOptions(assignments.map(({ flag, text }) => `--${flag.name}=${text}`));
+    if (stop instanceof Error) throw stop;
+    this.#given = new Set(assignments.map(({ flag }) => flag.key));
+    // The arguments are not passed on: commander would take one after `--` for the name of a subcommand.
+    this.#positional = positional;
+    return result;
+  }
+
+  #parsed(): Parsed {
+    const defaults = Object.fromEntries(Object.entries(this.flags).map(([key, spec]) => [key, spec.default]));
+    return { values: { ...defaults, ...this.opts() }, invocation: { ...this.#positional, given: this.#given } };
+  }
+}
+
+/**
+ * Returns the command that a command line selects, without running it. Invalid flags are ignored.
+ * @returns undefined if the tool has no command of that name
+ */
+export async function findCommand(tool: CommandNode, words: readonly string[]): Promise<TreeCommand | undefined> {
+  const program = TreeCommand.program(tool, () => undefined);
+  try {
+    await program.parseAsync(words, { from: 'user' });
+  } catch (error) {
+    if (error instanceof UnknownCommandError) return undefined;
+    if (!(error instanceof FlagError)) throw error;
+  }
+  return program.selected;
 }

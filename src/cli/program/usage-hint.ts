@@ -1,45 +1,64 @@
 import { quote } from '../../base/index.ts';
-import type { CommandNode } from './command-node.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiTwo } from '../settings/environment.ts';
-import { FlagError, flagName, nearestFlag, UnknownCommandError } from '../flags/index.ts';
+import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
-import { inheritedFlags } from './program.ts';
+import type { TreeCommand } from './program.ts';
+import { suggestCommands, suggestFlag } from './suggestions.ts';
+import { v2Hints } from './v2-hints.ts';
 
 /**
- * Adds a hint such as "did you mean --prefix?" to an unknown-flag error, and the v3 form to a command or flag of the v2
- * API. Returns other errors unchanged.
+ * Gives an unknown command or flag cobra's message, with what may have been meant, or with the v3 form of a command or
+ * flag of the v2 API.
+ * @param command the last command that was selected
  */
-export async function withUsageHint(
-  error: unknown,
-  path: readonly CommandNode[],
+export function withUsageHint(
+  error: FlagError | UnknownCommandError,
+  command: TreeCommand,
   argv: readonly string[],
   env: Io['env'],
-): Promise<unknown> {
-  const isUnknownCommand = error instanceof UnknownCommandError;
-  if (!isUnknownCommand && !(error instanceof FlagError && error.fault.startsWith('unknown'))) return error;
-  const specs = { ...inheritedFlags(path), ...(await path.at(-1)?.load?.())?.flags };
-  const names = Object.keys(specs).map(flagName);
-  if (path[0]?.readsVariables === true) {
-    const known = [...names.map((name) => `--${name}`), ...Object.values(specs).map(({ short }) => `-${short}`)];
-    const command = [...path.slice(1).map(({ name }) => name), ...(isUnknownCommand ? [error.typed] : [])].join(' ');
-    const details = (await import('./v2-hints.ts')).v2Hints(command, argv, (flag) => known.includes(flag));
-    if (isUnknownCommand && env['ETCDCTL_API'] === '2')
-      return new CliError(ExitCode.Error, apiTwo, { details, cause: error });
-    if (details.length > 0) {
-      // Without the names that look similar: `set` is not a mistyped `get`.
-      const text = isUnknownCommand
-        ? `unknown command ${quote(error.typed)} for ${quote(error.parent)}`
-        : error.message;
-      return new CliError(ExitCode.Error, text, { details, showUsage: !isUnknownCommand, cause: error });
-    }
-  }
-  const nearest = !isUnknownCommand && error.fault === 'unknown-flag' ? nearestFlag(error.flag, names) : undefined;
-  if (nearest === undefined) return error;
-  return new CliError(ExitCode.Error, error.message, {
-    details: [`did you mean --${nearest}?`],
-    showUsage: true,
-    cause: error,
-  });
+): Error {
+  if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv, env);
+  if (!error.fault.startsWith('unknown')) return error;
+  const hints = v2HintsFor(command, [], argv);
+  const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
+  const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
+  const details = hints.length === 0 && nearest ? [`did you mean --${nearest}?`] : hints;
+  return new CliError(ExitCode.Error, error.message, { details, showUsage: true, cause: error });
+}
+
+function unknownCommand(
+  cause: UnknownCommandError,
+  command: TreeCommand,
+  argv: readonly string[],
+  env: Io['env'],
+): CliError {
+  const { path } = command;
+  const details = v2HintsFor(command, [cause.typed], argv);
+  if (path[0]?.readsVariables === true && env['ETCDCTL_API'] === '2')
+    return new CliError(ExitCode.Error, apiTwo, { details, cause });
+  const parent = path.map(({ name }) => name).join(' ');
+  const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
+  if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
+  const suggestions = didYouMean(suggestCommands(path, cause.typed));
+  return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${parent} --help' for usage.`, { cause });
+}
+
+/** cobra's list of suggestions, to follow a message. It is empty if there are none. */
+export const didYouMean = (commands: readonly string[]): string =>
+  commands.length === 0 ? '' : `\n\nDid you mean this?\n${commands.map((name) => `\t${name}\n`).join('')}`;
+
+/** @param unknown the word after the command's path, if that is no subcommand */
+function v2HintsFor({ path, flags }: TreeCommand, unknown: readonly string[], argv: readonly string[]): string[] {
+  if (path[0]?.readsVariables !== true) return [];
+  const known = Object.entries(flags).flatMap(([key, { short }]) => [`--${flagName(key)}`, `-${short}`]);
+  const name = [...path.slice(1).map((node) => node.name), ...unknown].join(' ');
+  return v2Hints(name, argv, (flag) => known.includes(flag));
+}
+
+/** pflag reads `-prefix` as a group of shorthands. Returns the name in such a word. */
+function nameWithOneDash({ flag }: FlagError, words: readonly string[]): string | undefined {
+  const names = words.map((word) => /^-([a-z][a-z-]{2,})(?:=|$)/.exec(word)?.[1]);
+  return names.find((name) => name?.includes(flag));
 }

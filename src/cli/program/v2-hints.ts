@@ -46,7 +46,7 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
   const set = { ...ttl, '--swap-with-value --swap-with-index': COMPARE };
   const rm = { '--recursive -r --dir': '--prefix', '--with-value --with-index': COMPARE };
   return {
-    '': { '--version -v': etcdctl`version` },
+    '': { '-v': '--version' },
     get: { '--quorum -q': 'omit it: reads are linearizable by default', '--sort': '--sort-by=KEY' },
     ls: { '--sort': 'omit it: the list is sorted', '-p': 'omit it: a level always ends in the delimiter' },
     watch,

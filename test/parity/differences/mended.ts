@@ -35,6 +35,14 @@ export const mended: readonly DeliberateDifference[] = [
     ours: { exitCode: 1, stdout: '', messages: /^Error: unknown command "bogus" for "etcdctl \w+"/ },
   },
   {
+    id: 'version-flag',
+    row: '`--version`',
+    reason: 'it is the first thing that people and installers try',
+    cases: ['etcdctl --version'],
+    aspects: ['exitCode', 'stdout', 'messages'],
+    ours: { exitCode: 0, stdout: /^etcdctl version: / },
+  },
+  {
     id: 'consistency-named',
     row: '`member list --consistency=x`',
     reason: 'the message names the value that was given, not the default of another command',

@@ -2,9 +2,8 @@ import { forEachChild, parse, type SyntaxNode } from 'unbash';
 import { describe, expect, it } from 'vitest';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
-import { splitCommand } from '../../../src/cli/flags/index.ts';
 import { createPrinter } from '../../../src/cli/printers/index.ts';
-import { runProgram } from '../../../src/cli/program/program.ts';
+import { TreeCommand } from '../../../src/cli/program/program.ts';
 import { formatOf } from '../../../src/cli/settings/settings.ts';
 import { runOffline } from '../../support/cli.ts';
 import { allCommands } from '../../support/command-tree.ts';
@@ -24,21 +23,18 @@ function commandLines(node: SyntaxNode, lines: string[][] = []): string[][] {
 async function validate([program, ...argv]: readonly string[]): Promise<string> {
   const tool = tools.find(({ name }) => name === program);
   if (tool === undefined) return '';
-  const found = splitCommand(tool, argv, (node) => ({ ...tool.persistentFlags, ...node.persistentFlags }));
-  const command = await found.command.load!();
-  await runProgram(found.path, command, found.args, async ({ values, invocation }) => {
-    // Commander derives these keys from the names of the flags.
-    const keys = Object.entries(command.flags).flatMap(([key, spec]) => (spec.default === undefined ? [] : key));
-    expect(Object.keys(values)).toEqual(expect.arrayContaining(keys));
+  const root = TreeCommand.program(tool, async ({ definition: command }, { values, invocation }) => {
+    if (values['version'] === true && command === undefined) return;
+    if (command === undefined) throw new Error(`no such command: ${argv.join(' ')}`);
     const options = await command.options(values, invocation);
     await createPrinter(
       fakeIo(),
       { format: formatOf(String(values['writeOut'])), hex: false },
       command.prints?.(options) ?? [],
     );
-    return 0;
   });
-  return found.path.map(({ name }) => name).join(' ');
+  await root.parseAsync(argv, { from: 'user' });
+  return root.selected.path.map(({ name }) => name).join(' ');
 }
 
 describe.each([

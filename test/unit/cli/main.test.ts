@@ -159,7 +159,7 @@ describe('finding a command', () => {
     ],
     [
       ['l', 'foo'],
-      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tlock\n\tls\n\nRun \'etcdctl --help\' for usage.\n',
+      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tls\n\tlock\n\nRun \'etcdctl --help\' for usage.\n',
     ],
     [['lease', 'bogus'], 'unknown command "bogus" for "etcdctl lease"\nRun \'etcdctl lease --help\' for usage.\n'],
     [['help', 'bogus'], "unknown help topic: bogus\nRun 'etcdctl --help' for usage.\n"],
@@ -180,7 +180,7 @@ describe('finding a command', () => {
       'invalid argument "5" for "--command-timeout" flag: time: missing unit in duration "5"',
     ],
     [['get', 'x', '--prefx'], 'unknown flag: --prefx\n  did you mean --prefix?'],
-    [['--version'], 'unknown flag: --version\n  --version is a flag of the v2 API; in v3: etcdctl version'],
+    [['get', 'k', '--version'], 'unknown flag: --version'],
   ])('%j shows the usage on stderr', async (argv, message) => {
     const { code, out, err } = await runCli(argv, undefined);
     expect({ code, out }).toEqual({ code: 1, out: '' });

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { etcdctlAt } from '../../../src/base/index.ts';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
-import { flagName, scanFlags, splitCommand } from '../../../src/cli/flags/index.ts';
-import { helpFlag, inheritedFlags } from '../../../src/cli/program/program.ts';
+import { flagName, scanFlags } from '../../../src/cli/flags/index.ts';
+import { findCommand } from '../../../src/cli/program/program.ts';
 import { allCommands } from '../../support/command-tree.ts';
 
 function* nodesOf(node: ts.Node): Generator<ts.Node> {
@@ -45,10 +45,10 @@ function wordsOf({ template }: ts.TaggedTemplateExpression): string[] {
 
 async function problemOf(node: ts.TaggedTemplateExpression): Promise<string | undefined> {
   const tool = node.tag.getText() === 'etcdutl' ? etcdutlTree : etcdctlTree;
-  const found = splitCommand(tool, wordsOf(node), (each) => ({ ...tool.persistentFlags, ...each.persistentFlags }));
-  const command = await found.command.load?.();
-  if (command === undefined) return 'no such command';
-  const { stop } = scanFlags({ ...inheritedFlags(found.path), ...command.flags, ...helpFlag('') }, found.args);
+  const found = await findCommand(tool, wordsOf(node));
+  const command = found?.definition;
+  if (found === undefined || command === undefined) return 'no such command';
+  const { stop } = scanFlags(found.flags, found.words);
   if (stop instanceof Error) return stop.message;
   const isAtLoad = ts.findAncestor(node, ts.isFunctionLike) === undefined;
   return isAtLoad && !command.offline ? 'built when the module is loaded, before the connection is known' : undefined;

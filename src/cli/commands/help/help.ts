@@ -2,7 +2,10 @@ import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import type { CommandNode } from '../../program/command-node.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { helpText } from '../../program/help.ts';
+import { printHelp } from '../../program/help.ts';
+import { findCommand, type TreeCommand } from '../../program/program.ts';
+import { suggestCommands } from '../../program/suggestions.ts';
+import { didYouMean } from '../../program/usage-hint.ts';
 
 /** Creates a tool's `help` command. The tool is a parameter, because its command tree contains this command. */
 export const helpCommand = (tool: CommandNode): AnyCommand =>
@@ -15,36 +18,20 @@ export const helpCommand = (tool: CommandNode): AnyCommand =>
     options: (_flags, { args }) => args,
     run: async (context, words) => {
       const topic = words.length === 1 ? await findTopic(words[0]) : undefined;
-      context.io.stdout.write(topic?.(tool.name) ?? (await commandHelp(tool, words)));
+      if (topic !== undefined) context.io.stdout.write(topic(tool.name));
+      else printHelp(context.io, await commandNamed(tool, words));
     },
   });
 
-async function commandHelp(tool: CommandNode, words: readonly string[]): Promise<string> {
-  const path = findPath(tool, words);
-  if (path === undefined) {
-    const advice = `Run '${tool.name} --help' for usage.`;
-    throw new CliError(ExitCode.Error, `unknown help topic: ${words.join(' ')}\n${advice}`);
-  }
-  return helpText(path, await path.at(-1)?.load?.());
+async function commandNamed(tool: CommandNode, words: readonly string[]): Promise<TreeCommand> {
+  const command = await findCommand(tool, words);
+  if (command?.words.length === 0) return command;
+  const suggestions = didYouMean(suggestCommands(command?.path ?? [tool], (command?.words ?? words)[0] ?? ''));
+  const advice = `Run '${tool.name} --help' for usage.`;
+  throw new CliError(ExitCode.Error, `unknown help topic: ${words.join(' ')}${suggestions}\n${advice}`);
 }
 
 async function findTopic(word = ''): Promise<((tool: string) => string) | undefined> {
   const { helpTopics } = await import('./topics.ts');
   return Object.hasOwn(helpTopics, word) ? helpTopics[word] : undefined;
-}
-
-/**
- * Returns the path to the command with these names. Accepts unambiguous prefixes. Returns undefined
- * if there is no such command.
- */
-export function findPath(root: CommandNode, words: readonly string[]): readonly CommandNode[] | undefined {
-  const path = [root];
-  for (const word of words) {
-    const children = path.at(-1)?.children ?? [];
-    const candidates = children.filter((node) => node.name.startsWith(word));
-    const next = children.find((node) => node.name === word) ?? (candidates.length === 1 ? candidates[0] : undefined);
-    if (next === undefined) return undefined;
-    path.push(next);
-  }
-  return path;
 }

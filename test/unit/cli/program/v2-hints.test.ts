@@ -26,7 +26,7 @@ describe('a command line of the v2 tool', () => {
     ['user remove a', 'etcdctl user delete NAME'],
     ['user grant a --roles r', 'user grant-role USER ROLE'],
     ['role grant r --path /a --read', 'role grant-permission', 'the argument read'],
-    ['--version', 'etcdctl version'],
+    ['-v', 'in v3: --version'],
   ])('%s is refused with its v3 form', async (line, ...forms) => {
     const { code, out, err } = await run(line);
     expect({ code, out }).toEqual({ code: 1, out: '' });

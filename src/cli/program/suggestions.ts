@@ -1,0 +1,91 @@
+/** What a user may have meant by an unknown command or flag: first by meaning, then by spelling. */
+import { aliasOf, type CommandNode } from './command-node.ts';
+import { flagName, type FlagSpecs, nearestFlag, suggest } from '../flags/index.ts';
+
+/** Words that people try as the first word, and the commands that do that. Each tool suggests those that it has. */
+const TASKS: Readonly<Record<string, readonly string[]>> = {
+  status: ['endpoint status', 'doctor', 'snapshot status', 'inspect'],
+  'health healthcheck ping': ['endpoint health', 'doctor', 'inspect'],
+  'delete remove rm unset': ['del'],
+  'set write create': ['put'],
+  'read cat show': ['get', 'snapshot get'],
+  'keys tree dir': ['ls', 'snapshot ls'],
+  'undo revert undelete': ['rollback', 'history', 'snapshot history'],
+  backup: ['snapshot save'],
+  dump: ['export', 'snapshot save'],
+  'restore recover': ['snapshot restore', 'rollback', 'salvage'],
+  'size usage': ['du', 'top', 'snapshot du'],
+  'members nodes': ['member list'],
+  leader: ['endpoint status', 'move-leader'],
+};
+
+/** Names for the same action under a parent, such as `member remove` and `user delete`. */
+const SYNONYMS: readonly (readonly string[])[] = [
+  ['delete', 'del', 'remove', 'rm', 'revoke'],
+  ['add', 'create', 'new', 'grant', 'save'],
+  ['save', 'backup'],
+  ['get', 'show', 'describe', 'info', 'status', 'timetolive'],
+  ['list', 'ls', 'status'],
+  ['disarm', 'clear'],
+  ['keep-alive', 'renew'],
+  ['timetolive', 'ttl'],
+  ['passwd', 'password'],
+  ['use', 'switch'],
+];
+
+/**
+ * Returns the commands to suggest for a word that is no subcommand of the last node in `path`, as the words after that
+ * node. A word with a known meaning gets no names that only look similar: `set` is not a mistyped `del`.
+ */
+export function suggestCommands(path: readonly CommandNode[], typed: string): string[] {
+  const parent = path.at(-1);
+  if (parent === undefined) return [];
+  const byMeaning = commandsByMeaning(parent, path.length === 1, typed.toLowerCase());
+  if (byMeaning.length > 0) return byMeaning;
+  // Like cobra, never suggests `help`.
+  const children = (parent.children ?? []).filter(({ name, hidden }) => hidden !== true && name !== 'help');
+  return suggest(
+    typed,
+    children.map(({ name }) => name),
+  );
+}
+
+function commandsByMeaning(parent: CommandNode, isRoot: boolean, word: string): string[] {
+  const children = parent.children ?? [];
+  if (children.some(({ name }) => name === word)) return []; // Only the case differs.
+  if (!isRoot) {
+    const synonyms = SYNONYMS.filter((names) => names.includes(word)).flat();
+    return children.map(({ name }) => name).filter((name) => synonyms.includes(name));
+  }
+  const nested = children.flatMap((child) => (child.children ?? []).map((node) => ({ child, node })));
+  const all = [...children.map(({ name }) => name), ...nested.map(({ child, node }) => `${child.name} ${node.name}`)];
+  const task = Object.entries(TASKS).find(([words]) => words.split(' ').includes(word))?.[1];
+  if (task !== undefined) return task.filter((command) => all.includes(command));
+  // A subcommand without its parent, such as `hashkv`.
+  return nested
+    .filter(({ child, node }) => node.name === word || aliasOf(node, child) === word)
+    .map(({ child, node }) => `${child.name} ${node.name}`);
+}
+
+/** Names that other tools use for one of our flags. */
+const FLAG_SYNONYMS = new Map([
+  ['revision', 'rev'],
+  ['recursive', 'prefix'],
+  ['force', 'yes'],
+  ...['format', 'output', 'json', 'yaml'].map((name) => [name, 'write-out'] as const),
+]);
+
+/**
+ * Returns the name of the flag that was most likely meant, or undefined.
+ * @param own the command's own flags. They come first: on `get`, `--keys` means `--keys-only` and not the global `--key`
+ */
+export function suggestFlag(typed: string, own: FlagSpecs, all: FlagSpecs): string | undefined {
+  const names = visibleNames(all);
+  const exact = names.find((name) => name === typed || name === FLAG_SYNONYMS.get(typed));
+  const nearest = nearestFlag(typed, names);
+  const ownWithWord = visibleNames(own).filter((name) => `-${name}-`.includes(`-${typed}-`));
+  return exact ?? (ownWithWord.length === 1 ? ownWithWord[0] : nearest);
+}
+
+const visibleNames = (flags: FlagSpecs): string[] =>
+  Object.entries(flags).flatMap(([key, { hidden }]) => (hidden === true ? [] : flagName(key)));
