@@ -2,8 +2,8 @@
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
-import { scanFlags, splitCommand } from '../../../../src/cli/flags/index.ts';
-import { helpFlag, inheritedFlags } from '../../../../src/cli/program/program.ts';
+import { scanFlags } from '../../../../src/cli/flags/index.ts';
+import { findCommand } from '../../../../src/cli/program/program.ts';
 
 /** Stands for the first member of the sandbox. */
 export const DEFAULT_ADDRESS = '127.0.0.1:2379';
@@ -28,11 +28,10 @@ async function unknownIn(words: readonly string[]): Promise<string[]> {
   // The plugin also takes the flags of kubectl.
   const isPlugin = words[at - 1] === 'kubectl';
   try {
-    const found = splitCommand(tool, argv, (node) => ({ ...tool.persistentFlags, ...node.persistentFlags }));
-    const command = await found.command.load?.();
-    if (command === undefined && !argv.includes('--help')) return [`${words.join(' ')}: no such command`];
-    const flags = { ...inheritedFlags(found.path), ...command?.flags, ...helpFlag('') };
-    const { stop } = scanFlags(flags, found.args);
+    const found = await findCommand(tool, argv);
+    const isComplete = found?.definition !== undefined || argv.includes('--help') || argv.includes('--version');
+    if (found === undefined || !isComplete) return [`${words.join(' ')}: no such command`];
+    const { stop } = scanFlags(found.flags, found.words);
     if (stop instanceof Error && !(isPlugin && /-n\b|--namespace/.test(stop.message))) throw stop;
   } catch (error) {
     return [`${words.join(' ')}: ${String(error)}`];
