@@ -10,7 +10,7 @@ const kv = inGroup('kv', [
   leaf('browse', 'Browse keys, history and members in the terminal', () => import('./commands/browse.ts')),
   leaf('compaction', 'Compact the history up to a revision', () => import('./commands/compaction.ts')),
   leaf('del', 'Delete a key or a range of keys [key, range_end)', () => import('./commands/del/del.ts')),
-  leaf('du', 'Show the number and size of keys by prefix, namespace or kind', () => import('./commands/du.ts')),
+  leaf('du', 'Show the number and size of keys by prefix, namespace or kind', () => import('./commands/du/du.ts')),
   leaf('export', 'Write keys to a file that import reads', () => import('./commands/export/export.ts')),
   leaf('get', 'Read a key or a range of keys', () => import('./commands/get/get.ts')),
   leaf('history', 'Show the versions and deletions of keys', () => import('./commands/history/history.ts')),
@@ -22,7 +22,7 @@ const kv = inGroup('kv', [
     leaf('revoke', 'Revoke a lease and delete its keys', () => import('./commands/lease/revoke.ts')),
     leaf('timetolive', "Show a lease's remaining time and keys", () => import('./commands/lease/timetolive.ts')),
   ]),
-  leaf('ls', 'List one level of keys, or a tree', () => import('./commands/ls.ts')),
+  leaf('ls', 'List one level of keys, or a tree', () => import('./commands/ls/ls.ts')),
   leaf('put', 'Write a key', () => import('./commands/put/put.ts')),
   leaf(
     'rollback',
@@ -41,7 +41,7 @@ const cluster = inGroup('cluster', [
     leaf('resolve', 'Free space, and disarm NOSPACE alarms', () => import('./commands/alarm/resolve.ts')),
   ]),
   leaf('defrag', 'Defragment member databases to free disk space', () => import('./commands/defrag/defrag.ts')),
-  leaf('doctor', 'Check all members, and suggest a fix for each finding', () => import('./commands/doctor.ts')),
+  leaf('doctor', 'Check all members, and suggest a fix for each finding', () => import('./commands/doctor/doctor.ts')),
   parent('downgrade', 'Downgrade the cluster by one minor version', [
     leaf('cancel', 'Cancel a downgrade in progress', () => import('./commands/downgrade/cancel.ts')),
     leaf('enable', 'Start a downgrade to a version', () => import('./commands/downgrade/enable.ts')),

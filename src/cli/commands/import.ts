@@ -1,5 +1,13 @@
 import { Spool } from '../../base/spool.ts';
-import { applyImport, checkedExport, type ImportOptions, planImport } from '../../operations/transfer/index.ts';
+import {
+  applyImport,
+  checkedExport,
+  type ImportOptions,
+  type ImportReport,
+  planImport,
+} from '../../operations/transfer/index.ts';
+import { factTable, type Report } from '../printers/report.ts';
+import { structOf } from '../printers/shapes/struct.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -56,8 +64,18 @@ async function importFrom(context: Context, input: Spool, options: Options): Pro
       context.note(`${written} keys were imported; the same command with --resume goes on from there`);
     throw error;
   }
-  context.print.imported({ ...plan.report, isDryRun: options.dryRun });
+  context.print.report(importReport(plan.report, options.dryRun));
   if (plan.refusal !== undefined) throw plan.refusal;
+}
+
+function importReport({ added, replaced, equal, skipped }: ImportReport, isDryRun: boolean): Report {
+  const counts = { added, replaced, equal, skipped };
+  const more = skipped > 0 ? `, ${skipped} skipped` : '';
+  return {
+    lines: () => [`+ ${added} ~ ${replaced} = ${equal}${more}`],
+    shape: () => structOf({ ...counts, dry_run: isDryRun || undefined }),
+    table: () => factTable(counts),
+  };
 }
 
 export const command = defineCommand({
@@ -77,7 +95,7 @@ anything is written, and no change that somebody else makes meanwhile is lost.`,
     resume: bool(false, 'continue an interrupted import: skip keys that are equal'),
   },
   mutatesCluster: ({ dryRun }) => !dryRun,
-  prints: () => ['imported'],
+  prints: () => ['line', 'report'],
   options: (flags, { args, given }): Options => {
     const [path = '-', ...more] = args;
     if (more.length > 0) throw badArgs('import takes one file as argument, or reads stdin');

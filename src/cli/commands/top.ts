@@ -5,6 +5,7 @@ import { badArgs } from '../errors/errors.ts';
 import { type FlagValues, string, uint } from '../flags/index.ts';
 import { allowsStale, consistencyFlag, readWithProgress } from '../shared/key-reading.ts';
 import { keyBytes } from '../shared/ranges.ts';
+import { usageReport } from './du/report.ts';
 
 const ranks = ['size', 'versions'] as const;
 
@@ -31,7 +32,9 @@ function options({ by, limit, consistency }: FlagValues<typeof flags>, { args }:
 }
 
 async function run(context: Context, request: Options): Promise<void> {
-  context.print.usage(await readWithProgress(context, (dependencies) => findLargestKeys(dependencies, request)));
+  context.print.report(
+    usageReport(await readWithProgress(context, (dependencies) => findLargestKeys(dependencies, request))),
+  );
 }
 
 export const command = defineCommand({
@@ -42,7 +45,7 @@ export const command = defineCommand({
 pages, all at one revision.`,
   examples: ['etcdctl top', 'etcdctl top /registry/ --by=versions --limit=20'],
   flags,
-  prints: () => ['usage'],
+  prints: () => ['report', 'fields'],
   options,
   run,
 });

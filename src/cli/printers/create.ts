@@ -4,7 +4,6 @@ import type { Io } from '../io/io.ts';
 import type { Settings } from '../settings/settings.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import type { Paint, Printer, PrinterFactory, PrinterMethod, PrinterOptions } from './printer.ts';
-import { stepsPrinter } from './steps.ts';
 
 /** The printer of an output format. */
 export interface FormatPrinter {
@@ -62,14 +61,20 @@ export async function openFormat(
 ): Promise<FormatPrinter> {
   const isDecoded = wanted.some((method) => method.startsWith('decoded'));
   const own = {
-    ...stepsPrinter(options),
+    // Go's etcdctl prints these texts in every format. json, table and yaml replace one or both.
+    outcome: (text: string) => options.out.write(text),
+    line: (text: string) => options.out.write(`${text}\n`),
+    ...(wanted.includes('report') &&
+      wanted.includes('line') &&
+      (await import('./simple/report.ts')).reportPrinter(options)),
     ...(await load(format, wanted))(options),
     ...(isDecoded && (await loadDecoded(format))?.(options)),
   };
   const refuse = (): never => {
     throw unsupported(format);
   };
-  return { printer: { ...refusingPrinter(refuse), ...own }, supports: (method) => method in own };
+  const supports = (method: PrinterMethod): boolean => method in own || method === 'fields' || method === 'colours';
+  return { printer: { ...refusingPrinter(refuse), ...own }, supports };
 }
 
 async function load(format: string, wanted: readonly PrinterMethod[]): Promise<PrinterFactory> {
@@ -81,7 +86,7 @@ async function load(format: string, wanted: readonly PrinterMethod[]): Promise<P
     case 'json':
       return (await import('./json/index.ts')).jsonPrinter;
     case 'fields':
-      return (await import('./fields/index.ts')).fieldsPrinter;
+      return (await import('./fields/index.ts'))[wanted.includes('fields') ? 'fieldsReportPrinter' : 'fieldsPrinter'];
     case 'table':
       return (await import('./table/index.ts')).tablePrinter;
     case 'protobuf':
@@ -99,7 +104,7 @@ async function loadDecoded(format: string): Promise<PrinterFactory | undefined> 
   return format === 'json' ? decodedJsonPrinter : format === 'simple' ? decodedSimplePrinter : undefined;
 }
 
-const coloured: readonly PrinterMethod[] = ['endpointHealth', 'doctor'];
+const coloured: readonly PrinterMethod[] = ['endpointHealth', 'colours'];
 
 const unsupported = (format: string): Error => badFeature(`${format} not supported as output format`);
 
@@ -137,32 +142,16 @@ function refusingPrinter(refuse: () => never): Printer {
     endpointStatus: refuse,
     endpointColumns: refuse,
     endpointHashKv: refuse,
-    doctor: refuse,
     moveLeader: refuse,
-    alarmResolution: refuse,
-    rollback: refuse,
-    imported: refuse,
     alarm: refuse,
     downgradeValidate: refuse,
     downgradeEnable: refuse,
     downgradeCancel: refuse,
-    contextList: refuse,
-    contextShow: refuse,
-    snapshotSaved: refuse,
-    snapshotFiles: refuse,
     snapshotStatus: refuse,
-    snapshotVerify: refuse,
     report: refuse,
-    snapshotRestore: refuse,
-    snapshotDiff: refuse,
-    snapshotList: refuse,
-    snapshotUsage: refuse,
     offlineHashKv: refuse,
     outcome: refuse,
     line: refuse,
-    defrag: refuse,
-    replacement: refuse,
-    usage: refuse,
     authStatus: refuse,
     userAdd: refuse,
     userGet: refuse,

@@ -4,8 +4,7 @@ import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
 import { badFeature } from '../errors/errors.ts';
 import { answered } from './endpoints.ts';
 import type { Printer, PrinterOptions } from './printer.ts';
-import { hashKvRows, healthRows, memberRows, type Rows } from './rows.ts';
-import { snapshotRows } from './snapshot-rows.ts';
+import { hashKvRows, healthRows, memberRows, type Rows, snapshotRows } from './rows.ts';
 import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
 

@@ -1,32 +1,14 @@
-import type { Shape } from './shapes/struct.ts';
+import type { Report } from './report.ts';
 import type { JsonObject } from '../../base/index.ts';
 import type { Decoder } from '../../kubernetes/index.ts';
-import type { AlarmResolution } from '../../operations/alarms/report.ts';
-import type { DefragReport } from '../../operations/defrag/report.ts';
-import type { ReplacementReport } from '../../operations/replace-member/index.ts';
-import type {
-  KeyChange,
-  KeyGroup,
-  KvHash,
-  RestoredMember,
-  SnapshotStatus,
-  Verification,
-} from '../../offline/snapshot/index.ts';
-import type { ListedGroup } from './listed-group.ts';
+import type { KeyChange, KvHash, SnapshotStatus } from '../../offline/snapshot/index.ts';
 import type * as pb from '../../protocol/wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
-import type { ContextEntry } from '../contexts/entry.ts';
-import type { DoctorReport } from '../../operations/doctor/index.ts';
 import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
-import type { ImportReport } from './import-report.ts';
-import type { KeptSnapshot, SavedSnapshot } from '../../operations/backup/index.ts';
-import type { RollbackReport } from './rollback.ts';
-import type { Rows } from './rows.ts';
 import type { StatusColumn } from './status-columns.ts';
-import type { Usage } from '../../operations/usage/index.ts';
 
 /**
- * Has one method per response. A format implements the methods that it supports. Other responses
+ * Has one method per response that Go's tools print. A format implements the methods that it supports. Other responses
  * fail with `<format> not supported as output format` before any request is sent.
  */
 export interface Printer {
@@ -40,7 +22,7 @@ export interface Printer {
   decodedWatch(update: WatchUpdate, decode: Decoder, options?: DecodedOptions): void;
   /** Prints the lines of each value that changed, for people on a terminal. */
   decodedChanges(update: WatchUpdate, decode: Decoder, now: Date): void;
-  /** `snapshotDiff` with the lines of each value that changed. */
+  /** `snapshot diff` with the lines of each value that changed. */
   decodedDiff(changes: readonly KeyChange[], decode: Decoder): void;
   /** Prints objects as kubectl takes them. */
   decodedManifests(objects: readonly JsonObject[]): void;
@@ -66,33 +48,15 @@ export interface Printer {
   /** Prints the selected columns only. */
   endpointColumns(list: readonly EndpointStatus[], columns: readonly StatusColumn[]): void;
   endpointHashKv(list: readonly EndpointHashKv[]): void;
-  doctor(report: DoctorReport): void;
   moveLeader(leader: bigint, target: bigint, response: pb.MoveLeaderResponse): void;
   alarm(response: pb.AlarmResponse): void;
   downgradeValidate(response: pb.DowngradeResponse): void;
   downgradeEnable(response: pb.DowngradeResponse): void;
   downgradeCancel(response: pb.DowngradeResponse): void;
 
-  contextList(list: readonly ContextEntry[]): void;
-  contextShow(entry: ContextEntry): void;
-
-  snapshotSaved(saved: SavedSnapshot): void;
-  snapshotFiles(list: readonly KeptSnapshot[]): void;
   snapshotStatus(status: SnapshotStatus): void;
-  snapshotVerify(verification: Verification): void;
-  report(report: Report): void;
-  /** `nextSteps` are lines for people, which tell what is left to do. */
-  snapshotRestore(restored: RestoredMember, nextSteps: readonly string[]): void;
-  /** May be called several times with parts of the result. `table` prints one table per call. */
-  snapshotDiff(changes: readonly KeyChange[]): void;
-  /** May be called several times with parts of the result. */
-  snapshotList(groups: readonly ListedGroup[]): void;
-  /** May be called several times with parts of the result. */
-  snapshotUsage(groups: readonly KeyGroup[]): void;
   /** Prints the hash of a file's history. `endpointHashKv` prints the hashes of members. */
   offlineHashKv(hash: KvHash): void;
-  /** Prints how much space keys take. */
-  usage(usage: Usage): void;
 
   /**
    * What a command did, where Go's etcdctl prints text in every format: so do simple, json, fields and protobuf.
@@ -101,16 +65,8 @@ export interface Printer {
   outcome(text: string, facts?: Facts): void;
   /** A line of a job of several steps, when the step is done. json, yaml and table print only the end. */
   line(text: string): void;
-  /** The end of a defragmentation. Formats that have printed its lines only print what `--dry-run` would have done. */
-  defrag(report: DefragReport): void;
-  /** The end of `member replace`. Formats that have printed its lines only print what `--dry-run` would have done. */
-  replacement(report: ReplacementReport): void;
-  /** The end of `alarm resolve`. The others have printed its lines by then. */
-  alarmResolution(resolution: AlarmResolution): void;
-  /** The end of `import`. */
-  imported(report: ImportReport): void;
-  /** The text formats print the plan and the result with `line` instead. */
-  rollback(report: RollbackReport): void;
+  /** The result of a command that Go's tools lack. */
+  report(report: Report): void;
 
   authStatus(response: pb.AuthStatusResponse): void;
   userAdd(user: string, response: pb.AuthUserAddResponse): void;
@@ -151,7 +107,11 @@ export interface GetPrintOptions {
   readonly keysOnly?: boolean;
 }
 
-export type PrinterMethod = keyof Printer;
+/**
+ * What a command prints. A `report` is for simple, json, yaml and table. With `fields` it is for that format too; with
+ * `line` it ends a job, and fields and protobuf print its text. With `colours` its text gets `paint`, and is not escaped.
+ */
+export type PrinterMethod = keyof Printer | 'fields' | 'colours';
 
 /** The values of `--write-out`. All except yaml are also etcdctl's. */
 export const formats = ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'] as const;
@@ -188,10 +148,3 @@ export interface Writer {
 
 /** The export of each format's module. Returns the methods that the format supports. */
 export type PrinterFactory = (options: PrinterOptions) => Partial<Printer>;
-
-/** A result that brings its own text, tree and table, so that other commands do not load the code that formats it. */
-export interface Report {
-  lines(): readonly string[];
-  shape(): Shape;
-  table(): Rows;
-}

@@ -15,19 +15,11 @@ type Supported = Omit<
   Printer,
   | 'leaseRevoke'
   | 'offlineHashKv'
-  | 'doctor'
   | 'report'
   | 'outcome'
   | 'line'
-  | 'defrag'
-  | 'replacement'
-  | 'alarmResolution'
-  | 'imported'
-  | 'rollback'
-  | 'usage'
-  | `snapshot${string}`
+  | 'snapshotStatus'
   | `endpoint${string}`
-  | `context${string}`
   | `decoded${string}`
 >;
 

@@ -1,4 +1,5 @@
-import { formatDuration } from '../../base/index.ts';
+import { formatDuration, formatSize } from '../../base/index.ts';
+import type { KvHash, SnapshotStatus } from '../../offline/snapshot/index.ts';
 import type { Member, MemberListResponse } from '../../protocol/wire/index.ts';
 import type { EndpointHashKv, EndpointHealth } from './endpoints.ts';
 import { hex } from './text.ts';
@@ -43,3 +44,13 @@ export function hashKvRows(list: readonly EndpointHashKv[]): Rows {
     }),
   };
 }
+
+export const snapshotRows = ({ hash, revision, liveKeys, totalSize, version }: SnapshotStatus): Rows => ({
+  head: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE', 'VERSION'],
+  rows: [[hash.toString(16), String(revision), String(liveKeys), formatSize(BigInt(totalSize)), version]],
+});
+
+export const offlineHashRows = ({ hash, hashRevision, compactRevision }: KvHash): Rows => ({
+  head: ['HASH', 'HASH REVISION', 'COMPACT REVISION'],
+  rows: [[String(hash), String(hashRevision), String(compactRevision)]],
+});

@@ -1,6 +1,8 @@
-import { hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
+import { formatSize, hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
 import type { KeyChange, LiveKey, StoredKeyValue } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
+import type { Line, View } from './report.ts';
+import type { Rows } from './rows.ts';
 
 /** Converts a key-value pair from a file to the API's KeyValue message, which all formats can print. */
 export const wireKeyValue = (stored: StoredKeyValue): KeyValue => ({
@@ -38,3 +40,20 @@ export function valueText(value: Uint8Array, isHex: boolean): string {
   if (!unprintable.test(text)) return text;
   return quote(value).replace(/\\./g, (escape) => (escape === '\\n' ? '\\n\n' : escape));
 }
+
+export const changeRows = (changes: readonly KeyChange[], isHex: boolean): Rows => ({
+  head: ['CHANGE', 'KEY', 'OLD REVISION', 'OLD SIZE', 'NEW REVISION', 'NEW SIZE'],
+  rows: changes.map((change) => [
+    changeKind(change),
+    keyText(changedKey(change), isHex),
+    ...sideCells(change.before),
+    ...sideCells(change.after),
+  ]),
+});
+
+const sideCells = (key: LiveKey | undefined): string[] =>
+  key === undefined ? ['', ''] : [String(key.modRevision), formatSize(key.valueSize)];
+
+/** Returns a line that ends with a key. Files and pipes get its raw bytes, unless `--hex` is set. */
+export const keyLine = (before: string, key: Uint8Array, { hex, columns }: View): Line =>
+  hex || columns !== undefined ? before + keyText(key, hex) : before === '' ? key : [before, key];

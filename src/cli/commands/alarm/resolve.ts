@@ -1,17 +1,21 @@
 import { etcdctl, formatSize } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
-import { type AlarmResolution, alarmNames, usageText } from '../../../operations/alarms/report.ts';
+import { alarmNames, type AlarmResolution, usagePercent, usageText } from '../../../operations/alarms/report.ts';
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { factTable, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+import { alarmTypeName, hex } from '../../printers/text.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError, SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, uint64 } from '../../flags/index.ts';
-import { usageName } from '../../printers/usage-rows.ts';
 import { exactly } from '../../shared/arguments.ts';
 import { percentFlag } from '../defrag/flags.ts';
 import { defragDependencies, explainFailure } from '../defrag/output.ts';
+import { defragReport } from '../defrag/report.ts';
+import { usageName } from '../du/report.ts';
 import { clusterMembers } from '../endpoint/targets.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 
@@ -70,8 +74,42 @@ async function run(context: Context, options: Options): Promise<void> {
   else if (report.ok && report.defrag === undefined)
     print.line(`${options.isDryRun ? 'would remove' : 'removed'} the lock of an earlier defragmentation`);
   else if (report.ok && options.isDryRun) printPlan(context, report, options);
-  print.alarmResolution(report);
+  print.report(resolutionReport(report));
   if (!report.ok) throw await explain(context, report, failure, deps.signal);
+}
+
+/** The text formats have printed a line for each step. */
+function resolutionReport({ alarms, compactedRevision, defrag, disarmed, usage, ok }: AlarmResolution): Report {
+  const spaceOf = (member: string): string[] => {
+    const space = usage?.find(({ name }) => name === member);
+    return space === undefined ? ['', ''] : [formatSize(space.size), `${usagePercent(space).toFixed(0)}%`];
+  };
+  return {
+    lines: () => [],
+    shape: () =>
+      structOf({
+        alarms: alarms.map(({ member, id, alarm }) => structOf({ member, id: hex(id), alarm: alarmTypeName(alarm) })),
+        compacted_revision: compactedRevision,
+        defrag: defrag && defragReport(defrag).shape(),
+        disarmed: disarmed?.map(hex),
+        usage: usage?.map(({ name, size, quota }) => structOf({ name, size, quota })),
+        ok,
+      }),
+    table: (view) => [
+      ...(compactedRevision === undefined ? [] : [factTable({ compacted_revision: compactedRevision })]),
+      ...(defrag === undefined ? [] : [defragReport(defrag).table(view)].flat()),
+      {
+        head: ['MEMBER', 'ALARM', 'DISARMED', 'DB SIZE', 'USED OF QUOTA'],
+        rows: alarms.map(({ member, id, alarm }) => [
+          member || hex(id),
+          alarmTypeName(alarm),
+          String(disarmed?.includes(id) ?? false),
+          ...spaceOf(member),
+        ]),
+        texts: [],
+      },
+    ],
+  };
 }
 
 function compactionText(revision: bigint, { isDryRun }: Options): string {
@@ -117,7 +155,7 @@ export const command = defineCommand({
   long: `End a NOSPACE alarm, so that etcd accepts writes again: compact the history, defragment one member after the
 other, and disarm the alarm. Watches that begin at a compacted revision end.`,
   flags,
-  prints: () => ['line', 'alarmResolution'],
+  prints: () => ['line', 'report'],
   options: ({ dryRun, keep, maxUsage }, invocation) => {
     exactly(0, invocation, 'alarm resolve command accepts no arguments');
     return { isDryRun: dryRun, keep, maxUsage };

@@ -2,6 +2,7 @@ import { readAnyEntry } from '../../contexts/entry.ts';
 import { ContextStore } from '../../contexts/store.ts';
 import { defineCommand } from '../../program/command.ts';
 import { exactly } from '../../shared/arguments.ts';
+import { contextListReport } from './report.ts';
 import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
@@ -9,11 +10,11 @@ export const command = defineCommand({
   examples: ['etcdctl context ls'],
   flags: {},
   offline: true,
-  prints: () => ['contextList'],
+  prints: () => ['report'],
   options: (_flags, invocation) => exactly(0, invocation, 'context ls takes no arguments'),
   run: async (context) => {
     const store = new ContextStore(context.io);
-    context.print.contextList(store.names().map((name) => readAnyEntry(store, name)));
+    context.print.report(contextListReport(store.names().map((name) => readAnyEntry(store, name))));
     informOfVariables(context);
   },
 });

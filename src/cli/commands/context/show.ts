@@ -5,6 +5,7 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { globalFlags } from '../../settings/globals.ts';
+import { contextReport } from './report.ts';
 import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
@@ -14,7 +15,7 @@ export const command = defineCommand({
   flags: { context: globalFlags.context },
   completions: 'contexts',
   offline: true,
-  prints: () => ['contextShow'],
+  prints: () => ['report'],
   options: (flags, { args }) => {
     if (args.length > 1) throw badArgs('context show takes the name of one context');
     return args[0] ?? (flags.context || undefined);
@@ -27,7 +28,7 @@ export const command = defineCommand({
         details: [`hint: to list them: ${etcdctl`context ls`}`, `hint: to select one: ${etcdctl`context use NAME`}`],
       });
     }
-    context.print.contextShow(readEntry(store, name));
+    context.print.report(contextReport(readEntry(store, name)));
     if (typed === undefined) informOfVariables(context);
   },
 });

@@ -6,6 +6,7 @@ import { bool, duration, string } from '../../flags/index.ts';
 import { minFreeFlag, percentFlag } from './flags.ts';
 import { clusterMembers, givenEndpoints } from '../endpoint/targets.ts';
 import { lockFlags } from '../snapshot/lock-flags.ts';
+import { defragReport } from './report.ts';
 
 const flags = {
   cluster: bool(false, 'defragment every voting member, one after the other, the leader last'),
@@ -43,7 +44,7 @@ async function defragMembers(context: Context, options: Options): Promise<void> 
     ? clusterQueue(deps, await findScope(deps, await clusterMembers(deps.access, () => requestBounds(deps))))
     : endpointQueue(deps, givenEndpoints(context));
   const result = await defragment(deps, queue, options).finally(() => deps.clear());
-  context.print.defrag(result.report);
+  context.print.report(defragReport(result.report));
   if (!result.report.ok) throw explainFailure(context, result, deps.signal);
 }
 
@@ -61,7 +62,7 @@ export const command = defineCommand({
   usage: '',
   examples: ['etcdctl defrag --cluster', 'etcdctl defrag --cluster --min-free=100MiB,45% --dry-run'],
   flags,
-  prints: () => ['line', 'defrag'],
+  prints: () => ['line', 'report'],
   options: ({ minFree, maxUsage, moveLeader, waitBetween, dryRun, ...rest }, { given }): Options => {
     const online = Object.entries(onlineFlags).find(([name]) => given.has(name));
     if (rest.dataDir !== '' && online !== undefined) throw badArgs(`${online[1]} cannot be used with --data-dir`);

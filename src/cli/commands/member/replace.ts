@@ -11,9 +11,11 @@ import { OperationError } from '../../../base/operation-error.ts';
 import {
   planReplacement,
   type ReplaceEvent,
-  type ReplacementReport,
   replaceMember,
+  type ReplacementReport,
 } from '../../../operations/replace-member/index.ts';
+import type { Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
 import { clusterAccess } from '../../shared/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
@@ -81,9 +83,28 @@ async function run(context: Context, options: Options): Promise<void> {
     options,
   );
   line.clear();
-  context.print.replacement(report);
+  context.print.report(replacementReport(report));
   if (failure !== undefined) throw explain(context, report, failure, signal);
 }
+
+/** The text formats have printed a line for each step, so they only add what `--dry-run` would have done. */
+const replacementReport = ({ steps, isDryRun }: ReplacementReport): Report => ({
+  lines: () =>
+    isDryRun
+      ? [...steps.map(({ title }, at) => `${at + 1}/${steps.length} ${title}`), 'nothing was done (--dry-run)']
+      : [],
+  shape: () =>
+    structOf({
+      steps: steps.map(({ title, command, result }) => structOf({ step: title, command, result })),
+      dry_run: isDryRun || undefined,
+      ok: steps.every(({ result }) => result === 'done' || result === 'planned'),
+    }),
+  table: () => ({
+    head: ['STEP', 'COMMAND', 'RESULT'],
+    rows: steps.map(({ title, command, result }) => [title, command, result.replaceAll('_', ' ')]),
+    texts: ['STEP', 'COMMAND'],
+  }),
+});
 
 function show(context: Context, line: StatusLine, event: ReplaceEvent): void {
   if (event.kind === 'waiting') return line.show(event.text);
@@ -125,7 +146,7 @@ one that is running is removed last, when the new member has been promoted. Befo
 has no learners, the new member is added as a voter.`,
   flags,
   mutatesCluster: ({ isDryRun }) => !isDryRun,
-  prints: () => ['line', 'replacement'],
+  prints: () => ['line', 'report'],
   options: (values, invocation): Options => ({
     text: only(invocation, 'member ID is not provided'),
     peerURLs: peerUrls(values.peerUrls),

@@ -16,7 +16,7 @@ import { canAsk, confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { exceptionLines, planLines, rollbackReport } from '../../printers/rollback.ts';
+import { exceptionLines, planLines, rollbackReport, summarize } from './report.ts';
 import { progressBar } from '../../io/progress.ts';
 import { checkPrefix, explainRefusal, requireComplete, stopError } from './advice.ts';
 import { undoCommand } from './commands.ts';
@@ -38,12 +38,12 @@ async function prepare(
   const plan = await makePlan(context, options, signal);
   warn(plan.warnings);
   checkPrefix(context, options, plan);
-  const report = rollbackReport(plan, plan.store.revision);
-  const lines = planLines(report, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES).join('\n');
+  const summary = summarize(plan, plan.store.revision);
+  const lines = planLines(summary, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES).join('\n');
   const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   if (options.dryRun || plan.changes.length === 0) {
     print.line(`${lines}\nnothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
-    print.rollback(report);
+    print.report(rollbackReport(summary));
     warn((await checkSpace(deps, plan.store, plan.changes)).warnings);
     requireComplete(options, plan.skipped);
     return undefined;
@@ -107,7 +107,9 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
     const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
     print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
   } else if (undo) context.note(`to undo: ${undo}`);
-  print.rollback({ ...rollbackReport({ changes: written, skipped, permanent }, revision), transactions, undo });
+  print.report(
+    rollbackReport({ ...summarize({ changes: written, skipped, permanent }, revision), transactions, undo }),
+  );
   if (stop !== undefined) throw stopError(options, plan, written.length, stop, context.io.interrupts());
   requireComplete(options, skipped);
 }
@@ -134,7 +136,7 @@ scripts need --yes. It never overwrites a change made after the plan, and can be
   ],
   flags,
   mutatesCluster: ({ dryRun }: Options) => !dryRun,
-  prints: () => ['rollback'],
+  prints: () => ['line', 'report'],
   options,
   run,
 });

@@ -1,5 +1,9 @@
 import { etcdutl, type KeyRange, messageOf } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
+import { writeKv } from '../../printers/fields/kv.ts';
+import type { Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+import { changedKey, changeKind, changeMarks, changeRows, keyLine, readKeyValue } from '../../printers/stored.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -38,11 +42,32 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   return { paths: [first, second], range, exitCode, timeout, values: valueOptions(values, given) };
 }
 
+/** The report of a part of the changes. Keys have the structure that `get` uses. */
+export const diffReport = (changes: readonly KeyChange[]): Report => ({
+  lines: (view) => changes.map((change) => keyLine(`${changeMarks[changeKind(change)]} `, changedKey(change), view)),
+  // Values are read one after the other, so that they are not in memory together.
+  *shape() {
+    for (const change of changes) {
+      const [before, after] = [change.before, change.after].map((side) => side && readKeyValue(side));
+      yield structOf({ change: changeKind(change), key: changedKey(change), before, after });
+    }
+  },
+  table: ({ hex }) => ({ ...changeRows(changes, hex), texts: ['KEY'] }),
+  fields(page) {
+    for (const change of changes) {
+      page.field('Change', changeKind(change));
+      if (change.before) writeKv(page, 'Prev', readKeyValue(change.before));
+      if (change.after) writeKv(page, '', readKeyValue(change.after));
+      page.end();
+    }
+  },
+});
+
 type Print = (changes: readonly KeyChange[]) => void | Promise<void>;
 
 /** Returns what prints changes: with their values if that is asked for. */
 async function printerOf({ print }: Context, { form, encryptionConfig }: ValueOptions): Promise<Print> {
-  if (form !== 'decoded') return (changes) => print.snapshotDiff(changes);
+  if (form !== 'decoded') return (changes) => print.report(diffReport(changes));
   const { decoderFor } = await import('../../../kubernetes/index.ts');
   const { readEncryptionConfig } = await import('../../shared/values/encryption-config.ts');
   const encryption = await readEncryptionConfig(encryptionConfig);
@@ -90,7 +115,7 @@ export const command = defineCommand({
 keys that exist only in the first with -, and keys whose value or lease differs with ~. --decode shows the lines of\nKubernetes objects and other values that differ.`,
   flags,
   offline: true,
-  prints: ({ values }: Options) => [values.form === 'decoded' ? 'decodedDiff' : 'snapshotDiff'],
+  prints: ({ values }: Options) => (values.form === 'decoded' ? ['decodedDiff'] : ['report', 'fields']),
   options,
   run,
 });

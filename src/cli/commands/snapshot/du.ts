@@ -1,10 +1,13 @@
 import type { Grouping } from '../../../operations/usage/index.ts';
 import type { KeyGroup } from '../../../offline/snapshot/index.ts';
+import type { Report } from '../../printers/report.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, int } from '../../flags/index.ts';
 import { byFlag, groupingOf } from '../../shared/grouping.ts';
+import { usageLines, usageReport } from '../du/report.ts';
+import { entriesReport } from '../ls/report.ts';
 import { printInBatches } from './batches.ts';
 import { withKeys } from './key-space.ts';
 import { type GroupCommandOptions, groupFlags, groupOptions, withGroups } from './ls.ts';
@@ -31,10 +34,17 @@ async function* withTotal(groups: AsyncIterable<KeyGroup>, { prefix, depth, all 
   yield total;
 }
 
+export const groupsReport = (rows: readonly KeyGroup[]): Report => ({
+  ...entriesReport(rows),
+  lines: (view) => usageLines({ of: 'prefix', rows }, view),
+});
+
 async function run(context: Context, options: Options): Promise<void> {
   if (options.by !== 'prefix' || options.history) return printUsage(context, options);
   await withGroups(context, options, (groups) =>
-    printInBatches(withTotal(groups, options), context.settings.format, (batch) => context.print.snapshotUsage(batch)),
+    printInBatches(withTotal(groups, options), context.settings.format, (batch) =>
+      context.print.report(groupsReport(batch)),
+    ),
   );
 }
 
@@ -46,7 +56,7 @@ async function printUsage(context: Context, options: Options): Promise<void> {
   await withKeys(context, options, (database, signal) =>
     countDatabase(database, { prefix, revision, history, signal }, counter),
   );
-  context.print.usage(counter.usage(by, prefix, depth));
+  context.print.report(usageReport(counter.usage(by, prefix, depth)));
 }
 
 export const command = defineCommand({
@@ -57,7 +67,7 @@ names, and the total. Old revisions of keys are only counted with --history. Wit
 groups come first.`,
   flags,
   offline: true,
-  prints: ({ by, history }: Options) => (by !== 'prefix' || history ? ['usage'] : ['snapshotUsage']),
+  prints: () => ['report', 'fields'],
   options: (values, invocation): Options => {
     const by = groupingOf(values.by, invocation, ['all', 'depth', 'delimiter']);
     if (values.history && values.all) throw badArgs('--all shows single keys, which --history does not');

@@ -7,6 +7,7 @@ import { badArgs } from '../../errors/errors.ts';
 import { bool, int64, string } from '../../flags/index.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { byFlag, groupingOf } from '../../shared/grouping.ts';
+import { entriesReport } from '../ls/report.ts';
 import { printInBatches } from './batches.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -68,7 +69,7 @@ export const command = defineCommand({
 once for each prefix that ends with it. --by lists the namespaces or kinds of Kubernetes' objects instead.`,
   flags,
   offline: true,
-  prints: () => ['snapshotList'],
+  prints: () => ['report', 'fields'],
   options: (values, invocation): Options => {
     const by = groupingOf(values.by, invocation, ['recursive', 'delimiter']);
     return { ...groupOptions('ls', invocation, values, values.recursive ? Number.POSITIVE_INFINITY : 1), by };
@@ -76,7 +77,7 @@ once for each prefix that ends with it. --by lists the namespaces or kinds of Ku
   run: async (context, { by, ...options }) => {
     if (by !== 'prefix') return listKubernetes(context, options, by);
     await withGroups(context, options, (groups) =>
-      printInBatches(groups, context.settings.format, (batch) => context.print.snapshotList(batch)),
+      printInBatches(groups, context.settings.format, (batch) => context.print.report(entriesReport(batch))),
     );
   },
 });
@@ -91,5 +92,5 @@ async function listKubernetes(context: Context, options: GroupCommandOptions, by
   const groups = await withKeys(context, options, (database, signal) =>
     groupKeysBy(liveKeys(database, { range, revision, signal }), (key) => nameOf(key.toString('latin1'))),
   );
-  context.print.snapshotList(groups);
+  context.print.report(entriesReport(groups));
 }

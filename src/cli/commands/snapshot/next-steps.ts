@@ -1,5 +1,8 @@
-import { etcdctl, printable, shellWord } from '../../../base/index.ts';
+import { etcdctl, printable, quote, shellWord } from '../../../base/index.ts';
 import { REVISION_STEP, type RestoredMember } from '../../../offline/snapshot/index.ts';
+import { factTable, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+import { hex } from '../../printers/text.ts';
 
 /** The arguments that have to be the same on every host. */
 export interface Repeated {
@@ -78,3 +81,42 @@ function commandLine(tool: string, name: string, repeated: Repeated, bump: bigin
 
 /** The host of a peer URL; the whole URL if it has none. */
 const hostOf = (url: string): string => /^https?:\/\/(\[[^\]]*\]|[^:/]+)/.exec(url)?.[1] ?? url;
+
+/** @param steps lines for people, which tell what is left to do */
+export function restoreReport(restored: RestoredMember, steps: readonly string[]): Report {
+  const { name, members, revision, revisionNow, clusterId, movedAside } = restored;
+  const names = members.map((member) => member.name);
+  const now = revisionNow === revision ? '' : ` (now ${revisionNow})`;
+  const facts = {
+    revision,
+    revision_now: revisionNow,
+    cluster_id: hex(clusterId),
+    moved_aside: movedAside.dataDir ?? '',
+  };
+  return {
+    lines: () => [
+      `restored ${printable(name)} of ${names.map((each) => printable(each)).join(', ')} from revision ${revision}${now}`,
+      ...steps,
+    ],
+    shape: () =>
+      structOf({
+        member: name,
+        members: members.map((member) => structOf({ name: member.name, peer_urls: member.peerUrls })),
+        learners_left_out: restored.learners,
+        ...facts,
+        wal_moved_aside: movedAside.walDir,
+      }),
+    table: () => factTable({ member: name, members: names.join(', '), ...facts }),
+    fields(page) {
+      page.quoted('Member', name);
+      page.list(
+        'Members',
+        names.map((each) => quote(each)),
+      );
+      page.field('Revision', revision);
+      page.field('RevisionNow', revisionNow);
+      page.id('ClusterID', clusterId);
+      page.quoted('MovedAside', facts.moved_aside);
+    },
+  };
+}

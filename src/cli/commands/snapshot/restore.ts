@@ -120,8 +120,8 @@ async function run(tool: string, context: Context, { path, member, cluster }: Op
       bar.clear();
     }
     if (!restored || !member) return;
-    const { nextSteps } = await import('./next-steps.ts');
-    print.snapshotRestore(restored, nextSteps(tool, restored, member.repeated));
+    const { nextSteps, restoreReport } = await import('./next-steps.ts');
+    print.report(restoreReport(restored, nextSteps(tool, restored, member.repeated)));
     for (const warning of restored.warnings) context.note(`Warning: ${warning}`);
   });
 }
@@ -146,7 +146,7 @@ The names and peer URLs of the members come from the snapshot. See also: ${tool}
     ],
     flags,
     offline: true,
-    prints: ({ member }) => (member ? ['snapshotRestore'] : []),
+    prints: ({ member }) => (member ? ['report', 'fields'] : []),
     options,
     run: (context, given) => run(tool, context, given),
   });

@@ -9,6 +9,7 @@ import {
   type OnProgress,
   PartFile,
   saveBackup,
+  type SavedSnapshot,
 } from '../../../operations/backup/index.ts';
 import {
   isTransient,
@@ -18,6 +19,8 @@ import {
   type SourceMember,
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { factTable, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
 import { clusterAccess } from '../../shared/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -68,8 +71,14 @@ async function saveToDirectory(context: Context, options: BackupOptions, signal:
     saveBackup({ access, files: nodeFiles, clock: systemClock, signal, timeoutMs, onProgress }, options),
   );
   reportSource(context, saved);
-  context.print.snapshotSaved(saved);
+  context.print.report(savedReport(saved));
 }
+
+const savedReport = ({ path, size, sha256, revision, keys, removed, isCurrent, warnings }: SavedSnapshot): Report => ({
+  lines: () => [path],
+  shape: () => structOf({ path, size, sha256, revision, keys, removed, current: isCurrent, warnings }),
+  table: () => factTable({ file: path, size: formatSize(size), revision, keys, sha256, removed }),
+});
 
 async function saveToFile(context: Context, path: string, signal: AbortSignal): Promise<void> {
   // First, so that a path that cannot be written is reported without a server.
@@ -192,7 +201,7 @@ snapshots removed, and never those from before the cluster was restored or empti
   ],
   flags,
   waits: (_options, { hasExplicitTimeout }) => !hasExplicitTimeout,
-  prints: ({ backup }) => [backup === undefined ? 'outcome' : 'snapshotSaved'],
+  prints: ({ backup }) => [backup === undefined ? 'outcome' : 'report'],
   options: (values, invocation): Options => {
     const backup = backupOptions(values, invocation.given);
     if (backup !== undefined && invocation.args.length > 0)

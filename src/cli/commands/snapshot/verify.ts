@@ -1,5 +1,7 @@
 import { etcdutl, formatSize, nodeFiles } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
+import { factTable, fieldOf, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -22,7 +24,7 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
       bar.clear();
     }
   });
-  context.print.snapshotVerify(result);
+  context.print.report(verificationReport(result));
   if (nodeFiles.stat(options.path)?.kind === 'directory') {
     context.note(
       `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${options.path}`}`,
@@ -30,6 +32,34 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
   }
   if (!result.isSound) throw await damaged(options.path, result);
 }
+
+export function verificationReport(verification: Verification): Report {
+  const { isSound: sound, digest, pages, records, leases, problemCount, problems } = verification;
+  const facts = { sound, digest, pages, records, leases };
+  const summary = [digestTexts[digest], some(pages, 'page'), some(records, 'record'), some(leases, 'lease')];
+  const left = problemCount - problems.length;
+  return {
+    lines: () => [
+      `${sound ? 'sound' : 'damaged'}: ${[...summary, some(problemCount, 'problem')].join(', ')}`,
+      ...problems,
+      ...(left > 0 ? [`and ${left} more`] : []),
+    ],
+    shape: () => structOf({ ...facts, problemCount, problems }),
+    table: () => [
+      factTable({ ...facts, problems: problemCount }),
+      ...(problems.length > 0 ? [{ head: ['PROBLEM'], rows: problems.map((problem) => [problem]), texts: [] }] : []),
+    ],
+    fields(page) {
+      for (const [name, value] of Object.entries({ ...facts, problems: problemCount }))
+        page.field(fieldOf({ name }), value);
+      for (const problem of problems) page.quoted('Problem', problem);
+    },
+  };
+}
+
+const digestTexts = { matches: 'digest matches', differs: 'digest differs', absent: 'no digest' } as const;
+
+const some = (count: number, thing: string): string => `${count} ${thing}${count === 1 ? '' : 's'}`;
 
 async function damaged(path: string, { digest, problemCount }: Verification): Promise<CliError> {
   const { BboltError } = await import('../../../offline/snapshot/index.ts');
@@ -50,7 +80,7 @@ It does not read the write-ahead log: etcdutl inspect does.`,
   examples: ['etcdutl snapshot verify backup.db'],
   flags: lockFlags,
   offline: true,
-  prints: () => ['snapshotVerify'],
+  prints: () => ['report', 'fields'],
   options: ({ timeout }, invocation) => ({
     path: only(invocation, 'snapshot verify requires exactly one argument'),
     timeout,

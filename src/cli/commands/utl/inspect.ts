@@ -2,7 +2,7 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
-import { inspectionReport } from '../../printers/rescue.ts';
+import { inspectionReport } from './reports.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
 import { withProgress } from './rescue.ts';
 

@@ -3,7 +3,7 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, int64, string } from '../../flags/index.ts';
-import { salvageReport } from '../../printers/rescue.ts';
+import { salvageReport } from './reports.ts';
 import { only } from '../../shared/arguments.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
 import { walDirFlag, withProgress } from './rescue.ts';

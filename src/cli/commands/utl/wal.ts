@@ -1,10 +1,10 @@
 import { prefixRange } from '../../../base/index.ts';
+import type { ListedEntry } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, string, uint64 } from '../../flags/index.ts';
-import type { Report } from '../../printers/printer.ts';
-import { entriesReport, entryReport } from '../../printers/rescue.ts';
+import { entriesReport } from './reports.ts';
 import { only } from '../../shared/arguments.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { realFiles, walDirFlag } from './rescue.ts';
@@ -45,10 +45,10 @@ Entries are requests: one that is listed may have been rejected. The exit code i
   async run({ print, settings }, options) {
     const { listEntries } = await import('../../../offline/rescue/index.ts');
     // A table needs all rows for the widths of its columns.
-    const rows: Report[] | undefined = settings.format === 'table' ? [] : undefined;
+    const rows: ListedEntry[] | undefined = settings.format === 'table' ? [] : undefined;
     const { damages, hint } = await listEntries(realFiles, options, (entry) => {
-      if (rows) rows.push(entryReport(entry));
-      else print.report(entryReport(entry));
+      if (rows) rows.push(entry);
+      else print.report(entriesReport([entry]));
     });
     if (rows) print.report(entriesReport(rows));
     if (damages.length === 0) return;

@@ -4,8 +4,8 @@ import { authPrinter } from './auth.ts';
 import { clusterPrinter } from './cluster.ts';
 import { kvPrinter } from './kv.ts';
 import { leasePrinter } from './lease.ts';
+import { printPage } from './page.ts';
 import { snapshotPrinter } from './snapshot.ts';
-import { usagePrinter } from './usage.ts';
 
 export function fieldsPrinter(options: PrinterOptions): Partial<Printer> {
   return {
@@ -13,7 +13,12 @@ export function fieldsPrinter(options: PrinterOptions): Partial<Printer> {
     ...leasePrinter(options),
     ...clusterPrinter(options),
     ...snapshotPrinter(options),
-    ...usagePrinter(options),
     ...authPrinter(options),
   };
 }
+
+/** Also prints reports, for commands whose reports have fields. */
+export const fieldsReportPrinter = (options: PrinterOptions): Partial<Printer> => ({
+  ...fieldsPrinter(options),
+  report: (report) => printPage(options)((page) => report.fields?.(page)),
+});

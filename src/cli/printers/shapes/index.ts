@@ -4,27 +4,11 @@
  * on.
  */
 import type { Printer } from '../printer.ts';
-import { alarmResolutionShape } from './alarm.ts';
-import { defragShape } from './defrag.ts';
-import { contextListShape, contextShape } from './context.ts';
-import { doctorShape } from './doctor.ts';
 import { hashKvListShape, healthListShape, statusListShape } from './endpoint.ts';
 import { txnShape, watchShape } from './kv.ts';
-import { importShape } from './import.ts';
 import { grantShape, keepAliveShape, leasesShape, timeToLiveShape } from './lease.ts';
 import { hexMembersShape, type MembersResponse } from './member.ts';
-import { keptShape, savedShape } from './saved-snapshot.ts';
-import {
-  changeShape,
-  groupShape,
-  offlineHashShape,
-  restoredShape,
-  snapshotShape,
-  verificationShape,
-} from './snapshot.ts';
-import { replacementShape } from './replacement.ts';
-import { type Shape, Struct } from './struct.ts';
-import { usageShape } from './usage.ts';
+import { type Shape, structOf } from './struct.ts';
 
 /** Responses that are not printed as trees, or not by both formats. */
 type Special = 'endpointColumns' | 'outcome' | `decoded${string}`;
@@ -59,28 +43,15 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     endpointHealth: (list) => emit(healthListShape(list)),
     endpointStatus: (list) => emit(statusListShape(list)),
     endpointHashKv: (list) => emit(hashKvListShape(list)),
-    snapshotSaved: (saved) => emit(savedShape(saved)),
-    snapshotFiles: (list) => emit(keptShape(list)),
-    snapshotStatus: (status) => emit(snapshotShape(status)),
-    snapshotVerify: (verification) => emit(verificationShape(verification)),
-    snapshotRestore: (restored) => emit(restoredShape(restored)),
-    // Prints each item as its own line or document, because there can be any number of items.
-    snapshotDiff: (changes) => changes.forEach((change) => emit(changeShape(change))),
-    snapshotList: (groups) => groups.forEach((group) => emit(groupShape(group))),
-    snapshotUsage: (groups) => groups.forEach((group) => emit(groupShape(group))),
-    offlineHashKv: (hash) => emit(offlineHashShape(hash)),
-    report: (report) => emit(report.shape()),
+    snapshotStatus: ({ hash, revision, liveKeys, totalSize, version }) =>
+      emit(structOf({ hash, revision, totalKey: liveKeys, totalSize, version })),
+    offlineHashKv: ({ hash, hashRevision, compactRevision }) => emit(structOf({ hash, hashRevision, compactRevision })),
+    report: (report) => {
+      const shape = report.shape();
+      for (const document of isIterator(shape) ? shape : [shape]) emit(document);
+    },
     line: () => undefined,
-    defrag: (report) => emit(defragShape(report)),
-    replacement: (report) => emit(replacementShape(report)),
-    usage: (usage) => emit(usageShape(usage)),
-    contextList: (list) => emit(contextListShape(list)),
-    contextShow: (entry) => emit(contextShape(entry)),
-    doctor: (report) => emit(doctorShape(report)),
     moveLeader: third,
-    alarmResolution: (resolution) => emit(alarmResolutionShape(resolution)),
-    rollback: (report) => emit(new Struct(Object.entries(report))),
-    imported: (report) => emit(importShape(report)),
     alarm: emit,
     downgradeValidate: emit,
     downgradeEnable: emit,
@@ -101,3 +72,6 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     roleRevokePermission: (_role, _key, _rangeEnd, response) => emit(response),
   };
 }
+
+const isIterator = (shape: Shape): shape is IterableIterator<Shape> =>
+  typeof shape === 'object' && shape !== null && 'next' in shape && Symbol.iterator in shape;

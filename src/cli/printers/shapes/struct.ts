@@ -15,6 +15,10 @@ export type Field = readonly [name: string, shape: Shape];
 /** A field that is left out if it is undefined. */
 export const given = (name: string, shape: Shape | undefined): Field[] => (shape === undefined ? [] : [[name, shape]]);
 
+/** Returns a Struct of the properties that are not undefined. */
+export const structOf = (fields: Readonly<Record<string, Shape | undefined>>): Struct =>
+  new Struct(Object.entries(fields).flatMap(([name, value]) => given(name, value)));
+
 /**
  * A tree that json and yaml print. A Struct writes all its fields. Any other object is a protobuf
  * message: its fields are written in declaration order, and zero values are omitted.

@@ -1,10 +1,9 @@
 import { utf8Encode } from '../../../base/index.ts';
 import type { Decoder } from '../../../kubernetes/index.ts';
 import { decodedText } from '../decoded/text.ts';
-import { changeRows } from '../snapshot-rows.ts';
 import type { Printer, PrinterOptions } from '../printer.ts';
 import { changedLines } from '../decoded/changes.ts';
-import { valueText } from '../stored.ts';
+import { changeRows, valueText } from '../stored.ts';
 import { showRange, showUpdate, type ValueText } from './kv.ts';
 import { showTo } from './show.ts';
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { printable } from '../../../../src/base/index.ts';
+import { entriesReport } from '../../../../src/cli/commands/ls/report.ts';
 import { confirm } from '../../../../src/cli/io/confirm.ts';
 import { CliError } from '../../../../src/cli/errors/errors.ts';
 import { LiveContext } from '../../../../src/cli/program/live-context.ts';
@@ -42,8 +43,8 @@ it.each([
   [{}, `${name}\n`],
 ])('snapshot ls escapes keys only on a terminal: %j', async (options, out) => {
   const io = fakeIo(options);
-  const print = await createPrinter(io, defaultSettings, ['snapshotList']);
-  print.snapshotList([{ name: Buffer.from(name) } as KeyGroup]);
+  const print = await createPrinter(io, defaultSettings, ['report']);
+  print.report(entriesReport([{ name: Buffer.from(name) } as KeyGroup]));
   expect(io.out()).toBe(out);
 });
 

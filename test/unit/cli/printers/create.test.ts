@@ -6,6 +6,7 @@ import {
   openFormat,
   type PrinterMethod,
 } from '../../../../src/cli/printers/index.ts';
+import { recordReport } from '../../../../src/cli/printers/report.ts';
 import { PutResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 
 const nowhere = { write: () => undefined };
@@ -14,16 +15,7 @@ const keyValue: PrinterMethod[] = ['get', 'put', 'del', 'txn', 'watch'];
 const leases: PrinterMethod[] = ['leaseGrant', 'leaseTimeToLive', 'leaseList', 'leaseKeepAlive'];
 const memberChanges: PrinterMethod[] = ['memberAdd', 'memberRemove', 'memberUpdate', 'memberPromote'];
 const endpoints: PrinterMethod[] = ['endpointHealth', 'endpointStatus', 'endpointHashKv'];
-const files: PrinterMethod[] = [
-  'snapshotStatus',
-  'snapshotVerify',
-  'snapshotRestore',
-  'snapshotDiff',
-  'snapshotList',
-  'snapshotUsage',
-  'offlineHashKv',
-];
-const contexts: PrinterMethod[] = ['contextList', 'contextShow'];
+const files: PrinterMethod[] = ['snapshotStatus', 'offlineHashKv'];
 const transitions: PrinterMethod[] = ['moveLeader', 'downgradeValidate', 'downgradeEnable', 'downgradeCancel'];
 const lookUps: PrinterMethod[] = ['authStatus', 'userList', 'userGet'];
 const authChanges: PrinterMethod[] = [
@@ -49,15 +41,11 @@ const matrix: readonly [readonly PrinterMethod[], readonly Format[]][] = [
   [memberChanges, ['fields']],
   [endpoints, ['protobuf']],
   [['endpointColumns'], ['json', 'protobuf']],
-  [['doctor'], ['fields', 'protobuf']],
-  [[...files, 'usage'], ['protobuf']],
-  [contexts, ['fields', 'protobuf']],
+  [files, ['protobuf']],
   [['alarm'], []],
   [['report'], ['fields', 'protobuf']],
-  [['snapshotFiles'], ['fields', 'protobuf']],
-  [['snapshotSaved'], ['fields', 'protobuf']],
   [transitions, ['fields']],
-  [['outcome', 'line', 'defrag', 'replacement', 'alarmResolution', 'imported', 'rollback'], []],
+  [['outcome', 'line'], []],
   [lookUps, ['fields']],
   [authChanges, []],
   [
@@ -116,6 +104,20 @@ const health = (printer: Awaited<ReturnType<typeof createPrinter>>): void =>
   ]);
 
 describe('createPrinter', () => {
+  it.each<[PrinterMethod[], Format, string]>([
+    [['report'], 'fields', 'refused'],
+    [['report', 'fields'], 'fields', '"TookMs" : 3\n'],
+    [['report', 'fields'], 'protobuf', 'refused'],
+    [['line', 'report'], 'fields', 'done\n'],
+    [['line', 'report'], 'protobuf', 'done\n'],
+    [['line', 'report'], 'json', '{"tookMs":3}\n'],
+  ])('a command that prints %j gets with -w %s: %j', async (wanted, format, expected) => {
+    const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
+    const printer = await createPrinter(io, { format, hex: false }, wanted).catch(() => undefined);
+    printer?.report(recordReport([{ name: 'tookMs', value: (took) => took }], 3, () => ['done']));
+    expect(printer === undefined ? 'refused' : io.stdout.text).toBe(expected);
+  });
+
   it('prints to stdout', async () => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
     const printer = await createPrinter(io, { format: 'simple', hex: false }, ['put']);

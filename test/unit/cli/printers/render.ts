@@ -6,10 +6,10 @@ import {
   formats,
   openFormat,
   type Printer,
-  type PrinterMethod,
   type PrinterOptions,
   type Writer,
 } from '../../../../src/cli/printers/index.ts';
+import type { Report } from '../../../../src/cli/printers/report.ts';
 
 export interface Rendered {
   readonly out: Buffer;
@@ -27,13 +27,11 @@ export async function render(
 ): Promise<Rendered> {
   const out: Buffer[] = [];
   const err: Buffer[] = [];
-  const { printer } = await openFormat(format, {
-    out: collector(out),
-    err: collector(err),
-    hex: false,
-    columns: undefined,
-    ...options,
-  });
+  const { printer } = await openFormat(
+    format,
+    { out: collector(out), err: collector(err), hex: false, columns: undefined, ...options },
+    ['fields'],
+  );
   print(printer);
   return { out: Buffer.concat(out), err: Buffer.concat(err), writes: out.length };
 }
@@ -53,9 +51,9 @@ export const refused = Symbol('refused');
 
 type Expected = string | typeof refused;
 
-export interface PrinterCase<Method extends PrinterMethod = PrinterMethod> {
+export interface PrinterCase<Args> {
   readonly name?: string;
-  readonly args: Parameters<Printer[Method]>;
+  readonly args: Args;
   readonly hex?: boolean;
   readonly simple?: Expected;
   readonly json?: Expected;
@@ -66,13 +64,25 @@ export interface PrinterCase<Method extends PrinterMethod = PrinterMethod> {
 }
 
 /** One test for each format for which a case of the method says what is expected. */
-export function describePrinting<Method extends PrinterMethod>(
+export const describePrinting = <Method extends keyof Printer>(
   method: Method,
-  cases: readonly PrinterCase<Method>[],
+  cases: readonly PrinterCase<Parameters<Printer[Method]>>[],
+): void => describeCases(method, cases, (printer, args) => Reflect.apply(printer[method], undefined, args));
+
+/** Like `describePrinting`, for the function that makes a report. */
+export const describeReport = <Args extends unknown[]>(
+  reportOf: (...args: Args) => Report,
+  cases: readonly PrinterCase<NoInfer<Args>>[],
+): void => describeCases(reportOf.name, cases, (printer, args) => printer.report(reportOf(...args)));
+
+function describeCases<Args>(
+  title: string,
+  cases: readonly PrinterCase<Args>[],
+  call: (printer: Printer, args: Args) => void,
 ): void {
-  describe(method, () => {
+  describe(title, () => {
     for (const { name, args, hex = false, ...expected } of cases) {
-      const print = (printer: Printer): void => Reflect.apply(printer[method], undefined, args);
+      const print = (printer: Printer): void => call(printer, args);
       for (const format of formats) {
         const wanted = expected[format];
         if (wanted === undefined) continue;

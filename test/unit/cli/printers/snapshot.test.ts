@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { entriesReport } from '../../../../src/cli/commands/ls/report.ts';
+import { diffReport } from '../../../../src/cli/commands/snapshot/diff.ts';
+import { groupsReport } from '../../../../src/cli/commands/snapshot/du.ts';
+import { verificationReport } from '../../../../src/cli/commands/snapshot/verify.ts';
 import type { LiveKey } from '../../../../src/offline/snapshot/index.ts';
-import { describePrinting, refused, renderText } from './render.ts';
+import { describePrinting, describeReport, refused, renderText } from './render.ts';
 
 const status = {
   hash: 0xc30cfbeb,
@@ -62,7 +66,7 @@ const sound = {
   problems: [],
 } as const;
 
-describePrinting('snapshotVerify', [
+describeReport(verificationReport, [
   {
     args: [sound],
     simple: 'sound: digest matches, 6 pages, 35 records, 1 lease, 0 problems\n',
@@ -133,7 +137,7 @@ const added = { before: undefined, after: liveKey('a', 9n, 'new') };
 const removed = { before: liveKey('b', 3n, 'old'), after: undefined };
 const changed = { before: liveKey('c\n', 4n, 'x'.repeat(1500)), after: liveKey('c\n', 5n, 'y') };
 
-describePrinting('snapshotDiff', [
+describeReport(diffReport, [
   {
     args: [[added, removed, changed]],
     simple: '+ a\n- b\n~ c\n\n',
@@ -205,7 +209,7 @@ const groupTable = `┌─────────┬──────┬──
 └─────────┴──────┴───────┴──────────────┘
 `;
 
-describePrinting('snapshotList', [
+describeReport(entriesReport, [
   {
     args: [[pods, single]],
     json: groupJson,
@@ -228,7 +232,7 @@ modRevision: 7
   { args: [[pods, single]], hex: true, simple: '\\x2f\\x70\\x6f\\x64\\x73\\x2f\n\\x2f\\xff\n' },
 ]);
 
-describePrinting('snapshotUsage', [
+describeReport(groupsReport, [
   { args: [[pods, single]], json: groupJson, fields: groupFields, table: groupTable, protobuf: refused },
   { name: 'of all', args: [[pods, total]], simple: '35 kB, 12, /pods/\n35 kB, 12, total\n' },
   { args: [[total]], hex: true, simple: '35 kB, 12, total\n' },
@@ -237,8 +241,8 @@ describePrinting('snapshotUsage', [
 describe('names in simple', () => {
   it('are printed byte for byte', async () => {
     const text = await renderText('simple', (printer) => {
-      printer.snapshotList([pods]);
-      printer.snapshotList([single]);
+      printer.report(entriesReport([pods]));
+      printer.report(entriesReport([single]));
     });
     expect(text).toBe('/pods/\n/�\n');
   });

@@ -1,25 +1,25 @@
-import { formatMs, prefixRange } from '../../base/index.ts';
-import { type KeyReader, openKeyReader } from '../../operations/keys/index.ts';
+import { formatMs, prefixRange } from '../../../base/index.ts';
+import { type KeyReader, openKeyReader } from '../../../operations/keys/index.ts';
 import {
   type ListEntry,
   listInParts,
   listKubernetes,
   type ListOptions,
   listTree,
-} from '../../operations/list/index.ts';
-import type { Grouping } from '../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../program/command.ts';
-import type { Context } from '../program/context.ts';
-import { badArgs } from '../errors/errors.ts';
-import { bool, duration, type FlagValues, int64, string, uint } from '../flags/index.ts';
-import { createPrinter } from '../printers/index.ts';
-import { treeLine } from '../printers/simple/tree.ts';
-import { withSpooledOutput } from '../io/spooled-output.ts';
-import { withTimeLimit } from '../shared/time-limit.ts';
-import { allowsStale, consistencyFlag, readDependencies } from '../shared/key-reading.ts';
-import { keyBytes } from '../shared/ranges.ts';
-import { printInBatches } from './snapshot/batches.ts';
-import { byFlag, groupingOf } from '../shared/grouping.ts';
+} from '../../../operations/list/index.ts';
+import type { Grouping } from '../../../operations/usage/index.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, duration, type FlagValues, int64, string, uint } from '../../flags/index.ts';
+import { createPrinter } from '../../printers/index.ts';
+import { withSpooledOutput } from '../../io/spooled-output.ts';
+import { withTimeLimit } from '../../shared/time-limit.ts';
+import { allowsStale, consistencyFlag, readDependencies } from '../../shared/key-reading.ts';
+import { keyBytes } from '../../shared/ranges.ts';
+import { printInBatches } from '../snapshot/batches.ts';
+import { byFlag, groupingOf } from '../../shared/grouping.ts';
+import { entriesReport, treeLine } from './report.ts';
 
 const flags = {
   ...byFlag,
@@ -71,8 +71,8 @@ async function list(context: Context, request: Options, signal?: AbortSignal): P
         stdout.write(batch.map((entry) => treeLine(entry, hex)).join('')),
       );
     }
-    const print = await createPrinter({ ...io, stdout }, settings, ['snapshotList']);
-    return printInBatches(entriesOf(reader, listing), format, (batch) => print.snapshotList(batch));
+    const print = await createPrinter({ ...io, stdout }, settings, ['report', 'fields']);
+    return printInBatches(entriesOf(reader, listing), format, (batch) => print.report(entriesReport(batch)));
   });
 }
 
@@ -90,7 +90,7 @@ once for each prefix that ends with it. --by lists the namespaces or kinds of Ku
   examples: ['etcdctl ls /registry/', 'etcdctl ls /registry/ --tree --depth=2', 'etcdctl ls --by=namespace -w table'],
   flags,
   completions: 'keys',
-  prints: () => ['snapshotList'],
+  prints: () => ['report', 'fields'],
   options,
   run: (context, request) => {
     if (request.timeoutMs === 0) return list(context, request);

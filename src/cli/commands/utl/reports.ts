@@ -1,9 +1,9 @@
 /** The reports of `etcdutl inspect`, `wal` and `salvage`. */
-import { maxInt64, printable, quote } from '../../base/index.ts';
-import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../offline/rescue/index.ts';
-import { Compare_CompareResult, Compare_CompareTarget } from '../../protocol/wire/index.ts';
-import type { Report } from './printer.ts';
-import { isZero, type Shape, Struct } from './shapes/struct.ts';
+import { maxInt64, printable, quote } from '../../../base/index.ts';
+import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../../offline/rescue/index.ts';
+import { Compare_CompareResult, Compare_CompareTarget } from '../../../protocol/wire/index.ts';
+import type { Report } from '../../printers/report.ts';
+import { isZero, type Shape, Struct } from '../../printers/shapes/struct.ts';
 
 /** Text shows this many keys or ranges of a doubt, and this many bytes of a value. json and yaml show everything. */
 const MAX_LISTED = 20;
@@ -138,31 +138,38 @@ const doubtShape = ({ kind, message, keys = [], revisions = [] }: Doubt): Shape 
     revisions: revisions.map(({ from, to }) => struct({ from, to: to === maxInt64 ? null : to })),
   });
 
-export const entryReport = ({ index, term, isCommitted, kind, user, content }: ListedEntry): Report => ({
-  lines: () => [
-    [
-      `${index}`,
-      `term=${term}`,
-      !isCommitted && 'uncommitted',
-      user && `user=${quote(user)}`,
-      kind,
-      fieldsText(content),
-    ]
-      .filter(Boolean)
-      .join(' '),
-  ],
-  shape: () => struct({ index, term, committed: isCommitted, user, kind, request: content }),
+/** Lines and documents are printed for each entry as it is read; a table has all entries. */
+export const entriesReport = (entries: readonly ListedEntry[]): Report => ({
+  lines: () =>
+    entries.map(({ index, term, isCommitted, kind, user, content }) =>
+      [
+        `${index}`,
+        `term=${term}`,
+        !isCommitted && 'uncommitted',
+        user && `user=${quote(user)}`,
+        kind,
+        fieldsText(content),
+      ]
+        .filter(Boolean)
+        .join(' '),
+    ),
+  shape: () =>
+    entries
+      .map(({ index, term, isCommitted, kind, user, content }) =>
+        struct({ index, term, committed: isCommitted, user, kind, request: content }),
+      )
+      .values(),
   table: () => ({
     head: ENTRY_HEAD,
-    rows: [[`${index}`, `${term}`, `${isCommitted}`, printable(user), kind, fieldsText(content)]],
+    rows: entries.map(({ index, term, isCommitted, kind, user, content }) => [
+      `${index}`,
+      `${term}`,
+      `${isCommitted}`,
+      printable(user),
+      kind,
+      fieldsText(content),
+    ]),
   }),
-});
-
-/** Several entries as one report, for a table. */
-export const entriesReport = (entries: readonly Report[]): Report => ({
-  lines: () => entries.flatMap((entry) => entry.lines()),
-  shape: () => entries.map((entry) => entry.shape()),
-  table: () => ({ head: ENTRY_HEAD, rows: entries.flatMap((entry) => entry.table().rows) }),
 });
 
 const ENUMS: Readonly<Record<string, object>> = { result: Compare_CompareResult, target: Compare_CompareTarget };

@@ -1,13 +1,14 @@
-import { formatSize, systemClock } from '../../base/index.ts';
-import { measureHistory, measureUsage, type Usage, type UsageOptions } from '../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../program/command.ts';
-import type { Context } from '../program/context.ts';
-import { badArgs } from '../errors/errors.ts';
-import { bool, type FlagValues, int, string } from '../flags/index.ts';
-import { progressBar } from '../io/progress.ts';
-import { allowsStale, consistencyFlag, readWithProgress } from '../shared/key-reading.ts';
-import { keyBytes } from '../shared/ranges.ts';
-import { byFlag, groupingOf } from '../shared/grouping.ts';
+import { formatSize, systemClock } from '../../../base/index.ts';
+import { measureHistory, measureUsage, type Usage, type UsageOptions } from '../../../operations/usage/index.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, type FlagValues, int, string } from '../../flags/index.ts';
+import { progressBar } from '../../io/progress.ts';
+import { allowsStale, consistencyFlag, readWithProgress } from '../../shared/key-reading.ts';
+import { keyBytes } from '../../shared/ranges.ts';
+import { byFlag, groupingOf } from '../../shared/grouping.ts';
+import { usageReport } from './report.ts';
 
 const flags = {
   ...byFlag,
@@ -38,11 +39,11 @@ async function run(context: Context, request: Options): Promise<void> {
   const usage = request.history
     ? await withHistory(context, request)
     : await readWithProgress(context, (dependencies) => measureUsage(dependencies, request));
-  context.print.usage(usage);
+  context.print.report(usageReport(usage));
 }
 
 async function withHistory(context: Context, request: Options): Promise<Usage> {
-  const { withKeys } = await import('./snapshot/key-space.ts');
+  const { withKeys } = await import('../snapshot/key-space.ts');
   return readWithProgress(
     context,
     (dependencies) =>
@@ -67,7 +68,7 @@ namespace or kind of Kubernetes' objects. The keys are read from a follower in s
 Without a prefix, the levels that all keys share are skipped.`,
   examples: ['etcdctl du', 'etcdctl du /registry/ --by=namespace', 'etcdctl du --history --depth=2'],
   flags,
-  prints: () => ['usage'],
+  prints: () => ['report', 'fields'],
   options,
   run,
 });

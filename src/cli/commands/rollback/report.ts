@@ -1,9 +1,12 @@
-import { changeKind, type RollbackPlan } from '../../operations/rollback/index.ts';
-import { type ChangeKind, changeMarks, keyText } from './stored.ts';
+import { printable } from '../../../base/index.ts';
+import { changeKind, type RollbackPlan } from '../../../operations/rollback/index.ts';
+import { factTable, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+import { type ChangeKind, changeMarks, keyText } from '../../printers/stored.ts';
 
 type Outcome = Pick<RollbackPlan, 'changes' | 'skipped' | 'permanent'>;
 
-export interface RollbackReport extends Omit<Outcome, 'changes'> {
+interface RollbackSummary extends Omit<Outcome, 'changes'> {
   readonly changes: readonly { readonly change: ChangeKind; readonly key: Uint8Array }[];
   /** Keys among `changes` that are on a live lease before or after. */
   readonly leased: readonly Uint8Array[];
@@ -14,8 +17,8 @@ export interface RollbackReport extends Omit<Outcome, 'changes'> {
   readonly undo: string;
 }
 
-/** The report of changes that have not been applied. */
-export const rollbackReport = ({ changes, skipped, permanent }: Outcome, revision: bigint): RollbackReport => ({
+/** The summary of changes that have not been applied. */
+export const summarize = ({ changes, skipped, permanent }: Outcome, revision: bigint): RollbackSummary => ({
   changes: changes.map((change) => ({ change: changeKind(change), key: change.key })),
   skipped,
   permanent,
@@ -39,7 +42,7 @@ export const exceptionLines = ({ skipped, permanent }: Omit<Outcome, 'changes'>,
 ];
 
 /** Lists at most `limit` changes, and all exceptions. */
-export function planLines(report: RollbackReport, isHex: boolean, limit: number): string[] {
+export function planLines(report: RollbackSummary, isHex: boolean, limit: number): string[] {
   const { changes } = report;
   const leased = new Set(report.leased);
   const count = (kind: ChangeKind): number => changes.filter(({ change }) => change === kind).length;
@@ -55,3 +58,19 @@ export function planLines(report: RollbackReport, isHex: boolean, limit: number)
     `${count('added')} to create, ${count('changed')} to change, ${count('removed')} to delete${leases}`,
   ];
 }
+
+/** The text formats have printed the plan and the result line by line. */
+export const rollbackReport = (summary: RollbackSummary): Report => ({
+  lines: () => [],
+  shape: () => structOf({ ...summary }),
+  table() {
+    const { changes, skipped, permanent, leased, transactions, revision, undo } = summary;
+    const isLeased = new Set(leased);
+    const rows = [
+      ...changes.map(({ change, key }) => [isLeased.has(key) ? `${change}: live lease` : change, printable(key)]),
+      ...skipped.map(({ reason, key }) => [`skipped: ${reason}`, printable(key)]),
+      ...permanent.map((key) => ['permanent: lease-expired', printable(key)]),
+    ];
+    return [{ head: ['CHANGE', 'KEY'], rows, texts: ['KEY'] }, factTable({ transactions, revision, undo })];
+  },
+});

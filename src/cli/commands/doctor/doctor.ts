@@ -1,5 +1,5 @@
-import { ClientError } from '../../client/index.ts';
-import { createInspector } from '../../operations/cluster/index.ts';
+import { ClientError } from '../../../client/index.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   checkNames,
   type DoctorOptions,
@@ -8,15 +8,16 @@ import {
   reportWithoutAnswer,
   requiredChecks,
   runDoctor,
-} from '../../operations/doctor/index.ts';
-import { clusterAccess } from '../shared/cluster-access.ts';
-import { defineCommand } from '../program/command.ts';
-import type { Context } from '../program/context.ts';
-import { badFeature, CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
-import { bool, stringSlice } from '../flags/index.ts';
-import { isDocument } from '../settings/settings.ts';
-import { statusLine } from '../io/status-line.ts';
+} from '../../../operations/doctor/index.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { badFeature, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { bool, stringSlice } from '../../flags/index.ts';
+import { isDocument } from '../../settings/settings.ts';
+import { statusLine } from '../../io/status-line.ts';
+import { doctorReport } from './report.ts';
 
 const flags = {
   hash: bool(false, "compare the members' data too (reads each database whole)"),
@@ -32,10 +33,11 @@ async function run(context: Context, options: DoctorOptions): Promise<number> {
   progress.show('checking the members');
   try {
     const report = await runDoctor(deps, options).finally(() => progress.clear());
-    context.print.doctor(report);
+    context.print.report(doctorReport(report));
     return report.isOk ? ExitCode.Success : ExitCode.Error;
   } catch (error) {
-    if (isDocument(context.settings.format)) context.print.doctor(await reportWithoutAnswer(error, options, startMs));
+    if (isDocument(context.settings.format))
+      context.print.report(doctorReport(await reportWithoutAnswer(error, options, startMs)));
     if (!(error instanceof ClientError) || error.kind === 'config') throw error;
     throw new CliError(ExitCode.BadConnection, error.message, { details: error.lines(), cause: error });
   }
@@ -67,7 +69,7 @@ A check that the layout of the cluster rules out is skipped, with the reason and
 
 Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be asked.`,
   flags,
-  prints: () => ['doctor'],
+  prints: () => ['report', 'colours'],
   options: ({ hash, strict, only, skip }) => ({
     checks: only.length > 0 ? only.map((text) => checkOf(text, checkNames)) : undefined,
     hash,
@@ -75,6 +77,6 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     isStrict: strict,
   }),
   printsFailure: async (print, options, error, startMs) =>
-    print.doctor(await reportWithoutAnswer(error, options, startMs)),
+    print.report(doctorReport(await reportWithoutAnswer(error, options, startMs))),
   run,
 });

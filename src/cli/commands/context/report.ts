@@ -1,0 +1,56 @@
+import { printable } from '../../../base/index.ts';
+import { connectionFlags } from '../../contexts/connection.ts';
+import type { ContextEntry } from '../../contexts/entry.ts';
+import { flagName } from '../../flags/index.ts';
+import type { Report } from '../../printers/report.ts';
+import { type Field, type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
+
+/** What a context connects to, or why it cannot be used. */
+const targetOf = ({ connection, problem }: ContextEntry): string =>
+  problem ||
+  (connection.endpoints ?? [connection.discoverySrv ?? (connection.kubePod ? 'etcd' : '')]).join(',') +
+    (connection.kubePod ? ` through ${connection.kubePod}` : '');
+
+export const contextListReport = (list: readonly ContextEntry[]): Report => ({
+  lines() {
+    const width = Math.max(0, ...list.map(({ name }) => name.length));
+    return list.map((entry) => {
+      const note = entry.isProtected ? '  protected' : '';
+      return `${entry.isCurrent ? '*' : ' '} ${entry.name.padEnd(width)}  ${printable(targetOf(entry))}${note}`;
+    });
+  },
+  shape: () => structOf({ contexts: list.map(contextShape) }),
+  table: () => ({
+    head: ['CURRENT', 'NAME', 'ENDPOINTS', 'PROTECTED'],
+    rows: list.map((entry) => [entry.isCurrent ? '*' : '', entry.name, targetOf(entry), String(entry.isProtected)]),
+    texts: [],
+  }),
+});
+
+export const contextReport = (entry: ContextEntry): Report => ({
+  lines: () => contextFields(entry).map(([name, value]) => `${name}: ${printable(String(value))}`),
+  shape: () => contextShape(entry),
+  table: () => ({
+    head: ['SETTING', 'VALUE'],
+    rows: contextFields(entry).map(([name, value]) => [name, String(value)]),
+    texts: [],
+  }),
+});
+
+/** All that a context says, by the names in its file. */
+function contextFields({ name, isCurrent, isProtected, connection }: ContextEntry): [string, unknown][] {
+  const given = connectionFlags.filter((flag) => connection[flag] !== undefined);
+  return [
+    ['name', name],
+    ['current', isCurrent],
+    ['protected', isProtected],
+    ...given.map((flag): [string, unknown] => [flagName(flag), connection[flag]]),
+  ];
+}
+
+function contextShape(entry: ContextEntry): Shape {
+  const fields = contextFields(entry).map(([name, value]): Field => [name.replaceAll('-', '_'), shapeOf(value)]);
+  return new Struct(entry.problem === '' ? fields : [...fields, ['problem', entry.problem]]);
+}
+
+const shapeOf = (value: unknown): Shape => (typeof value === 'boolean' || Array.isArray(value) ? value : String(value));

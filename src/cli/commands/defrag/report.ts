@@ -1,0 +1,67 @@
+import { formatSize, printable } from '../../../base/index.ts';
+import { type DefragMember, type DefragReport, freeText } from '../../../operations/defrag/report.ts';
+import type { Report } from '../../printers/report.ts';
+import { type Shape, structOf } from '../../printers/shapes/struct.ts';
+import { hex } from '../../printers/text.ts';
+
+/** The text formats have printed a line for each step, so they only add what `--dry-run` would have done. */
+export const defragReport = (report: DefragReport): Report => ({
+  lines: () => (report.isDryRun && report.ok ? planLines(report) : []),
+  shape: () =>
+    structOf({
+      members: report.members.map(memberShape),
+      leader_moved:
+        report.leaderMoved && structOf({ from: hex(report.leaderMoved.from), to: hex(report.leaderMoved.to) }),
+      dry_run: report.isDryRun || undefined,
+      ok: report.ok,
+    }),
+  table: () => ({
+    head: ['ENDPOINT', 'NAME', 'RESULT', 'TOOK', 'SIZE BEFORE', 'SIZE AFTER', 'TO GIVE BACK', 'REASON'],
+    rows: report.members.map(memberRow),
+    texts: [],
+  }),
+});
+
+const memberShape = (member: DefragMember): Shape =>
+  structOf({
+    id: member.id === 0n ? undefined : hex(member.id),
+    name: member.name || undefined,
+    endpoint: member.endpoint,
+    result: member.result,
+    took_ms: member.tookMs === undefined ? undefined : Math.round(member.tookMs),
+    size_before: member.sizeBefore,
+    size_after: member.sizeAfter,
+    free: member.free,
+    reason: member.reason,
+  });
+
+const memberRow = (member: DefragMember): string[] => [
+  member.endpoint,
+  member.name,
+  member.result.replaceAll('_', ' '),
+  member.tookMs === undefined ? '' : `${Math.round(member.tookMs)}ms`,
+  ...[member.sizeBefore, member.sizeAfter, member.free].map((size) => (size === undefined ? '' : formatSize(size))),
+  member.reason ?? '',
+];
+
+function planLines(report: DefragReport): string[] {
+  const members = report.members.map((each) => ({
+    ...each,
+    name: printable(each.name),
+    endpoint: printable(each.endpoint),
+  }));
+  const names = width(members.map(({ name }) => name));
+  const endpoints = width(members.map(({ endpoint }) => endpoint));
+  const lines = members.map((member) =>
+    [...(names > 0 ? [member.name.padEnd(names)] : []), member.endpoint.padEnd(endpoints), plan(member)].join('  '),
+  );
+  return [...lines, 'nothing was done (--dry-run)'];
+}
+
+const width = (texts: readonly string[]): number => Math.max(0, ...texts.map((text) => text.length));
+
+function plan(member: DefragMember): string {
+  const { result, reason, sizeBefore } = member;
+  if (result !== 'planned') return `left out: ${reason}`;
+  return sizeBefore === undefined ? 'one of several members' : `${formatSize(sizeBefore)}, ${freeText(member)}`;
+}

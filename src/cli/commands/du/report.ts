@@ -1,0 +1,118 @@
+/** What `du`, `top` and `snapshot du` print. */
+import { formatSize, utf8DecodeStrict } from '../../../base/index.ts';
+import type { Usage, UsageRow } from '../../../operations/usage/index.ts';
+import {
+  cellOf,
+  type Column,
+  type Line,
+  type Report,
+  rowShape,
+  shownColumns,
+  tableOf,
+  titleOf,
+  type View,
+  writeFields,
+} from '../../printers/report.ts';
+import { type Field, Struct } from '../../printers/shapes/struct.ts';
+import { keyLine, keyText } from '../../printers/stored.ts';
+
+const size: Column<UsageRow> = {
+  name: 'bytes',
+  title: 'SIZE',
+  field: 'Size',
+  value: ({ bytes }) => bytes,
+  text: ({ bytes = 0 }) => formatSize(bytes),
+};
+
+const history: Column<UsageRow> = {
+  name: 'history_bytes',
+  title: 'HISTORY',
+  field: 'HistorySize',
+  value: ({ historyBytes }) => historyBytes,
+  text: ({ historyBytes = 0 }) => formatSize(historyBytes),
+};
+
+/** The columns after the name. */
+const measures: readonly Column<UsageRow>[] = [
+  { name: 'keys', value: ({ keys }) => keys },
+  size,
+  history,
+  { name: 'version', value: ({ version }) => version },
+];
+
+export function usageReport(usage: Usage): Report {
+  const { of, rows, total } = usage;
+  const all = total === undefined ? rows : [...rows, total];
+  const named: Column<UsageRow> = {
+    name: of,
+    value: ({ name }) => name ?? '',
+    text: (row, { hex }) => usageName(row, of, hex),
+  };
+  const columns = [named, ...(all.length === 0 ? [] : measures)];
+  return {
+    lines: (view) => usageLines(usage, view),
+    // Without the total, so that the numbers can be summed up.
+    shape: () => rows.map((row) => new Struct([nameField(of, row), ...rowShape(measures, row).fields])),
+    table: (view) => tableOf(columns, all, view, [titleOf(named)]),
+    fields(page) {
+      for (const row of rows) {
+        writeFields(page, columns, row);
+        page.end();
+      }
+    },
+  };
+}
+
+/** A name that is not UTF-8 is base64 in a field with the suffix 64. */
+function nameField(of: Usage['of'], { name }: UsageRow): Field {
+  if (name === undefined) return [of, null];
+  const text = utf8DecodeStrict(name);
+  return text === undefined ? [`${of}64`, Buffer.from(name).toString('base64')] : [of, text];
+}
+
+/** Returns the name of a row as one line of text. Only a total has an empty name. */
+export function usageName({ name }: UsageRow, of: Usage['of'], isHex: boolean): string {
+  if (name === undefined) return `(no ${of})`;
+  return name.length === 0 ? 'total' : keyText(name, isHex);
+}
+
+/** Returns a line per row: `150 kB, 300, /registry/events/`. On a terminal, the columns are aligned and have bars. */
+export function usageLines(usage: Usage, view: View): Line[] {
+  const { of, rows, total } = usage;
+  const all = total === undefined ? rows : [...rows, total];
+  const columns = shownColumns([size, ...measures.filter((column) => column !== size)], all);
+  const cellsOf = (row: UsageRow): string[] =>
+    columns.map((column) => cellOf(column, row, view) + (column === history ? ' history' : ''));
+  if (view.columns === undefined) {
+    return all.map((row) => {
+      const before = `${cellsOf(row).join(', ')}, `;
+      return row.name?.length ? keyLine(before, row.name, view) : before + usageName(row, of, view.hex);
+    });
+  }
+  const barOf = barsOf(usage, view.columns);
+  const lines = all.map((row) => ({ cells: cellsOf(row), rest: [...barOf(row), usageName(row, of, view.hex)] }));
+  const widths = columns.map((_, at) => maxOf(lines.map(({ cells }) => cells[at]?.length ?? 0)));
+  return lines.map(({ cells, rest }) =>
+    [...cells.map((cell, at) => cell.padStart(widths[at] ?? 0)), ...rest].join('  '),
+  );
+}
+
+/** At least 1. There may be more numbers than a call takes arguments. */
+const maxOf = (numbers: readonly number[]): number => numbers.reduce((a, b) => Math.max(a, b), 1);
+
+const barColumns = 20;
+/** On a narrower terminal the names need the space. */
+const enoughColumns = 60;
+
+/** Returns a function that draws a row's share of the total, or of the largest row; as a cell, or none. */
+function barsOf({ rows, total }: Usage, columns: number): (row: UsageRow) => readonly string[] {
+  if (columns < enoughColumns || rows.length < 2) return () => [];
+  const whole = maxOf((total === undefined ? rows : [total]).map(amountOf));
+  return (row) => {
+    const length = row === total ? 0 : Math.round((barColumns * amountOf(row)) / whole);
+    return ['█'.repeat(length).padEnd(barColumns)];
+  };
+}
+
+const amountOf = ({ bytes, historyBytes = 0, version = 0n }: UsageRow): number =>
+  bytes === undefined ? Number(version) : bytes + historyBytes;

@@ -1,0 +1,132 @@
+/** What the commands that Go's tools lack print: a report, most often made from a list of columns. */
+import type { Page } from './fields/page.ts';
+import type { Facts, PrinterOptions } from './printer.ts';
+import { given, type Shape, Struct } from './shapes/struct.ts';
+import type { Listing } from './table/draw.ts';
+
+/** `columns` is undefined unless the output is a terminal. `paint` needs `colours` in the command's `prints`. */
+export type View = Pick<PrinterOptions, 'hex' | 'columns' | 'paint'>;
+
+/** Text, raw bytes, or text followed by raw bytes; without the newline. */
+export type Line = string | Uint8Array | readonly [string, Uint8Array];
+
+/** A result that brings its form for each format, so that other commands do not load the code that formats it. */
+export interface Report {
+  /** For `simple`. */
+  lines(view: View): Iterable<Line>;
+  /** For `json` and `yaml`. An iterator, which is for lists of any length, yields a document for each item. */
+  shape(): Shape | IterableIterator<Shape>;
+  /** One table or several. Without `texts`, all columns begin at the left. */
+  table(view: View): Listing | Listing[];
+  /** For `fields`, which the command has to name in its `prints`. */
+  fields?(page: Page): void;
+}
+
+/** One value of a row, in all formats. */
+export interface Column<Row> {
+  /** The key in json and yaml. */
+  readonly name: string;
+  /** The title in a table; null leaves the column out. Default: `HISTORY BYTES` for `historyBytes`. */
+  readonly title?: string | null;
+  /** The name in `fields`; null leaves it out. Default: `HistoryBytes` for `historyBytes`. */
+  readonly field?: string | null;
+  /** Undefined leaves the value out, and the column too if no row has a value. */
+  value(row: Row): Shape | undefined;
+  /** The text for people, of a row that has a value. It must make users' text `printable`. Default: `String`. */
+  text?(row: Row, view: View): string;
+}
+
+export const rowShape = <Row>(columns: readonly Column<Row>[], row: Row): Struct =>
+  new Struct(columns.flatMap((column) => given(column.name, column.value(row))));
+
+export const titleOf = ({ name, title }: Pick<Column<never>, 'name' | 'title'>): string =>
+  title ?? name.replace(/_|(?=[A-Z])/g, ' ').toUpperCase();
+
+export const fieldOf = ({ name, field }: Pick<Column<never>, 'name' | 'field'>): string =>
+  field ?? name.replace(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase());
+
+export function cellOf<Row>(column: Column<Row>, row: Row, view: View): string {
+  const value = column.value(row);
+  // oxlint-disable-next-line typescript/no-base-to-string -- a column of objects has `text`
+  return value === undefined ? '' : (column.text?.(row, view) ?? String(value));
+}
+
+/** Returns the columns that text and tables show. */
+export const shownColumns = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Column<Row>[] =>
+  columns.filter(
+    (column) => column.title !== null && (rows.length === 0 || rows.some((row) => column.value(row) !== undefined)),
+  );
+
+/** @param texts the titles of columns with keys or values; the others are aligned by their content */
+export function tableOf<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  view: View,
+  texts: readonly string[] = [],
+): Listing {
+  const shown = shownColumns(columns, rows);
+  return {
+    head: shown.map(titleOf),
+    rows: rows.map((row) => shown.map((column) => cellOf(column, row, view))),
+    texts,
+  };
+}
+
+/** Writes the `"Name" : value` lines of a row. */
+export function writeFields<Row>(page: Page, columns: readonly Column<Row>[], row: Row): void {
+  for (const column of columns) {
+    const value = column.value(row);
+    if (value === undefined || column.field === null) continue;
+    const name = fieldOf(column);
+    if (typeof value === 'string' || value instanceof Uint8Array) page.quoted(name, value);
+    else if (typeof value !== 'object') page.field(name, value);
+  }
+}
+
+/** Returns aligned columns below their titles on a terminal; otherwise only the rows, with `, ` between the cells. */
+export function linesOf({ head, rows }: Listing, view: View): string[] {
+  const cells = [...rows];
+  if (view.columns === undefined || cells.length === 0) return cells.map((row) => row.join(', '));
+  const all = [head, ...cells];
+  const widths = head.map((_, at) => all.reduce((width, row) => Math.max(width, row[at]?.length ?? 0), 0));
+  return all.map((row) =>
+    row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell)).join('  '),
+  );
+}
+
+/** The report of a list. Its JSON is `{"<name>": [{…}, …]}`. */
+export const listReport = <Row>(name: string, columns: readonly Column<Row>[], rows: readonly Row[]): Report => ({
+  lines: (view) => linesOf(tableOf(columns, rows, view), view),
+  shape: () => new Struct([[name, rows.map((row) => rowShape(columns, row))]]),
+  table: (view) => tableOf(columns, rows, view),
+});
+
+/** The report of a part of a list of any length. Its JSON is an object on a line of its own for each row. */
+export const streamReport = <Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  texts: readonly string[],
+): Omit<Report, 'lines'> => ({
+  shape: () => rows.map((row) => rowShape(columns, row)).values(),
+  table: (view) => tableOf(columns, rows, view, texts),
+  fields: (page) =>
+    rows.forEach((row) => {
+      writeFields(page, columns, row);
+      page.end();
+    }),
+});
+
+/** The report of one result, with a text of its own. Its JSON is one object. */
+export const recordReport = <Row>(columns: readonly Column<Row>[], row: Row, lines: Report['lines']): Report => ({
+  lines,
+  shape: () => rowShape(columns, row),
+  table: (view) => tableOf(columns, [row], view),
+  fields: (page) => writeFields(page, columns, row),
+});
+
+/** A table of one row. */
+export const factTable = (facts: Facts): Listing => ({
+  head: Object.keys(facts).map((name) => titleOf({ name })),
+  rows: [Object.values(facts).map((value) => (Array.isArray(value) ? value.join('\n') : String(value)))],
+  texts: [],
+});

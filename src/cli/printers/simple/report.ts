@@ -1,0 +1,20 @@
+import type { Printer, PrinterOptions } from '../printer.ts';
+import { printTo } from '../sink.ts';
+
+/** Prints the lines of a report. fields and protobuf use it too, for the end of a job. */
+export function reportPrinter(options: PrinterOptions): Pick<Printer, 'report'> {
+  const print = printTo(options.out);
+  return {
+    report: (report) =>
+      print((sink) => {
+        for (const line of report.lines(options)) {
+          if (typeof line === 'string') sink.text(`${line}\n`);
+          else if (line instanceof Uint8Array) sink.line(line);
+          else {
+            sink.text(line[0]);
+            sink.line(line[1]);
+          }
+        }
+      }),
+  };
+}
