@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { run as runProcess } from '../support/run.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -46,5 +47,49 @@ describe('etcdctl sandbox, as a process', () => {
   it('takes the variables of other clusters away', async () => {
     const { out } = await run('--', 'sh', '-c', 'echo "${ETCDCTL_CERT-none}"');
     expect(out).toBe('none\n');
+  });
+});
+
+describe('the command of a sandbox', () => {
+  /** Neither the tools nor Node.js are on this PATH. */
+  const installed = mkdtempSync(join(tmpdir(), 'sandbox-path-'));
+  const temporary = mkdtempSync(join(tmpdir(), "sandbox's $tmp "));
+  afterAll(() => [installed, temporary].forEach((directory) => rmSync(directory, { recursive: true })));
+
+  async function inSandbox(words: readonly string[], TMPDIR = temporary): Promise<object> {
+    const { exitCode, stdout, stderr } = await runProcess({
+      argv: [process.execPath, 'bin/etcdctl.js', 'sandbox', ...words],
+      env: { PATH: installed, TMPDIR },
+    });
+    expect(readdirSync(temporary)).toEqual([]);
+    return { exitCode, out: stdout.toString(), err: stderr.toString() };
+  }
+
+  it('finds etcdctl and etcdutl that are not installed, from any directory', async () => {
+    const script = 'cd / && etcdctl put k "a  \\$b" && etcdctl get k && etcdutl version';
+    expect(await inSandbox(['--', '/bin/sh', '-c', script])).toMatchObject({
+      exitCode: 0,
+      out: expect.stringMatching(/^OK\nk\na {2}\$b\netcdutl version: /),
+    });
+  });
+
+  it('may be etcdctl itself', async () => {
+    expect(await inSandbox(['--', 'etcdctl', 'put', 'k', 'v'])).toMatchObject({ exitCode: 0, out: 'OK\n' });
+  });
+
+  it('runs with a warning if there is no temporary directory for the tools', async () => {
+    const words = [`--data-dir=${join(installed, 'data')}`, '--', '/bin/sh', '-c', 'exit 7'];
+    expect(await inSandbox(words, join(temporary, 'missing'))).toMatchObject({
+      exitCode: 7,
+      err: expect.stringContaining('Warning: cannot put etcdctl and etcdutl on PATH: '),
+    });
+  });
+
+  it('keeps an installed etcdctl, and gets the missing etcdutl', async () => {
+    writeFileSync(join(installed, 'etcdctl'), '#!/bin/sh\necho installed\n', { mode: 0o700 });
+    expect(await inSandbox(['--', '/bin/sh', '-c', 'etcdctl version && etcdutl version'])).toMatchObject({
+      exitCode: 0,
+      out: expect.stringMatching(/^installed\netcdutl version: /),
+    });
   });
 });

@@ -88,7 +88,7 @@ function runInside(
   interrupted.addEventListener('abort', () => {
     if (interrupted.reason === 'SIGTERM') terminate.abort();
   });
-  return io.runChild(command, { env, stdin: 'inherit', terminate: terminate.signal });
+  return io.runChild(command, { env, stdin: 'inherit', withTools: true, terminate: terminate.signal });
 }
 
 const SIGNAL_EXIT = 128;
@@ -144,16 +144,17 @@ export const sandboxCommand = (start: StartSandbox): AnyCommand =>
     long: `Start a temporary etcd cluster and run a command or a shell with etcdctl's variables set for it.
 
 All members run in one process, so the cluster is only for tests and experiments on one machine.
-Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.`,
+Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.
+The command finds etcdctl and etcdutl even if they are not installed; installed ones stay in use.`,
     flags,
     offline: true,
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(`sandbox command takes the command to run behind --, as in: ${etcdctl`sandbox -- npm test`}`);
       }
-      if (size < 1 || size > LARGEST_SIZE) throw badArgs(`--size is 1 to ${LARGEST_SIZE} members, not ${size}`);
+      if (size < 1 || size > LARGEST_SIZE) throw badArgs(`invalid --size ${size}: must be 1 to ${LARGEST_SIZE}`);
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
-        throw badArgs(`--port is 0, or leaves room for ${size} ports up to ${LARGEST_PORT}: not ${port}`);
+        throw badArgs(`invalid --port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
       }
       return {
         cluster: { size, port, dataDir: dataDir || undefined, ...tlsOf(tls), auth, tmpDir: tmpdir() },

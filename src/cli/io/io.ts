@@ -37,6 +37,8 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The child inherits stdin. */
   readonly stdin?: 'inherit';
+  /** The child finds etcdctl and etcdutl on PATH even if they are not installed. */
+  readonly withTools?: boolean;
   /** Sends SIGTERM to the child when aborted, and lets it finish on its own. */
   readonly terminate?: AbortSignal;
   /** Kills the child when aborted. */

@@ -166,7 +166,9 @@ let runningChildren = 0;
 async function runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
   runningChildren += 1;
   try {
-    return await (await import('./child.ts')).childExit(command, options);
+    if (options.withTools !== true) return await (await import('./child.ts')).childExit(command, options);
+    const { childExitWithTools } = await import('./own-tools.ts');
+    return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));
   } finally {
     runningChildren -= 1;
   }

@@ -55,6 +55,14 @@ void it('sandbox runs npm test beside a cluster with TLS, and passes on its exit
   assert.equal(status, 7, output);
 });
 
+const onlyWindows = { skip: !isWindows && 'other systems need no batch files: test/integration/sandbox.test.ts' };
+
+void it('the command of a sandbox finds etcdctl and etcdutl by name', onlyWindows, () => {
+  const test = 'etcdctl put key value && etcdctl snapshot save found.db && etcdutl snapshot status found.db';
+  const { status, output } = run('etcdctl', ['sandbox', '--', 'cmd', '/c', test]);
+  assert.equal(status, 0, output);
+});
+
 void it('a context with mutual TLS writes and reads a key', async () => {
   await serve();
   const [cert, key] = ['crt', 'key'].map((extension) => join('~', PKI, `healthcheck-client.${extension}`));

@@ -106,6 +106,12 @@ it('works with few file descriptors, without a home directory and without a temp
   expect(seen(limited)).toEqual(await withNode('etcdctl', ['version']));
 });
 
+it('is found by both names in a sandbox', async () => {
+  const words = ['sandbox', '--', '/bin/sh', '-c', 'etcdctl put k v && etcdutl version'];
+  const [exitCode, stdout] = await alone([builtFile(), ...words], { env: { PATH: '/nonexistent' } });
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^OK\netcdutl version: /)]);
+});
+
 it('has the servers of a sandbox in it', async () => {
   const [exitCode, stdout] = await alone([builtFile(), 'sandbox', '--', builtFile(), 'put', 'k', 'v']);
   expect([exitCode, stdout]).toEqual([0, 'OK\n']);

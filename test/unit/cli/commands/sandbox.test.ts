@@ -74,10 +74,10 @@ describe('flags', () => {
   });
 
   it.each([
-    [['--size', '0', '--', 'true'], /--size is 1 to 9 members, not 0/],
-    [['--size', '10', '--', 'true'], /--size is 1 to 9 members, not 10/],
-    [['--port', '65535', '--size', '2', '--', 'true'], /leaves room for 2 ports up to 65535/],
-    [['--port', '-1', '--', 'true'], /--port is 0, or leaves room/],
+    [['--size', '0', '--', 'true'], /invalid --size 0: must be 1 to 9/],
+    [['--size', '10', '--', 'true'], /invalid --size 10: must be 1 to 9/],
+    [['--port', '65535', '--size', '2', '--', 'true'], /invalid --port 65535: must be 0 to 65534/],
+    [['--port', '-1', '--', 'true'], /invalid --port -1: must be 0 to 65535/],
     [['true'], /behind --, as in: etcdctl sandbox -- npm test/],
     [['true', '--', 'false'], /behind --/],
   ] as const)('%j is refused, and nothing starts', async (argv, message) => {

@@ -1,0 +1,134 @@
+/** Lets a child process start etcdctl and etcdutl by name where they are not installed, as in a clone. */
+import {
+  accessSync,
+  constants,
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import process from 'node:process';
+import { messageOf, shellQuote } from '../../base/index.ts';
+import type { ChildExit, ChildOptions } from '../io/io.ts';
+import { childExit } from './child.ts';
+
+const IS_WINDOWS = process.platform === 'win32';
+const TOOLS = ['etcdctl', 'etcdutl'];
+
+/** What a child is searched in if there is no PATH. */
+const DEFAULT_PATH = IS_WINDOWS ? '' : '/usr/bin:/bin';
+
+/**
+ * Runs a program with the missing tools in a temporary directory at the end of PATH. A tool that is installed, such as
+ * Go's, stays in use.
+ * @param warn is told if the tools cannot be provided. The program runs nevertheless, since it may not need them
+ */
+export async function childExitWithTools(
+  command: readonly string[],
+  options: ChildOptions,
+  warn: (text: string) => void,
+): Promise<ChildExit> {
+  // Windows has it as `Path`, and a second spelling would hide it.
+  const pathName = (IS_WINDOWS && Object.keys(process.env).find((name) => name.toUpperCase() === 'PATH')) || 'PATH';
+  const path = process.env[pathName] || DEFAULT_PATH;
+  const missing = TOOLS.filter((tool) => !isInstalled(tool, path));
+  if (missing.length === 0) return childExit(command, options);
+
+  const env = { ...options.env };
+  let words = command;
+  let directory: string | undefined;
+  try {
+    directory = mkdtempSync(resolve(tmpdir(), 'etcdctl-tools-'));
+    for (const tool of missing) {
+      if (!IS_WINDOWS) provide(tool, directory);
+      else {
+        const program = provideOnWindows(tool, directory, env);
+        // Arguments would be read by cmd.exe a second time in the batch file.
+        if (command[0] === tool) words = [...program, ...command.slice(1)];
+      }
+    }
+    env[pathName] = `${path}${delimiter}${directory}`;
+  } catch (error) {
+    warn(`Warning: cannot put ${missing.join(' and ')} on PATH: ${messageOf(error)}`);
+  }
+  try {
+    return await childExit(words, { ...options, env });
+  } finally {
+    if (directory !== undefined) remove(directory);
+  }
+}
+
+function isInstalled(tool: string, path: string): boolean {
+  const extensions = IS_WINDOWS ? (process.env['PATHEXT'] ?? '.EXE;.CMD').split(';') : [''];
+  return path
+    .split(delimiter)
+    .some((directory) => extensions.some((extension) => isExecutable(join(directory, `${tool}${extension}`))));
+}
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** The words that start a tool on this runtime; undefined in the standalone executable, whose name selects the tool. */
+function launcherOf(tool: string): string[] | undefined {
+  const here = import.meta.filename;
+  if (here.endsWith('.ts')) return [process.execPath, ...process.execArgv, join(dirname(here), '..', `${tool}.ts`)];
+  return here.endsWith('.cjs') ? [process.execPath, join(dirname(here), '..', 'bin', `${tool}.js`)] : undefined;
+}
+
+const shellScript = (words: readonly string[]): string => `#!/bin/sh\nexec ${words.map(shellQuote).join(' ')} "$@"\n`;
+
+function provide(tool: string, directory: string): void {
+  const file = join(directory, tool);
+  const launcher = launcherOf(tool);
+  if (launcher !== undefined) {
+    writeFileSync(file, shellScript(launcher), { mode: 0o700 });
+    if (isExecutable(file) && existsSync('/bin/sh')) return;
+    // A link also works in a directory that is mounted `noexec`, but it needs `node` on PATH.
+    rmSync(file);
+  }
+  symlinkSync(launcher?.at(-1) ?? process.execPath, file);
+}
+
+/**
+ * Writes a batch file, and a script for shells such as Git Bash.
+ * @param env gets the variable that the batch file needs
+ * @returns the words that start the tool
+ */
+function provideOnWindows(tool: string, directory: string, env: Record<string, string | undefined>): string[] {
+  const program = launcherOf(tool) ?? [executableOnWindows(tool, directory)];
+  // cmd.exe reads a batch file in the console's code page, so the paths are in a variable.
+  const variable = `SANDBOX_${tool.toUpperCase()}`;
+  env[variable] = program.map((word) => `"${word}"`).join(' ');
+  writeFileSync(join(directory, `${tool}.cmd`), `@%${variable}% %*\r\n`);
+  writeFileSync(join(directory, tool), shellScript(program));
+  return program;
+}
+
+/** Links need a privilege on Windows, so the executable is copied if it has no etcdutl.exe beside it. */
+function executableOnWindows(tool: string, directory: string): string {
+  if (tool === 'etcdctl') return process.execPath;
+  const beside = join(dirname(process.execPath), `${tool}.exe`);
+  if (existsSync(beside)) return beside;
+  const copy = join(directory, `${tool}.exe`);
+  copyFileSync(process.execPath, copy);
+  return copy;
+}
+
+function remove(directory: string): void {
+  try {
+    rmSync(directory, { recursive: true, force: true });
+  } catch {
+    // Windows keeps the file of a program that still runs. The child's exit code matters more.
+  }
+}
