@@ -1,7 +1,8 @@
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
 import { sleep } from '../../operations/cluster/index.ts';
 import { Activity, type Change } from './activity.ts';
-import { fit, type Line, span, wrapLine } from './line.ts';
+import { fit, type Line, type Span, span, wrapLine } from './line.ts';
+import { Sizes } from './sizes.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
 import { openTerminal, type Terminal } from './terminal.ts';
 import { errorText, type Host, type View } from './view.ts';
@@ -37,6 +38,8 @@ class Browser implements Host {
   readonly source: Source;
   readonly activity: Activity | undefined;
   readonly encryption: EncryptionConfig | undefined;
+  readonly sizes: Sizes;
+  showsSizes = false;
   readonly #terminal: Terminal;
   readonly #ended = new AbortController();
   /** The views to go back to. */
@@ -45,6 +48,7 @@ class Browser implements Host {
   /** Of the level that was shown last. */
   #prefix: Uint8Array;
   #prompt: { readonly label: string; readonly typed: string[]; readonly onAnswer: (text: string) => void } | undefined;
+  #notice: Span | undefined;
   #revision: bigint | undefined;
   #connectionError: string | undefined;
   #frame: NodeJS.Timeout | undefined;
@@ -52,7 +56,9 @@ class Browser implements Host {
   constructor(source: Source, { prefix, encryption, hasColor }: BrowserOptions) {
     this.source = source;
     this.encryption = encryption;
-    this.activity = source.cluster && new Activity(source.cluster, (change) => this.#markStale(change));
+    const watched = source.past ? undefined : source.cluster;
+    this.activity = watched && new Activity(watched, (change) => this.#markStale(change));
+    this.sizes = new Sizes(idOf(source.delimiter));
     this.#prefix = prefix;
     this.#view = new LevelView(this, prefix);
     this.#terminal = openTerminal(hasColor, {
@@ -91,6 +97,14 @@ class Browser implements Host {
     this.#prompt = { label, typed: [], onAnswer };
   }
 
+  notify(message: Span): void {
+    this.#notice = message;
+  }
+
+  copy(text: Uint8Array): void {
+    this.#terminal.copy(text);
+  }
+
   redraw(): void {
     if (this.#ended.signal.aborted) return;
     this.#frame ??= setTimeout(() => {
@@ -111,7 +125,7 @@ class Browser implements Host {
     const parent = this.#parents.pop();
     if (parent === undefined && this.#prefix.length === 0) return;
     this.#view.close();
-    if (parent) this.#show(parent).reloadIfStale();
+    if (parent) this.#show(parent).resume();
     else this.#show(new LevelView(this, parentOf(this.#prefix, this.source.delimiter))).load();
   }
 
@@ -119,6 +133,7 @@ class Browser implements Host {
     const key = ALIASES[typed] ?? typed;
     const { cluster } = this.source;
     const prompt = this.#prompt;
+    this.#notice = undefined;
     if (key === 'ctrl-c' || (key === 'q' && !prompt)) this.#ended.abort();
     else if (prompt) {
       if (typed === 'return' || typed === 'escape') this.#prompt = undefined;
@@ -126,13 +141,14 @@ class Browser implements Host {
       if (typed === 'backspace') prompt.typed.pop();
       if (/^.$/u.test(typed)) prompt.typed.push(typed);
     } else if (key === 'left') this.#back();
-    else if (key === 'r') this.#view.load();
+    else if (key === 'r') this.#view.reload();
     else if (key === '?' && !(this.#view instanceof HelpView)) this.open(new HelpView(this));
     else if (key === 'm' && cluster && !(this.#view instanceof MembersView)) this.open(new MembersView(this, cluster));
     else this.#view.onKey(key);
   }
 
   #markStale(change?: Change): void {
+    if (change === undefined) this.sizes.forget('');
     for (const view of [...this.#parents, this.#view])
       view.isStale ||= change === undefined || view.isAffectedBy(change);
   }
@@ -165,7 +181,9 @@ class Browser implements Host {
   #lines(): Line[] {
     const { width, height } = this.#terminal.size;
     const view = this.#view;
-    const state = `${view.isLoading ? ' loading…' : ''}${this.#revision === undefined ? '' : ` r${this.#revision}`} `;
+    const { past } = this.source;
+    const latest = this.#revision === undefined ? '' : ` ${past ? 'now ' : ''}r${this.#revision}`;
+    const state = `${view.isLoading ? ' loading…' : ''}${past ? ` PAST r${past.revision}${latest && ','}` : ''}${latest} `;
     const bar = [...fit([span(` ${this.source.name}`, 'inverse')], width - state.length), span(state)];
     const header = [bar.map(({ text }) => span(text, 'inverse')), [span(view.title, 'bold')]];
     const error =
@@ -174,6 +192,7 @@ class Browser implements Host {
         : `no connection, the screen may be outdated: ${this.#connectionError}`;
     const footer = [
       ...(error === undefined ? [] : [[span(`Error: ${error}`, 'red')]]),
+      ...(this.#notice ? [[this.#notice]] : []),
       [span('$ ', 'dim'), span(view.command(), 'green')],
       this.#prompt
         ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)]

@@ -15,13 +15,14 @@ import { type ListEntry, listInParts } from '../../operations/list/index.ts';
 import { clusterAccess } from '../shared/cluster-access.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../contexts/hosts.ts';
-import { entryOf, idOf, type LiveSource, type Source } from './source.ts';
+import { idOf, type LiveSource, type Source } from './source.ts';
 
 const WRITE_ONLY = 1;
 
 const isRefused = (error: unknown): boolean => error instanceof ClientError && isDenied(error);
 
-export function clusterSource(context: Context, client: Client, delimiter: Uint8Array): Source {
+/** @param revision 0 for the latest */
+export function clusterSource(context: Context, client: Client, delimiter: Uint8Array, revision = 0n): Source {
   const { context: stored, client: config } = context.settings;
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
   const access = clusterAccess(context);
@@ -31,10 +32,11 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
+    ...(revision > 0n && { past: { revision, latest: clusterSource(context, client, delimiter) } }),
     async *list(prefix, depth, signal) {
       try {
         const read = await readerOf(prefix, signal);
-        for await (const { entries } of listInParts(read, { prefix, delimiter, depth, counts: depth === 1 }))
+        for await (const { entries } of listInParts(read, { prefix, delimiter, depth, revision, counts: depth === 1 }))
           yield* entries;
       } catch (error) {
         if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;
@@ -43,20 +45,13 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
         yield* readable;
       }
     },
-    async sizes(prefix, signal) {
-      const sizes = new Map<string, number>();
-      const level = [idOf(prefix), idOf(delimiter)] as const;
-      for await (const { key, value } of eachKey(
-        (await readPages(await readerOf(prefix, signal), prefixRange(prefix))).pages,
-      )) {
-        const entry = entryOf(idOf(key), ...level);
-        sizes.set(entry, (sizes.get(entry) ?? 0) + key.length + value.length);
-      }
-      return sizes;
+    async *sizes(prefix, signal) {
+      const { pages } = await readPages(await readerOf(prefix, signal), { ...prefixRange(prefix), revision });
+      for await (const { key, value } of eachKey(pages)) yield [idOf(key), key.length + value.length];
     },
     async read(key, signal) {
       const read = await readerOf(key, signal);
-      return (await read({ key })).kvs.at(0);
+      return (await read({ key, revision })).kvs.at(0);
     },
     async history(key, limit, signal) {
       const { readHistory } = await import('../../operations/history/index.ts');

@@ -12,10 +12,12 @@ export interface Source {
   readonly file?: string;
   /** @param depth 1 for the next level, with counts; Infinity for all keys */
   list(prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<ListEntry>;
-  /** Returns the bytes of each entry of a level, by `idOf` its name. */
-  sizes(prefix: Uint8Array, signal: AbortSignal): Promise<ReadonlyMap<string, number>>;
+  /** Yields `idOf` each key below a prefix, with the bytes of the key and its value. */
+  sizes(prefix: Uint8Array, signal: AbortSignal): AsyncIterable<readonly [string, number]>;
   read(key: Uint8Array, signal: AbortSignal): Promise<KeyValue | undefined>;
   history(key: Uint8Array, limit: number, signal: AbortSignal): Promise<KeyHistory>;
+  /** Set if keys and values are those of an earlier revision. The history is always whole. */
+  readonly past?: { readonly revision: bigint; readonly latest: Source };
   /** Absent for a snapshot. */
   readonly cluster?: LiveSource;
 }

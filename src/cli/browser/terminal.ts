@@ -1,9 +1,14 @@
 // oxlint-disable no-restricted-properties -- the only file of the browser that uses the process: Io has no raw input or resizing
 import process from 'node:process';
-import { emitKeypressEvents, type Key } from 'node:readline';
+import { createInterface, emitKeypressEvents, type Key } from 'node:readline';
+import { PassThrough } from 'node:stream';
 import ansi from 'ansi-escapes';
 import { createLogUpdate } from 'log-update';
 import { type Line, paint } from './line.ts';
+
+const ESC = '\x1b';
+/** How long the rest of an escape sequence may take, as in Vim's defaults. Node's 500 ms delay each Esc. */
+const ESCAPE_TIMEOUT_MS = 100;
 
 export interface Size {
   readonly width: number;
@@ -13,6 +18,8 @@ export interface Size {
 export interface Terminal {
   readonly size: Size;
   draw(lines: readonly Line[]): void;
+  /** Sets the clipboard by OSC 52, which also works through SSH. */
+  copy(text: Uint8Array): void;
   /** Restores the screen, the cursor and the input mode. */
   close(): void;
 }
@@ -25,10 +32,24 @@ export interface TerminalEvents {
   onEnd(): void;
 }
 
-function keyName(text: string | undefined, { name = '', ctrl }: Key): string {
+function keyName(text: string, { name = '', ctrl }: Key): string {
   if (ctrl === true) return `ctrl-${name}`;
   if (name === 'enter') return 'return';
-  return text !== undefined && /^\P{Cc}$/u.test(text) ? text : name;
+  return /^\P{Cc}$/u.test(text) ? text : name;
+}
+
+/**
+ * Node reports Esc and a key that follows at once as that key with Alt. The browser has no use for Alt, and a slow
+ * connection delivers keys together, so they are separated again.
+ */
+function keyNames(key: Key): string[] {
+  const { sequence = '' } = key;
+  let escapes = 0;
+  while (sequence[escapes] === ESC) escapes++;
+  const rest = sequence.slice(escapes);
+  // The last Esc before `[A` or `OA` is part of that key.
+  if (escapes > 0 && /^[[O]./.test(rest)) escapes--;
+  return [...Array.from({ length: escapes }, () => 'escape'), ...(rest === '' ? [] : [keyName(rest, key)])];
 }
 
 /** Takes over the terminal on stdin and stdout. It is also restored if the process exits without `close`. */
@@ -42,10 +63,11 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
     update.done();
     stdout.write(ansi.eraseScreen + ansi.cursorTo(0, 0));
   };
-  const onKey = (text: string | undefined, key: Key): void => {
-    const name = keyName(text, key);
-    if (name === 'ctrl-l') clear();
-    events.onKey(name);
+  const onKey = (_text: string | undefined, key: Key): void => {
+    for (const name of keyNames(key)) {
+      if (name === 'ctrl-l') clear();
+      events.onKey(name);
+    }
   };
   const onResize = (): void => {
     clear();
@@ -62,7 +84,8 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
     .on('resize', onResize)
     .on('error', onEnd)
     .write(ansi.enterAlternativeScreen + ansi.cursorHide);
-  emitKeypressEvents(stdin);
+  // The timeout can only be set through an interface. This one reads nothing.
+  emitKeypressEvents(stdin, createInterface({ input: new PassThrough(), escapeCodeTimeout: ESCAPE_TIMEOUT_MS }));
   stdin.on('end', onEnd).on('error', onEnd).setRawMode(true).on('keypress', onKey).resume();
   clear();
   return {
@@ -76,6 +99,7 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
         Array.from({ length: height }, (_, row) => `${paint(lines[row] ?? [], width, hasColor) || ' '}\n`).join(''),
       );
     },
+    copy: (text) => void stdout.write(`${ESC}]52;c;${Buffer.from(text).toString('base64')}\x07`),
     close,
   };
 }

@@ -2,20 +2,28 @@ import { messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
 import type { Activity, Change } from './activity.ts';
-import { type Line, wrapLine } from './line.ts';
+import { type Line, type Span, wrapLine } from './line.ts';
 import { Scroll } from './scroll.ts';
+import type { Sizes } from './sizes.ts';
 import type { Source } from './source.ts';
 import type { Size } from './terminal.ts';
 
 /** What views may use of the browser. */
 export interface Host {
   readonly source: Source;
-  /** Undefined for a snapshot. */
+  /** Undefined for a snapshot and for the past. */
   readonly activity: Activity | undefined;
   readonly encryption: EncryptionConfig | undefined;
+  readonly sizes: Sizes;
+  /** Whether levels are shown with sizes. */
+  showsSizes: boolean;
   open(view: View): void;
   /** Reads a line of text at the bottom of the screen. */
   prompt(label: string, onAnswer: (text: string) => void): void;
+  /** Shows a message until the next key. */
+  notify(message: Span): void;
+  /** Sends a text to the terminal's clipboard. */
+  copy(text: Uint8Array): void;
   redraw(): void;
 }
 
@@ -57,6 +65,16 @@ export abstract class View {
     this.close();
     this.#loading = new AbortController();
     void this.#load(this.#loading.signal);
+  }
+
+  /** Loads at the user's request, so nothing that was read before is used. */
+  reload(): void {
+    this.load();
+  }
+
+  /** Is called when the user comes back to the view. */
+  resume(): void {
+    this.reloadIfStale();
   }
 
   reloadIfStale(): void {

@@ -1,25 +1,43 @@
+import { prefixRange } from '../../base/index.ts';
+import { type Client, failedWith } from '../../client/index.ts';
+import type { Context } from '../program/context.ts';
 import { clusterSource } from '../browser/cluster-source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../browser/start.ts';
 import { defineCommand } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
 import { keyBytes } from '../shared/ranges.ts';
 
+/** Reports a compacted or future revision before the screen is taken over. The browser handles limited users itself. */
+async function checkRevision(
+  context: Context,
+  { kv }: Client,
+  { prefix, rev }: { prefix: string; rev: bigint },
+): Promise<void> {
+  try {
+    await kv.range({ key: prefixRange(keyBytes(prefix)).key, revision: rev, count_only: true }, context.freshBounds());
+  } catch (error) {
+    if (!failedWith(error, 'permission-denied')) throw error;
+  }
+}
+
 export const command = defineCommand({
   usage: '[options] [prefix]',
   long: `Browse keys, values, history, live changes and members in the terminal. Nothing is changed.
 Press ? for the keys, and q to quit.`,
-  examples: ['etcdctl browse', 'etcdctl browse /registry/'],
+  examples: ['etcdctl browse', 'etcdctl browse /registry/', 'etcdctl browse --rev=1200 /app/'],
   flags: browserFlags,
   mutatesCluster: false,
   options(flags, { args }) {
     if (args.length > 1) throw badArgs('browse takes at most one argument, a prefix');
-    return { ...flags, prefix: args[0] ?? '' };
+    return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, prefix: args[0] ?? '' };
   },
   async run(context, options) {
     requireTerminal(context.io);
-    const source = clusterSource(context, await context.client(), keyBytes(options.delimiter));
+    const client = await context.client();
+    const source = clusterSource(context, client, keyBytes(options.delimiter), options.rev);
     // A wrong endpoint or certificate is reported as by other commands, and kubectl may need the terminal for a login.
     await source.cluster?.ping(keyBytes(options.prefix));
+    if (options.rev > 0n) await checkRevision(context, client, options);
     return startBrowser(context.io, source, options);
   },
 });

@@ -1,16 +1,16 @@
 /** The browser in a pseudo-terminal of 80x24, with both builds. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
 import { run } from '../../support/run.ts';
 import { Screen } from '../../support/screen.ts';
 import { subject } from '../../support/subject.ts';
 
-const [ENTER, DOWN, LEFT] = ['\r', '\x1b[B', '\x1b[D'];
-const SECRET = 'aHVudGVyMg==';
+const [ENTER, ESC, DOWN, LEFT] = ['\r', '\x1b', '\x1b[B', '\x1b[D'];
+const SECRET = 'hunter2';
 
 const data = {
   '/app/config': { name: '東京', port: 8080 },
@@ -18,9 +18,22 @@ const data = {
   '/app/db/url': 'db:5432',
   '/big/value': 'x'.repeat(20_000),
   '/odd/\x1b]0;title\x07': 'a\x1b[2Jb\rc\u009b',
-  '/registry/secrets/default/a': { apiVersion: 'v1', kind: 'Secret', data: { a: SECRET } },
+  '/registry/secrets/default/a': { apiVersion: 'v1', kind: 'Secret', data: { a: btoa(SECRET) } },
   [`/${'東京'.repeat(30)}/a`]: 'wide',
 };
+
+function temporaryFile(name: string): string {
+  const directory = mkdtempSync(join(tmpdir(), 'browse-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return join(directory, name);
+}
+
+/** The texts that were sent to the clipboard. */
+const copiesOf = ({ output }: Screen): string[] =>
+  output
+    .split(`${ESC}]52;c;`)
+    .slice(1)
+    .map((rest) => Buffer.from(rest.slice(0, rest.indexOf('\x07')), 'base64').toString());
 
 describe.each([
   ['Node', subject('etcdctl')],
@@ -43,7 +56,7 @@ describe.each([
     const { header } = await client.put('/app/config').value('{"name":"東京","port":9090}');
     const screen = open(['browse', '/']);
     expect(await screen.shows('$ etcdctl ls /')).toMatch(/> app\/ +3\n {2}big\/ +1\n/);
-    expect(await screen.type('s', '$ etcdctl du /')).toMatch(/> big\/ +1 +20 kB\n/);
+    expect(await screen.type('s', '$ etcdctl du /')).toMatch(/> big\/ +1 +20 kB ━+\n/);
     await screen.type('s', '> app/');
     await screen.type(ENTER, '> config');
     expect(await screen.type(ENTER, '$ etcdctl get --decode /app/config')).toMatch(/name: "?東京"?\nport: 9090/);
@@ -65,11 +78,81 @@ describe.each([
       await screen.shows('\n> ');
       await screen.type(ENTER, 'Press x');
       expect(await screen.type('H', 'History of')).toContain('Press x');
-      expect(screen.output).not.toContain(SECRET);
+      for (const form of [SECRET, btoa(SECRET)]) expect(screen.output).not.toContain(form);
       await screen.type('x', SECRET);
       await screen.type(`${LEFT}x`, new RegExp(`${SECRET}[^]*etcdctl get`));
       expect(await screen.type('x', 'Press x')).not.toContain(SECRET);
     }
+  });
+
+  it('copies and saves a Secret only after it was shown', async () => {
+    const screen = (await setUp()).open(['browse', '/registry/secrets/default/']);
+    const file = temporaryFile('secret.yaml');
+    await screen.shows('> a');
+    await screen.type(ENTER, 'Press x');
+    await screen.type('y', 'Not copied');
+    await screen.type('S', 'Not saved');
+    await screen.type('xxy', 'Not copied');
+    expect(copiesOf(screen)).toEqual([]);
+    await screen.type('xy', 'clipboard');
+    const yaml = `apiVersion: v1\nkind: Secret\nstringData:\n  a: ${SECRET}\n`;
+    expect(copiesOf(screen)).toEqual([yaml]);
+    await screen.type('S', 'Save as: _');
+    await screen.type(file + ENTER, 'Saved the YAML');
+    expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([yaml, 0o600]);
+    await screen.type(`S${file}${ENTER}`, /Not saved: .*exists/);
+  });
+
+  it('hides managedFields until asked', async () => {
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { managedFields: [{ manager: 'kubelet' }], name: 'a' } };
+    const screen = (await setUp({ data: { pod } })).open(['browse']);
+    await screen.shows('> pod');
+    expect(await screen.type(ENTER, 'Press f')).not.toContain('kubelet');
+    await screen.type('f', 'manager: kubelet');
+    expect(await screen.type('H', 'History of')).not.toContain('kubelet');
+    await screen.type('f', 'manager: kubelet');
+  });
+
+  it('keeps sizes between levels, until r measures them again', async () => {
+    const { client, open } = await setUp();
+    const screen = open(['browse', '/app/']);
+    await screen.shows('> config');
+    await screen.type('s', /> db\/ +2 +41 B ━+\n {2}config +40 B ━+/);
+    await client.put('/app/db/url').value('x'.repeat(989));
+    await screen.type(ENTER, /> password +23 B ━+\n {2}url +18 B/);
+    await screen.type('r', /url +1.0 kB ━+ .*\n> password +23 B [━╸] *\n/);
+    await screen.type(`s${LEFT}`, /WRITES\/S\n {2}config\n> db\//);
+  });
+
+  it('browses a past revision of a cluster or a snapshot, and explains one that is not there', async () => {
+    const { cluster, client, open } = await setUp();
+    const past = BigInt((await client.put('/app/config').value('earlier')).header.revision);
+    await client.put('/app/config').value('later');
+    await client.delete().prefix('/app/db/');
+    await client.kv.compact({ revision: `${past}`, physical: true });
+    const file = temporaryFile('s.db');
+    writeFileSync(file, await cluster.snapshot());
+    for (const browse of [['browse'], ['snapshot', 'browse', file]]) {
+      const screen = open([...browse, '/app/', `--rev=${past}`]);
+      expect(await screen.shows(`PAST r${past}`)).toMatch(/> config\n {2}db\/ +\(deleted\) +2\n/);
+      expect(await screen.type(ENTER, '\nearlier')).toContain(`--rev=${past} /app/config`);
+      await screen.type(`${LEFT}s`, /> db\/ .* 41 B/);
+      const refusal = (revision: bigint) => open([...browse, `--rev=${revision}`]).shows('exit code 1.');
+      expect(await refusal(past - 1n)).toMatch(new RegExp(`has been compacted\n.*revisions? ${past}`));
+      expect(await refusal(past + 3n)).toMatch(new RegExp(`future revision\n.* ${past + 2n}`));
+    }
+  });
+
+  it('takes Esc as a key of its own, also if another follows at once', async () => {
+    const screen = (await setUp()).open(['browse', '/']);
+    await screen.shows('> app/');
+    await screen.type(ENTER, '> config');
+    await screen.type(ESC, '> app/');
+    await screen.type(`${ENTER}${ESC}j`, '> big/');
+    await screen.type(`${ENTER}${ESC}${DOWN}`, '> odd/');
+    await screen.type(`/abc${ESC}k`, '> big/');
+    await screen.type(`${ENTER}?${ESC}${ESC}/`, /> big\/[^]*Search keys/);
+    await screen.type(`${ESC}q`, 'exit code 0.');
   });
 
   it('escapes control characters, and shows a command that bash reads as the same key', async () => {
@@ -91,7 +174,7 @@ describe.each([
     screen.resize(5, 3);
     screen.resize(160, 30);
     await screen.shows(/京\/ +1\n{20}\$ /);
-    expect(countCells(148)).toEqual(['3', '1']);
+    expect(countCells(132)).toEqual(['3', '1']);
   });
 
   it('loads more of a large level at its end', async () => {
@@ -142,15 +225,14 @@ describe.each([
   it('browses a snapshot', async () => {
     const { cluster, client, open } = await setUp();
     await client.put('/app/config').value('later');
-    const file = join(mkdtempSync(join(tmpdir(), 'browse-')), 's.db');
-    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    const file = temporaryFile('s.db');
     writeFileSync(file, await cluster.snapshot());
     await cluster.stop();
     const screen = open(['snapshot', 'browse', file, '/app/']);
     expect(await screen.shows(`$ etcdutl snapshot ls ${file} /app/`)).toMatch(/db\/ +2/);
     await screen.type(ENTER, '\nlater');
     await screen.type('H', /- ?port: 8080/);
-    await screen.type(`${LEFT}${LEFT}s`, /> db\/ +2 +46 B/);
+    await screen.type(`${LEFT}${LEFT}s`, /> db\/ +2 +41 B/);
     await screen.type('q', 'exit code 0.');
   });
 

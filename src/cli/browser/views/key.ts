@@ -1,10 +1,15 @@
-import { formatSize, printable } from '../../../base/index.ts';
-import { type Decoder, decoderFor } from '../../../kubernetes/index.ts';
+import { formatSize, messageOf, nodeFiles, printable } from '../../../base/index.ts';
+import { type DecodedValue, type Decoder, decoderFor } from '../../../kubernetes/index.ts';
+import type { KeyHistory } from '../../../operations/history/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
+import { valueLines } from '../../printers/decoded/changes.ts';
+import { diffLines } from '../../printers/decoded/line-diff.ts';
+import { decodedText } from '../../printers/decoded/text.ts';
 import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
+import { type ExportedValue, exportedValue, forClipboard, saveValue } from '../export-value.ts';
 import { type Line, span, type Style } from '../line.ts';
-import { isSecret } from '../secrets.ts';
+import { hasManagedFields, isSecret, shownValue } from '../shown-value.ts';
 import { idOf } from '../source.ts';
 import { type Host, TextView } from '../view.ts';
 
@@ -14,8 +19,14 @@ const ACTIONS = { '+': 'created', '~': 'changed', '-': 'deleted' } as const;
 
 export const SIGN_STYLES: Readonly<Record<string, Style>> = { '+': 'green', '~': 'yellow', '-': 'red' };
 
+const linesOf = (decoded: DecodedValue): string[] => decodedText(decoded).split('\n').slice(0, -1);
+
+/** A view of one key. What it hides is shown and hidden again without a request. */
 abstract class KeyView extends TextView {
   protected readonly key: Uint8Array;
+  protected showsManagedFields = false;
+  /** Of the values that are loaded. */
+  protected has = { secret: false, managedFields: false };
   #showsSecret = false;
 
   constructor(host: Host, key: Uint8Array) {
@@ -23,27 +34,46 @@ abstract class KeyView extends TextView {
     this.key = key;
   }
 
+  protected abstract render(): Line[];
+
+  protected get isHidden(): boolean {
+    return this.has.secret && !this.#showsSecret;
+  }
+
+  protected get toggleHints(): string {
+    const { secret, managedFields } = this.has;
+    return `${secret ? 'x secret  ' : ''}${managedFields && !this.isHidden ? 'f fields  ' : ''}`;
+  }
+
   override isAffectedBy({ key }: Change): boolean {
     return key === idOf(this.key);
   }
 
   override onKey(key: string): void {
-    if (key !== 'x') return super.onKey(key);
-    this.#showsSecret = !this.#showsSecret;
-    // The secret leaves the screen at once, also if the cluster does not answer.
-    this.setText([]);
-    this.load();
+    if (key === 'x') this.#showsSecret = !this.#showsSecret;
+    else if (key === 'f') this.showsManagedFields = !this.showsManagedFields;
+    else return super.onKey(key);
+    this.setText(this.render());
   }
 
-  protected hides(versions: readonly KeyValue[], decode: Decoder): boolean {
-    return !this.#showsSecret && versions.some((kv) => isSecret(kv, decode(kv)));
+  protected showValues(values: readonly (readonly [KeyValue, DecodedValue])[]): void {
+    this.has = {
+      secret: values.some(([kv, decoded]) => isSecret(kv, decoded)),
+      managedFields: values.some(([, decoded]) => hasManagedFields(decoded)),
+    };
+    this.setText(this.render());
   }
 }
 
-/** The current value of a key, decoded. */
+/** The value of a key, decoded. */
 export class ValueView extends KeyView {
   readonly title = printable(this.key);
-  readonly hints = 'H history  x secret  / find';
+  /** Undefined until it is loaded. */
+  #value: readonly [KeyValue, DecodedValue] | 'missing' | undefined;
+
+  get hints(): string {
+    return `${this.toggleHints}${this.isHidden ? '' : 'y copy  S save  '}H history${this.has.secret ? '' : '  / find'}`;
+  }
 
   command(): string {
     return commandsOn(this.host.source, this.key).get;
@@ -51,27 +81,66 @@ export class ValueView extends KeyView {
 
   override onKey(key: string): void {
     if (key === 'H') this.host.open(new HistoryView(this.host, this.key));
+    else if (key === 'y') this.#report('Not copied', () => this.#copy());
+    else if (key === 'S') this.#report('Not saved', () => this.#askForFile());
     else super.onKey(key);
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
     const kv = await this.host.source.read(this.key, signal);
-    if (kv === undefined) return this.setText([[span('The key does not exist. Press H for its history.', 'yellow')]]);
-    const { decodedText } = await import('../../printers/decoded/text.ts');
-    const decode = await decoderFor([kv], this.host.encryption);
-    const decoded = decode(kv);
+    const value = kv && ([kv, (await decoderFor([kv], this.host.encryption))(kv)] as const);
+    signal.throwIfAborted();
+    this.#value = value ?? 'missing';
+    this.showValues(value ? [value] : []);
+  }
+
+  protected render(): Line[] {
+    if (this.#value === undefined) return [];
+    if (this.#value === 'missing') return [[span('The key does not exist. Press H for its history.', 'yellow')]];
+    const [kv, decoded] = this.#value;
     const lease = kv.lease === 0n ? '' : `, lease ${kv.lease.toString(16)}`;
     const about = `${decoded.type}, ${formatSize(BigInt(kv.value.length))}, version ${kv.version}, created r${kv.create_revision}, modified r${kv.mod_revision}${lease}`;
-    const lines = decodedText(decoded).split('\n').slice(0, -1);
-    const value = this.hides([kv], decode)
-      ? [HIDDEN]
-      : lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)));
-    this.setText([[span(about, 'dim')], ...value]);
+    if (this.isHidden) return [[span(about, 'dim')], HIDDEN];
+    const lines = linesOf(shownValue(decoded, this.showsManagedFields));
+    if (this.has.managedFields && !this.showsManagedFields)
+      lines.splice(lines.indexOf('metadata:') + 1, 0, '  # managedFields is hidden. Press f to show it.');
+    return [[span(about, 'dim')], ...lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)))];
+  }
+
+  #exported(): ExportedValue {
+    if (typeof this.#value !== 'object') throw new Error('no value is shown.');
+    if (this.isHidden) throw new Error('the value may be a secret. Press x first.');
+    const { encryption } = this.host;
+    return exportedValue(...this.#value, { showsManagedFields: this.showsManagedFields, encryption });
+  }
+
+  #copy(): void {
+    const { bytes, description } = forClipboard(this.#exported());
+    this.host.copy(bytes);
+    // A terminal does not answer whether it has accepted the text.
+    this.host.notify(span(`Sent ${description} to the terminal's clipboard.`, 'green'));
+  }
+
+  #askForFile(): void {
+    const { bytes, description } = this.#exported();
+    this.host.prompt('Save as: ', (typed) =>
+      this.#report('Not saved', () =>
+        this.host.notify(span(`Saved ${description} as ${saveValue(nodeFiles, typed, bytes)}`, 'green')),
+      ),
+    );
+  }
+
+  #report(failure: string, action: () => void): void {
+    try {
+      action();
+    } catch (error) {
+      this.host.notify(span(`${failure}: ${messageOf(error)}`, 'red'));
+    }
   }
 }
 
 function yamlLine(line: string): Line {
-  if (line.startsWith('#')) return [span(line, 'dim')];
+  if (/^ *#/.test(line)) return [span(line, 'dim')];
   const [, indent = '', name = '', rest = ''] = /^((?: |- )*)(\S+:(?= |$))?(.*)$/s.exec(line) ?? [];
   return [
     span(indent),
@@ -83,38 +152,47 @@ function yamlLine(line: string): Line {
 /** The versions of a key, the newest first, each with the lines that it changed. */
 export class HistoryView extends KeyView {
   readonly title = `History of ${printable(this.key)}`;
-  readonly hints = 'x secret  / find';
+  #loaded: { readonly history: KeyHistory; readonly decode: Decoder } | undefined;
+
+  get hints(): string {
+    return `${this.toggleHints}/ find`;
+  }
 
   command(): string {
     return commandsOn(this.host.source, this.key).history;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const { events, omitted, compactRevision, warnings } = await this.host.source.history(
-      this.key,
-      MAX_VERSIONS,
-      signal,
-    );
-    const { valueLines } = await import('../../printers/decoded/changes.ts');
-    const { diffLines } = await import('../../printers/decoded/line-diff.ts');
-    const versions = events.flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
+    const history = await this.host.source.history(this.key, MAX_VERSIONS, signal);
+    const versions = history.events.flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
     const decode = await decoderFor(versions, this.host.encryption);
-    const isHidden = this.hides(versions, decode);
-    const linesOf = (event: Event): Line[] => {
+    signal.throwIfAborted();
+    this.#loaded = { history, decode };
+    this.showValues(versions.map((kv) => [kv, decode(kv)]));
+  }
+
+  protected render(): Line[] {
+    if (this.#loaded === undefined) return [];
+    const { history, decode } = this.#loaded;
+    const { events, omitted, compactRevision, warnings } = history;
+    const shown: Decoder = (kv) => shownValue(decode(kv), true);
+    const versionLines = (kv: KeyValue | undefined): string[] =>
+      kv && this.showsManagedFields ? linesOf(shown(kv)) : valueLines(kv, shown);
+    const eventLines = (event: Event): Line[] => {
       const sign = signOf(event);
       const changes =
-        isHidden || sign === '-' ? [] : diffLines(valueLines(event.prev_kv, decode), valueLines(event.kv, decode));
+        this.isHidden || sign === '-' ? [] : diffLines(versionLines(event.prev_kv), versionLines(event.kv));
       return [
         [span(`r${event.kv?.mod_revision} ${ACTIONS[sign]}`, 'bold')],
         ...changes.map((line) => [span(`  ${line}`, SIGN_STYLES[line.charAt(0)])]),
       ];
     };
-    this.setText([
+    return [
       ...warnings.map((warning) => [span(warning, 'yellow')]),
-      ...(isHidden ? [HIDDEN] : []),
-      ...events.flatMap(linesOf),
+      ...(this.isHidden ? [HIDDEN] : []),
+      ...events.flatMap(eventLines),
       ...(omitted > 0 ? [[span(`${omitted} older versions are not shown.`, 'dim')]] : []),
       ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
-    ]);
+    ];
   }
 }

@@ -1,8 +1,10 @@
 import { equalBytes, formatSize, printable, shellWord, utf8Decode } from '../../../base/index.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
+import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { fit, type Line, span } from '../line.ts';
+import type { LevelSizes } from '../sizes.ts';
 import { idOf } from '../source.ts';
 import type { Size } from '../terminal.ts';
 import { type Host, View } from '../view.ts';
@@ -12,25 +14,42 @@ import { HistoryView, ValueView } from './key.ts';
 /** The entries that are loaded at first. The number doubles whenever the selection reaches the last one. */
 const FIRST_ENTRIES = 2000;
 const COLUMN_WIDTH = 10;
+const NAME_WIDTH = 24;
+const BAR_WIDTH = { min: 12, max: 50 };
+const DELETED = ' (deleted)';
 
 /** One level of the tree, or the keys below it that contain a text. */
 export class LevelView extends View {
   readonly prefix: Uint8Array;
-  readonly title: string;
   readonly hints: string;
   readonly #search: string;
   #entries: readonly ListEntry[] = [];
+  #nameWidth = NAME_WIDTH;
   #limit = FIRST_ENTRIES;
   #hasMore = false;
-  #showsSizes = false;
-  #sizes: ReadonlyMap<string, number> | undefined;
+  /** Set while the entries are sorted by size. */
+  #sizes: LevelSizes | undefined;
+  #totalBytes = 0;
+  /** Of a past revision: the entries that no longer exist. */
+  #deleted: ReadonlySet<string> = new Set();
+  /** Whether the selection follows its entry when the order changes. Until the user has chosen one, it stays on top. */
+  #isChosen = false;
 
   constructor(host: Host, prefix: Uint8Array, search = '') {
     super(host);
     this.prefix = prefix;
     this.#search = search;
-    this.title = (printable(prefix) || 'All keys') + (search && `, with "${search}"`);
-    this.hints = search ? 'H history' : `/ search  s sizes  H history${host.activity ? '  w changes  m members' : ''}`;
+    const live = `${host.activity ? '  w changes' : ''}${host.source.cluster ? '  m members' : ''}`;
+    this.hints = search ? 'H history' : `/ search  s sizes  H history${live}`;
+  }
+
+  get title(): string {
+    const total = this.#sizes ? `  ${formatSize(BigInt(this.#totalBytes))}` : '';
+    return (printable(this.prefix) || 'All keys') + (this.#search && `, with "${this.#search}"`) + total;
+  }
+
+  get #showsSizes(): boolean {
+    return this.host.showsSizes && !this.#search;
   }
 
   command(): string {
@@ -41,7 +60,17 @@ export class LevelView extends View {
 
   /** Searches and sizes read the whole prefix, so they are only repeated on request. */
   override isAffectedBy({ key, sign }: Change): boolean {
-    return sign !== '~' && !this.#search && !this.#showsSizes && key.startsWith(idOf(this.prefix));
+    return sign !== '~' && !this.#search && this.#sizes === undefined && key.startsWith(idOf(this.prefix));
+  }
+
+  override reload(): void {
+    if (this.#showsSizes) this.host.sizes.forget(idOf(this.prefix));
+    this.load();
+  }
+
+  override resume(): void {
+    if (this.#showsSizes === (this.#sizes === undefined)) this.load();
+    else super.resume();
   }
 
   lines({ width, height }: Size): Line[] {
@@ -51,43 +80,56 @@ export class LevelView extends View {
         ? activity?.rates(idOf(this.prefix), this.#search ? '' : idOf(source.delimiter))
         : undefined;
     const sizes = this.#sizes;
-    const row = (name: Line, keys: string, size: string, rate: string): Line => {
-      const cells = [keys, ...(sizes ? [size] : []), ...(rates ? [rate] : [])]
-        .map((cell) => cell.padStart(COLUMN_WIDTH))
-        .join('');
-      return [...fit(name, Math.max(COLUMN_WIDTH, width - 2 - cells.length)), span(cells)];
-    };
-    const rows = this.scroll.list(this.#entries, { width, height: height - 1 }, ({ name, isPrefix, keys }) => {
-      const label = span(
-        printable(name.subarray(this.prefix.length)) || printable(name),
-        isPrefix ? 'cyan' : undefined,
-      );
-      const id = idOf(name);
-      return row(
-        [label],
-        isPrefix ? `${keys ?? ''}` : '',
-        formatSize(BigInt(sizes?.get(id) ?? 0)),
-        rates?.get(id)?.toFixed(1) ?? '',
-      );
-    });
+    const free = width - 2 - COLUMN_WIDTH * (1 + (sizes ? 1 : 0) + (rates ? 1 : 0));
+    const barWidth = sizes ? Math.max(BAR_WIDTH.min, Math.min(BAR_WIDTH.max, free - this.#nameWidth)) : 0;
+    const nameWidth = Math.max(COLUMN_WIDTH, Math.min(this.#nameWidth, free - barWidth));
+    const row = (name: Line, keys: string, size: string, share: number, rate: string): Line => [
+      ...fit(name, nameWidth),
+      span(keys.padStart(COLUMN_WIDTH)),
+      ...(sizes ? [span(size.padStart(COLUMN_WIDTH)), span(` ${bar(share, barWidth - 1)}`, 'green')] : []),
+      ...(rates ? [span(rate.padStart(COLUMN_WIDTH))] : []),
+    ];
+    const bytesOf = (entry: ListEntry | undefined): number => (entry && sizes?.get(idOf(entry.name))) ?? 0;
+    const largest = Math.max(1, bytesOf(this.#entries[0]));
+    const rows = this.scroll.list(this.#entries, { width, height: height - 1 }, (entry) =>
+      row(
+        this.#label(entry, nameWidth),
+        entry.isPrefix ? `${entry.keys ?? ''}` : '',
+        sizes?.has(idOf(entry.name)) ? formatSize(BigInt(bytesOf(entry))) : '',
+        bytesOf(entry) / largest,
+        rates?.get(idOf(entry.name))?.toFixed(1) ?? '',
+      ),
+    );
     const count = `${this.#hasMore ? 'first ' : ''}${this.#entries.length}`;
-    const head = [span('  '), ...row([span(`NAME (${count})`)], 'KEYS', 'SIZE', 'WRITES/S')].map(({ text }) =>
+    const head = [span('  '), ...row([span(`NAME (${count})`)], 'KEYS', 'SIZE', 0, 'WRITES/S')].map(({ text }) =>
       span(text, 'dim'),
     );
     const isEmpty = rows.length === 0 && !this.isLoading && this.error === undefined;
     return [head, ...(isEmpty ? [[span('  No keys.')]] : rows)];
   }
 
+  #nameOf({ name }: ListEntry): string {
+    return printable(name.subarray(this.prefix.length)) || printable(name);
+  }
+
+  #label(entry: ListEntry, width: number): Line {
+    const name = this.#nameOf(entry);
+    if (!this.#deleted.has(idOf(entry.name))) return [span(name, entry.isPrefix ? 'cyan' : undefined)];
+    // The mark stays visible beside a long name.
+    return [...fit([span(name, 'red')], Math.max(2, width - DELETED.length)), span(DELETED, 'red')];
+  }
+
   onKey(key: string): void {
     const { host, prefix } = this;
     const selected = this.#entries[this.scroll.position];
+    this.#isChosen = key !== 's';
     if (key === 'return' && selected) host.open(new (selected.isPrefix ? LevelView : ValueView)(host, selected.name));
     else if (key === 'H' && selected?.isPrefix === false) host.open(new HistoryView(host, selected.name));
     else if (key === '/') host.prompt('Search keys: ', (text) => host.open(new LevelView(host, prefix, text)));
     else if (key === 'w' && host.activity) host.open(new ChangesView(host, host.activity, prefix));
     else if (key === 's' && !this.#search) {
-      this.#showsSizes = !this.#showsSizes;
-      this.load();
+      host.showsSizes = !host.showsSizes;
+      this.reload();
     } else this.#move(key);
   }
 
@@ -99,36 +141,76 @@ export class LevelView extends View {
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const { source } = this.host;
-    const sizes = this.#showsSizes ? await source.sizes(this.prefix, signal) : undefined;
-    const search = this.#search.toLowerCase();
+    const showsSizes = this.#showsSizes;
+    const known = showsSizes ? this.host.sizes.of(idOf(this.prefix)) : undefined;
     const entries: ListEntry[] = [];
-    // The first entries are shown while the others are counted.
-    if (this.#entries.length === 0) this.#entries = entries;
+    // The first entries are shown while the others are counted, unless they are about to be sorted.
+    if (this.#entries.length === 0 && known === undefined) this.#entries = entries;
     let hasMore = false;
-    for await (const entry of source.list(this.prefix, search ? Number.POSITIVE_INFINITY : 1, signal)) {
+    let nameWidth = NAME_WIDTH;
+    const search = this.#search.toLowerCase();
+    for await (const entry of this.host.source.list(this.prefix, this.#depth, signal)) {
       if (!utf8Decode(entry.name).toLowerCase().includes(search)) continue;
       // The largest entry may be the last.
-      hasMore = sizes === undefined && entries.length === this.#limit;
+      hasMore = !showsSizes && entries.length === this.#limit;
       if (hasMore) break;
       entries.push({ name: Buffer.from(entry.name), isPrefix: entry.isPrefix, keys: entry.keys });
+      nameWidth = Math.max(nameWidth, displayWidth(this.#nameOf(entry)));
+      this.#nameWidth = Math.max(this.#nameWidth, nameWidth);
       this.host.redraw();
     }
+    const sizes = showsSizes ? await this.#sizesOf(entries, known, signal) : undefined;
+    const deleted = await this.#deletedOf(entries, signal);
     signal.throwIfAborted();
     this.#hasMore = hasMore;
+    this.#deleted = deleted;
+    this.#nameWidth = nameWidth + (deleted.size > 0 ? DELETED.length : 0);
     this.#show(sizes ? largestFirst(entries, sizes) : entries, sizes);
   }
 
-  /** Keeps the selection, unless the order changes. */
-  #show(entries: readonly ListEntry[], sizes: ReadonlyMap<string, number> | undefined): void {
+  get #depth(): number {
+    return this.#search ? Number.POSITIVE_INFINITY : 1;
+  }
+
+  /** Sizes that were read with another level serve until an entry is added. */
+  async #sizesOf(
+    entries: readonly ListEntry[],
+    known: LevelSizes | undefined,
+    signal: AbortSignal,
+  ): Promise<LevelSizes> {
+    if (known && entries.every(({ name }) => known.has(idOf(name)))) return known;
+    return this.host.sizes.measure(idOf(this.prefix), this.host.source.sizes(this.prefix, signal));
+  }
+
+  /** @param entries in the order of their keys */
+  async #deletedOf(entries: readonly ListEntry[], signal: AbortSignal): Promise<Set<string>> {
+    const latest = this.host.source.past?.latest;
+    const last = entries.at(-1);
+    if (latest === undefined || last === undefined) return new Set();
+    const deleted = new Set(entries.map(({ name }) => idOf(name)));
+    for await (const { name } of latest.list(this.prefix, this.#depth, signal)) {
+      if (Buffer.compare(name, last.name) > 0) break;
+      deleted.delete(idOf(name));
+    }
+    return deleted;
+  }
+
+  #show(entries: readonly ListEntry[], sizes: LevelSizes | undefined): void {
     const selected = this.#entries[this.scroll.position];
-    const isReordered = (sizes === undefined) !== (this.#sizes === undefined);
-    const position = isReordered || !selected ? 0 : entries.findIndex(({ name }) => equalBytes(name, selected.name));
+    const isReset = !this.#isChosen && (sizes === undefined) !== (this.#sizes === undefined);
+    const position = isReset || !selected ? 0 : entries.findIndex(({ name }) => equalBytes(name, selected.name));
     if (position >= 0) this.scroll.position = position;
     this.#entries = entries;
     this.#sizes = sizes;
+    this.#totalBytes = sizes ? entries.reduce((sum, { name }) => sum + (sizes.get(idOf(name)) ?? 0), 0) : 0;
   }
 }
 
-const largestFirst = (entries: readonly ListEntry[], sizes: ReadonlyMap<string, number>): ListEntry[] =>
+const largestFirst = (entries: readonly ListEntry[], sizes: LevelSizes): ListEntry[] =>
   entries.map((entry) => ({ ...entry, size: sizes.get(idOf(entry.name)) ?? 0 })).sort((a, b) => b.size - a.size);
+
+/** Draws a share of 0 to 1 in half columns. Unlike blocks, a line is also readable in the inverted row. */
+function bar(share: number, width: number): string {
+  const halves = Math.ceil(2 * share * width);
+  return ('━'.repeat(Math.floor(halves / 2)) + (halves % 2 === 1 ? '╸' : '')).padEnd(width);
+}

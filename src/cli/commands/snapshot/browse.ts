@@ -1,10 +1,27 @@
+import { messageOf } from '../../../base/index.ts';
+import { type Database, revisionBounds } from '../../../offline/snapshot/index.ts';
 import { snapshotSource } from '../../browser/snapshot-source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../../browser/start.ts';
 import { defineCommand } from '../../program/command.ts';
-import { badArgs } from '../../errors/errors.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
+
+/** Reports a compacted or future revision before the screen is taken over. */
+function checkRevision(database: Database, asked: bigint): void {
+  const { compacted, revision: latest } = revisionBounds(database, 0n);
+  try {
+    revisionBounds(database, asked);
+  } catch (error) {
+    const details = [
+      `the database has the revisions ${compacted > 1n ? compacted : 1n} to ${latest}`,
+      'hint: check --rev',
+    ];
+    throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
+  }
+}
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> [prefix]',
@@ -18,12 +35,14 @@ Press ? for the keys, and q to quit.`,
     if (path === undefined || args.length > 2)
       throw badArgs('snapshot browse needs a filename as argument and an optional prefix');
     if (path === '-') throw badArgs('snapshot browse reads the keyboard from stdin: pass the snapshot as <(command)');
-    return { ...flags, path, prefix };
+    return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, path, prefix };
   },
   async run(context, options) {
     requireTerminal(context.io);
-    return withKeys(context, options, (database) =>
-      startBrowser(context.io, snapshotSource(database, options.path, keyBytes(options.delimiter)), options),
-    );
+    return withKeys(context, options, (database) => {
+      if (options.rev > 0n) checkRevision(database, options.rev);
+      const source = snapshotSource(database, options.path, keyBytes(options.delimiter), options.rev);
+      return startBrowser(context.io, source, options);
+    });
   },
 });
