@@ -23,6 +23,8 @@ export interface ClientConfig {
   readonly trustsRuntime?: boolean;
   /** Where members serve their metrics, if not at their client URLs. */
   readonly metricsUrls?: readonly string[];
+  /** What the definition of this machine's member says. */
+  readonly localMember?: { readonly metricsUrls: readonly string[]; readonly peerCaFile: string | undefined };
   /** Carries all connections, instead of the network and any proxy. */
   readonly tunnel?: ClientTunnel | undefined;
 }

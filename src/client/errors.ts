@@ -55,6 +55,15 @@ export class ClientError extends Error {
     return new ClientError(kind, message, { ...(code !== undefined && { code }), explanations, obstacle, cause: this });
   }
 
+  /** Returns the error with another hint for its first cause, before its own. */
+  withHint(hint: string | undefined): ClientError {
+    const { kind, message, code, explanations, obstacle, cause } = this;
+    const [first] = explanations;
+    if (hint === undefined || first === undefined) return this;
+    const details = { explanations: [{ ...first, hint }, ...explanations], obstacle, cause };
+    return new ClientError(kind, message, { ...(code !== undefined && { code }), ...details });
+  }
+
   /** The message and the causes on one line, for a table or a field: `context deadline exceeded: connection refused`. */
   summary(): string {
     const causes = new Set(this.explanations.map(({ cause }) => cause));

@@ -37,6 +37,8 @@ export interface ClientDeps extends StreamSettings {
    * certificates. With this callback, it fails if both are the case.
    */
   readonly onLongWait?: (explanations: readonly Explanation[]) => void;
+  /** Returns another hint for a call that has reached no endpoint. */
+  readonly suggestion?: () => Promise<string | undefined>;
   /** Called when a connection has been established or has ended. */
   readonly onConnectivity?: () => void;
   /**
@@ -93,7 +95,8 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     const deadline = Deadline.after(deps.diagnosisTimeoutMs ?? Number.POSITIVE_INFINITY);
     const isWanted = !bounds.signal?.aborted && !caller.isClosed;
     const found = isWanted ? await ifInTime(diagnose(), { ...bounds, deadline }) : undefined;
-    return explainCall(error, bounds, { ...(found ?? situation.now()), rpc });
+    const failure = explainCall(error, bounds, { ...(found ?? situation.now()), rpc });
+    return failure.obstacle && isWanted ? failure.withHint(await deps.suggestion?.()) : failure;
   };
   if (token.isRenewable) {
     try {

@@ -38,6 +38,10 @@ export class EtcdMember {
     return join(this.#spec.directory, `${this.name}.data`);
   }
 
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
   get alive(): boolean {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }

@@ -19,6 +19,10 @@ export function chooseContext(env: Environment, typed: ReadonlyMap<string, unkno
   return env['ETCDCTL_CONTEXT'] ?? currentContext(env);
 }
 
+/** Returns the flags on the command line that ask for this node's member. */
+export const localFlagsOf = (typed: ReadonlyMap<string, unknown>): string[] =>
+  typed.get('local') === false ? [] : ['local', 'localMember', 'localRoot'].filter((flag) => typed.get(flag));
+
 /** A selected context that a command does not use, because of other flags or variables. */
 export interface BypassedContext {
   readonly name: string;

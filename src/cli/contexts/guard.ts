@@ -59,14 +59,14 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
     connection: {},
     isProtected: false,
   };
-  const causes = accessFlags
+  const causes = [...(settings.local ? ['local', 'localMember', 'localRoot'] : []), ...accessFlags]
     .filter((flag) => given.has(flag) || io.env[variableName(flag)])
     .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
-  warnOfRedirect(
-    context,
-    selected,
-    causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`,
-  );
+  // The flag --local says which cluster is meant, but not whether that is the protected one.
+  if (!settings.local || !given.has('local')) {
+    const cause = causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`;
+    warnOfRedirect(context, selected, cause);
+  }
   const { endpoints } = settings.client;
   const mayBeSamePod = selected.isProtected && settings.route?.hasPod(selected.connection.kubePod ?? '') === true;
   if (!isScripted && (mayBeSamePod || protects(selected, endpoints)))

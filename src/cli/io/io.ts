@@ -66,6 +66,8 @@ export interface Io {
   isShellJob?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
+  /** The folder in which a command without `--local` may look for this node's member; empty for `/`. */
+  readonly nodeRoot?: string;
   /** The program was started under the name `kubectl-etcdctl`. */
   readonly isKubectlPlugin?: boolean;
 }

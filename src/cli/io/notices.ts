@@ -24,6 +24,11 @@ export class Notices {
     else this.#stderr.write(safeFor(this.#stderr, `${line}\n`));
   }
 
+  /** Forgets a line that is held back, because the caller writes it. */
+  drop(line: string): void {
+    if (this.#held.includes(line)) this.#held.splice(this.#held.indexOf(line), 1);
+  }
+
   /** Writes the lines held back so far. Later lines are written immediately. */
   release(): void {
     this.#isHolding = false;

@@ -26,6 +26,7 @@ export function processIo(env: Io['env'] = process.env): Io {
     runChild,
     isShellJob,
     endsWithCommand: true,
+    nodeRoot: '',
     isKubectlPlugin: [process.argv0, process.argv[1] ?? ''].some((path) =>
       /(^|[/\\])kubectl-etcdctl(\.\w+)?$/.test(path),
     ),

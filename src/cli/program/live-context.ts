@@ -17,6 +17,7 @@ export interface ClientNotices {
   debug?(text: string): void;
   /** Only set for commands that retry while the server is unreachable. Called again whenever the causes change. */
   onRetry?(explanations: readonly Explanation[]): void;
+  suggestion?(): Promise<string | undefined>;
 }
 
 export const openRealClient: OpenClient = async (config, notices) =>
@@ -73,7 +74,10 @@ export class LiveContext implements Context {
 
   async connect(changes: ConfigChanges, reword = (text: string) => text): Promise<Client> {
     const isOneOfSeveral = changes.endpoints?.length === 1 && this.settings.client.endpoints.length > 1;
+    const { suggestion, client: configured } = this.settings;
+    const isConfigured = changes.endpoints?.every((url) => configured.endpoints.includes(url)) ?? true;
     const notices: ClientNotices = {
+      ...(suggestion && isConfigured && { suggestion }),
       warn: (text) => this.inform(reword(`Warning: ${text}`)),
       ...(this.settings.debug && { debug: (text: string) => this.note(text) }),
       ...(this.#waits && {
@@ -108,6 +112,7 @@ export class LiveContext implements Context {
   }
 
   note(text: string): void {
+    this.#notices.drop(text);
     this.io.stderr.write(safeFor(this.io.stderr, `${text}\n`));
   }
 

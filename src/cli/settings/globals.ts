@@ -20,9 +20,17 @@ export const connectionSpecs = {
   metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs'),
 } as const;
 
+/** The global flags that take the connection from this node's own member. */
+export const localSpecs = {
+  local: bool(false, "connect to this node's member, with the settings of its manifest, service or process"),
+  localMember: string('', 'which member --local means, if the node has several'),
+  localRoot: string('', "the folder with the node's files for --local, such as /host in kubectl debug"),
+} as const;
+
 /** The flags that every command accepts. Only `etcdctl options` lists them; the help of other commands does not. */
 export const globalFlags = {
   ...connectionSpecs,
+  ...localSpecs,
   debug: bool(false, 'print the effective settings and what the client does to stderr'),
   writeOut: string('simple', 'set the output format (fields, json, protobuf, simple, table, yaml)', {
     short: 'w',

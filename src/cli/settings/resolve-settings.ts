@@ -1,11 +1,11 @@
 import { formatMs, setPrintedConnection } from '../../base/index.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
-import { chooseContext } from '../contexts/choose.ts';
-import { accessFlags, kubeFlags } from '../contexts/connection.ts';
+import { chooseContext, localFlagsOf } from '../contexts/choose.ts';
+import { accessFlags, kubeFlags, targetFlags } from '../contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { variableName } from './environment.ts';
 import { badArgs } from '../errors/errors.ts';
-import { globalFlags, type GlobalValues } from './globals.ts';
+import { globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 import type { Io } from '../io/io.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
@@ -21,6 +21,7 @@ export async function resolveSettings(
   source: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Promise<Settings> {
+  if (usesLocal(io, notices, source, typed)) return localSettings(io, notices, source, typed);
   // As a plugin, the tool follows kubectl's current context, not its own.
   const isPlugin = io.isKubectlPlugin === true;
   const name = chooseContext(isPlugin ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
@@ -43,8 +44,48 @@ export async function resolveSettings(
     const { namespace, pod } = settings.route.target;
     const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
     setPrintedConnection(printedConnection(io, found, ''));
+    return settings;
   }
-  return settings;
+  return { ...settings, ...localSuggestion(io, source) };
+}
+
+/** The variable yields to everything that names a cluster, so that a node's certificates reach no other one. */
+function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typed: ReadonlyMap<string, unknown>) {
+  if (localFlagsOf(typed).length > 0) return true;
+  if (!flags.local) return false;
+  const isNamed =
+    io.isKubectlPlugin === true || Boolean(typed.get('context')) || targetFlags.some((flag) => set.has(flag));
+  if (isNamed) notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
+  return !isNamed;
+}
+
+async function localSettings(
+  io: Io,
+  notices: Notices,
+  source: SettingsSource,
+  typed: ReadonlyMap<string, unknown>,
+): Promise<Settings> {
+  const { applyLocal } = await import('../local/apply.ts');
+  const { local, own, flags, set } = applyLocal(io, notices, source, typed);
+  const { program = [], flags: printed } = printedConnection(io, { flags, set: own }, '');
+  const { context: _, ...beside } = printed;
+  const { localMember, localRoot } = flags;
+  setPrintedConnection({
+    program,
+    flags: { local: true, localMember: localMember || undefined, localRoot: localRoot || undefined, ...beside },
+  });
+  const settings = await settingsOf(io, notices, { flags, set });
+  const localFiles = { metricsUrls: local.connection.metricsUrls ?? [], peerCaFile: local.peerCaFile };
+  return { ...settings, client: { ...settings.client, localMember: localFiles }, local };
+}
+
+/** The node is searched only after a failure, and only if the command may have meant its member. */
+function localSuggestion({ nodeRoot }: Io, { flags, set }: SettingsSource): Pick<Settings, 'suggestion'> {
+  const root = flags.localRoot || nodeRoot;
+  const endpoints = set.has('endpoints') ? flags.endpoints : undefined;
+  const isOwn = endpoints?.every((url) => /^(https?:\/\/)?(localhost|127\.0\.0\.1|\[::1\]):(2379|4001)$/.test(url));
+  if (root === undefined || isOwn === false || flags.discoverySrv !== '' || (isOwn && flags.cert !== '')) return {};
+  return { suggestion: async () => (await import('../local/suggestion.ts')).suggestLocal(root, endpoints) };
 }
 
 /**
@@ -146,7 +187,7 @@ async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Pr
 }
 
 /** Flags that Go's etcdctl lacks. --debug shows them only if they are set. */
-const ownFlags: readonly string[] = [...kubeFlags, 'metricsUrls', 'context', 'yes'];
+const ownFlags: readonly string[] = [...kubeFlags, ...Object.keys(localSpecs), 'metricsUrls', 'context', 'yes'];
 
 /** Prints the settings that --debug shows first: one line per variable name, with secrets masked. */
 function printEffective(io: Io, flags: GlobalValues): void {

@@ -29,6 +29,8 @@ export interface Settings {
   readonly context?: StoredContext;
   /** The member that `--local` has found. */
   readonly local?: LocalMember;
+  /** Returns another hint for a connection that has failed. */
+  readonly suggestion?: () => Promise<string | undefined>;
 }
 
 /** The settings of a command that does not contact a cluster. */

@@ -5,7 +5,7 @@ import { readEndpoints } from '../endpoints.ts';
 
 /** Where a member may serve its metrics, other than at its client URL. */
 export interface MetricsUrls {
-  /** What its own flags say, if the route to it tells them. */
+  /** What its own flags say, if the route to it or its node tells them. */
   readonly declared: readonly string[];
   /** Where distributions of Kubernetes serve them, in groups that are tried in turn. Other servers may listen there. */
   readonly usual: readonly (readonly string[])[];
@@ -19,10 +19,12 @@ const PLAIN_PORT = 2381;
 const HTTP_PORTS = [9978, 2381, 2382, 2383];
 
 /** @param clientUrl where the member answers */
-export function likelyMetricsUrls(clientUrl: string, { endpoints, tls, tunnel }: ClientConfig): MetricsUrls {
+export function likelyMetricsUrls(clientUrl: string, config: ClientConfig): MetricsUrls {
+  const { endpoints, tls, tunnel, localMember } = config;
+  const ofLocal = localMember?.metricsUrls ?? [];
   const [own, ...configured] = readEndpoints([clientUrl, ...endpoints], tls !== undefined);
-  if (own === undefined || 'problem' in own || own.address.kind !== 'tcp') return { declared: [], usual: [] };
-  const declared = tunnel?.metricsUrls?.(own.address) ?? [];
+  if (own === undefined || 'problem' in own || own.address.kind !== 'tcp') return { declared: ofLocal, usual: [] };
+  const declared = tunnel?.metricsUrls?.(own.address) ?? ofLocal;
   if (own.address.port !== CLIENT_PORT) return { declared, usual: [] };
   const { host } = own.address;
   // These ports are mostly open on loopback alone. A tunnel ends there anyway.

@@ -1,5 +1,5 @@
 import { etcdctl, FileError, nodeFiles, printable } from '../../../base/index.ts';
-import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import {
@@ -8,21 +8,22 @@ import {
   connectionFlags,
   isInCluster,
   kubeFlags,
+  targetFlags,
   textFlags,
 } from '../../contexts/connection.ts';
 import { completed } from '../../contexts/context-file.ts';
 import { hostsOf } from '../../contexts/hosts.ts';
-import { isLayout } from '../../contexts/layouts.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { homeDirectory } from '../../settings/environment.ts';
+import { homeDirectory, readEnvironment } from '../../settings/environment.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, flagName, type FlagValues, string } from '../../flags/index.ts';
-import { connectionSpecs } from '../../settings/globals.ts';
-import { connectionOfNode, connectionOfText, connectionOfVariables, sources } from './source.ts';
+import { connectionSpecs, localSpecs } from '../../settings/globals.ts';
+import { connectionOfNode, connectionOfText, connectionOfVariables, isNodeSource, sources } from './source.ts';
 
 const flags = {
   ...connectionSpecs,
+  ...localSpecs,
   from: string('', `take the connection from here (${sources.join(', ')})`, { values: sources }),
   direct: bool(false, 'connect directly, even if the alias runs kubectl exec'),
   discover: bool(false, 'ask the cluster for the endpoints of all its members'),
@@ -40,6 +41,8 @@ interface Options {
   readonly text: string | undefined;
   /** One of `sources`; empty to decide by what is there. */
   readonly from: string;
+  /** The values of `--local-member` and `--local-root`. */
+  readonly node: { readonly member: string; readonly root: string };
   /** The connection flags on the command line. */
   readonly typed: Connection;
   readonly isDirect: boolean;
@@ -53,7 +56,10 @@ interface Options {
 function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const [name, text] = args;
   if (name === undefined || args.length > 2) throw badArgs('context add takes a name, and an alias if there is one');
-  const from = text !== undefined && values.from === '' ? 'alias' : values.from;
+  const isLocal = values.local || (!given.has('local') && Boolean(values.localMember || values.localRoot));
+  const from = values.from || (text !== undefined ? 'alias' : isLocal ? 'local' : '');
+  if (values.local && !isNodeSource(from)) throw badArgs(`--local and --from=${from} exclude each other`);
+  if (isNodeSource(from) && given.has('kubePod') && isLocal) throw badArgs('--local and --kube-pod exclude each other');
   if (from !== '' && !sources.some((source) => source === from)) {
     throw badArgs(`--from is one of ${sources.join(', ')}: not "${from}"`);
   }
@@ -65,7 +71,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (given.has('metricsUrls') && values.metricsUrls.length === 0)
     throw badArgs('empty string is passed to --metrics-urls option');
   if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
-  if (values.fetchCertificates && (values.direct || isLayout(from)))
+  if (values.fetchCertificates && (values.direct || isNodeSource(from)))
     throw badArgs(`--fetch-certificates and ${values.direct ? '--direct' : `--from=${from}`} exclude each other`);
   if (given.has('fetchImage') && !values.fetchCertificates)
     throw badArgs('--fetch-image requires --fetch-certificates');
@@ -74,6 +80,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     name,
     text,
     from,
+    node: { member: values.localMember, root: values.localRoot },
     typed: Object.fromEntries(typed.map((flag) => [flag, values[flag]])),
     isDirect: values.direct,
     discover: values.discover,
@@ -82,13 +89,13 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   };
 }
 
-async function run(context: Context, options: Options, root: string): Promise<void> {
+async function run(context: Context, options: Options): Promise<void> {
   const { name, typed, discover, protect, fetch } = options;
   const { io, settings } = context;
   const store = new ContextStore(io);
   // Fetching has one question for both.
   if (store.has(name) && fetch === undefined) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
-  const given = await connectionFrom(context, store, options, root);
+  const given = await connectionFrom(context, store, options);
   const whole = {
     ...(fetch && { kubePod: 'auto' }),
     ...besideFlags(given, (flag) => typed[flag] !== undefined),
@@ -119,8 +126,7 @@ async function run(context: Context, options: Options, root: string): Promise<vo
 async function connectionFrom(
   context: Context,
   store: ContextStore,
-  { name, from, text, typed, protect, isDirect, fetch }: Options,
-  root: string,
+  { name, from, text, typed, protect, isDirect, fetch, node }: Options,
 ): Promise<Connection> {
   if (from === 'context') return store.read(name).context.connection;
   if (from === 'alias') return connectionOfText(context, text, typed, isDirect ? 'direct' : fetch && 'pod');
@@ -128,10 +134,18 @@ async function connectionFrom(
   const isGiven = Object.keys({ ...variables, ...typed }).some((flag) => flag !== 'metricsUrls');
   const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
   if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
-  return from === 'flags' || (from === '' && (isGiven || fetch !== undefined))
-    ? variables
-    : connectionOfNode(from, root);
+  const { env } = context.io;
+  const isLocal = readsLocal(context.io) && !targetFlags.some((flag) => (typed[flag] ?? variables[flag]) !== undefined);
+  if (from === 'flags' || (from === '' && ((isGiven && !isLocal) || fetch !== undefined))) return variables;
+  const member = node.member || (from === '' || from === 'local' ? (env['ETCDCTL_LOCAL_MEMBER'] ?? '') : from);
+  const own = from === '' ? variables : {};
+  const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
+  const isAskedFor = from !== '' || isLocal;
+  return { ...(await connectionOfNode(context, { member, root, isAskedFor }, { ...own, ...typed })), ...own };
 }
+
+const readsLocal = ({ env }: Context['io']): boolean =>
+  readEnvironment(env, localSpecs, new Map()).values.get('local') === true;
 
 /** Like missing files, a pod that cannot be read now is no failure, unless certificates are to be fetched. */
 async function withRoute(
@@ -174,27 +188,23 @@ function warnOfFiles(context: Context, { cacert, cert, key, kubePod }: Connectio
   }
 }
 
-/** @param root the directory that stands for `/` where distributions of Kubernetes have their files */
-export const addCommand = (root = ''): AnyCommand =>
-  defineCommand({
-    usage: '<name> [alias] [flags that say how to connect]',
-    long: `Add a context, or replace one: a name for the endpoints and certificates of a cluster.
+export const command = defineCommand({
+  usage: '<name> [alias] [flags that say how to connect]',
+  long: `Add a context, or replace one: a name for the endpoints and certificates of a cluster.
 
-Without flags and ETCDCTL_ variables it takes the certificates of the Kubernetes control plane on this
-machine. An alias is read, not run; --from=alias reads it from stdin. --from=context changes only what
+Without flags and ETCDCTL_ variables it takes the settings of this node's member, as --local
+does. An alias is read, not run; --from=alias reads it from stdin. --from=context changes only what
 the flags name. --fetch-certificates needs only a kubeconfig.`,
-    examples: [
-      'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
-      'etcdctl context add prod --from=kubeadm --discover --protected',
-      'etcdctl context add prod --fetch-certificates --protected',
-      'etcdctl context add prod --kube-pod=kube-system/etcd-master-1 --cacert=ca.crt --cert=client.crt --key=client.key',
-      `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
-    ],
-    flags,
-    offline: true,
-    prints: () => ['outcome'],
-    options,
-    run: (context, options) => run(context, options, root),
-  });
-
-export const command = addCommand();
+  examples: [
+    'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
+    'etcdctl context add prod --local --discover --protected',
+    'etcdctl context add prod --fetch-certificates --protected',
+    'etcdctl context add prod --kube-pod=kube-system/etcd-master-1 --cacert=ca.crt --cert=client.crt --key=client.key',
+    `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
+  ],
+  flags,
+  offline: true,
+  prints: () => ['outcome'],
+  options,
+  run,
+});

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits, limited, readLimited } from '../../../base/index.ts';
 import { type Connection, connectionFlags } from '../../contexts/connection.ts';
-import { isLayout, presentLayouts, layoutConnection } from '../../contexts/layouts.ts';
+import { distributions } from '../../local/distributions.ts';
 import { readPastedText } from '../../contexts/pasted-text.ts';
 import type { Context } from '../../program/context.ts';
 import { readEnvironment, variableName } from '../../settings/environment.ts';
@@ -11,7 +11,7 @@ import { globalFlags } from '../../settings/globals.ts';
 import { LineReader } from '../../io/input.ts';
 
 /** The values of `--from`. */
-export const sources = ['alias', 'context', 'flags', 'k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
+export const sources = ['alias', 'context', 'flags', 'local', ...distributions] as const;
 
 /** Returns the connection that the variables give. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
@@ -22,26 +22,33 @@ export function connectionOfVariables({ env }: Context['io']): Connection {
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
 
+/** Scripts rely on a plain `context add` taking these, whatever else the node has. */
+const controlPlanes = ['k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
+
+export const isNodeSource = (from: string): boolean => from === 'local' || distributions.some((name) => name === from);
+
 /**
- * Returns the connection of the distribution of Kubernetes that this node belongs to.
- * @param from its name; empty to look for it
- * @param root stands for `/`
+ * Returns the connection to the member of this node.
+ * @param node `member` is its name, or empty to look for it; `isAskedFor` is false if no flag or variable names a source
  * @throws {CliError} exit code 1 if there is none, or if there are several
  */
-export function connectionOfNode(from: string, root: string): Connection {
-  if (isLayout(from)) return layoutConnection(from, root);
-  const present = presentLayouts(root);
-  const [layout] = present;
-  if (layout !== undefined && present.length === 1) return layoutConnection(layout, root);
-  const found =
-    present.length === 0 ? 'no certificates of Kubernetes are on this machine' : `found ${present.join(', ')}`;
-  throw new CliError(ExitCode.Error, `which cluster is meant? ${found}`, {
-    details: [
-      present.length === 0
-        ? 'hint: name it with --endpoints, --cacert, --cert and --key, or paste an alias with --from=alias'
-        : 'hint: choose one with --from',
-    ],
-  });
+export async function connectionOfNode(
+  context: Context,
+  node: { member: string; root: string; isAskedFor: boolean },
+  typed: Connection,
+): Promise<Connection> {
+  const { findLocalMember, rootOf } = await import('../../local/local-member.ts');
+  const prefers = node.isAskedFor ? [] : controlPlanes;
+  const search = { root: rootOf(node.root), member: node.member, acceptsCertificates: true, prefers };
+  const { connection, definition, distribution, summary, warnings } = findLocalMember(context.io, search, typed);
+  context.inform(summary);
+  for (const warning of warnings) context.inform(`Warning: ${warning}`);
+  if (/\/proc\/\d+\/root\//.test([connection.cacert, connection.cert].join())) {
+    context.note('Warning: the certificates are in the container of etcd, so the context ends with its process');
+  }
+  // A context stands for the cluster, and OpenShift lists all members.
+  const all = distribution === 'openshift' ? definition?.env.get('ETCDCTL_ENDPOINTS') : undefined;
+  return all === undefined ? connection : { ...connection, endpoints: all.split(',') };
 }
 
 /**

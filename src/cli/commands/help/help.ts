@@ -6,6 +6,7 @@ import { printHelp } from '../../program/help.ts';
 import { findCommand, type TreeCommand } from '../../program/program.ts';
 import { suggestCommands } from '../../program/suggestions.ts';
 import { didYouMean } from '../../program/usage-hint.ts';
+import type { Topic } from './topics.ts';
 
 /** Creates a tool's `help` command. The tool is a parameter, because its command tree contains this command. */
 export const helpCommand = (tool: CommandNode): AnyCommand =>
@@ -18,7 +19,7 @@ export const helpCommand = (tool: CommandNode): AnyCommand =>
     options: (_flags, { args }) => args,
     run: async (context, words) => {
       const topic = words.length === 1 ? await findTopic(words[0]) : undefined;
-      if (topic !== undefined) context.io.stdout.write(topic(tool.name));
+      if (topic !== undefined) context.io.stdout.write(topic(tool.name, context.io));
       else printHelp(context.io, await commandNamed(tool, words));
     },
   });
@@ -31,7 +32,7 @@ async function commandNamed(tool: CommandNode, words: readonly string[]): Promis
   throw new CliError(ExitCode.Error, `unknown help topic: ${words.join(' ')}${suggestions}\n${advice}`);
 }
 
-async function findTopic(word = ''): Promise<((tool: string) => string) | undefined> {
+async function findTopic(word = ''): Promise<Topic | undefined> {
   const { helpTopics } = await import('./topics.ts');
   return Object.hasOwn(helpTopics, word) ? helpTopics[word] : undefined;
 }

@@ -1,7 +1,14 @@
-/** Help about a task instead of a command. `tool` is the name of the tool that was asked. */
-export const helpTopics: Readonly<Record<string, (tool: string) => string>> = { recovery };
+import type { Io } from '../../io/io.ts';
+import { ownRestoreHelp } from '../../local/restore-advice.ts';
+import { localDistribution } from '../../local/suggestion.ts';
 
-function recovery(tool: string): string {
+export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot'>) => string;
+
+/** Help about a task instead of a command. `tool` is the name of the tool that was asked. */
+export const helpTopics: Readonly<Record<string, Topic>> = { recovery };
+
+function recovery(tool: string, { env, nodeRoot }: Parameters<Topic>[1]): string {
+  const root = env['ETCDCTL_LOCAL_ROOT'] || nodeRoot;
   return `Recover a cluster that has lost its quorum
 
 While half of the voting members or more are down, the others accept no writes and no linearizable
@@ -18,6 +25,7 @@ their disks are gone.
 
      etcdutl salvage /var/lib/etcd --all-entries --output now.db
 
+${ownRestoreHelp(root === undefined ? undefined : localDistribution(root))}
 2. Stop etcd on every host, on the survivors too. On Kubernetes, move the files of etcd, kube-apiserver,
    kube-controller-manager and kube-scheduler out of /etc/kubernetes/manifests.
 

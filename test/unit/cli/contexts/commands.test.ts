@@ -113,7 +113,7 @@ describe('context add', () => {
     [
       ['add', 'a', '--from=gke'],
       128,
-      '--from is one of alias, context, flags, k3s, kubeadm, kubespray, openshift, rke2: not "gke"',
+      '--from is one of alias, context, flags, local, bitnami, debian, k0s, k3s, kops, kubeadm, kubespray, openshift, process, rhel, rke2, systemd, talos: not "gke"',
     ],
     [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no text'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],

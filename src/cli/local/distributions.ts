@@ -1,0 +1,50 @@
+import { posix } from 'node:path';
+import { type MemberDefinition, valueOf } from './definition/definition.ts';
+import { exists } from './node-root.ts';
+
+/** `systemd` and `process` are members that no known distribution has set up. */
+export const distributions = [
+  'bitnami',
+  'debian',
+  'k0s',
+  'k3s',
+  'kops',
+  'kubeadm',
+  'kubespray',
+  'openshift',
+  'process',
+  'rhel',
+  'rke2',
+  'systemd',
+  'talos',
+] as const;
+
+export type Distribution = (typeof distributions)[number];
+
+/** Recognizes a distribution by the paths that it gives to etcd. */
+export function distributionOf(definition: MemberDefinition): Distribution | undefined {
+  const dataDir = valueOf(definition, 'data-dir') ?? '';
+  const cert = valueOf(definition, 'cert-file') ?? '';
+  if (definition.env.has('BITNAMI_APP_NAME') || dataDir.startsWith('/bitnami/')) return 'bitnami';
+  if (/\/k0s[^/]*\/etcd\/?$/.test(dataDir)) return 'k0s';
+  // k3s has no process or pod for etcd.
+  if (/\/server\/db\/etcd\/?$/.test(dataDir)) return 'rke2';
+  if (dataDir.startsWith('/rootfs/mnt/') || /^\/mnt\/.*\/pki\/.*\/clients\/server\.crt$/.test(cert)) return 'kops';
+  if (cert.startsWith('/etc/kubernetes/static-pod-certs/')) return 'openshift';
+  if (cert.startsWith('/system/secrets/etcd/')) return 'talos';
+  if (/\/member-[^/]*\.pem$/.test(cert)) return 'kubespray';
+  const isKubeadm = cert !== '' && exists(definition.pathOf(`${posix.dirname(cert)}/healthcheck-client.crt`));
+  return isKubeadm ? 'kubeadm' : undefined;
+}
+
+/** kops moved the files of the API server from the second folder to the first. */
+export const kopsFolders = ['/srv/kubernetes/kube-apiserver', '/etc/kubernetes/pki/kube-apiserver'];
+
+/** The client certificates that a distribution keeps near the server's, without their extension. */
+export const clientNames: { readonly [Name in Distribution]?: readonly string[] } = {
+  kubeadm: ['healthcheck-client', '../apiserver-etcd-client'],
+  k3s: ['server-client', 'client'],
+  rke2: ['server-client', 'client'],
+  k0s: ['../apiserver-etcd-client'],
+  talos: ['admin'],
+};

@@ -1,0 +1,40 @@
+import { readDefinition } from '../definition/read-definition.ts';
+import { parseMapping, textOf } from '../definition/yaml.ts';
+import { below, exists, namesIn, readLines } from '../node-root.ts';
+import { attempt, type Candidate } from './candidate.ts';
+
+/** Finds the configuration file that k3s and RKE2 write for etcd at each start. */
+export function rancherMembers(root: string): Candidate[] {
+  return (['k3s', 'rke2'] as const).flatMap((distribution) => {
+    const source = below(root, `${dataDirOf(distribution, root)}/server/db/etcd/config`);
+    return attempt(distribution, source, () =>
+      exists(source) ? [{ distribution, source, definition: readDefinition(source, root) }] : [],
+    );
+  });
+}
+
+/** A flag in the unit takes precedence over the configuration files, of which the last one counts. */
+function dataDirOf(distribution: 'k3s' | 'rke2', root: string): string {
+  const config = `/etc/rancher/${distribution}/config.yaml`;
+  const unit = `/etc/systemd/system/${distribution === 'k3s' ? 'k3s' : 'rke2-server'}.service`;
+  const flag = /[\s'"](?:--data-dir|-d)[='"\s\\]+(\/[^\s'"]+)/;
+  const dropIns = orNothing(() => namesIn(below(root, `${config}.d`))) ?? [];
+  const files = [config, ...dropIns.filter((name) => /\.ya?ml$/.test(name)).map((name) => `${config}.d/${name}`)];
+  const configured = files.map((file) =>
+    orNothing(() => textOf(parseMapping(readLines(below(root, file)), file)['data-dir'])),
+  );
+  return (
+    orNothing(() => flag.exec(readLines(below(root, unit)).replaceAll(/^\s*#.*/gm, ''))?.[1]) ??
+    configured.findLast(Boolean) ??
+    `/var/lib/rancher/${distribution}`
+  );
+}
+
+/** Agents have these files too, so one that cannot be read is no sign of a member. */
+function orNothing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,77 @@
+import { basename, join } from 'node:path';
+import { definitionOf, flagSettings, type Launch } from '../definition/definition.ts';
+import { containersOf, podLaunch } from '../definition/static-pod.ts';
+import { mappingOf, parseMapping, textOf } from '../definition/yaml.ts';
+import { distributionOf } from '../distributions.ts';
+import { below, isDenied, namesIn, readLines, statOf } from '../node-root.ts';
+import { attempt, type Candidate, purposeIn } from './candidate.ts';
+
+const MANIFESTS = '/etc/kubernetes/manifests';
+const usualNames = /^etcd(-pod|-events)?\.yaml$/;
+
+/** Finds the static pods of etcd, as kubeadm and OpenShift have them. */
+export function staticPods(root: string): Candidate[] {
+  const folder = manifestFolder(root);
+  return attempt('kubeadm', folder, () => {
+    const byPod = new Map<string, Candidate>();
+    for (const name of manifestNames(folder)) {
+      const file = join(folder, name);
+      const { pod, candidate } = readPod(file, root) ?? {};
+      if (pod === undefined || candidate === undefined) continue;
+      const first = byPod.get(pod);
+      const warning = `the kubelet also reads ${file}, and may start etcd from that copy: move it out of the folder`;
+      byPod.set(pod, first === undefined ? candidate : { ...first, warnings: [...(first.warnings ?? []), warning] });
+    }
+    return [...byPod.values()];
+  });
+}
+
+function manifestFolder(root: string): string {
+  try {
+    const file = below(root, '/var/lib/kubelet/config.yaml');
+    return below(root, textOf(parseMapping(readLines(file), file)['staticPodPath']) || MANIFESTS);
+  } catch {
+    return below(root, MANIFESTS);
+  }
+}
+
+/** The kubelet reads all files but hidden ones. The original comes before copies such as `etcd.yaml.bak`. */
+const manifestNames = (folder: string): string[] =>
+  namesIn(folder)
+    .filter((name) => !name.startsWith('.') && statOf(join(folder, name))?.isFile())
+    .sort((a, b) => Number(usualNames.test(b)) - Number(usualNames.test(a)) || a.length - b.length);
+
+function readPod(file: string, root: string): { pod: string; candidate: Candidate } | undefined {
+  const name = basename(file);
+  try {
+    const manifest = parseMapping(readLines(file), file);
+    const launch = podLaunch(manifest, file, root);
+    if (launch === undefined) return undefined;
+    const pod = textOf(mappingOf(manifest['metadata'])['name']) || 'etcd';
+    const definition = definitionOf(launch);
+    const distribution = distributionOf(definition) ?? (name === 'etcd-pod.yaml' ? 'openshift' : 'kubeadm');
+    return { pod, candidate: { distribution, source: file, definition, purpose: purposeIn(pod) } };
+  } catch (error) {
+    if (!usualNames.test(name)) return undefined;
+    const distribution = name === 'etcd-pod.yaml' ? 'openshift' : 'kubeadm';
+    const purpose = purposeIn(name);
+    return { pod: purpose ? `etcd-${purpose}` : 'etcd', candidate: { distribution, source: file, error, purpose } };
+  }
+}
+
+/** Returns the certificate and the key with which the API server of this node connects to etcd. */
+export function apiServerPair(root: string): { cert: string; key: string } | undefined {
+  const file = join(manifestFolder(root), 'kube-apiserver.yaml');
+  let container: Launch | undefined;
+  try {
+    [container] = containersOf(parseMapping(readLines(file), file), file, root);
+  } catch (error) {
+    if (isDenied(error)) throw error;
+  }
+  if (container === undefined) return undefined;
+  const settings = flagSettings(container);
+  const [cert, key] = ['etcd-certfile', 'etcd-keyfile'].map((flag) => settings.findLast((each) => each.flag === flag));
+  return cert?.value && key?.value
+    ? { cert: container.pathOf(cert.value), key: container.pathOf(key.value) }
+    : undefined;
+}

@@ -1,0 +1,72 @@
+import { hostname } from 'node:os';
+import type { Connection } from '../contexts/connection.ts';
+import { readPastedText } from '../contexts/pasted-text.ts';
+import { type Distribution, kopsFolders } from './distributions.ts';
+import { below, exists, namesIn, readBytes } from './node-root.ts';
+
+/** Where distributions keep the client certificate for etcd, for a node that has no definition of its member. */
+const connections: { readonly [Name in Distribution]?: (root: string) => Connection } = {
+  kubeadm: (root) => inFolder(below(root, '/etc/kubernetes/pki/etcd'), 'ca', 'healthcheck-client'),
+  k3s: (root) => inFolder(below(root, '/var/lib/rancher/k3s/server/tls/etcd'), 'server-ca', 'server-client'),
+  rke2: (root) => inFolder(below(root, '/var/lib/rancher/rke2/server/tls/etcd'), 'server-ca', 'server-client'),
+  k0s: (root) => inFolder(below(root, '/var/lib/k0s/pki'), 'etcd/ca', 'apiserver-etcd-client'),
+  kops,
+  openshift,
+  kubespray,
+};
+
+/**
+ * Returns the connection that a distribution has by default.
+ * @param root the directory that stands for `/`
+ * @throws {Error} if a file is missing or unreadable
+ */
+export function usualConnection(distribution: Distribution, root: string): Connection {
+  const connection = connections[distribution]?.(root);
+  if (connection === undefined) throw new Error('it has no such member');
+  for (const path of [connection.cacert, connection.cert, connection.key]) {
+    if (path !== undefined && !exists(path)) throw new Error(`there is no ${path}`);
+  }
+  return connection;
+}
+
+const ENDPOINT = 'https://127.0.0.1:2379';
+
+const inFolder = (folder: string, authority: string, client: string): Connection => ({
+  endpoints: [ENDPOINT],
+  cacert: `${folder}/${authority}.crt`,
+  cert: `${folder}/${client}.crt`,
+  key: `${folder}/${client}.key`,
+});
+
+function kops(root: string): Connection {
+  const folders = kopsFolders.map((folder) => below(root, folder));
+  const folder = folders.find((each) => exists(`${each}/etcd-client.crt`)) ?? folders[0] ?? '';
+  return { ...inFolder(folder, 'etcd-ca', 'etcd-client'), endpoints: ['https://127.0.0.1:4001'] };
+}
+
+/** The operator writes a script of `export` lines with the paths in the containers of etcd. */
+function openshift(root: string): Connection {
+  const resources = below(root, '/etc/kubernetes/static-pod-resources/etcd-certs');
+  const { connection } = readPastedText(readBytes(`${resources}/configmaps/etcd-scripts/etcd.env`), {});
+  const onNode = (inContainer: string | undefined): string =>
+    (inContainer ?? '').replace('/etc/kubernetes/static-pod-certs', () => resources).replace('NODE_NAME', hostname());
+  return {
+    endpoints: connection.endpoints ?? [ENDPOINT],
+    cacert: onNode(connection.cacert),
+    cert: onNode(connection.cert),
+    key: onNode(connection.key),
+  };
+}
+
+/** Each node has a certificate with its name in the inventory, which may differ from its host name. */
+function kubespray(root: string): Connection {
+  const folder = below(root, '/etc/ssl/etcd/ssl');
+  const names = namesIn(folder).flatMap((file) => /^(admin-.*)-key\.pem$/.exec(file)?.[1] ?? []);
+  const name = names.find((each) => each === `admin-${hostname()}`) ?? names[0] ?? `admin-${hostname()}`;
+  return {
+    endpoints: [ENDPOINT],
+    cacert: `${folder}/ca.pem`,
+    cert: `${folder}/${name}.pem`,
+    key: `${folder}/${name}-key.pem`,
+  };
+}
