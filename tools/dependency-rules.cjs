@@ -79,7 +79,7 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  */
 const otherEntries = [
   // What `get` and other short commands do not need.
-  '^src/base/(file-lock|go-url|member-ids|peer-urls|search-domains)\\.ts$',
+  '^src/base/(file-lock|go-url|member-ids|own-restore|peer-urls|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
   '^src/(base/spool|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',

@@ -104,9 +104,10 @@ export function clientPair(definition: MemberDefinition, distribution: Distribut
   );
 }
 
+const pairAt = (stem: string): Pair => ({ cert: `${stem}.crt`, key: `${stem}.key` });
+
 /** Those that are made for clients come first, the member's own last. */
 function* pairsOf(definition: MemberDefinition, distribution: Distribution, root: string): Generator<Pair> {
-  const pairAt = (stem: string): Pair => ({ cert: `${stem}.crt`, key: `${stem}.key` });
   const seen = (cert: string | undefined, key: string | undefined): Pair[] =>
     cert && key ? [{ cert: definition.pathOf(cert), key: definition.pathOf(key) }] : [];
   yield* seen(definition.env.get('ETCDCTL_CERT'), definition.env.get('ETCDCTL_KEY'));

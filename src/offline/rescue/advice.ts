@@ -1,5 +1,6 @@
 /** The commands that reports and errors suggest. */
 import { etcdutl, type FileSystem } from '../../base/index.ts';
+import { ownRestoreStep } from '../../base/own-restore.ts';
 import { dataDirPaths, type MemberRecord } from '../../storage/schema/index.ts';
 import { unusedPath } from '../snapshot/index.ts';
 import { logExists } from '../../storage/wal/index.ts';
@@ -30,6 +31,8 @@ export function restoreStep(
   memberId: bigint | undefined,
 ): string {
   const voters = members.filter(({ isLearner, name }) => !isLearner && name !== '');
+  const ofDistribution = dataDir && ownRestoreStep(files, dataDir, output);
+  if (ofDistribution) return `${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${ofDistribution}`;
   const newDir = unusedPath(files, 'restored', '.etcd');
   const hasUniqueNames = new Set(voters.map(({ name }) => name)).size === voters.length;
   const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);

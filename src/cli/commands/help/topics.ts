@@ -1,5 +1,5 @@
+import { ownRestoreHelp } from '../../../base/own-restore.ts';
 import type { Io } from '../../io/io.ts';
-import { ownRestoreHelp } from '../../local/restore-advice.ts';
 import { localDistribution } from '../../local/suggestion.ts';
 
 export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot'>) => string;

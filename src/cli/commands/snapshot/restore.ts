@@ -1,4 +1,5 @@
-import { formatSize, type LogSink } from '../../../base/index.ts';
+import { formatSize, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { ownRestoreStep } from '../../../base/own-restore.ts';
 import type { MemberRestoreOptions, RestoredMember, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
@@ -99,6 +100,9 @@ function checkMember({ as: name, peer, bumpRevision, markCompacted }: Values, gi
 async function run(tool: string, context: Context, { path, member, cluster }: Options): Promise<void> {
   const { io, print } = context;
   const { restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
+  const { dataDir = '' } = member?.how ?? cluster ?? {};
+  const own = dataDir && ownRestoreStep(nodeFiles, dataDir, path);
+  if (own) context.note(`Warning: a distribution manages this directory: ${own}`);
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
   const log = consoleLog(io.stderr);

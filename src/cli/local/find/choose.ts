@@ -29,12 +29,13 @@ const leavesOnlyCertificates: readonly Distribution[] = ['kubeadm', 'openshift',
 export const nameOf = ({ distribution, purpose }: Candidate): string =>
   purpose === undefined ? distribution : `${distribution}-${purpose}`;
 
+const isSame = (file: Candidate, { definition }: Candidate): boolean =>
+  definition?.dataDir !== undefined && definition.dataDir === file.definition?.dataDir;
+
 /** Returns all members of the node, each once. */
 export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Search): Candidate[] {
   const defined = [...staticPods(root), ...rancherMembers(root), ...services(root)];
   const running = readsFilesOnly ? [] : processes(root);
-  const isSame = (file: Candidate, { definition }: Candidate): boolean =>
-    definition?.dataDir !== undefined && definition.dataDir === file.definition?.dataDir;
   const hasFile = (process: Candidate): boolean =>
     defined.some((file) => !file.isFallback && (isSame(file, process) || nameOf(file) === nameOf(process)));
   const found = [
@@ -58,14 +59,15 @@ export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Sear
   return [...found, ...usual];
 }
 
+const narrowed = (list: Candidate[], keeps: (each: Candidate) => boolean) =>
+  list.some(keeps) ? list.filter(keeps) : list;
+
 /**
  * Returns the candidate that is meant, or undefined if the node has none.
  * @throws {CliError | FileError} if several compete, or none has the name
  */
 export function choose(all: readonly Candidate[], { member, root, prefers = [] }: Search): Candidate | undefined {
   const wanted = all.filter((each) => member === '' || [nameOf(each), each.pid, each.source].includes(member));
-  const narrowed = (list: Candidate[], keeps: (each: Candidate) => boolean) =>
-    list.some(keeps) ? list.filter(keeps) : list;
   const preferred = narrowed(
     narrowed(wanted, ({ isFallback }) => !isFallback),
     ({ distribution }) => prefers.includes(distribution),

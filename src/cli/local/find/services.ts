@@ -16,6 +16,8 @@ const settingsFiles: readonly { unit: string; path: string; distribution: Distri
   { unit: 'etcd.service', path: '/etc/etcd/etcd.conf.yaml', distribution: 'systemd' },
 ];
 
+const idOf = ({ definition, source }: Candidate): string => definition?.configFile ?? source;
+
 /** Finds the services of systemd that run etcd, as kubespray and the packages of Linux distributions have them. */
 export function services(root: string): Candidate[] {
   return attempt('systemd', below(root, '/etc/systemd/system'), () => {
@@ -27,7 +29,6 @@ export function services(root: string): Candidate[] {
       ...files.flatMap(({ unit, path, distribution }) => ofFile(below(root, path), distribution, unit, root)),
     ];
     // A unit can have a second name, and a configuration file can be named by an environment file.
-    const idOf = ({ definition, source }: Candidate): string => definition?.configFile ?? source;
     return found.filter((each, at) => found.findIndex((other) => idOf(other) === idOf(each)) === at);
   });
 }

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { etcdctlAt, type FileSystem } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
+import { ownRestoreStep } from '../../../base/own-restore.ts';
 import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
 import { salvageCommand } from '../advice.ts';
@@ -85,7 +86,8 @@ function rejoinStep({ members, memberId, isRemoved }: Situation): string | undef
 
 function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
   const { paths, walDir, loss, logRange } = own;
-  if (loss === 'all') return ['nothing is left to salvage: restore a backup'];
+  if (loss === 'all')
+    return [`nothing is left to salvage: ${ownRestoreStep(files, paths.dataDir) ?? 'restore a backup'}`];
   const output = unusedPath(files, 'salvaged', '.db', [paths.dataDir, paths.walDir]);
   const options = { source: paths.dataDir, walDir, output };
   if (loss === undefined) return [`recover the data into a snapshot, and restore that: ${salvageCommand(options)}`];

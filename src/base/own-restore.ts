@@ -1,6 +1,7 @@
-import { existsSync } from 'node:fs';
+/** The restore commands of the distributions that have their own. */
 import { resolve } from 'node:path';
-import { shellWord } from '../../base/index.ts';
+import type { FileSystem } from './files.ts';
+import { shellWord } from './shell-quote.ts';
 
 interface OwnRestore {
   readonly title: string;
@@ -66,15 +67,23 @@ const ownRestores = {
 
 const all: ReadonlyMap<string, OwnRestore> = new Map(Object.entries(ownRestores));
 
+function exists(files: FileSystem, path: string): boolean {
+  try {
+    return files.stat(path) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
 /** Returns the distribution that keeps etcd's data in a directory, if it has its own restore command. */
-function ownerOf(dataDir: string): OwnRestore | undefined {
+function ownerOf(files: FileSystem, dataDir: string): OwnRestore | undefined {
   const path = resolve(dataDir);
   const owner = [...all.values()].find(({ dataDir: pattern, marker }) => {
     const folder = pattern.exec(path)?.[1];
-    return folder !== undefined && (marker === undefined || existsSync(`${folder}/${marker}`));
+    return folder !== undefined && (marker === undefined || exists(files, `${folder}/${marker}`));
   });
   // In a folder with another name, only RKE2 has static pods.
-  return owner === ownRestores.k3s && existsSync(`${path}/../../../agent/pod-manifests/etcd.yaml`)
+  return owner === ownRestores.k3s && exists(files, resolve(path, '../../../agent/pod-manifests/etcd.yaml'))
     ? ownRestores.rke2
     : owner;
 }
@@ -83,11 +92,11 @@ function ownerOf(dataDir: string): OwnRestore | undefined {
  * Says how the distribution that a data directory belongs to restores a snapshot.
  * @returns undefined if it has no command of its own
  */
-export function ownRestoreStep(dataDir: string, snapshot?: string): string | undefined {
-  const owner = ownerOf(dataDir);
+export function ownRestoreStep(files: FileSystem, dataDir: string, snapshot?: string): string | undefined {
+  const owner = ownerOf(files, dataDir);
   // k3s changes its working directory before it opens the file.
   const file = snapshot === undefined || snapshot === '-' ? 'FILE' : shellWord(resolve(snapshot));
-  return owner && `${owner.title} has its own restore; ${owner.before(file)}: ${owner.command(file)}`;
+  return owner && `use the restore of ${owner.title}; ${owner.before(file)}: ${owner.command(file)}`;
 }
 
 /**
