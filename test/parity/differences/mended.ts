@@ -108,7 +108,7 @@ export const mended: readonly DeliberateDifference[] = [
   },
   {
     id: 'du-suggested',
-    row: '`etcdctl du`, `etcdctl top`',
+    row: 'help and completion',
     reason: 'a command that Go lacks is among the suggestions for a mistyped one',
     cases: ['etcdctl l foo'],
     aspects: ['messages'],

@@ -58,7 +58,7 @@ export const besideNewest: readonly DeliberateDifference[] = [
   },
   {
     id: 'compaction-latest',
-    row: '`compaction --latest`',
+    row: 'help and completion',
     reason: 'scripts scrape the revision out of JSON otherwise',
     cases: ['etcdctl compaction --help'],
     aspects: ['stdout'],
@@ -67,7 +67,7 @@ export const besideNewest: readonly DeliberateDifference[] = [
   },
   {
     id: 'alarm-resolve',
-    row: '`etcdctl alarm resolve`',
+    row: 'help and completion',
     reason: 'from a NOSPACE alarm to writes that work takes five commands otherwise',
     cases: ['etcdctl alarm'],
     aspects: ['stdout'],
@@ -76,7 +76,7 @@ export const besideNewest: readonly DeliberateDifference[] = [
   },
   {
     id: 'sandbox',
-    row: '`etcdctl sandbox`',
+    row: 'help and completion',
     reason: 'ours brings a cluster of its own along',
     cases: ['etcdctl --help', 'etcdctl -h', 'etcdctl', 'etcdctl help'],
     aspects: ['stdout'],

@@ -221,6 +221,17 @@ describe('help', () => {
     },
   );
 
+  it('lists ls with get, and only lock and elect as commands for concurrency', async () => {
+    const { out } = await runCli(['--help'], undefined);
+    const group = (heading: string): unknown =>
+      out
+        .split(`${heading} commands`)[1]
+        ?.split('\n\n')[0]
+        ?.match(/(?<=^ {2})\S+/gm);
+    expect(group('Key-value')).toEqual(expect.arrayContaining(['get', 'ls']));
+    expect(group('Concurrency')).toEqual(['elect', 'lock']);
+  });
+
   it('shows a flag that a parent hands down under Global Flags', async () => {
     const { out } = await runCli(['endpoint', 'hashkv', '--help'], undefined);
     expect(out).toMatch(/Flags:\n {2}-h, --help .*\n {6}--rev int .*\n\nGlobal Flags:\n {6}--cluster /);

@@ -1,0 +1,64 @@
+/** The conventions of CONTRIBUTING.md, checked for every command of both tools. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
+import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
+import type { CommandNode } from '../../../src/cli/program/command-node.ts';
+import { findCommand, FlagOption } from '../../../src/cli/program/program.ts';
+import { flagsInGo } from '../../../tools/generate/go-commands.ts';
+import { allCommands } from '../../support/command-tree.ts';
+
+const tools = [etcdctlTree, etcdutlTree];
+const commands = new Map((await Promise.all(tools.map((tool) => allCommands(tool, tool.name)))).flat());
+const ownCommands = [...commands].filter(([name]) => flagsInGo(name) === undefined);
+
+async function selectedBy(line: string): Promise<string | undefined> {
+  const [name, ...words] = line.split(' ');
+  const found = await findCommand(name === 'etcdctl' ? etcdctlTree : etcdutlTree, words);
+  return found?.path.map((node) => node.name).join(' ');
+}
+
+describe('names', () => {
+  const OTHER: Readonly<Record<string, string>> = { list: 'ls', ls: 'list', remove: 'rm', rm: 'remove' };
+  const respelled = (name: string): string => name.replace(/[\w-]+$/, (verb) => OTHER[verb] ?? verb);
+
+  it.each([...commands.keys()].filter((name) => respelled(name) !== name))(
+    '%s has its other spelling, unless that is a command of its own',
+    async (name) => {
+      expect(await selectedBy(respelled(name))).toBe(commands.has(respelled(name)) ? respelled(name) : name);
+    },
+  );
+
+  it.each([
+    ['etcdctl member l', 'etcdctl member list'],
+    ['etcdctl context l', 'etcdctl context ls'],
+    ['etcdctl context r', 'etcdctl context rm'],
+    ['etcdctl context rem', 'etcdctl context rm'],
+  ])('the abbreviation %s is not made ambiguous by the other spelling', async (line, name) => {
+    expect(await selectedBy(line)).toBe(name);
+  });
+
+  it('of flags give commander the keys under which commands read them', () => {
+    const flags = [...commands.values()].flatMap((command) => Object.entries(command.flags));
+    const all = [...flags, ...tools.flatMap((tool) => Object.entries(tool.persistentFlags ?? {}))];
+    expect(all.filter(([key, spec]) => new FlagOption(key, spec).attributeName() !== key)).toEqual([]);
+  });
+});
+
+it('a summary is one line that begins with a capital and has no full stop', () => {
+  const below = ({ children = [] }: CommandNode): CommandNode[] => children.flatMap((node) => [node, ...below(node)]);
+  const summaries = tools.flatMap(below).map(({ summary }) => summary);
+  expect(summaries.filter((summary) => !/^[A-Z].{1,78}[^.]$/.test(summary))).toEqual([]);
+});
+
+it('docs/json.md describes each of our commands that prints JSON', () => {
+  const page = readFileSync('docs/json.md', 'utf8');
+  // `outcome` is a line of text, as Go's commands without a response print.
+  const withJson = ownCommands.filter(
+    ([, { prints }]) => prints !== undefined && !/\[["']outcome["']\]$/.test(String(prints)),
+  );
+  const names = withJson.map(([name]) => name.replace(/^\w+ /, ''));
+  expect(names).toEqual(expect.arrayContaining(['du', 'doctor', 'salvage', 'context ls']));
+  const isDescribed = (name: string): boolean => new RegExp(`(^#+ |\`)(etcd[cu]tl )?${name}( -|\`|$)`, 'm').test(page);
+  expect(names.filter((name) => !isDescribed(name))).toEqual([]);
+});

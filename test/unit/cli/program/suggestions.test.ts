@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { runOffline } from '../../../support/cli.ts';
+
+async function run(line: string): ReturnType<typeof runOffline> {
+  const [tool, ...argv] = line.split(' ');
+  return runOffline(tool === 'etcdutl' ? 'etcdutl' : 'etcdctl', argv);
+}
+
+describe('an unknown command', () => {
+  it.each([
+    ['etcdctl status', 'endpoint status', 'doctor', 'snapshot status'],
+    ['etcdctl health', 'endpoint health', 'doctor'],
+    ['etcdctl delete k', 'del'],
+    ['etcdctl undo', 'rollback', 'history', 'snapshot history'],
+    ['etcdctl restore', 'snapshot restore', 'rollback'],
+    ['etcdctl Backup', 'snapshot save'],
+    ['etcdctl SET k v', 'put'],
+    ['etcdctl help set', 'put'],
+    ['etcdctl hashkv', 'endpoint hashkv'],
+    ['etcdctl GET k', 'del', 'get', 'put'],
+    ['etcdctl member delete m1', 'remove'],
+    ['etcdctl user rm alice', 'delete'],
+    ['etcdctl lease create 5', 'grant'],
+    ['etcdctl snapshot backup', 'save'],
+    ['etcdutl status', 'snapshot status', 'inspect'],
+    ['etcdutl restore', 'snapshot restore', 'salvage'],
+  ])('%s suggests what was meant', async (line, ...suggested) => {
+    const { code, out, err } = await run(line);
+    expect({ code, out, suggested: err.match(/(?<=^\t).*/gm) }).toEqual({ code: 1, out: '', suggested });
+  });
+
+  it.each([
+    ['etcdctl set k v', 'etcdctl put KEY VALUE'],
+    ['etcdctl backup', 'etcdctl snapshot save FILE'],
+  ])('%s of the v2 tool gets its v3 form, and never del', async (line, form) => {
+    const { err } = await run(line);
+    expect(err).toContain(form);
+    expect(err).not.toMatch(/\bdel\b/);
+  });
+});
+
+describe('an unknown flag', () => {
+  it.each([
+    ['etcdctl get k --rve=3', 'rev'],
+    ['etcdctl get k --revision=3', 'rev'],
+    ['etcdctl get k --keys', 'keys-only'],
+    ['etcdctl get k --value-only', 'print-value-only'],
+    ['etcdctl get k -prefix', 'prefix'],
+    ['etcdctl get k -hex', 'hex'],
+    ['etcdctl get k --json', 'write-out'],
+    ['etcdctl get k --hlep', 'help'],
+    ['etcdctl --ca-cert=ca.crt member list', 'cacert'],
+    ['etcdctl endpoint health --clutser', 'cluster'],
+    ['etcdctl --verison', 'version'],
+    ['etcdutl snapshot restore f --datadir=d', 'data-dir'],
+  ])('%s gets its nearest match', async (line, flag) => {
+    const { code, err } = await run(line);
+    expect({ code, hint: err.split('\n')[1] }).toEqual({ code: 1, hint: `  did you mean --${flag}?` });
+  });
+
+  it.each(['etcdctl get k --bogus', 'etcdctl put k -xyz'])('%s gets no match that is far', async (line) => {
+    expect((await run(line)).err).not.toContain('did you mean');
+  });
+});
+
+it.each([
+  ['etcdctl --version', 'etcdctl version'],
+  ['etcdctl --endpoints=127.0.0.1:1 --cacert no-such-file --version', 'etcdctl version'],
+  ['etcdctl --version -w json', 'etcdctl version -w json'],
+  ['etcdutl --version', 'etcdutl version'],
+])('%s prints the same as %s', async (flag, command) => {
+  const { out } = await run(command);
+  expect(out).toContain('3.7');
+  expect(await run(flag)).toMatchObject({ code: 0, out, err: '' });
+});

@@ -1,0 +1,81 @@
+/**
+ * The commands of Go's etcdctl and etcdutl 3.7 with their flags, as their help lists them. The name of a tool has its
+ * global flags. Whatever is not listed is our own.
+ */
+const GO_COMMANDS: Readonly<Record<string, string>> = {
+  etcdctl:
+    'auth-jwt-token cacert cert command-timeout debug dial-timeout discovery-srv discovery-srv-name endpoints hex insecure-discovery insecure-skip-tls-verify insecure-transport keepalive-time keepalive-timeout key max-recv-bytes max-request-bytes password user write-out',
+  'etcdctl alarm disarm': '',
+  'etcdctl alarm list': '',
+  'etcdctl auth disable': '',
+  'etcdctl auth enable': '',
+  'etcdctl auth status': '',
+  'etcdctl check datascale': 'auto-compact auto-defrag load prefix',
+  'etcdctl check perf': 'auto-compact auto-defrag load prefix',
+  'etcdctl compaction': 'physical',
+  'etcdctl completion': '',
+  'etcdctl defrag': 'cluster',
+  'etcdctl del': 'from-key prefix prev-kv range',
+  'etcdctl downgrade cancel': '',
+  'etcdctl downgrade enable': '',
+  'etcdctl downgrade validate': '',
+  'etcdctl elect': 'listen',
+  'etcdctl endpoint hashkv': 'rev cluster',
+  'etcdctl endpoint health': 'cluster',
+  'etcdctl endpoint status': 'cluster',
+  'etcdctl get':
+    'consistency count-only from-key keys-only limit max-create-rev max-mod-rev min-create-rev min-mod-rev order prefix print-value-only rev sort-by stream',
+  'etcdctl help': '',
+  'etcdctl lease grant': '',
+  'etcdctl lease keep-alive': 'once',
+  'etcdctl lease list': '',
+  'etcdctl lease revoke': '',
+  'etcdctl lease timetolive': 'keys',
+  'etcdctl lock': 'ttl',
+  'etcdctl make-mirror':
+    'dest-cacert dest-cert dest-insecure-transport dest-key dest-password dest-prefix dest-user max-txn-ops no-dest-prefix prefix rev',
+  'etcdctl member add': 'learner peer-urls',
+  'etcdctl member list': 'consistency',
+  'etcdctl member promote': '',
+  'etcdctl member remove': '',
+  'etcdctl member update': 'peer-urls',
+  'etcdctl move-leader': '',
+  'etcdctl options': '',
+  'etcdctl put': 'ignore-lease ignore-value lease prev-kv',
+  'etcdctl role add': '',
+  'etcdctl role delete': '',
+  'etcdctl role get': '',
+  'etcdctl role grant-permission': 'from-key prefix',
+  'etcdctl role list': '',
+  'etcdctl role revoke-permission': 'from-key prefix',
+  'etcdctl snapshot save': '',
+  'etcdctl txn': 'interactive',
+  'etcdctl user add': 'interactive new-user-password no-password',
+  'etcdctl user delete': '',
+  'etcdctl user get': 'detail',
+  'etcdctl user grant-role': '',
+  'etcdctl user list': '',
+  'etcdctl user passwd': 'interactive',
+  'etcdctl user revoke-role': '',
+  'etcdctl version': '',
+  'etcdctl watch': 'interactive prefix prev-kv progress-notify rev',
+  etcdutl: 'timeout write-out',
+  'etcdutl completion': '',
+  'etcdutl defrag': 'data-dir',
+  'etcdutl hashkv': 'rev',
+  'etcdutl help': '',
+  'etcdutl migrate': 'data-dir force target-version',
+  'etcdutl snapshot restore':
+    'bump-revision data-dir initial-advertise-peer-urls initial-cluster initial-cluster-token initial-memory-map-size mark-compacted name skip-hash-check wal-dir',
+  'etcdutl snapshot status': '',
+  'etcdutl version': '',
+};
+
+/**
+ * Returns the names of the flags that a command such as `etcdctl get` accepts in Go, with the global ones; undefined if
+ * Go lacks the command. Those that Go has moved to etcdutl, such as `snapshot status`, count for both tools.
+ */
+export function flagsInGo(command: string): string[] | undefined {
+  const name = [command, command.replace(/^etcdctl /, 'etcdutl ')].find((each) => each in GO_COMMANDS);
+  return name === undefined ? undefined : `${GO_COMMANDS[name]} ${GO_COMMANDS[name.replace(/ .*/, '')]}`.split(' ');
+}
