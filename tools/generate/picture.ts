@@ -23,14 +23,20 @@ function draw({ buffer }: Terminal, firstRow: number): string[] {
     const y = MARGIN + (firstRow + row) * CELL.height;
     const bar = `<rect x="${MARGIN}" y="${y}" width="${COLUMNS * CELL.width}" height="${CELL.height}" fill="${FOREGROUND}"/>`;
     const words = [...line.translateToString().matchAll(/\S+/g)].map(({ 0: word, index }) => {
+      const [x, style] = [MARGIN + index * CELL.width, styleOf(line.getCell(index)!)];
+      // Fonts leave gaps between the characters of a bar, or lack them.
+      if (/^[━╸]+$/.test(word)) {
+        const width = (word.length - (word.endsWith('╸') ? 0.5 : 0)) * CELL.width;
+        return `<rect x="${x}" y="${y + 8}" width="${width}" height="4" ${style}/>`;
+      }
       const text = word.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
-      return `<text x="${MARGIN + index * CELL.width}" y="${y + 14}" ${styleOf(line.getCell(index)!)}>${text}</text>`;
+      return `<text x="${x}" y="${y + 14}" ${style}>${text}</text>`;
     });
     return (line.getCell(0)!.isInverse() ? bar : '') + words.join('');
   });
 }
 
-const COUNTS = { sessions: 1840, jobs: 312, services: 48, flags: 17, locks: 3 };
+const COUNTS = { sessions: 1840, carts: 1130, jobs: 912, services: 148, flags: 57, locks: 3 };
 const data = Object.entries(COUNTS).flatMap(([name, count]) =>
   Array.from({ length: count }, (_, at) => [`/shop/${name}/${at}`, name.repeat(30)]),
 );
@@ -46,7 +52,7 @@ const screen = new Screen(
 try {
   await screen.shows('> config');
   for (let at = 0; at < 40; at++) await client.put(`/shop/${at % 8 ? 'sessions' : 'jobs'}/${at}`).value('renewed');
-  await screen.type('s', /kB +\d+\.\d/);
+  await screen.type('s', /kB ━+ +\d+\.\d/);
   const level = draw(screen.terminal, 0);
   await screen.type('GH', 'created');
   const size = `width="${2 * MARGIN + COLUMNS * CELL.width}" height="${2 * MARGIN + (2 * ROWS - 1) * CELL.height}"`;

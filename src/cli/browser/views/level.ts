@@ -80,12 +80,13 @@ export class LevelView extends View {
         ? activity?.rates(idOf(this.prefix), this.#search ? '' : idOf(source.delimiter))
         : undefined;
     const sizes = this.#sizes;
-    const free = width - 2 - COLUMN_WIDTH * (1 + (sizes ? 1 : 0) + (rates ? 1 : 0));
+    const hasCounts = this.#entries.some(({ isPrefix }) => isPrefix);
+    const free = width - 2 - COLUMN_WIDTH * ((hasCounts ? 1 : 0) + (sizes ? 1 : 0) + (rates ? 1 : 0));
     const barWidth = sizes ? Math.max(BAR_WIDTH.min, Math.min(BAR_WIDTH.max, free - this.#nameWidth)) : 0;
     const nameWidth = Math.max(COLUMN_WIDTH, Math.min(this.#nameWidth, free - barWidth));
     const row = (name: Line, keys: string, size: string, share: number, rate: string): Line => [
       ...fit(name, nameWidth),
-      span(keys.padStart(COLUMN_WIDTH)),
+      ...(hasCounts ? [span(keys.padStart(COLUMN_WIDTH))] : []),
       ...(sizes ? [span(size.padStart(COLUMN_WIDTH)), span(` ${bar(share, barWidth - 1)}`, 'green')] : []),
       ...(rates ? [span(rate.padStart(COLUMN_WIDTH))] : []),
     ];
