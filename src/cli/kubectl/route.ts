@@ -1,6 +1,7 @@
 /** kubectl/: connects to etcd pods through `kubectl port-forward`. Loaded only for `--kube-pod`. */
 import { Deadline, shellWord } from '../../base/index.ts';
 import type { Client, ClientConfig } from '../../client/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import type { Connection } from '../contexts/connection.ts';
 import type { Io } from '../io/io.ts';
 import { readCertificates, suggestedFiles } from './certificates.ts';
@@ -9,9 +10,41 @@ import { contextCommand } from './fetch-advice.ts';
 import { readPods, searchPods } from './find-pods.ts';
 import { Forwards } from './forwards.ts';
 import { Kubectl } from './kubectl.ts';
-import { withReachableMembers } from './member-urls.ts';
 import { defaultEndpoint, type Pod, type Pods } from './pod.ts';
 import { type KubeTarget, targetOf } from './target.ts';
+
+/**
+ * A URL that several members advertise, such as that of a Service, names no pod. It is dropped if the member has another
+ * one, and else gets the host of the member's peer URL.
+ */
+export function withOwnUrls(members: readonly Member[]): Member[] {
+  return members.map((member) => {
+    const {
+      clientURLs,
+      peerURLs: [peerUrl = ''],
+    } = member;
+    const own = clientURLs.filter(
+      (url) => !members.some((other) => other !== member && other.clientURLs.includes(url)),
+    );
+    if (own.length > 0) return { ...member, clientURLs: own };
+    const [shared = ''] = clientURLs;
+    if (!URL.canParse(shared) || !URL.canParse(peerUrl)) return member;
+    const { protocol, port } = new URL(shared);
+    return { ...member, clientURLs: [`${protocol}//${new URL(peerUrl).hostname}:${port}`] };
+  });
+}
+
+/** Returns a client whose member list has URLs at which each member can be reached through its pod. */
+const withReachableMembers = (client: Client): Client => ({
+  ...client,
+  cluster: {
+    ...client.cluster,
+    memberList: async (...args) => {
+      const response = await client.cluster.memberList(...args);
+      return { ...response, members: withOwnUrls(response.members) };
+    },
+  },
+});
 
 const DEFAULT_CLIENT_PORT = 2379;
 /** A forward may take this much longer to open than twice the listing of the pods, which includes a login. */

@@ -1,13 +1,40 @@
-import { defineCommand } from '../../program/command.ts';
-import type { Context } from '../../program/context.ts';
+import { messageOf } from '../../../base/index.ts';
+import type { Reach } from '../../../client/index.ts';
+import { fetchMetrics } from '../../../client/inspect/index.ts';
 import { SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { deleteKeys, reclaim, requireNoKeys } from './cleanup.ts';
-import { residentMemory } from './memory.ts';
-import { type CheckFlags, checkFlags, type Model, modelOf } from './models.ts';
+import { checkFlags, type CheckFlags, type Model, modelOf } from './models.ts';
 import { errorLines } from './verdict.ts';
 import { runWatched } from './watched-load.ts';
+
+const metric = 'process_resident_memory_bytes';
+
+/** The memory in bytes, or the reason why it could not be read. */
+type MemoryReading = { readonly bytes: number } | { readonly problem: string };
+
+/** How to connect to a server's metrics endpoint. */
+export interface MetricsTarget extends Reach {
+  readonly endpoint: string;
+  readonly timeoutMs: number;
+}
+
+/** Reads a server's resident memory from its /metrics endpoint. */
+export async function residentMemory({ endpoint, timeoutMs, ...reach }: MetricsTarget): Promise<MemoryReading> {
+  let text: string;
+  try {
+    text = await fetchMetrics(endpoint, reach, timeoutMs);
+  } catch (error) {
+    return { problem: `fetch error: ${messageOf(error)}` };
+  }
+  const line = text.split('\n').find((each) => each.startsWith(metric));
+  if (line === undefined) return { problem: `could not find: ${metric}` };
+  const bytes = Number(line.slice(metric.length));
+  return bytes > 0 ? { bytes } : { problem: `parse error: ${line}` };
+}
 
 const flags = checkFlags('/etcdctl-check-datascale/');
 

@@ -1,8 +1,25 @@
+import { randomFillSync } from 'node:crypto';
 import { messageOf } from '../../../base/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { Latencies, type LoadResult } from './latencies.ts';
 import { RateLimiter } from './rate-limiter.ts';
-import { randomKey } from './random-key.ts';
+
+const randomBytes = 10;
+const pool = new Uint8Array(randomBytes * 1024);
+let used = pool.length;
+
+/** Creates a unique key under the prefix: random bytes, padded with zero bytes to `length`. */
+function randomKey(prefix: Uint8Array, length: number): Uint8Array {
+  if (used === pool.length) {
+    randomFillSync(pool);
+    used = 0;
+  }
+  const key = new Uint8Array(prefix.length + length);
+  key.set(prefix);
+  key.set(pool.subarray(used, used + randomBytes), prefix.length);
+  used += randomBytes;
+  return key;
+}
 
 /** How many puts to send: at a fixed rate for a given time, or a fixed number as fast as possible. */
 export type Supply =

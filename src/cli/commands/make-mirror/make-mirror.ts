@@ -1,18 +1,92 @@
 import { tryLockFile } from '../../../base/file-lock.ts';
-import { nodeFiles } from '../../../base/index.ts';
+import { nodeFiles, redirectCommands } from '../../../base/index.ts';
+import { ClientError, type TlsFiles } from '../../../client/index.ts';
 import { sleep } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
-import { defineCommand } from '../../program/command.ts';
-import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, int64, string, uint } from '../../flags/index.ts';
+import type { Io } from '../../io/io.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { ConfigChanges, Context } from '../../program/context.ts';
+import { readCredentials } from '../../settings/credentials.ts';
 import { only } from '../../shared/arguments.ts';
-import { checkDestinationFlags, destinationConfig, destinationFlags } from './destination.ts';
-import { destinationWording, explainSide } from './sides.ts';
-import { Tally } from './tally.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { writingAccess } from '../../shared/writing-access.ts';
+import { Tally } from './tally.ts';
+
+/** Adds to a client error which of the two clusters it concerns. */
+function explainSide({ side, cause: error }: SideError, forDestination: (text: string) => string): ClientError {
+  const reword = side === 'destination' ? forDestination : (text: string): string => text;
+  const explanations = error.explanations.map(({ endpoint, cause, hint }) => ({
+    ...(endpoint !== undefined && { endpoint }),
+    cause: reword(cause),
+    ...(hint !== undefined && { hint: reword(hint) }),
+  }));
+  return new ClientError(error.kind, error.message, {
+    ...(error.code !== undefined && { code: error.code }),
+    explanations: [{ cause: `this is about the ${side}` }, ...explanations],
+    cause: error,
+  });
+}
+
+const renamedFlags = /--(cert|key|cacert|user|password|insecure-transport)\b(?: \(ETCDCTL_[A-Z_]+\))?/g;
+const endpointsFlag = /--endpoints(?: \(ETCDCTL_ENDPOINTS\))?/g;
+
+/** Replaces flag names in the client's messages with the names of the destination's flags. */
+const inDestinationFlags = (text: string): string =>
+  text.replaceAll(renamedFlags, '--dest-$1').replaceAll(endpointsFlag, 'the destination argument');
+
+/** Returns what rewrites a message of the destination's client, so that its commands do not go to the source. */
+function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text: string) => string {
+  const connection = {
+    endpoints: endpoints.join(','),
+    cacert: tls?.caFile || undefined,
+    cert: tls?.certFile || undefined,
+    key: tls?.keyFile || undefined,
+    insecureTransport: tls && !tls.caFile && !tls.certFile ? 'false' : undefined,
+    user: user?.name,
+  };
+  return (text) => redirectCommands(text, connection, inDestinationFlags);
+}
+
+/** The flags for the destination's client. It does not inherit the corresponding flags of the source. */
+const destinationFlags = {
+  destCert: string('', 'identify secure client using this TLS certificate file for the destination cluster'),
+  destKey: string('', 'identify secure client using this TLS key file for the destination cluster'),
+  destCacert: string('', 'verify certificates of the destination cluster using this CA bundle'),
+  destInsecureTransport: bool(true, 'speak plaintext to a destination without a scheme; false asks for TLS'),
+  destUser: string('', 'destination username[:password] for authentication (prompt if password is not supplied)'),
+  destPassword: string('', 'destination password for authentication (--dest-user is then taken whole as the name)'),
+} as const;
+
+type DestinationFlags = FlagValues<typeof destinationFlags>;
+
+const fileFlags = { destCert: 'dest-cert', destKey: 'dest-key', destCacert: 'dest-cacert' } as const;
+
+/** @throws {CliError} exit code 128 if a file name is empty, e.g. because a script's variable is not set */
+function checkDestinationFlags(flags: DestinationFlags, given: ReadonlySet<string>): void {
+  for (const [name, flag] of Object.entries(fileFlags)) {
+    if (given.has(name) && Reflect.get(flags, name) === '') throw badArgs(`empty string is passed to --${flag} option`);
+  }
+}
+
+/** Builds the settings of the destination's client. Prompts for a password if only a user name was given. */
+async function destinationConfig(io: Io, endpoint: string, flags: DestinationFlags): Promise<ConfigChanges> {
+  const login = { user: flags.destUser, password: flags.destPassword };
+  return {
+    endpoints: [endpoint],
+    tls: tlsFiles(flags),
+    user: await readCredentials(io, login, 'Destination Password: '),
+    jwt: undefined,
+    tunnel: undefined,
+  };
+}
+
+function tlsFiles({ destCert, destKey, destCacert, destInsecureTransport }: DestinationFlags): TlsFiles | undefined {
+  if (destInsecureTransport && destCert === '' && destKey === '' && destCacert === '') return undefined;
+  return { certFile: destCert, keyFile: destKey, caFile: destCacert, serverName: '', skipVerify: false };
+}
 
 const flags = {
   prefix: string('', 'mirror only the keys that begin with this'),

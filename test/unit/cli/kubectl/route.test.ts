@@ -6,7 +6,7 @@ import type { JsonObject } from '../../../../src/base/index.ts';
 import { KubectlError } from '../../../../src/cli/kubectl/errors.ts';
 import { Forwards } from '../../../../src/cli/kubectl/forwards.ts';
 import { Kubectl } from '../../../../src/cli/kubectl/kubectl.ts';
-import { withOwnUrls } from '../../../../src/cli/kubectl/member-urls.ts';
+import { withOwnUrls } from '../../../../src/cli/kubectl/route.ts';
 import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../src/cli/kubectl/pod.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';

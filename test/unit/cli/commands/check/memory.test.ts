@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { TlsFiles } from '../../../../../src/client/index.ts';
-import { type MetricsTarget, residentMemory } from '../../../../../src/cli/commands/check/memory.ts';
+import { type MetricsTarget, residentMemory } from '../../../../../src/cli/commands/check/datascale.ts';
 import { type Authority, type CertificatePair, issueAuthority, writePair } from '../../../../support/pki.ts';
 import { portOf } from '../../../../support/ports.ts';
 
