@@ -24,6 +24,7 @@ import { ClientError } from './errors.ts';
 import { pause } from './pause.ts';
 import { RangeWindows } from './range-windows.ts';
 import { RoundTrip } from './round-trip.ts';
+import { failedWith } from './reasons.ts';
 
 /** Key-value pairs in ascending order of their keys: an array, or packed. */
 export interface PageOfKeys extends Iterable<KeyValue> {
@@ -116,11 +117,11 @@ export async function* eachKey(pages: AsyncIterable<Iterable<KeyValue>>): AsyncG
 export const isCompacted = (error: unknown): boolean =>
   error instanceof ClientError &&
   error.code === StatusCode.OutOfRange &&
-  error.message.includes('required revision has been compacted');
+  failedWith(error, 'compacted');
 
 /** Whether a read failed because the member has not reached its revision. */
 export const isFutureRevision = (error: unknown): boolean =>
-  error instanceof ClientError && error.message.includes('required revision is a future revision');
+  failedWith(error, 'future-revision');
 
 /** Whether a request was sent, but not answered in time. */
 export const isLate = (error: unknown): boolean =>
@@ -222,7 +223,7 @@ export async function readPage<Kvs extends PageOfKeys>(
 export const isTooLarge = (error: unknown): boolean =>
   error instanceof ClientError &&
   error.code === StatusCode.ResourceExhausted &&
-  error.message.includes('message larger than max');
+  failedWith(error, 'send-limit', 'receive-limit');
 
 /**
  * As many keys as fit into a page if they are as large as those of the last page.

@@ -4,7 +4,7 @@
  * 3.3.14 ignore it. Then the rest is read with a watch of all keys, which has an event for every revision.
  */
 import { allKeys, childController, formatMs, type KeyRange, rangeContains } from '../../base/index.ts';
-import type { Client, WatchUpdate } from '../../client/index.ts';
+import { hasReason, type Client, type WatchUpdate } from '../../client/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -130,7 +130,7 @@ class Replay {
   }
 
   #cancellation({ error, cancelReason }: WatchUpdate): Error {
-    if (this.#watchesAll && cancelReason.includes('permission denied'))
+    if (this.#watchesAll && hasReason(cancelReason, 'permission-denied'))
       return this.#stalled('progress requests get no answer, and the user may not watch all keys instead');
     return error ?? new OperationError('canceled', cancelReason);
   }

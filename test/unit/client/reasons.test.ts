@@ -1,0 +1,69 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { hasReason, reasonIn } from '../../../src/client/reasons.ts';
+import { etcdErrors } from '../../../src/protocol/wire/etcd-error.ts';
+
+describe('reasonIn', () => {
+  it.each([
+    [etcdErrors.timeout().message, 'timed-out'],
+    [etcdErrors.timeoutDueToLeaderFailure().message, 'leader-failed'],
+    [etcdErrors.noLeader().message, 'no-leader'],
+    [etcdErrors.memberNotLearner().message, 'not-a-learner'],
+    [etcdErrors.learnerNotReady().message, 'learner-behind'],
+    [etcdErrors.noPasswordUser().message, 'user-without-password'],
+    ['rpc error: code = Unknown desc = auth: permission denied', 'permission-denied'],
+    ['open /var/lib/etcd/member/snap/db.tmp: permission denied', undefined],
+  ])('finds in "%s" the reason %s', (text, reason) => {
+    expect(reasonIn(text)).toBe(reason);
+  });
+
+  it('leaves a specific reason its general one', () => {
+    expect(hasReason(etcdErrors.timeoutDueToLeaderFailure().message, 'timed-out')).toBe(true);
+  });
+});
+
+const TEXTS = [
+  ...Object.values(etcdErrors).map((create) => create().message),
+  'trying to send message larger than max',
+  'received message larger than max',
+];
+
+const COMPARISONS = [
+  /\.(?:includes|startsWith|endsWith|indexOf)\(\s*'([^']+)'/g,
+  /(?:[=!]==\s+|case )'([^']* [^']*)'/g,
+  /\/([^/\n]+)\/[a-z]*\.(?:test|exec)\(/g,
+  /(?:\.match\(|= )\/([^/\n]+)\//g,
+];
+
+/** Returns the parts of etcd's messages that a source compares with: several words, or one from an error. */
+const comparedTexts = (source: string): string[] =>
+  COMPARISONS.flatMap((pattern) => [...source.matchAll(pattern)])
+    .flatMap(({ 1: text = '', index }) => {
+      const isOfError = /(message|details|error|reason)\??$/i.test(source.slice(Math.max(0, index - 10), index));
+      return text.split(/[|()^$]/).filter((part) => /\w \w|etcdserver:/.test(part) || (isOfError && part.length > 5));
+    })
+    .filter((part) => TEXTS.some((text) => text.includes(part)));
+
+describe("etcd's error texts", () => {
+  it.each([
+    "error.message.includes('database space exceeded')",
+    "error?.includes('compacted')",
+    "message !== 'etcdserver: unhealthy cluster'",
+    "case 'user name is empty':",
+    '/ECONNRESET|leader changed/.test(message)',
+  ])('are noticed in %s', (source) => {
+    expect(comparedTexts(source)).toHaveLength(1);
+  });
+
+  it('are compared only in src/client/reasons.ts', () => {
+    const source = join(import.meta.dirname, '../../../src');
+    const found = readdirSync(source, { recursive: true, encoding: 'utf8' })
+      .map((file) => file.replaceAll(sep, '/'))
+      .filter((file) => /^(cli|client|embed|library|operations)\/.*\.ts$/.test(file) && file !== 'client/reasons.ts')
+      .flatMap((file) => comparedTexts(readFileSync(join(source, file), 'utf8')).map((text) => `${file}: ${text}`));
+    // The operating system has the same words for EACCES.
+    const ofFiles = /^cli\/(commands\/sandbox|contexts\/)[\w/.-]*: permission denied$/;
+    expect(found.filter((finding) => !ofFiles.test(finding))).toEqual([]);
+  });
+});
