@@ -1,11 +1,15 @@
 // `npm run picture`: runs the built browser on an embedded cluster with sample keys, and saves two screens as docs/browse.svg.
-import { writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { IBufferCell, Terminal } from '@xterm/headless';
 import { startCluster } from '../../src/embed/index.ts';
 import { Screen } from '../../test/support/screen.ts';
 import { root } from '../project.ts';
 
-const [COLUMNS, ROWS] = [80, 13];
+const [COLUMNS, ROWS] = [80, 14];
 const CELL = { width: 9, height: 19 };
 const MARGIN = 12;
 const [BACKGROUND, FOREGROUND, DIM] = ['#1d2127', '#dcdfe4', '#8b929e'];
@@ -36,19 +40,19 @@ function draw({ buffer }: Terminal, firstRow: number): string[] {
   });
 }
 
-const COUNTS = { sessions: 1840, carts: 1130, jobs: 912, services: 148, flags: 57, locks: 3 };
+const COUNTS = { sessions: 1840, orders: 1130, jobs: 912, services: 148, flags: 57, locks: 3 };
 const data = Object.entries(COUNTS).flatMap(([name, count]) =>
   Array.from({ length: count }, (_, at) => [`/shop/${name}/${at}`, name.repeat(30)]),
 );
 const cluster = await startCluster({ size: 3, data: Object.fromEntries(data) });
 const client = cluster.client();
 for (const replicas of [3, 12]) await client.put('/shop/config').value(JSON.stringify({ image: 'shop:2.4', replicas }));
-const screen = new Screen(
-  [`${root}bin/etcdctl.js`, 'browse', '/shop/'],
-  { ETCDCTL_ENDPOINTS: cluster.endpoints.join() },
-  COLUMNS,
-  ROWS,
-);
+// A context keeps the random ports out of the picture.
+const etcdctl = `${root}bin/etcdctl.js`;
+const env = { XDG_CONFIG_HOME: mkdtempSync(join(tmpdir(), 'picture-')) };
+for (const args of [['add', 'staging', `--endpoints=${cluster.endpoints.join()}`], ['use', 'staging']])
+  await promisify(execFile)(process.execPath, [etcdctl, 'context', ...args], { env });
+const screen = new Screen([etcdctl, 'browse', '/shop/'], env, COLUMNS, ROWS);
 try {
   await screen.shows('> config');
   for (let at = 0; at < 40; at++) await client.put(`/shop/${at % 8 ? 'sessions' : 'jobs'}/${at}`).value('renewed');
@@ -67,4 +71,5 @@ try {
 } finally {
   await screen.close();
   await cluster.stop();
+  rmSync(env.XDG_CONFIG_HOME, { recursive: true });
 }
