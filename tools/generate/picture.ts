@@ -50,7 +50,10 @@ for (const replicas of [3, 12]) await client.put('/shop/config').value(JSON.stri
 // A context keeps the random ports out of the picture.
 const etcdctl = `${root}bin/etcdctl.js`;
 const env = { XDG_CONFIG_HOME: mkdtempSync(join(tmpdir(), 'picture-')) };
-for (const args of [['add', 'staging', `--endpoints=${cluster.endpoints.join()}`], ['use', 'staging']])
+for (const args of [
+  ['add', 'staging', `--endpoints=${cluster.endpoints.join()}`],
+  ['use', 'staging'],
+])
   await promisify(execFile)(process.execPath, [etcdctl, 'context', ...args], { env });
 const screen = new Screen([etcdctl, 'browse', '/shop/'], env, COLUMNS, ROWS);
 try {

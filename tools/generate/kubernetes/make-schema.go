@@ -1,4 +1,4 @@
-// Writes the table from which src/kubernetes decodes Kubernetes' protobuf objects: see docs/kubernetes.md.
+// Writes the table from which src/kubernetes decodes Kubernetes' protobuf objects: see docs/internals/releasing.md.
 package main
 
 import (
