@@ -13,7 +13,7 @@ const kv = inGroup('kv', [
   leaf('du', 'Show the number and size of keys by prefix, namespace or kind', () => import('./commands/du/du.ts')),
   leaf('export', 'Write keys to a file that import reads', () => import('./commands/export/export.ts')),
   leaf('get', 'Read a key or a range of keys', () => import('./commands/get/get.ts')),
-  leaf('history', 'Show the versions and deletions of keys', () => import('./commands/history/history.ts')),
+  leaf('history', 'Show the versions and deletions of keys', () => import('./commands/history.ts')),
   leaf('import', 'Write the keys of an export', () => import('./commands/import.ts')),
   parent('lease', 'Manage leases, which delete their keys when they expire', [
     leaf('grant', 'Create a lease', () => import('./commands/lease/grant.ts')),

@@ -1,20 +1,10 @@
 import { formatSize, hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
-import type { KeyChange, LiveKey, StoredKeyValue } from '../../offline/snapshot/index.ts';
+import type { KeyChange, LiveKey } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { Line, View } from './report.ts';
 import type { Rows } from './rows.ts';
 
-/** Converts a key-value pair from a file to the API's KeyValue message, which all formats can print. */
-export const wireKeyValue = (stored: StoredKeyValue): KeyValue => ({
-  key: stored.key,
-  create_revision: stored.createRevision,
-  mod_revision: stored.modRevision,
-  version: stored.version,
-  value: stored.value,
-  lease: stored.lease,
-});
-
-export const readKeyValue = (key: LiveKey): KeyValue => wireKeyValue(key.read());
+export const readKeyValue = (key: LiveKey): KeyValue => key.read();
 
 export type ChangeKind = 'added' | 'removed' | 'changed';
 

@@ -1,9 +1,11 @@
 /** What the commands that read all keys of a prefix share. */
 import type { ReadDependencies } from '../../operations/keys/index.ts';
+import type { Grouping } from '../../operations/usage/index.ts';
+import type { Invocation } from '../program/command.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
-import { badFeature } from '../errors/errors.ts';
-import { string } from '../flags/index.ts';
+import { badArgs, badFeature } from '../errors/errors.ts';
+import { int64, string } from '../flags/index.ts';
 import { type ProgressBar, progressBar } from '../io/progress.ts';
 import { pageLimits } from './page-limits.ts';
 
@@ -34,4 +36,26 @@ export async function readWithProgress<T>(
   } finally {
     bar.clear();
   }
+}
+
+const groupings = ['prefix', 'namespace', 'kind'] as const;
+
+/** The flags of commands that sum keys up, or list their groups. */
+export const groupFlags = {
+  by: string('prefix', "what to sum up by: prefix, or Kubernetes' namespace or kind", { values: groupings }),
+  delimiter: string('/', 'separator between the levels of a name'),
+  rev: int64(0n, 'read the keys as of this revision'),
+  ...consistencyFlag,
+} as const;
+
+/**
+ * @param prefixFlags the command's flags that are only for `--by=prefix`
+ * @throws {CliError} exit code 128
+ */
+export function groupingOf(by: string, { given }: Invocation, prefixFlags: readonly string[]): Grouping {
+  const grouping = groupings.find((name) => name === by);
+  if (grouping === undefined) throw badArgs(`unknown --by "${by}": must be prefix, namespace or kind`);
+  const surplus = prefixFlags.find((name) => given.has(name));
+  if (grouping !== 'prefix' && surplus !== undefined) throw badArgs(`--${surplus} is for prefixes, not for --by=${by}`);
+  return grouping;
 }

@@ -14,7 +14,7 @@ export { hashKv, type HashKvOptions, type KvHash } from './read/hash-kv.ts';
 export { eachRecord } from './read/each-record.ts';
 export { groupKeys, groupKeysBy, type GroupOptions, type KeyGroup, prefixLength } from './read/key-groups.ts';
 export { canFollow, type Lineage, lineage, withDatabase } from './read/lineage.ts';
-export { liveKeys, type LiveKey, type LiveKeysOptions, type StoredKeyValue } from './read/live-keys.ts';
+export { liveKeys, type LiveKey, type LiveKeysOptions } from './read/live-keys.ts';
 export { migrate, type MigrateOptions } from './migrate/migrate.ts';
 export { raftTerm } from './raft-term.ts';
 export { REVISION_STEP } from './restore/old-member.ts';

@@ -107,6 +107,11 @@ export class KeyReader {
     return this.source;
   }
 
+  /** The revision of the proof; 0 if no member is current. */
+  get revision(): bigint {
+    return this.source.isCurrent ? (this.source.header?.revision ?? 0n) : 0n;
+  }
+
   /** @throws ClientError, OperationError `stale-answer` */
   readonly range: ReadRange<PackedKeyValues> = async (page) => {
     for (let attempt = 1; ; attempt++) {

@@ -2,4 +2,4 @@
 export { listInParts } from './in-parts.ts';
 export { type ListEntry, listKeys, type ListOptions } from './list-keys.ts';
 export { listKubernetes } from './kubernetes.ts';
-export { listTree, type TreeEntry } from './tree.ts';
+export { listTree, type TreeEntry, treeOf } from './tree.ts';

@@ -25,6 +25,9 @@ export interface ListEntry {
   readonly isPrefix: boolean;
   /** Undefined without `counts`. */
   readonly keys: number | undefined;
+  /** The size of keys and values, and the latest change. Only a snapshot gives them, because it reads all keys. */
+  readonly bytes?: number;
+  readonly modRevision?: bigint;
 }
 
 export interface ListPage {

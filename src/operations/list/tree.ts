@@ -1,4 +1,6 @@
+import { equalBytes } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { listInParts } from './in-parts.ts';
 import { type ListEntry, listKeys, type ListOptions } from './list-keys.ts';
 
@@ -34,4 +36,30 @@ export async function* listTree(
     }
   }
   yield* visit(previous, true);
+}
+
+/** Like `listTree`, from a list that is `depth` levels deep. It is held in memory, to count the keys of upper levels. */
+export async function* treeOf(
+  list: AsyncIterable<ListEntry>,
+  { prefix, delimiter, depth }: Required<Pick<ListOptions, 'prefix' | 'delimiter' | 'depth'>>,
+): AsyncGenerator<TreeEntry, undefined> {
+  function* walk(leaves: readonly ListEntry[], skip: number, above: readonly boolean[]): Generator<TreeEntry> {
+    const level: { name: Uint8Array; below: ListEntry[] }[] = [];
+    for (const leaf of leaves) {
+      const name = leaf.name.subarray(0, prefixLength(Buffer.from(leaf.name), { skip, delimiter, depth: 1 }));
+      const last = level.at(-1);
+      if (last !== undefined && equalBytes(last.name, name)) last.below.push(leaf);
+      else level.push({ name, below: [leaf] });
+    }
+    for (const [at, { name, below }] of level.entries()) {
+      const isLast = [...above, at === level.length - 1];
+      const isPrefix = below.some((leaf) => leaf.isPrefix || leaf.name.length > name.length);
+      const keys = below.reduce((sum, leaf) => sum + (leaf.keys ?? 0), 0);
+      yield { name, isPrefix, keys, parentLength: skip, isLast };
+      if (isPrefix && isLast.length < depth) yield* walk(below, name.length, isLast);
+    }
+  }
+  const leaves: ListEntry[] = [];
+  for await (const leaf of list) leaves.push(leaf);
+  yield* walk(leaves, prefix.length, []);
 }

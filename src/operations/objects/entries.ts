@@ -2,7 +2,7 @@ import { type JsonObject, printable } from '../../base/index.ts';
 import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { keyOf } from './store.ts';
+import { keyOf } from '../source/index.ts';
 
 /** A stored object. */
 export interface Entry {

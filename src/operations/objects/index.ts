@@ -1,4 +1,3 @@
 /** objects/: selects Kubernetes objects in a cluster or snapshot, and makes manifests that restore them. Only reads. */
 export { buildManifests, type Manifests } from './manifests.ts';
 export { type Selection, selectObjects } from './select.ts';
-export { clusterStore, type ObjectStore } from './store.ts';

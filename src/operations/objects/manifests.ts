@@ -1,4 +1,4 @@
-import { type JsonObject, printable } from '../../base/index.ts';
+import { type JsonObject, printable, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import {
@@ -16,15 +16,15 @@ import {
   whyNotRestorable,
 } from '../../kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
+import { keyOf, type KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';
-import { keyOf, type ObjectStore } from './store.ts';
 import { currentBindings, volumeKeyOf, volumesOf } from './volumes.ts';
 
 interface Dependencies {
   /** Where the objects were read. */
-  readonly store: ObjectStore;
+  readonly store: KeySource;
   /** The current state of the cluster, if the objects are from its history. */
-  readonly current: ObjectStore | undefined;
+  readonly current: KeySource | undefined;
   readonly encryption: EncryptionConfig | undefined;
 }
 
@@ -122,12 +122,12 @@ const isCustom = (entry: Entry): boolean =>
 
 /** A custom resource whose definition is missing or unreadable keeps its stored version. */
 async function readDefinitions(
-  store: ObjectStore,
+  store: KeySource,
   entries: readonly Entry[],
   encryption: EncryptionConfig | undefined,
 ): Promise<Map<string | undefined, JsonObject>> {
   const keys = new Set(entries.flatMap((entry) => definitionKeyOf(entry) ?? []));
-  const kvs = await store.lookUp(keys).catch((error: unknown) => {
+  const kvs = await store.get([...keys].map(utf8Encode)).catch((error: unknown) => {
     if (error instanceof ClientError && error.code === StatusCode.PermissionDenied) return [];
     throw error;
   });

@@ -11,7 +11,7 @@ import {
   rootOf,
 } from '../../kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import type { ObjectStore } from './store.ts';
+import type { KeySource } from '../source/index.ts';
 
 export interface Selection {
   /** Undefined: all keys of the API server. */
@@ -33,7 +33,7 @@ const under = (prefix: string): KeyRange => prefixRange(Buffer.from(prefix));
 
 /** Returns the selected pairs in key order, and the kinds of which no namespace has an object. */
 export async function selectObjects(
-  store: ObjectStore,
+  store: KeySource,
   selection: Selection,
   { keysOnly, encryption }: Options,
 ): Promise<{ kvs: KeyValue[]; unknownKinds: string[] }> {
@@ -66,7 +66,7 @@ async function declaredAs(
 }
 
 async function scan(
-  store: ObjectStore,
+  store: KeySource,
   { range, namespace, name, kinds }: Selection,
   keysOnly: boolean,
 ): Promise<{ kvs: KeyValue[]; resources: string[]; root: string | undefined }> {

@@ -1,6 +1,7 @@
+import { utf8Encode } from '../../base/index.ts';
 import { type EncryptionConfig, groupKindOf, nameOf, rootOf, textAt } from '../../kubernetes/index.ts';
+import type { KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry } from './entries.ts';
-import type { ObjectStore } from './store.ts';
 
 /** The key of the volume that a claim names; undefined for other objects. */
 export function volumeKeyOf({ key, object }: Entry): string | undefined {
@@ -14,13 +15,13 @@ const claimOf = ({ object }: Entry): string =>
 
 /** Returns the volumes of the claims among `entries`. A claim may name a volume of another claim, which is left alone. */
 export async function volumesOf(
-  store: ObjectStore,
+  store: KeySource,
   entries: readonly Entry[],
   encryption: EncryptionConfig | undefined,
 ): Promise<Entry[]> {
   const claims = entries.filter((entry) => volumeKeyOf(entry) !== undefined);
   const names = new Set(claims.map(({ object }) => `${textAt(object, 'metadata', 'namespace')}/${nameOf(object)}`));
-  const kvs = await store.lookUp(new Set(claims.flatMap((claim) => volumeKeyOf(claim) ?? [])));
+  const kvs = await store.get([...new Set(claims.flatMap((claim) => volumeKeyOf(claim) ?? []))].map(utf8Encode));
   return (await decodeEntries(kvs, encryption)).filter(
     (volume) => claimOf(volume) === '/' || names.has(claimOf(volume)),
   );
@@ -35,13 +36,15 @@ export interface Bindings {
 
 /** Compares the volumes among `entries` with their current state, if that is known. */
 export async function currentBindings(
-  current: ObjectStore | undefined,
+  current: KeySource | undefined,
   entries: readonly Entry[],
   encryption: EncryptionConfig | undefined,
 ): Promise<Bindings> {
   const volumes = entries.filter(({ object }) => groupKindOf(object) === 'PersistentVolume');
   const claims = new Map(volumes.map((volume) => [volume.key, claimOf(volume)]));
-  const existing = current ? await decodeEntries(await current.lookUp(new Set(claims.keys())), encryption) : [];
+  const existing = current
+    ? await decodeEntries(await current.get([...claims.keys()].map(utf8Encode)), encryption)
+    : [];
   const bound = existing.filter(({ object }) => textAt(object, 'status', 'phase') === 'Bound');
   const taken = existing.filter((volume) => ![claims.get(volume.key), '/'].includes(claimOf(volume)));
   return {

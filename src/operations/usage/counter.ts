@@ -1,12 +1,51 @@
-import type { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import type { ScannedKey } from '../source/index.ts';
 import type { GroupOf } from './grouping.ts';
-import type { Usage, UsageRow } from './usage.ts';
 
-interface Tally {
-  keys: number;
-  bytes: number;
+/** How much space keys take: the answer of `du`, `top` and `snapshot du`. */
+export interface Usage {
+  /** What a row stands for; also the title of its column. */
+  readonly of: 'prefix' | 'namespace' | 'kind' | 'key';
+  /** The largest first. */
+  readonly rows: readonly UsageRow[];
+  /** All keys of the range, also those that are in no row. */
+  readonly total?: UsageRow;
+}
+
+/** A measure that is undefined was not taken. */
+export interface UsageRow {
+  /** Undefined for the keys that are in no namespace, or of no kind. */
+  readonly name: Uint8Array | undefined;
+  /** The size of keys and values in bytes. */
+  readonly bytes?: number | undefined;
+  readonly keys?: number | undefined;
+  /** The size of superseded and deleted revisions that are not compacted yet. */
+  readonly historyBytes?: number | undefined;
+  /** The number of changes since the key was created. */
+  readonly version?: bigint | undefined;
+}
+
+/** The sums of a group of keys. */
+export class Tally {
+  keys = 0;
+  bytes = 0;
   /** The size of all revisions, the present ones included. */
-  recordBytes: number;
+  recordBytes = 0;
+
+  add(keySize: number, valueSize: number): void {
+    this.keys++;
+    this.bytes += keySize + valueSize;
+  }
+
+  merge({ keys, bytes, recordBytes }: Tally): void {
+    this.keys += keys;
+    this.bytes += bytes;
+    this.recordBytes += recordBytes;
+  }
+
+  row(name: Uint8Array | undefined, hasHistory = false): UsageRow {
+    const { keys, bytes, recordBytes } = this;
+    return { name, keys, bytes, ...(hasHistory && { historyBytes: recordBytes - bytes }) };
+  }
 }
 
 /** Sums keys up by group, in any order. Memory use depends only on the number of groups. */
@@ -21,15 +60,9 @@ export class UsageCounter {
     this.#hasHistory = hasHistory;
   }
 
-  add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: KeyValueReader): void {
-    this.addKey(Buffer.from(bytes.buffer, bytes.byteOffset + keyStart, keyEnd - keyStart), valueEnd - valueStart);
-  }
-
   /** Counts a key as it is now. */
-  addKey(key: Buffer, valueSize: number): void {
-    const tally = this.#tallyOf(key.toString('latin1'));
-    tally.keys++;
-    tally.bytes += key.length + valueSize;
+  add({ key, valueSize }: ScannedKey): void {
+    this.#tallyOf(key.toString('latin1')).add(key.length, valueSize);
   }
 
   /** Counts any revision of a key, including the current one. */
@@ -40,7 +73,7 @@ export class UsageCounter {
   /** Merges groups that are prefixes into shorter ones. */
   regroup(groupOf: GroupOf): UsageCounter {
     const merged = new UsageCounter(groupOf, this.#hasHistory);
-    for (const [name = '', tally] of this.#groups) addTally(merged.#tallyOf(name), tally);
+    for (const [name = '', tally] of this.#groups) merged.#tallyOf(name).merge(tally);
     return merged;
   }
 
@@ -55,7 +88,7 @@ export class UsageCounter {
     const name = this.#groupOf(key);
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
-    const tally = { keys: 0, bytes: 0, recordBytes: 0 };
+    const tally = new Tally();
     this.#groups.set(name, tally);
     return tally;
   }
@@ -65,28 +98,18 @@ export class UsageCounter {
    * @param depth how deep the groups are; at 0 there is only the total
    */
   usage(of: Exclude<Usage['of'], 'key'>, prefix: Uint8Array, depth: number): Usage {
-    const total = { keys: 0, bytes: 0, recordBytes: 0 };
+    const total = new Tally();
     const rows: UsageRow[] = [];
     for (const [name, tally] of this.#groups) {
-      addTally(total, tally);
+      total.merge(tally);
       // Like files in the directory that `du` is asked about, keys below no further prefix are only in the total.
       if (name === undefined && of === 'prefix') continue;
-      rows.push(this.#row(name === undefined ? undefined : Buffer.from(name, 'latin1'), tally));
+      rows.push(tally.row(name === undefined ? undefined : Buffer.from(name, 'latin1'), this.#hasHistory));
     }
-    const totalRow = this.#row(prefix, total);
+    const totalRow = total.row(prefix, this.#hasHistory);
     if (depth === 0) return { of, rows: [totalRow] };
     return { of, rows: rows.toSorted((a, b) => sizeOf(b) - sizeOf(a)), total: totalRow };
   }
-
-  #row(name: Uint8Array | undefined, { keys, bytes, recordBytes }: Tally): UsageRow {
-    return { name, keys, bytes, ...(this.#hasHistory && { historyBytes: recordBytes - bytes }) };
-  }
-}
-
-function addTally(sum: Tally, { keys, bytes, recordBytes }: Tally): void {
-  sum.keys += keys;
-  sum.bytes += bytes;
-  sum.recordBytes += recordBytes;
 }
 
 const sizeOf = ({ bytes = 0, historyBytes = 0 }: UsageRow): number => bytes + historyBytes;

@@ -2,7 +2,7 @@
 import { hasPrefix, prefixEnd, prefixRange } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
 import type { UsageCounter } from './counter.ts';
-import { byPrefix } from './grouping.ts';
+import { byPrefix, type Levels } from './grouping.ts';
 
 /** Single keys beside the prefixes, such as Kubernetes' compact_rev_key, are few. */
 const FEW_KEYS = 8n;
@@ -35,7 +35,7 @@ function levelIn(kvs: PageOfKeys, prefix: Uint8Array, delimiter: Uint8Array): Ui
 /** Merges the groups into those `depth` levels below the shared ones, of which at most `maxLevels` are skipped. */
 export function skipSharedLevels(
   counter: UsageCounter,
-  { delimiter, depth }: { readonly delimiter: Uint8Array; readonly depth: number },
+  { delimiter, depth, all }: Omit<Levels, 'skip'>,
   maxLevels: number,
 ): UsageCounter {
   const sizesBelow = (skip: number) => counter.regroup(byPrefix({ skip, delimiter, depth: 1 })).sizes();
@@ -48,5 +48,5 @@ export function skipSharedLevels(
     if (groups.reduce((sum, { size }) => sum + size, 0) < only.size * MIN_LISTED_SHARE) break;
     skip = only.name.length;
   }
-  return counter.regroup(byPrefix({ skip, delimiter, depth }));
+  return counter.regroup(byPrefix({ skip, delimiter, depth, all }));
 }

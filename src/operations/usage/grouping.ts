@@ -5,21 +5,25 @@ export type Grouping = 'prefix' | 'namespace' | 'kind';
 /** Returns the name of a key's group; undefined for a key that is in none. Both have one character for each byte. */
 export type GroupOf = (key: string) => string | undefined;
 
+/** With `all`, a key that has fewer than `depth` levels is a group of its own. */
+export type Levels = GroupOptions & { readonly all?: boolean | undefined };
+
 /** @param options how deep prefixes go; without meaning for the other groupings */
-export async function grouperOf(by: Grouping, options: GroupOptions): Promise<GroupOf> {
+export async function grouperOf(by: Grouping, options: Levels): Promise<GroupOf> {
   if (by === 'prefix') return byPrefix(options);
   const { parseRegistryKey } = await import('../../kubernetes/index.ts');
   return (key) => parseRegistryKey(key)?.[by];
 }
 
 /** A key with fewer than `depth` levels belongs to its longest prefix, so that a greater depth hides no keys. */
-export function byPrefix({ skip, delimiter, depth }: GroupOptions): GroupOf {
+export function byPrefix({ skip, delimiter, depth, all = false }: Levels): GroupOf {
   const separator = Buffer.from(delimiter).toString('latin1');
-  if (separator === '') return () => undefined;
+  if (separator === '') return (key) => (all ? key : undefined);
   return (key) => {
     let end = skip;
     for (let level = 0; level < depth; level++) {
       const at = key.indexOf(separator, end);
+      if (at < 0 && all) return key;
       if (at < 0) break;
       end = at + separator.length;
     }

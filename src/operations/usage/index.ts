@@ -1,7 +1,13 @@
 /** usage/: what takes the space, in a running cluster or a database file. */
-export { UsageCounter } from './counter.ts';
-export { countDatabase } from './database.ts';
-export { grouperOf, type Grouping } from './grouping.ts';
+export type { Usage, UsageRow } from './counter.ts';
+export type { Grouping } from './grouping.ts';
 export type { Rank } from './largest.ts';
-export { findLargestKeys, measureHistory, measureUsage, type UsageOptions } from './measure.ts';
-export type { Usage, UsageRow } from './usage.ts';
+export {
+  findLargestKeys,
+  type GroupRow,
+  measureHistory,
+  measureUsage,
+  sumUsage,
+  usageInKeyOrder,
+  type UsageOptions,
+} from './measure.ts';

@@ -1,5 +1,5 @@
-import type { KeyValue } from '../../protocol/wire/index.ts';
-import type { UsageRow } from './usage.ts';
+import type { ScannedKey } from '../source/index.ts';
+import type { UsageRow } from './counter.ts';
 
 /** What `top` ranks keys by: the size of key and value, or the number of changes since the key was created. */
 export type Rank = 'size' | 'versions';
@@ -25,8 +25,8 @@ export class LargestKeys {
     this.#order = rank === 'size' ? (a, b) => b.size - a.size : (a, b) => Number(b.version - a.version);
   }
 
-  add({ key, value, version }: Pick<KeyValue, 'key' | 'value' | 'version'>): void {
-    const entry = { key, size: key.length + value.length, version };
+  add({ key, valueSize, version = 0n }: ScannedKey): void {
+    const entry = { key, size: key.length + valueSize, version };
     if (this.#last !== undefined && this.#order(this.#last, entry) <= 0) return;
     // The key is copied, because it may be a view of a whole page.
     this.#entries.push({ ...entry, key: Uint8Array.from(key) });

@@ -1,92 +1,164 @@
 import { type Clock, formatMs, prefixRange } from '../../base/index.ts';
+import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
-import { UsageCounter } from './counter.ts';
-import { countDatabase } from './database.ts';
+import { clusterKeys, type KeySource, snapshotKeys } from '../source/index.ts';
+import { Tally, type Usage, UsageCounter, type UsageRow } from './counter.ts';
 import { countSharedLevels, skipSharedLevels } from './first-level.ts';
 import { grouperOf, type Grouping } from './grouping.ts';
 import { LargestKeys, type Rank } from './largest.ts';
-import { sumKeys } from './live-keys.ts';
-import type { Usage } from './usage.ts';
 
 interface Selection {
   readonly prefix: Uint8Array;
   /** Whether to read, with a warning, if no member is current. */
   readonly allowStale?: boolean;
+  /** Default: the latest. */
+  readonly revision?: bigint;
 }
 
 export interface UsageOptions extends Selection {
   readonly by: Grouping;
   readonly depth: number;
   readonly delimiter: Uint8Array;
+  /** Whether single keys get rows too. */
+  readonly all?: boolean;
+  /** Whether superseded and deleted revisions count too, which needs a snapshot. */
+  readonly history?: boolean;
 }
 
 const skipsLevels = ({ prefix, by, depth, delimiter }: UsageOptions): boolean =>
   prefix.length === 0 && by === 'prefix' && depth > 0 && delimiter.length > 0;
 
+/**
+ * Sums the keys up by group.
+ * @param shared at most this many levels are skipped, if all keys share them
+ */
+export async function sumUsage(source: KeySource, options: UsageOptions, shared = 0): Promise<Usage> {
+  const { prefix, by, depth, history = false } = options;
+  const range = prefixRange(prefix);
+  const counter = new UsageCounter(
+    await grouperOf(by, { ...options, skip: prefix.length, depth: shared + depth }),
+    history,
+  );
+  for await (const page of source.scan(range)) for (const key of page) counter.add(key);
+  if (history) await source.eachRecord?.(range, (key, valueSize) => counter.addRecord(key, valueSize));
+  return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
+}
+
+export type GroupRow = UsageRow & {
+  readonly name: Uint8Array;
+  readonly isPrefix: boolean;
+  readonly modRevision: bigint;
+};
+
+const newGroup = (name: Buffer, isPrefix: boolean) => ({ name, isPrefix, modRevision: 0n, tally: new Tally() });
+
+/** Yields the prefixes that are `depth` levels deep in key order, and then the total. Holds only one in memory. */
+export async function* usageInKeyOrder(source: KeySource, options: UsageOptions): AsyncGenerator<GroupRow> {
+  const { prefix, delimiter, depth, all = false } = options;
+  const levels = { skip: prefix.length, delimiter, depth };
+  const total = newGroup(Buffer.from(prefix), true);
+  const rowOf = ({ tally, ...group }: typeof total): GroupRow => ({ ...tally.row(group.name), ...group });
+  const isShown = ({ isPrefix }: typeof total): boolean => depth > 0 && (isPrefix || all);
+  let group: typeof total | undefined;
+  for await (const page of source.scan(prefixRange(prefix))) {
+    for (const { key, valueSize, modRevision } of page) {
+      const length = prefixLength(key, levels) ?? key.length;
+      if (group === undefined || group.name.compare(key, 0, length) !== 0) {
+        if (group && isShown(group)) yield rowOf(group);
+        group = newGroup(key.subarray(0, length), false);
+      }
+      group.isPrefix ||= key.length > length;
+      for (const sum of [group, total]) {
+        sum.tally.add(key.length, valueSize);
+        if (modRevision > sum.modRevision) sum.modRevision = modRevision;
+      }
+    }
+  }
+  if (group && isShown(group)) yield rowOf(group);
+  yield rowOf(total);
+}
+
 /** Reads the keys of a running cluster and sums them up. */
 export async function measureUsage(dependencies: ReadDependencies, options: UsageOptions): Promise<Usage> {
-  const { prefix, by, depth, delimiter, allowStale } = options;
-  const range = prefixRange(prefix);
-  const reader = await openKeyReader(dependencies, range.key, allowStale);
-  const shared = skipsLevels(options) ? await countSharedLevels(reader.range, delimiter) : 0;
-  const groupOf = await grouperOf(by, { skip: prefix.length, delimiter, depth: shared + depth });
-  const counter = await sumKeys(reader, range, () => new UsageCounter(groupOf), dependencies.onProgress);
-  return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
+  const { prefix, delimiter, allowStale, revision = 0n } = options;
+  const reader = await openKeyReader(dependencies, prefixRange(prefix).key, allowStale);
+  const read: KeyReader['range'] = (request) => reader.range({ ...request, ...(revision > 0n && { revision }) });
+  const shared = skipsLevels(options) ? await countSharedLevels(read, delimiter) : 0;
+  return scanCluster(dependencies, reader, revision, (source) => sumUsage(source, options, shared));
 }
 
 /** Returns the keys that are largest, or were changed most often. */
 export async function findLargestKeys(
   dependencies: ReadDependencies,
-  { prefix, allowStale, by, limit }: Selection & { readonly by: Rank; readonly limit: number },
+  { prefix, allowStale, revision = 0n, by, limit }: Selection & { readonly by: Rank; readonly limit: number },
 ): Promise<Usage> {
-  const request = { ...prefixRange(prefix), keys_only: by === 'versions' };
-  const reader = await openKeyReader(dependencies, request.key, allowStale);
-  const largest = await sumKeys(reader, request, () => new LargestKeys(by, limit), dependencies.onProgress);
-  return { of: 'key', rows: largest.rows() };
+  const range = prefixRange(prefix);
+  const reader = await openKeyReader(dependencies, range.key, allowStale);
+  return scanCluster(dependencies, reader, revision, async (source) => {
+    const largest = new LargestKeys(by, limit);
+    for await (const page of source.scan(range, by === 'versions')) for (const key of page) largest.add(key);
+    return { of: 'key', rows: largest.rows() };
+  });
+}
+
+/** If the latest revision is compacted while it is read, `scan` runs once more, at a later revision. */
+async function scanCluster(
+  dependencies: ReadDependencies,
+  reader: KeyReader,
+  revision: bigint,
+  scan: (source: KeySource) => Promise<Usage>,
+): Promise<Usage> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await scan(clusterKeys(dependencies, () => reader, revision));
+    } catch (cause) {
+      if (!isCompacted(cause) || revision > 0n) throw cause;
+      if (attempt === 1) continue;
+      throw new OperationError('compacted', 'the history was compacted twice while the keys were read', {
+        details: ['hint: ask for a smaller prefix; du --history reads a snapshot, which a compaction does not end'],
+        cause,
+      });
+    }
+  }
 }
 
 interface HistoryDependencies extends ReadDependencies {
   readonly clock: Clock;
   /** Stores a snapshot for the duration of `work`. */
-  readonly withDatabase: (
+  readonly withDatabase: <T>(
     snapshot: AsyncIterable<Uint8Array>,
-    work: (database: Database, signal: AbortSignal) => Promise<void>,
-  ) => Promise<void>;
+    work: (database: Database, signal: AbortSignal) => Promise<T>,
+  ) => Promise<T>;
 }
 
 /** Like `measureUsage`, with superseded and deleted revisions. Reads a snapshot; the progress is in its bytes. */
 export async function measureHistory(dependencies: HistoryDependencies, options: UsageOptions): Promise<Usage> {
-  const { prefix, by, depth, delimiter, allowStale } = options;
-  const reader = await openKeyReader(dependencies, prefixRange(prefix).key, allowStale);
+  const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
   // The live keys do not tell which levels the deleted ones share.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;
-  const counter = new UsageCounter(
-    await grouperOf(by, { skip: prefix.length, delimiter, depth: shared + depth }),
-    true,
+  return withCurrentSnapshot(reader, dependencies, async (database, signal) =>
+    sumUsage(await snapshotKeys(database, signal), { ...options, history: true }, shared),
   );
-  await withCurrentSnapshot(reader, dependencies, (database, signal) =>
-    countDatabase(database, { prefix, revision: 0n, history: true, signal }, counter),
-  );
-  return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
 }
 
 /** Calls `work` for the first snapshot that has the revision of the reader's proof. */
 async function withCurrentSnapshot(
   reader: KeyReader,
   dependencies: HistoryDependencies,
-  work: Parameters<HistoryDependencies['withDatabase']>[1],
-): Promise<void> {
+  work: (database: Database, signal: AbortSignal) => Promise<Usage>,
+): Promise<Usage> {
   const { positionOf } = await import('../../offline/snapshot/read/position.ts');
   const { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } = await import('../backup/index.ts');
   for (let attempt = 1; ; attempt++) {
     let doubt: string | undefined;
-    await dependencies.withDatabase(download(reader, dependencies), async (database, signal) => {
+    const usage = await dependencies.withDatabase(download(reader, dependencies), async (database, signal) => {
       ({ doubt } = lagOf(positionOf(database), reader.source));
-      if (doubt === undefined) await work(database, signal);
+      return doubt === undefined ? work(database, signal) : undefined;
     });
-    if (doubt === undefined) return;
+    if (usage !== undefined) return usage;
     if (attempt === MAX_DOWNLOADS)
       throw new OperationError('not-current', `the snapshot lacks recent writes: ${doubt}`);
     if (attempt % DOWNLOADS_PER_PICK === 0) await reader.reconnect();

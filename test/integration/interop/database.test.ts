@@ -65,13 +65,13 @@ async function ourKeys(path: string, options: LiveKeysOptions): Promise<object[]
   const database = openDatabase(path);
   const keys: object[] = [];
   for await (const live of liveKeys(database, options)) {
-    const { key, value, lease, createRevision, modRevision, version } = live.read();
+    const { key, value, lease, create_revision, mod_revision, version } = live.read();
     keys.push({
-      key: key.toString('base64'),
-      create_revision: String(createRevision),
-      mod_revision: String(modRevision),
+      key: Buffer.from(key).toString('base64'),
+      create_revision: String(create_revision),
+      mod_revision: String(mod_revision),
       version: String(version),
-      ...(value.length > 0 ? { value: value.toString('base64') } : {}),
+      ...(value.length > 0 ? { value: Buffer.from(value).toString('base64') } : {}),
       ...(lease === 0n ? {} : { lease: String(lease) }),
     });
   }

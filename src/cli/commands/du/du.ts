@@ -1,51 +1,54 @@
 import { formatSize, systemClock } from '../../../base/index.ts';
-import { measureHistory, measureUsage, type Usage, type UsageOptions } from '../../../operations/usage/index.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import {
+  measureHistory,
+  measureUsage,
+  sumUsage,
+  type Usage,
+  usageInKeyOrder,
+  type UsageOptions,
+} from '../../../operations/usage/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, int, string } from '../../flags/index.ts';
+import { bool, int } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
-import { allowsStale, consistencyFlag, readWithProgress } from '../../shared/key-reading.ts';
+import { allowsStale, groupFlags, groupingOf } from '../../shared/key-reading.ts';
 import { keyBytes } from '../../shared/ranges.ts';
-import { byFlag, groupingOf } from '../../shared/grouping.ts';
-import { usageReport } from './report.ts';
+import { defineTwins, type Origin, readCluster, withKeySource } from '../../shared/twins.ts';
+import { printInBatches } from '../snapshot/batches.ts';
+import { groupsReport, usageReport } from './report.ts';
 
 const flags = {
-  ...byFlag,
+  ...groupFlags,
+  all: bool(false, 'show single keys too', { short: 'a' }),
   depth: int(1, 'how many levels of names to show (0: only the total)'),
-  delimiter: string('/', 'separator between the levels of a name'),
-  history: bool(false, 'count superseded and deleted revisions too, by reading a snapshot'),
-  ...consistencyFlag,
+  history: bool(false, 'count superseded and deleted revisions too, which are read from a snapshot'),
 } as const;
 
-type Options = UsageOptions & { readonly history: boolean };
+type Options = UsageOptions & Origin;
 
-function options(values: FlagValues<typeof flags>, invocation: Invocation): Options {
-  const [prefix = '', ...more] = invocation.args;
-  if (more.length > 0) throw badArgs('du takes one prefix as argument, or none');
-  const by = groupingOf(values.by, invocation, ['depth', 'delimiter']);
-  const { delimiter, history } = values;
-  return {
-    prefix: keyBytes(prefix),
-    by,
-    depth: Math.max(0, values.depth),
-    delimiter: keyBytes(delimiter),
-    history,
-    allowStale: allowsStale(values.consistency),
-  };
+async function run(context: Context, options: Options): Promise<void> {
+  const { io, print, settings } = context;
+  if (options.path === undefined) return print.report(usageReport(await measureCluster(context, options)));
+  return withKeySource(context, options, async (source) => {
+    if (options.by !== 'prefix' || options.history) return print.report(usageReport(await sumUsage(source, options)));
+    // Columns on a terminal are aligned like those of a table, which needs all rows.
+    const format = settings.format === 'simple' && io.stdout.isTty ? 'table' : settings.format;
+    await printInBatches(usageInKeyOrder(source, options), format, (batch) => print.report(groupsReport(batch)));
+  });
 }
 
-async function run(context: Context, request: Options): Promise<void> {
-  const usage = request.history
-    ? await withHistory(context, request)
-    : await readWithProgress(context, (dependencies) => measureUsage(dependencies, request));
-  context.print.report(usageReport(usage));
-}
-
-async function withHistory(context: Context, request: Options): Promise<Usage> {
+async function measureCluster(context: Context, options: Options): Promise<Usage> {
+  if (!options.history)
+    return readCluster(
+      context,
+      options,
+      (dependencies) => measureUsage(dependencies, options),
+      progressBar(context.io, 'keys'),
+    );
   const { withKeys } = await import('../snapshot/key-space.ts');
-  return readWithProgress(
+  return readCluster(
     context,
+    options,
     (dependencies) =>
       measureHistory(
         {
@@ -53,22 +56,44 @@ async function withHistory(context: Context, request: Options): Promise<Usage> {
           clock: systemClock,
           withDatabase: (path, work) => withKeys(context, { path, timeout: 0 }, work),
         },
-        request,
+        options,
       ),
     progressBar(context.io, 'snapshot', formatSize),
   );
 }
 
-export const command = defineCommand({
-  usage: '[options] [prefix]',
-  completions: 'keys',
-  mutatesCluster: false,
-  long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
+export const { command, snapshotCommand } = defineTwins({
+  name: 'du',
+  argument: 'prefix',
+  cluster: {
+    long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
 namespace or kind of Kubernetes' objects. The keys are read from a follower in small pages, all at one revision.
 Without a prefix, the levels that all keys share are skipped.`,
-  examples: ['etcdctl du', 'etcdctl du /registry/ --by=namespace', 'etcdctl du --history --depth=2'],
+    examples: ['etcdctl du', 'etcdctl du /registry/ --by=namespace', 'etcdctl du --history --depth=2'],
+  },
+  snapshot: {
+    long: `Show the size and number of the keys below a prefix in a snapshot or data directory, grouped by the next part of their
+names, and the total. Old revisions of keys are only counted with --history. With it, and by namespace or kind, the largest
+groups come first.`,
+    examples: ['etcdctl snapshot du backup.db /registry/'],
+  },
   flags,
   prints: () => ['report', 'fields'],
-  options,
+  options(prefix, values, invocation): UsageOptions {
+    const { all, history, rev } = values;
+    const by = groupingOf(values.by, invocation, ['all', 'depth', 'delimiter']);
+    if (history && all) throw badArgs('--all shows single keys, which --history does not');
+    if (history && rev > 0n) throw badArgs('--history is of the latest revision, without --rev');
+    return {
+      prefix: keyBytes(prefix),
+      by,
+      depth: Math.max(0, values.depth),
+      delimiter: keyBytes(values.delimiter),
+      all,
+      history,
+      revision: rev > 0n ? rev : 0n,
+      allowStale: allowsStale(values.consistency),
+    };
+  },
   run,
 });

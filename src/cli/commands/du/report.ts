@@ -1,6 +1,6 @@
 /** What `du`, `top` and `snapshot du` print. */
 import { formatSize, utf8DecodeStrict } from '../../../base/index.ts';
-import type { Usage, UsageRow } from '../../../operations/usage/index.ts';
+import type { GroupRow, Usage, UsageRow } from '../../../operations/usage/index.ts';
 import {
   cellOf,
   type Column,
@@ -8,6 +8,7 @@ import {
   type Report,
   rowShape,
   shownColumns,
+  streamReport,
   tableOf,
   titleOf,
   type View,
@@ -63,6 +64,21 @@ export function usageReport(usage: Usage): Report {
   };
 }
 
+/** A part of what `snapshot du` prints by prefix: the lines of `snapshot ls`, with the total as the last one. */
+export function groupsReport(rows: readonly GroupRow[]): Report {
+  const columns: readonly Column<GroupRow>[] = [
+    { name: 'name', value: ({ name }) => name, text: (row, { hex }) => usageName(row, 'prefix', hex) },
+    { name: 'prefix', title: null, value: ({ isPrefix }) => isPrefix },
+    ...measures.map((column) => (column === size ? { ...size, name: 'size' } : column)),
+    { name: 'modRevision', value: ({ modRevision }) => modRevision },
+  ];
+  const total = rows.at(-1);
+  return {
+    ...streamReport(columns, rows, ['NAME']),
+    lines: (view) => usageLines({ of: 'prefix', rows: rows.slice(0, -1), ...(total && { total }) }, view),
+  };
+}
+
 /** A name that is not UTF-8 is base64 in a field with the suffix 64. */
 function nameField(of: Usage['of'], { name }: UsageRow): Field {
   if (name === undefined) return [of, null];
@@ -77,7 +93,7 @@ export function usageName({ name }: UsageRow, of: Usage['of'], isHex: boolean): 
 }
 
 /** Returns a line per row: `150 kB, 300, /registry/events/`. On a terminal, the columns are aligned and have bars. */
-export function usageLines(usage: Usage, view: View): Line[] {
+function usageLines(usage: Usage, view: View): Line[] {
   const { of, rows, total } = usage;
   const all = total === undefined ? rows : [...rows, total];
   const columns = shownColumns([size, ...measures.filter((column) => column !== size)], all);

@@ -1,8 +1,10 @@
 import { etcdctl } from '../../../base/index.ts';
 import type { ReadRange } from '../../../client/pages.ts';
-import { clusterStore } from '../../../operations/objects/index.ts';
+import { clusterKeys, type KeySource } from '../../../operations/source/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';
+import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import type { Context } from '../../program/context.ts';
+import { clusterAccess } from '../../shared/cluster-access.ts';
 import type { TypedRead } from '../../shared/values/flags.ts';
 import type { ObjectSource } from '../../shared/values/object-source.ts';
 
@@ -14,16 +16,16 @@ export function clusterSource(
   readRange: ObjectSource['readRange'],
 ): ObjectSource {
   let header: ResponseHeader | undefined;
-  const read: ReadRange = async (request) => {
+  const range: ReadRange<PackedKeyValues> = async (request) => {
     const { kv } = await context.client();
-    const response = await kv.range({ ...request, serializable }, context.freshBounds());
+    const response = await kv.packedRange({ ...request, serializable }, context.freshBounds());
     header ??= response.header;
     return response;
   };
-  const current = revision > 0n ? clusterStore(read, 0n) : undefined;
+  const keysAt = (at: bigint): KeySource => clusterKeys({ access: clusterAccess(context) }, () => ({ range }), at);
   return {
-    store: clusterStore(read, revision),
-    current,
+    store: keysAt(revision),
+    current: revision > 0n ? keysAt(0n) : undefined,
     isSnapshot: false,
     // Without a revision, a later command would read the restored objects.
     command: (form) => etcdctl`get ${args} ${{ ...flags, rev: revision > 0n ? revision : header?.revision, ...form }}`,

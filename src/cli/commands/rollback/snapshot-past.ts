@@ -42,13 +42,10 @@ export async function withSnapshotPast<T>(
       isLive: false,
       revision: revisionBounds(database, 0n).revision,
       async *pagesAt(range, revision) {
-        for await (const live of liveKeys(database, { range: range, revision, signal })) {
-          const { key, value, lease, createRevision, modRevision } = live.read();
-          yield [{ key, value, lease, create_revision: createRevision, mod_revision: modRevision }];
-        }
+        for await (const live of liveKeys(database, { range, revision, signal })) yield [live.read()];
       },
       events: (range, first, visit) =>
-        eachRecord(database, { range: range, signal }, (key, _size, { revision, keyValue }) => {
+        eachRecord(database, { range, signal }, (key, _size, { revision, keyValue }) => {
           if (revision.main < first) return;
           const { value, lease, createRevision } = keyValue;
           visit(

@@ -3,7 +3,7 @@ import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
 import { structOf } from '../../printers/shapes/struct.ts';
-import { changedKey, changeKind, changeMarks, changeRows, keyLine, readKeyValue } from '../../printers/stored.ts';
+import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../printers/stored.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -48,7 +48,7 @@ export const diffReport = (changes: readonly KeyChange[]): Report => ({
   // Values are read one after the other, so that they are not in memory together.
   *shape() {
     for (const change of changes) {
-      const [before, after] = [change.before, change.after].map((side) => side && readKeyValue(side));
+      const [before, after] = [change.before, change.after].map((side) => side && side.read());
       yield structOf({ change: changeKind(change), key: changedKey(change), before, after });
     }
   },
@@ -56,8 +56,8 @@ export const diffReport = (changes: readonly KeyChange[]): Report => ({
   fields(page) {
     for (const change of changes) {
       page.field('Change', changeKind(change));
-      if (change.before) writeKv(page, 'Prev', readKeyValue(change.before));
-      if (change.after) writeKv(page, '', readKeyValue(change.after));
+      if (change.before) writeKv(page, 'Prev', change.before.read());
+      if (change.after) writeKv(page, '', change.after.read());
       page.end();
     }
   },

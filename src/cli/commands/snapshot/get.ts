@@ -6,7 +6,6 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { wireKeyValue } from '../../printers/stored.ts';
 import { getFlags, mustExist, noSuchKey } from '../get/get.ts';
 import { keyRange } from '../../shared/ranges.ts';
 import {
@@ -98,11 +97,11 @@ async function run(context: Context, options: Options): Promise<void> {
 }
 
 async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
-  const { snapshotStore } = await import('./object-store.ts');
+  const { snapshotKeys } = await import('../../../operations/source/index.ts');
   const { printObjects } = await import('../../shared/values/objects.ts');
   const header = await headerOf(database);
   const source = {
-    store: snapshotStore(database, options.revision, signal),
+    store: await snapshotKeys(database, signal, options.revision),
     current: undefined,
     isSnapshot: true,
     command: (form: PrintedFlags) => etcdutl`snapshot get ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
@@ -147,7 +146,7 @@ async function print(
   for await (const key of liveKeys(database, { range, revision, signal })) {
     count++;
     if (options.countOnly || (limit > 0n && count > limit)) continue;
-    const kv = wireKeyValue(key.read());
+    const kv = key.read();
     kvs.push(options.keysOnly ? { ...kv, value: new Uint8Array(0) } : kv);
     held += key.valueSize;
     if (isStreamed && held >= batchBytes) await flush();

@@ -3,7 +3,7 @@ import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import { diffLines } from './line-diff.ts';
 import { decodedText } from './text.ts';
-import { changedKey, changeKind, changeMarks, keyText, readKeyValue } from '../stored.ts';
+import { changedKey, changeKind, changeMarks, keyText } from '../stored.ts';
 
 const deleted = 1;
 
@@ -33,7 +33,7 @@ export function differenceText(change: KeyChange, decode: Decoder, isHex: boolea
 export const changedLines = ({ before, after }: KeyChange, decode: Decoder): string[] =>
   before === undefined || after === undefined
     ? []
-    : diffLines(valueLines(readKeyValue(before), decode), valueLines(readKeyValue(after), decode));
+    : diffLines(valueLines(before.read(), decode), valueLines(after.read(), decode));
 
 /** The lines of a value to compare with another state of it. */
 export const valueLines = (kv: KeyValue | undefined, decode: Decoder): string[] =>

@@ -2,7 +2,7 @@ import { type JsonInput, utf8DecodeStrict } from '../../../base/index.ts';
 import type { DecodedValue, Decoder } from '../../../kubernetes/index.ts';
 import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
-import { changeKind, readKeyValue } from '../stored.ts';
+import { changeKind } from '../stored.ts';
 import { hex } from '../text.ts';
 
 interface Members {
@@ -27,8 +27,8 @@ export function entryOf(kv: KeyValue, decode: Decoder, idText: (id: bigint) => s
 
 /** The members of a key that differs between two snapshots. */
 export function differenceOf(change: KeyChange, decode: Decoder): Members {
-  const before = change.before && entryOf(readKeyValue(change.before), decode);
-  const after = change.after && entryOf(readKeyValue(change.after), decode);
+  const before = change.before && entryOf(change.before.read(), decode);
+  const after = change.after && entryOf(change.after.read(), decode);
   return { change: changeKind(change), before, after };
 }
 

@@ -1,14 +1,15 @@
 import type { PrintedFlags } from '../../../base/index.ts';
-import type { ObjectStore, Selection } from '../../../operations/objects/index.ts';
+import type { Selection } from '../../../operations/objects/index.ts';
+import type { KeySource } from '../../../operations/source/index.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { ValueOptions } from './flags.ts';
 import type { PrintRange } from './print.ts';
 
 /** A cluster or a snapshot. */
 export interface ObjectSource {
-  readonly store: ObjectStore;
+  readonly store: KeySource;
   /** The current state of the cluster, if `store` is an earlier revision of it. */
-  readonly current: ObjectStore | undefined;
+  readonly current: KeySource | undefined;
   readonly isSnapshot: boolean;
   /** The command line that reads the same objects again, with these flags for the form of its output. */
   command(form: PrintedFlags): string;

@@ -69,13 +69,13 @@ export async function lineage(older: Database, newer: Database, signal?: AbortSi
   const { revision } = revisionBounds(older, 0n);
   const survivors = new Map<string, bigint>();
   for await (const live of liveKeys(newer, { signal })) {
-    const { createRevision } = live.peek();
+    const { create_revision: createRevision } = live.peek();
     if (createRevision <= revision) survivors.set(live.key.toString('latin1'), createRevision);
     if (survivors.size === MAX_COMPARED_KEYS) break;
   }
   let unmatched = survivors.size;
   for await (const live of liveKeys(older, { signal })) {
-    const { createRevision, lease } = live.peek();
+    const { create_revision: createRevision, lease } = live.peek();
     if (survivors.size === 0 && lease === 0n) return 'other';
     if (survivors.get(live.key.toString('latin1')) === createRevision && --unmatched === 0) return 'same';
   }

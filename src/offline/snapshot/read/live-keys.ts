@@ -1,4 +1,5 @@
 import { allKeys, type KeyRange } from '../../../base/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { KeyRecord } from './key-records.ts';
@@ -35,19 +36,9 @@ export interface LiveKey {
    * Reads the complete record. The database must still be open.
    * @throws SnapshotError `invalid`, BboltError
    */
-  read(): StoredKeyValue;
+  read(): KeyValue;
   /** Like `read`, but the value is a view that is only valid until the next `read` or `peek` of this listing. */
-  peek(): StoredKeyValue;
-}
-
-/** mvccpb.KeyValue with camel-case names. */
-export interface StoredKeyValue {
-  readonly key: Buffer;
-  readonly createRevision: bigint;
-  readonly modRevision: bigint;
-  readonly version: bigint;
-  readonly lease: bigint;
-  readonly value: Buffer;
+  peek(): KeyValue;
 }
 
 /**
@@ -91,21 +82,20 @@ function* fill(window: KeyWindow, bucket: Bucket, last: RevisionLimit): Generato
 
 function liveKey(cursor: Cursor, key: Buffer, place: KeyPlace): LiveKey {
   const { main, valueSize } = place;
-  const peek = (): StoredKeyValue => peekAt(cursor, key, place);
-  const read = (): StoredKeyValue => {
+  const peek = (): KeyValue => peekAt(cursor, key, place);
+  const read = (): KeyValue => {
     const record = peek();
     return { ...record, value: Buffer.from(record.value) };
   };
   return { key, modRevision: main, valueSize, read, peek };
 }
 
-function peekAt(cursor: Cursor, key: Buffer, { main, sub }: KeyPlace): StoredKeyValue {
+function peekAt(cursor: Cursor, key: Buffer, { main, sub }: KeyPlace): KeyValue {
   if (!cursor.find(encodeRevisionKey(main, Number(sub), false))) {
     throw new SnapshotError('invalid', `the record of revision ${main}_${sub} is gone`);
   }
   const record = new KeyValueReader();
   const bytes = cursor.value;
   record.read(bytes, 0, bytes.length);
-  const { createRevision, modRevision, version, lease, valueStart, valueEnd } = record;
-  return { key, createRevision, modRevision, version, lease, value: bytes.subarray(valueStart, valueEnd) };
+  return { ...record.keyValue(), key };
 }

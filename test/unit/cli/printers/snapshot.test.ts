@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { groupsReport } from '../../../../src/cli/commands/du/report.ts';
 import { entriesReport } from '../../../../src/cli/commands/ls/report.ts';
 import { diffReport } from '../../../../src/cli/commands/snapshot/diff.ts';
-import { groupsReport } from '../../../../src/cli/commands/snapshot/du.ts';
 import { verificationReport } from '../../../../src/cli/commands/snapshot/verify.ts';
 import type { LiveKey } from '../../../../src/offline/snapshot/index.ts';
 import { describePrinting, describeReport, refused, renderText } from './render.ts';
@@ -124,11 +124,11 @@ function liveKey(key: string | Uint8Array, modRevision: bigint, value: string): 
   const bytes = Buffer.from(key);
   const read = () => ({
     key: bytes,
-    createRevision: 2n,
-    modRevision,
+    create_revision: 2n,
+    mod_revision: modRevision,
     version: 1n,
-    lease: 0n,
     value: Buffer.from(value),
+    lease: 0n,
   });
   return { key: bytes, modRevision, valueSize: value.length, read, peek: read };
 }

@@ -46,7 +46,7 @@ async function member(logged: Request[], applied = logged, later: Request[] = []
 async function keysOf(files: MemoryFiles): Promise<Record<string, string>> {
   const keys: Record<string, string> = {};
   for await (const found of liveKeys(openDatabase('/out.db', files))) {
-    const { value, modRevision: revision } = found.read();
+    const { value, mod_revision: revision } = found.read();
     keys[Buffer.from(found.key).toString()] = `${Buffer.from(value).toString()}@${revision}`;
   }
   delete keys['~'];

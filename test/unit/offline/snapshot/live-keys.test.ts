@@ -22,10 +22,10 @@ async function found(history: History, options: LiveKeysOptions): Promise<Found[
   const database = openDatabase(PATH, history.write(PATH));
   const keys: Found[] = [];
   for await (const live of liveKeys(database, options)) {
-    const { value, ...rest } = live.read();
-    expect(rest.modRevision).toBe(live.modRevision);
+    const { value, create_revision: createRevision, mod_revision: modRevision, ...rest } = live.read();
+    expect(modRevision).toBe(live.modRevision);
     expect(value).toHaveLength(live.valueSize);
-    keys.push({ ...rest, key: live.key.toString(), value: value.toString() });
+    keys.push({ ...rest, createRevision, modRevision, key: live.key.toString(), value: value.toString() });
   }
   return keys;
 }

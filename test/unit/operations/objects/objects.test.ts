@@ -1,16 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
+import type { ReadRange } from '../../../../src/client/pages.ts';
+import { clusterKeys, keyOf, type KeySource } from '../../../../src/operations/source/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import {
   buildManifests,
-  clusterStore,
   type Manifests,
-  type ObjectStore,
   type Selection,
   selectObjects,
 } from '../../../../src/operations/objects/index.ts';
-import { keyOf } from '../../../../src/operations/objects/store.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
+import { type PackedKeyValues, packedRange } from '../../../../src/protocol/wire/packed-range.ts';
+import { KeyStore } from '../../../support/key-store.ts';
 
 type Values = Record<string, unknown>;
 const text = (bytes: Uint8Array = Buffer.of()): string => Buffer.from(bytes).toString();
@@ -26,15 +28,22 @@ const pairs = (values: Values): KeyValue[] =>
     }))
     .sort((a, b) => a.key.compare(b.key));
 
-const storeOf = (values: Values, requests: string[] = []): ObjectStore =>
-  clusterStore(({ key, range_end, revision, keys_only }) => {
+const sourceOf = (range: ReadRange<PackedKeyValues>): KeySource =>
+  clusterKeys(new KeyStore({}).reading(), () => ({ range }));
+
+const storeOf = (values: Values, requests: string[] = []): KeySource =>
+  sourceOf(({ key, range_end, revision = 0n, keys_only }) => {
     requests.push(`${keys_only ? 'keys' : 'values'} ${text(key)} @${revision}`);
     const kvs = pairs(values).filter(
       (kv) => keyOf(kv) === text(key) || (keyOf(kv) > text(key) && keyOf(kv) < text(range_end)),
     );
     const header = { cluster_id: 1n, member_id: 1n, revision: 9n, raft_term: 1n };
-    return Promise.resolve({ header, kvs, more: false, count: BigInt(kvs.length) });
-  }, 0n);
+    return Promise.resolve(
+      packedRange.decode(
+        RangeResponse.encode(RangeResponse.fromPartial({ header, kvs, count: BigInt(kvs.length) })).finish(),
+      ),
+    );
+  });
 
 const object = (kind: string, name: string, rest = {}): object => ({
   apiVersion: 'v1',
@@ -217,7 +226,7 @@ describe('manifests of custom resources', () => {
 
   it('keep their version if the definition is unreadable or forbidden', async () => {
     const failing = (code: number) => {
-      const store = clusterStore(() => Promise.reject(new ClientError('config', 'failed', { code })), 0n);
+      const store = sourceOf(() => Promise.reject(new ClientError('config', 'failed', { code })));
       return buildManifests({ store, current: undefined, encryption: undefined }, pairs(mouse), {
         isWholeNamespace: false,
       }).then(asPrinted);

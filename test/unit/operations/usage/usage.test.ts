@@ -98,7 +98,7 @@ function serving(maintenance: Client['maintenance'], clock = new VirtualClock())
     onTestFinished(() => rmSync(directory, { recursive: true }));
     for await (const chunk of chunks) writeFileSync(join(directory, 'db'), chunk, { flag: 'a' });
     const database = openDatabase(join(directory, 'db'));
-    await work(database, new AbortController().signal).finally(() => database.close());
+    return work(database, new AbortController().signal).finally(() => database.close());
   };
   return { ...store.reading(), access: { ...store.access, connect: async () => client }, clock, withDatabase };
 }

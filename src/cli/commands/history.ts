@@ -1,0 +1,117 @@
+import { type KeyRange, utf8Encode } from '../../base/index.ts';
+import { type Decoder, decoderFor, isKubernetes } from '../../kubernetes/index.ts';
+import type { HistoryOptions } from '../../operations/history/index.ts';
+import type { Event, KeyValue } from '../../protocol/wire/index.ts';
+import { valueLines } from '../printers/decoded/changes.ts';
+import { diffLines } from '../printers/decoded/line-diff.ts';
+import { decodedText } from '../printers/decoded/text.ts';
+import { keyText, valueText } from '../printers/stored.ts';
+import { eventTypeName, hex16 } from '../printers/text.ts';
+import type { Context } from '../program/context.ts';
+import { badArgs } from '../errors/errors.ts';
+import { bool, uint } from '../flags/index.ts';
+import { progressBar } from '../io/progress.ts';
+import { keyRange } from '../shared/ranges.ts';
+import { defineTwins, type Origin, withKeySource } from '../shared/twins.ts';
+import { readEncryptionConfig } from '../shared/values/encryption-config.ts';
+import { valueFlags, type ValueOptions, valueOptions } from '../shared/values/flags.ts';
+import { watchMethod } from '../shared/values/printer.ts';
+
+const flags = {
+  prefix: bool(false, 'show all keys that begin with the key'),
+  diff: bool(false, 'show the changed lines of each version; other formats than simple add the previous value'),
+  limit: uint(0, 'show only the newest N changes'),
+  ...valueFlags,
+} as const;
+
+interface Options extends HistoryOptions {
+  readonly range: KeyRange;
+  readonly values: ValueOptions;
+}
+
+/** Prints a history: as text in `simple`, and as one response of `watch` in the other formats. */
+async function run(context: Context, options: Options & Origin): Promise<void> {
+  const { values, range, withPrevious } = options;
+  const { print, settings } = context;
+  const encryption = await readEncryptionConfig(values.encryptionConfig);
+  const { header, events, compactRevision, omitted, warnings } = await withKeySource(
+    context,
+    options,
+    (source) => source.history(range, options),
+    progressBar(context.io, 'revisions'),
+  );
+  const kvs = events.flatMap(({ kv, prev_kv }) => [kv ?? [], prev_kv ?? []].flat());
+  const isSimple = settings.format === 'simple';
+  const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && withPrevious));
+  const isDecoded = values.form === 'decoded' || (decodesObjects && kvs.some(({ value }) => isKubernetes(value)));
+  const decode = isDecoded ? await decoderFor(kvs, encryption) : undefined;
+  const update = {
+    header,
+    events,
+    compactRevision,
+    created: false,
+    canceled: false,
+    cancelReason: '',
+    isProgressNotify: false,
+  };
+  if (isSimple)
+    for (const event of events) print.line(versionText(event, { decode, isDiff: withPrevious, isHex: settings.hex }));
+  else if (decode) print.decodedWatch(update, decode);
+  else print.watch(update);
+  for (const warning of warnings) context.note(`Warning: ${warning}`);
+  if (events.length === 0) context.inform('no versions found');
+  if (omitted > 0) context.inform(`older changes not shown: ${omitted} (--limit)`);
+  if (compactRevision > 0n)
+    context.note(`the history is compacted at revision ${compactRevision}: earlier changes may be missing`);
+}
+
+interface Style {
+  readonly decode: Decoder | undefined;
+  readonly isDiff: boolean;
+  readonly isHex: boolean;
+}
+
+/** Formats one event of a history: a title, and below it the value or its changed lines, indented. */
+function versionText({ type, kv, prev_kv: previous }: Event, style: Style): string {
+  if (kv === undefined) return '';
+  const isDeletion = kv.version === 0n;
+  const lease = kv.lease === 0n ? '' : `, lease ${hex16(kv.lease)}`;
+  const compacted = style.isDiff && previous === undefined && kv.version > 1n ? ', previous version compacted' : '';
+  const title = `revision ${kv.mod_revision}: ${eventTypeName(type)} ${keyText(kv.key, style.isHex)}`;
+  const lines = isDeletion ? [] : linesOf(kv, style);
+  const body = style.isDiff ? diffLines(previous ? linesOf(previous, style) : [], lines) : lines;
+  return [isDeletion ? title : `${title} (version ${kv.version}${lease}${compacted})`, ...body].join('\n  ');
+}
+
+function linesOf(kv: KeyValue, { decode, isDiff, isHex }: Style): string[] {
+  if (decode === undefined) return valueText(kv.value, isHex).split('\n');
+  const lines = isDiff ? valueLines(kv, decode) : decodedText(decode(kv)).split('\n').slice(0, -1);
+  return lines.map((line) => valueText(utf8Encode(line), false));
+}
+
+export const { command, snapshotCommand } = defineTwins({
+  name: 'history',
+  argument: 'key',
+  cluster: {
+    long: `Show the versions and deletions of a key or a prefix, the newest first, back to the last compaction.
+etcdctl rollback brings an earlier state back.`,
+    examples: ['etcdctl history /app/config --diff', 'etcdctl history /app/ --prefix --limit 20'],
+  },
+  snapshot: {
+    long: 'Show the versions and deletions of a key or a prefix in a snapshot, the newest first.',
+    examples: ['etcdutl snapshot history backup.db /app/config --diff'],
+  },
+  flags,
+  prints: ({ values }: Options) => [watchMethod(values)],
+  options(key, values, { given }): Options {
+    const { prefix, limit, diff } = values;
+    if (key === '' && !prefix) throw badArgs('the key is empty: add --prefix for all keys');
+    return {
+      range: keyRange(key, { prefix, fromKey: false }),
+      limit,
+      withPrevious: diff,
+      values: valueOptions(values, given),
+    };
+  },
+  run,
+});

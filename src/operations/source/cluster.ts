@@ -1,0 +1,114 @@
+import { type KeyRange, prefixRange } from '../../base/index.ts';
+import { eachKey, keyAfter, type ReadRange, readPages } from '../../client/pages.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
+import { readHistory } from '../history/index.ts';
+import type { ReadDependencies } from '../keys/index.ts';
+import { listInParts, listKubernetes, listTree } from '../list/index.ts';
+import { keyOf, type KeySource, type ScannedKey } from './key-source.ts';
+
+/** Sends range requests, as a `KeyReader` does. */
+interface RangeReader {
+  readonly range: ReadRange<PackedKeyValues>;
+  /** A revision that is known to be current, or 0. It saves `list` a request. */
+  readonly revision?: bigint;
+}
+
+/**
+ * The keys of a running cluster, read in pages.
+ * @param open is called before the first read, with a key that the user may read
+ * @param requestedRevision 0: the revision at which the first range is read
+ */
+export function clusterKeys(
+  { access, signal, onProgress }: Pick<ReadDependencies, 'access' | 'signal' | 'onProgress'>,
+  open: (key: Uint8Array) => RangeReader | Promise<RangeReader>,
+  requestedRevision = 0n,
+): KeySource {
+  let revision = requestedRevision;
+  let opened: ReturnType<typeof open> | undefined;
+  const readerOf = async ({ key }: Pick<KeyRange, 'key'>): Promise<RangeReader> => (opened ??= open(key));
+
+  async function* pagesOf(range: KeyRange, keysOnly: boolean): AsyncGenerator<PackedKeyValues> {
+    const result = await readPages((await readerOf(range)).range, {
+      ...range,
+      ...(revision > 0n && { revision }),
+      keys_only: keysOnly,
+    });
+    ({ revision } = result);
+    let done = 0;
+    for await (const kvs of result.pages) {
+      yield kvs;
+      done += kvs.length;
+      if (done < result.count) onProgress?.(done, Number(result.count));
+    }
+  }
+
+  async function listing(prefix: Uint8Array): Promise<ReadRange<PackedKeyValues>> {
+    const reader = await readerOf(prefixRange(prefix));
+    revision ||= reader.revision ?? 0n;
+    return reader.range;
+  }
+
+  return {
+    async *scan(range, keysOnly = false) {
+      for await (const kvs of pagesOf(range, keysOnly)) yield scanPage(kvs);
+    },
+    async *list({ by = 'prefix', ...request }) {
+      const read = await listing(request.prefix);
+      if (by !== 'prefix') yield* listKubernetes(read, { ...request, revision }, by);
+      else for await (const { entries } of listInParts(read, { ...request, revision })) yield* entries;
+    },
+    async *tree(request) {
+      const read = await listing(request.prefix);
+      yield* listTree(read, { ...request, revision });
+    },
+    async get(keys) {
+      const kvs: KeyValue[] = [];
+      for (const key of keys) kvs.push(...(await (await readerOf({ key })).range({ key, revision })).kvs);
+      return kvs;
+    },
+    async filter(range, matches, keysOnly) {
+      const keys: KeyValue[] = [];
+      // The first and last key of each run of adjacent matches.
+      const runs = new Map<Uint8Array, Uint8Array>();
+      let first: Uint8Array | undefined;
+      for await (const kv of eachKey(pagesOf(range, true))) {
+        first = matches(keyOf(kv)) ? (first ?? kv.key) : undefined;
+        if (first === undefined) continue;
+        runs.set(first, kv.key);
+        keys.push(kv);
+      }
+      if (keysOnly) return keys;
+      const kvs: KeyValue[] = [];
+      for (const [key, last] of runs) {
+        for await (const kv of eachKey(pagesOf({ key, range_end: keyAfter(last) }, false))) kvs.push(kv);
+      }
+      return kvs;
+    },
+    history: (range, options) =>
+      readHistory(
+        { access, signal, onProgress: ({ done, total }) => onProgress?.(Number(done), Number(total)) },
+        range,
+        options,
+      ),
+  };
+}
+
+function* scanPage(kvs: PackedKeyValues): Generator<ScannedKey> {
+  const pair = new ScannedPair();
+  for (let index = 0; index < kvs.length; index++) {
+    kvs.read(index, pair);
+    yield pair;
+  }
+}
+
+class ScannedPair extends KeyValueReader implements ScannedKey {
+  override get key(): Buffer {
+    return Buffer.from(this.bytes.buffer, this.bytes.byteOffset + this.keyStart, this.keyEnd - this.keyStart);
+  }
+
+  get valueSize(): number {
+    return this.valueEnd - this.valueStart;
+  }
+}

@@ -1,0 +1,37 @@
+import type { KeyRange } from '../../base/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import type { HistoryOptions, KeyHistory } from '../history/index.ts';
+import type { ListEntry, ListOptions, TreeEntry } from '../list/index.ts';
+
+/** The keys of a cluster or a snapshot, all at one revision. Results are in key order. */
+export interface KeySource {
+  /** Yields all keys of a range in pages. With `keysOnly` the values may be empty. */
+  scan(range: KeyRange, keysOnly?: boolean): AsyncIterable<Iterable<ScannedKey>>;
+  /** Yields the names below a prefix, or the namespaces or kinds of Kubernetes' objects. Reads no values. */
+  list(request: ListRequest): AsyncIterable<ListEntry>;
+  /** Yields each prefix followed by what is below it, `depth` levels deep. */
+  tree(request: Omit<ListRequest, 'by'>): AsyncIterable<TreeEntry>;
+  /** Returns the pairs of those keys that exist. */
+  get(keys: readonly Uint8Array[]): Promise<KeyValue[]>;
+  /** Returns the pairs of a range whose keys match, without reading other values. With `keysOnly` all are empty. */
+  filter(range: KeyRange, matches: (key: string) => boolean, keysOnly: boolean): Promise<KeyValue[]>;
+  /** Returns the changes up to the latest revision, also if the source is at an earlier one. */
+  history(range: KeyRange, options: HistoryOptions): Promise<KeyHistory>;
+  /** Visits every version and deletion that is not compacted, in any order. Only a snapshot can do that. */
+  eachRecord?(range: KeyRange, visit: (key: Buffer, valueSize: number) => void): Promise<void>;
+}
+
+/** Valid only until the next key is read, because there can be millions. */
+export interface ScannedKey {
+  readonly key: Buffer;
+  readonly valueSize: number;
+  readonly modRevision: bigint;
+  /** Only a cluster gives it. */
+  readonly version?: bigint;
+}
+
+export interface ListRequest extends Required<Pick<ListOptions, 'prefix' | 'delimiter' | 'depth' | 'counts'>> {
+  readonly by?: 'prefix' | 'namespace' | 'kind';
+}
+
+export const keyOf = ({ key }: Pick<KeyValue, 'key'>): string => Buffer.from(key).toString();
