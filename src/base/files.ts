@@ -26,6 +26,10 @@ export interface File {
    * durable after a sync.
    */
   bypassCache?(): void;
+  /** Gives the file the mode of another one, and its owner and group as far as this process may. */
+  copyAccess?(from: string): void;
+  /** Whether the file has no name any more, so that only those who have it open can use it. */
+  isDeleted?(): boolean;
   /** Shortens the file, or extends it with zeros. */
   truncate(size: number): void;
   /** Makes content and metadata durable. */

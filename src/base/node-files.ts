@@ -91,6 +91,24 @@ class NodeFile implements File {
     }
   }
 
+  copyAccess(from: string): void {
+    if (process.platform === 'win32') return;
+    const { uid, gid, mode } = attempt('stat', from, () => fs.statSync(from));
+    const own = attempt('stat', this.path, () => fs.fstatSync(this.#fd));
+    const owner = own.uid === 0 ? uid : own.uid;
+    try {
+      if (own.uid !== owner || own.gid !== gid) attempt('chown', this.path, () => fs.fchownSync(this.#fd, owner, gid));
+    } catch (error) {
+      // Other users than root can only choose among their own groups.
+      if (own.uid !== owner) throw error;
+    }
+    if (own.mode !== mode) attempt('chmod', this.path, () => fs.fchmodSync(this.#fd, mode & 0o777));
+  }
+
+  isDeleted(): boolean {
+    return attempt('stat', this.path, () => fs.fstatSync(this.#fd).nlink === 0);
+  }
+
   truncate(size: number): void {
     attempt('truncate', this.path, () => fs.ftruncateSync(this.#fd, size));
   }

@@ -9,6 +9,7 @@ export const etcdutlTree: CommandNode = {
   summary: "A command line tool for etcd's data files, for Node.js.",
   persistentFlags: utlFlags,
   children: [
+    leaf('compact', 'Free the space of a stopped member that is full', () => import('./commands/utl/compact.ts')),
     {
       name: 'completion',
       summary: 'Print a completion script for a shell',

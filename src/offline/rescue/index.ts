@@ -1,10 +1,11 @@
 /**
  * rescue/: reads damaged data directories, databases and snapshots. Like an operation, each function takes its
- * dependencies, returns a result and throws `OperationError`. Sources are only opened for reading.
+ * dependencies, returns a result and throws `OperationError`. Only compact/ changes its source.
  *
  * database/ and log/ read what is left of the files. inspect/ predicts whether etcd starts on them. salvage/ builds a
  * snapshot from them with the server's apply code. Values stay in their files: memory holds keys and positions.
  */
+export { compact, type Compacted, type CompactOptions } from './compact/compact.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
 export { type ListedEntry, listEntries, type ListOptions } from './log/list.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';

@@ -17,6 +17,7 @@ export { canFollow, type Lineage, lineage, withDatabase } from './read/lineage.t
 export { liveKeys, type LiveKey, type LiveKeysOptions } from './read/live-keys.ts';
 export { migrate, type MigrateOptions } from './migrate/migrate.ts';
 export { raftTerm } from './raft-term.ts';
+export { thisMachine } from './restore/machine.ts';
 export { REVISION_STEP } from './restore/old-member.ts';
 export { restore, type RestoreOptions } from './restore/restore.ts';
 export { type MemberRestoreOptions, type RestoredMember, restoreMember } from './restore/restore-member.ts';

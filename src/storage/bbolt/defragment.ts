@@ -1,5 +1,3 @@
-import { randomBytes } from 'node:crypto';
-import { dirname, join } from 'node:path';
 import { type File, type FileSystem, nodeFiles } from '../../base/index.ts';
 import { Bucket, decodeBucketHeader } from './bucket.ts';
 import { BulkWriter, type BulkWriterOptions } from './bulk-writer.ts';
@@ -7,6 +5,7 @@ import { type Database, openDatabase } from './database.ts';
 import { corruptPage } from './errors.ts';
 import { MAX_DEPTH } from './format.ts';
 import { PageSet } from './page-set.ts';
+import { replaceDatabase, temporaryDatabasePath } from './replace.ts';
 import { runSteps, type StepOptions } from './steps.ts';
 
 /**
@@ -53,8 +52,8 @@ export interface Defragmented {
 
 /**
  * Rewrites a database file without its free pages: writes a temporary file in the same directory and renames it to
- * `path`. If this fails, the original is unchanged and the temporary file is removed. If the process is killed, etcd
- * removes the temporary file at its next start, because it has the name that etcd uses for such files.
+ * `path`. If this fails, the original is unchanged and the temporary file is removed. The new file has
+ * the owner and mode of the old one.
  * @throws BboltError, FileError, the signal's reason
  */
 export async function defragmentFile(
@@ -62,11 +61,10 @@ export async function defragmentFile(
   options: StepOptions = {},
   files: FileSystem = nodeFiles,
 ): Promise<Defragmented> {
-  const temporary = join(dirname(path), `db.tmp.${randomBytes(5).toString('hex')}`);
+  const temporary = temporaryDatabasePath(path);
   try {
     const sizes = await writeCompacted(path, temporary, options, files);
-    files.rename(temporary, path);
-    files.syncDirectory(dirname(path));
+    replaceDatabase(files, temporary, path);
     return sizes;
   } catch (error) {
     if (files.stat(temporary)) files.remove(temporary);
@@ -85,6 +83,7 @@ async function writeCompacted(
   let target: File | undefined;
   try {
     target = files.open(to, 'create');
+    target.copyAccess?.(from);
     await runSteps(copyCompacted(source, target), options);
     return { before: source.size, after: target.size() };
   } finally {

@@ -20,6 +20,7 @@ export type { Page } from './page.ts';
 export { PageSet } from './page-set.ts';
 export { PageSource } from './page-source.ts';
 export { Problems } from './problems.ts';
+export { removeTemporaryDatabases, replaceDatabase, temporaryDatabasePath } from './replace.ts';
 export { StepCounter, runSteps, type StepOptions } from './steps.ts';
 export { update, updateFile } from './update.ts';
 export { Updater } from './updater.ts';

@@ -161,7 +161,7 @@ export async function writeHistory(release: EtcdRelease, seed: number, kind: Kin
 }
 
 /** Reads a data directory without most of the space that etcd preallocates. */
-function readTree(directory: string): Tree {
+export function readTree(directory: string): Tree {
   const tree: Tree = new Map();
   const zeros = Buffer.alloc(FREE_LOG_BYTES);
   for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {

@@ -118,6 +118,14 @@ export const fileRows: Rows = {
     goal: () => world.must(`etcdutl snapshot verify ${dataDir}`),
     safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
   })),
+  'etcdutl compact': onFiles(({ world, keys, dataDir }) => ({
+    args: dataDir,
+    async goal() {
+      const { out } = await world.must(`etcdutl compact ${dataDir} --dry-run -w json`);
+      expect(JSON.parse(out)).toMatchObject({ removedRecords: 0, appliedEntries: 0 });
+    },
+    safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
+  })),
   'etcdutl inspect': onFiles(({ world, keys, dataDir }) => ({
     args: dataDir,
     goal: ({ out }) => expect(out).toContain('will start'),

@@ -11,7 +11,7 @@ import {
   META,
 } from '../../../storage/schema/index.ts';
 import { checkEntry, ENTRY_CHECKS } from '../../snapshot/index.ts';
-import { UserRecord } from '../../../protocol/wire/disk.ts';
+import { AlarmMember, UserRecord } from '../../../protocol/wire/disk.ts';
 import { max } from '../ranges.ts';
 
 type Key = Uint8Array | string;
@@ -93,6 +93,10 @@ export class Buckets {
 
   get members(): MemberRecord[] {
     return this.records('members').map(([, value]) => decodeMemberRecord(value));
+  }
+
+  get alarms(): AlarmMember[] {
+    return this.records('alarm').map(([key]) => AlarmMember.decode(key));
   }
 
   /** Such as `3.5.0`. */

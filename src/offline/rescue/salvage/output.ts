@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { BackgroundWriter, discardTree, type File, type FileSystem, writeFully } from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { BUCKETS } from '../../../storage/schema/index.ts';
+import { BUCKETS, encodeRevisionKey, META } from '../../../storage/schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
-import type { Row } from '../records.ts';
+import { type ByteSource, Flag, type Records, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -25,8 +25,14 @@ function createTemporary(work: Workspace, output: string): File {
   return file;
 }
 
-/** A temporary file for the records that a replay writes. */
-export class Spool {
+/** Keeps the records that a replay writes. */
+export interface Spool extends ByteSource {
+  /** Returns the position of the bytes, which the caller must not modify. */
+  append(bytes: Uint8Array): number;
+}
+
+/** A temporary file beside the output. */
+export class FileSpool implements Spool {
   readonly #file: File;
   #pending: Uint8Array[] = [];
   #written = 0;
@@ -37,7 +43,6 @@ export class Spool {
     this.#file = createTemporary(work, output);
   }
 
-  /** Returns the position of the bytes, which the caller must not modify. */
   append(bytes: Uint8Array): number {
     this.#cache = undefined;
     this.#pending.push(bytes);
@@ -58,6 +63,18 @@ export class Spool {
   }
 }
 
+/**
+ * Records a finished compaction in the buckets, and returns what it keeps of a history. Deletions at the revision itself
+ * stay, because a watch may start there.
+ */
+export function compactHistory(records: Records, history: readonly Row[], buckets: Buckets, revision: bigint): Row[] {
+  for (const key of [META.scheduledCompaction, META.finishedCompaction])
+    buckets.put('meta', key, encodeRevisionKey(revision, 0, false));
+  const old = records.upTo(history, revision);
+  const kept = records.latest(old).filter((row) => !records.is(row, Flag.TOMBSTONE) || records.main(row) === revision);
+  return kept.concat(history.slice(old.length));
+}
+
 /** Writes a snapshot with its digest. The file gets its name only when it is complete and durable. */
 export async function writeSnapshot(
   work: Workspace,
@@ -66,31 +83,49 @@ export async function writeSnapshot(
   history: readonly Row[],
 ): Promise<void> {
   const file = createTemporary(work, output);
-  // In a virtual machine, filling the page cache can take longer than the disk. It would also displace the source.
-  file.bypassCache?.();
-  const stream = new BulkStream(await work.run(planDatabase(work, buckets, history)));
-  const writer = new BackgroundWriter(file);
+  const metaPages = await work.run(planDatabase(work, buckets, history));
   const hash = createHash('sha256');
-  let size = 0;
-  try {
-    for (const chunk of chunksOf(work, stream, buckets, history)) {
-      await writer.write(chunk, size);
-      hash.update(chunk);
-      size += chunk.length;
-      work.report();
-    }
-    await writer.write(hash.digest(), size);
-  } finally {
-    await writer.settle();
-  }
+  const size = await writeDatabase(work, file, { metaPages, buckets, history }, (chunk) => hash.update(chunk));
+  writeFully(file, hash.digest(), size);
   file.fsync();
   refuseExisting(work.files, output);
   work.files.rename(file.path, output);
   work.files.syncDirectory(dirname(output));
 }
 
+export interface PlannedDatabase {
+  /** The result of `planDatabase`. */
+  readonly metaPages: Uint8Array;
+  readonly buckets: Buckets;
+  readonly history: readonly Row[];
+}
+
+/** Writes a database into an empty file, without a sync. Returns its size. */
+export async function writeDatabase(
+  work: Workspace,
+  file: File,
+  { metaPages, buckets, history }: PlannedDatabase,
+  onChunk?: (chunk: Uint8Array) => void,
+): Promise<number> {
+  // In a virtual machine, filling the page cache can take longer than the disk. It would also displace the source.
+  file.bypassCache?.();
+  const writer = new BackgroundWriter(file);
+  let size = 0;
+  try {
+    for (const chunk of chunksOf(work, new BulkStream(metaPages), buckets, history)) {
+      await writer.write(chunk, size);
+      onChunk?.(chunk);
+      size += chunk.length;
+      work.report();
+    }
+  } finally {
+    await writer.settle();
+  }
+  return size;
+}
+
 /** Returns the meta pages. */
-function* planDatabase(work: Workspace, buckets: Buckets, history: readonly Row[]): Steps<Uint8Array> {
+export function* planDatabase(work: Workspace, buckets: Buckets, history: readonly Row[]): Steps<Uint8Array> {
   const { records } = work;
   const plan = new BulkPlan();
   work.begin('counting pages', history.length);

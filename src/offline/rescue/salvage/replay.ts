@@ -47,8 +47,13 @@ export interface ReplayObserver {
   after(entry: LogEntry, written: readonly Row[]): void;
 }
 
+/** What a replay needs of a job. */
+export type ReplayJob = Omit<Job, 'options'> & {
+  readonly options: Pick<SalvageOptions, 'allEntries' | 'toRevision' | 'bcryptCost'>;
+};
+
 /** Applies the committed entries after `start`, up to the first gap or the requested revision. */
-export function* replay(job: Job, start: MemberState, observer?: ReplayObserver): Steps<Replayed> {
+export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObserver): Steps<Replayed> {
   const { work, log, options } = job;
   const first = min(start.index, start.buckets.index) + 1n;
   const last = options.allEntries ? log.lastIndex : log.reach(start.index);
@@ -124,7 +129,7 @@ export function keysOf(entry: LogEntry): Uint8Array[] {
   return [...puts, ...deletes].map(({ key }) => Buffer.from(key));
 }
 
-function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: Job): boolean {
+function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: ReplayJob): boolean {
   const voters = state.roster.voters.filter(({ id }) => !formerMembers.includes(id));
   return voters.length === 1 && voters[0]?.id === log.owner?.memberId;
 }

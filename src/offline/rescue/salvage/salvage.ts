@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path';
 import { etcdutl, FileError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { encodeRevisionKey, META, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile } from '../../snapshot/index.ts';
 import { otherBaseHint, restoreStep, walCommand } from '../advice.ts';
 import { isIntact, readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { formerMembers, readV2Store } from '../log/v2-store.ts';
 import { max, min } from '../ranges.ts';
-import { Flag, type Row } from '../records.ts';
+import type { Row } from '../records.ts';
 import { findSource, type SourcePaths } from '../paths.ts';
 import { type RescueDependencies, type Steps, Workspace } from '../workspace.ts';
 import { settleAuth } from './auth.ts';
@@ -16,7 +16,7 @@ import { chooseState } from './choose.ts';
 import type { Candidate } from './cross-check.ts';
 import { databaseDoubts, endDoubts, recreateMissingLeases } from './doubts.ts';
 import { correctMembers } from './members.ts';
-import { refuseExisting, Spool, writeSnapshot } from './output.ts';
+import { compactHistory, FileSpool, refuseExisting, writeSnapshot } from './output.ts';
 import type { Job } from './replay.ts';
 import { doubtAbout, type Salvaged, type SalvageOptions } from './result.ts';
 
@@ -34,7 +34,7 @@ export async function salvage(dependencies: SalvageDependencies, options: Salvag
   const work = new Workspace(dependencies);
   try {
     if (paths.database !== undefined) await work.lock(paths.database, options.lockTimeoutMs);
-    const spool = new Spool(work, options.output);
+    const spool = new FileSpool(work, options.output);
     const log = await work.run(SurvivingLog.read(work, paths.walDir));
     const source = await work.run(readSource(work, paths, log));
     const base =
@@ -122,12 +122,7 @@ function* readBase(work: Workspace, path: string, hint: string): Steps<Remains> 
 /** Completes the compactions. Also compacts up to the last hole, so that no client reads or watches an incomplete history. */
 function compact({ work: { records } }: Job, { history, buckets, holes, revision }: Candidate): readonly Row[] {
   const compacted = max(buckets.compactRevision, min(holes.at(-1)?.to ?? 0n, revision));
-  if (compacted === 0n) return history;
-  for (const key of [META.scheduledCompaction, META.finishedCompaction])
-    buckets.put('meta', key, encodeRevisionKey(compacted, 0, false));
-  const old = records.upTo(history, compacted);
-  const kept = records.latest(old).filter((row) => !records.is(row, Flag.TOMBSTONE) || records.main(row) === compacted);
-  return kept.concat(history.slice(old.length));
+  return compacted === 0n ? history : compactHistory(records, history, buckets, compacted);
 }
 
 function* assess(job: Job, result: Candidate, source: Remains | undefined, paths: SourcePaths): Steps<Salvaged> {

@@ -1,4 +1,4 @@
-import { encodeConfChange } from '../../../../src/server/raft/index.ts';
+import { type ConfChangeV1, encodeConfChange } from '../../../../src/server/raft/index.ts';
 import { salvage, type SalvageOptions } from '../../../../src/offline/rescue/index.ts';
 import { encodeMemberRecord, segmentFileName } from '../../../../src/storage/schema/index.ts';
 import {
@@ -38,17 +38,15 @@ export class Log {
     this.#record(RecordType.CRC);
     this.#record(RecordType.METADATA, encodeMemberIds({ memberId: 1n, clusterId }));
     this.#record(RecordType.SNAPSHOT, encodeSnapshotMark({ index: 0n, term: 0n }));
-    for (let id = 1n; id <= members; id++) {
-      const context = encodeMemberRecord({
-        id,
-        name: `m${id}`,
-        peerUrls: [`http://127.0.0.1:${id}`],
-        clientUrls: [],
-        isLearner: false,
-      });
-      this.#entry(EntryType.CONF_CHANGE, encodeConfChange({ id, type: 'ConfChangeAddNode', nodeId: id, context }).data);
-    }
+    for (let id = 1n; id <= members; id++) this.change('ConfChangeAddNode', id);
     this.commit().term = 2n;
+  }
+
+  change(type: ConfChangeV1['type'], id: bigint): this {
+    const isLearner = type === 'ConfChangeAddLearnerNode';
+    const context = encodeMemberRecord({ id, name: `m${id}`, peerUrls: [`http://127.0.0.1:${id}`], clientUrls: [], isLearner });
+    this.#entry(EntryType.CONF_CHANGE, encodeConfChange({ id, type, nodeId: id, context }).data);
+    return this;
   }
 
   add(...requests: Request[]): this {

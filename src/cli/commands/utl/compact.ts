@@ -1,0 +1,93 @@
+import { lockFile } from '../../../base/file-lock.ts';
+import { formatSize, parseSize, printable } from '../../../base/index.ts';
+import type { Compacted } from '../../../offline/rescue/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { bool, string } from '../../flags/index.ts';
+import type { Report } from '../../printers/printer.ts';
+import { Struct } from '../../printers/shapes/struct.ts';
+import { only } from '../../shared/arguments.ts';
+import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
+import { walDirFlag, withProgress } from './rescue.ts';
+
+const flags = {
+  walDir: walDirFlag,
+  dryRun: bool(false, 'print what would be done, and change nothing'),
+  quotaBackendBytes: string('', "etcd's quota, such as 2GiB: exit with 1 if the current keys alone fill it"),
+  force: bool(false, 'continue if the database cannot be locked, so that a running etcd may go unnoticed'),
+  ...lockFlags,
+} as const;
+
+/** As for etcd, 0 is its default and a negative number is no limit. */
+function quotaOf(text: string): number | undefined {
+  if (text === '') return undefined;
+  if (/^-\d+$/.test(text)) return Number.POSITIVE_INFINITY;
+  const bytes = parseSize(text);
+  if (bytes === undefined) throw badArgs(`invalid --quota-backend-bytes ${printable(text)}: want a size, such as 2GiB`);
+  return Number(bytes) || 2 * 1024 ** 3;
+}
+
+function report(result: Compacted): Report {
+  const { dataDir, dryRun, revision, keys, disarmedAlarms, isAboveQuota } = result;
+  const [before, after] = [formatSize(result.sizeBefore), formatSize(result.sizeAfter)];
+  const alarm = disarmedAlarms === 0 ? 'none' : dryRun ? 'to be disarmed' : 'disarmed';
+  const condition = isAboveQuota === false ? '' : `, with a --quota-backend-bytes above ${after}`;
+  return {
+    lines: () => [
+      `${printable(dataDir)}: ${dryRun ? 'can be compacted' : 'compacted'} at revision ${revision}, from ${before} to ${after}`,
+      `kept: ${keys} keys, ${result.leases} leases, ${result.users} users`,
+      `history: ${result.removedRecords} old versions of keys`.concat(dryRun ? ' to be removed' : ' removed'),
+      `log: ${result.appliedEntries} entries that the database lacked`.concat(dryRun ? ' to be applied' : ' applied'),
+      `NOSPACE alarm: ${alarm}`,
+      dryRun ? 'nothing was done (--dry-run)' : `next: start etcd${condition}`,
+    ],
+    shape() {
+      const { isAboveQuota: aboveQuota = null, warnings, ...rest } = result;
+      return new Struct(Object.entries({ ...rest, memberId: result.memberId.toString(16), aboveQuota, warnings }));
+    },
+    table: () => ({
+      head: ['DATA DIRECTORY', 'REVISION', 'KEYS', 'SIZE BEFORE', 'SIZE AFTER', 'NOSPACE ALARM', 'DRY RUN'],
+      rows: [[printable(dataDir), `${revision}`, `${keys}`, before, after, alarm, `${dryRun}`]],
+    }),
+  };
+}
+
+export const command = defineCommand({
+  usage: '<data-dir> [options]',
+  long: `Remove the history of all keys, defragment the database and disarm NOSPACE, in the files of a stopped member.
+For the only voter of a cluster, such as the etcd inside k3s. On a running cluster, use "etcdctl alarm resolve".`,
+  examples: [
+    'etcdutl compact /var/lib/etcd --dry-run',
+    'etcdutl compact /var/lib/rancher/k3s/server/db/etcd --quota-backend-bytes=2GiB',
+  ],
+  flags,
+  offline: true,
+  prints: () => ['report'],
+  options: ({ walDir, dryRun, quotaBackendBytes, force, timeout }, invocation) => ({
+    dataDir: only(invocation, 'compact requires exactly one data directory'),
+    walDir: walDir || undefined,
+    dryRun,
+    force,
+    quotaBytes: quotaOf(quotaBackendBytes),
+    lockTimeoutMs: lockTimeoutMs(timeout),
+  }),
+  async run(context, options) {
+    const { compact } = await import('../../../offline/rescue/index.ts');
+    const { thisMachine } = await import('../../../offline/snapshot/index.ts');
+    const kind = options.dryRun ? 'shared' : 'exclusive';
+    const result = await withProgress(context.io, (dependencies) =>
+      compact(
+        {
+          ...dependencies,
+          lock: (path, timeoutMs, signal) => lockFile(path, kind, timeoutMs, signal),
+          freeBytes: thisMachine.freeBytes,
+        },
+        options,
+      ),
+    );
+    for (const warning of result.warnings) context.note(`Warning: ${printable(warning)}`);
+    context.print.report(report(result));
+    return result.isAboveQuota ? ExitCode.Error : ExitCode.Success;
+  },
+});

@@ -1,0 +1,85 @@
+/** The states in which a member is not compacted offline. Each check throws an `OperationError`. */
+import { etcdctlAt, etcdutl, printable } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { AlarmType } from '../../../protocol/wire/index.ts';
+import { dataDirPaths } from '../../../storage/schema/index.ts';
+import type { Remains } from '../database/remains.ts';
+import { findProblems, type Subject } from '../inspect/findings.ts';
+import { max } from '../ranges.ts';
+import type { Replayed } from '../salvage/replay.ts';
+import type { Steps } from '../workspace.ts';
+
+/** The files of a member that has a database. */
+export type Member = Subject & { readonly database: Remains };
+
+/** A later release may store data that a rewrite would leave out. */
+const KNOWN_RELEASES = /^3\.[0-7]\./;
+
+function inspectHint({ paths: { dataDir, walDir } }: Subject): string {
+  const flags = { walDir: walDir === dataDirPaths(dataDir).walDir ? undefined : walDir };
+  return `hint: see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
+}
+
+const defragHint = ({ paths }: Subject): string =>
+  `hint: a defragmentation frees unused pages and changes no data: ${etcdutl`defrag --data-dir=${paths.dataDir}`}`;
+
+/** A rewrite would hide damage, and remove the history and the free pages from which a salvage repairs it. */
+export function* refuseDamage(member: Member): Steps {
+  const { paths, database, log } = member;
+  const version = database.buckets.clusterVersion;
+  const foreign = database.foreign[0];
+  const problem = (yield* findProblems(member)).find(({ severity }) => severity !== 'notice');
+  if (version !== undefined && !KNOWN_RELEASES.test(version)) {
+    const message = `${paths.database} was written by etcd ${printable(version)}, which this release does not know`;
+    throw new OperationError('unknown-format', message, { details: [defragHint(member)] });
+  }
+  const { index } = database.buckets;
+  const gap = log.reach(index) < log.lastIndex && `the log lacks the entries after the database's index ${index}`;
+  const damage = problem ? `${problem.part}: ${printable(problem.message)}` : gap;
+  if (damage)
+    throw new OperationError('damaged', `cannot compact ${paths.dataDir}: ${damage}`, { details: [inspectHint(member)] });
+  if (foreign !== undefined) {
+    const message = `${paths.database} has a bucket that etcd does not use: ${printable(foreign)}`;
+    throw new OperationError('unknown-format', message, { details: [defragHint(member)] });
+  }
+}
+
+/** The member must be the only voter as of its last committed entry, and stay so: it then commits all later entries. */
+export function refuseOtherVoters(member: Member, committed: bigint): void {
+  const { log, database, v2, paths } = member;
+  const own = log.owner?.memberId ?? 0n;
+  const members = v2.members ?? database.buckets.members;
+  const voters = new Set(members.flatMap(({ id, isLearner }) => (isLearner ? [] : id)));
+  const known = v2.members ? committed : database.buckets.index;
+  for (const { change, index } of log.entries(known + 1n, max(known, log.lastIndex))) {
+    if (change?.type === 'ConfChangeAddNode') voters.add(change.nodeId);
+    // The removal of a voter needs the quorum that it is part of.
+    if (change?.type === 'ConfChangeRemoveNode' && (index <= committed || change.nodeId === own))
+      voters.delete(change.nodeId);
+  }
+  if (voters.size === 1 && voters.has(own)) return;
+  const role = voters.has(own) ? `one of ${voters.size} voters` : 'not a voter';
+  const urls = members.flatMap(({ id, clientUrls }) => (voters.has(id) ? clientUrls : []));
+  const etcdctl = etcdctlAt({ endpoints: urls.join(',') || undefined });
+  const tls = urls.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
+  const message = `member ${formatId(own)} in ${paths.dataDir} is ${role}: its data would differ from its peers'`;
+  throw new OperationError('several-voters', message, {
+    details: [`hint: start the members, and free the space of all${tls}: ${etcdctl`alarm resolve`}`, defragHint(member)],
+  });
+}
+
+/** @param replayed the state after the last entry of the log */
+export function refuseUncertain(member: Member, { doubts, buckets }: Replayed): void {
+  const { paths } = member;
+  if (doubts[0]) {
+    const message = `cannot tell what etcd would make of the log in ${paths.walDir}: ${doubts[0].message}`;
+    const details = [defragHint(member), 'hint: start etcd once, which applies the entries, then run this again'];
+    throw new OperationError('uncertain', message, { details });
+  }
+  if (buckets.alarms.some(({ alarm }) => alarm === AlarmType.CORRUPT)) {
+    const message = `${paths.dataDir} has a CORRUPT alarm: its data may be wrong, and a compaction would remove its history`;
+    const details = ['hint: restore a backup; or start etcd, check the data and disarm the alarm', defragHint(member)];
+    throw new OperationError('corrupt', message, { details });
+  }
+}

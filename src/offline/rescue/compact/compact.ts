@@ -1,0 +1,175 @@
+import { type FileLock, NOT_LOCKED } from '../../../base/file-lock.ts';
+import { discardTree, FileError, formatSize } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import {
+  openDatabase,
+  removeTemporaryDatabases,
+  replaceDatabase,
+  temporaryDatabasePath,
+} from '../../../storage/bbolt/index.ts';
+import { type DataDirPaths, existingDataDir } from '../../../storage/schema/index.ts';
+import { refusePackedFile } from '../../snapshot/index.ts';
+import { findDataDir, findLog } from '../paths.ts';
+import { writeDatabase } from '../salvage/output.ts';
+import { type RescueDependencies, Workspace } from '../workspace.ts';
+import { changeLog } from './log-change.ts';
+import { type Plan, planCompaction } from './plan.ts';
+
+export interface CompactDependencies extends RescueDependencies {
+  /** The number of bytes that can still be written in a directory. */
+  readonly freeBytes: (directory: string) => number;
+}
+
+export interface CompactOptions {
+  readonly dataDir: string;
+  readonly walDir?: string | undefined;
+  readonly dryRun?: boolean;
+  /** Continues if the database cannot be locked. */
+  readonly force?: boolean;
+  /** etcd's `--quota-backend-bytes`, which is not in its files. */
+  readonly quotaBytes?: number | undefined;
+  readonly lockTimeoutMs: number;
+}
+
+export interface Compacted {
+  readonly dataDir: string;
+  readonly dryRun: boolean;
+  readonly memberId: bigint;
+  /** The current revision, which is also the compacted one. */
+  readonly revision: bigint;
+  readonly keys: number;
+  readonly leases: number;
+  readonly users: number;
+  /** The entries of the log that the old database lacked. */
+  readonly appliedEntries: number;
+  /** The superseded and deleted versions of keys. */
+  readonly removedRecords: number;
+  readonly disarmedAlarms: number;
+  /** In bytes, as etcd compares them with its quota. */
+  readonly sizeBefore: number;
+  readonly sizeAfter: number;
+  /** Whether the new database leaves no room below `quotaBytes`; undefined without that option. */
+  readonly isAboveQuota: boolean | undefined;
+  readonly warnings: readonly string[];
+}
+
+const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
+/** etcd adds a few pages when it starts. */
+const STARTUP_BYTES = 32 * 1024;
+/** A database that raised the alarm was about as large as the quota. With this share of that size, it is soon full again. */
+const NEARLY_FULL = 0.8;
+const NO_SPACE = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
+
+/**
+ * Compacts and defragments the database of a stopped member that is the only voter, and disarms its NOSPACE alarms.
+ * `lock` must be exclusive, except for a dry run.
+ *
+ * The steps are: write and sync the new database, append to the log and sync it, rename the database. etcd starts with
+ * all its data after each of them.
+ * @throws OperationError, FileError, WalError, the signal's reason
+ */
+export async function compact(dependencies: CompactDependencies, options: CompactOptions): Promise<Compacted> {
+  const { files, signal } = dependencies;
+  await refusePackedFile(files, options.dataDir);
+  const { dataDir } = findDataDir(files, options.dataDir, options.walDir);
+  const paths = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
+  const lock = await dependencies.lock(paths.database, options.lockTimeoutMs, signal);
+  const work = new Workspace(dependencies);
+  try {
+    if (!lock.held && !options.dryRun && !options.force) {
+      const details = ['hint: install flock (util-linux); or make sure that etcd is stopped and stays so, and add --force'];
+      throw new OperationError('not-locked', NOT_LOCKED, { details });
+    }
+    const plan = await work.run(planCompaction(work, paths));
+    const result = describe(dependencies, work, paths, plan, options);
+    if (!options.dryRun) await apply(dependencies, work, paths, plan, lock);
+    return lock.held || options.dryRun ? result : { ...result, warnings: [NOT_LOCKED, ...result.warnings] };
+  } finally {
+    work.close();
+    lock.release();
+  }
+}
+
+async function apply(
+  dependencies: CompactDependencies,
+  work: Workspace,
+  paths: DataDirPaths,
+  plan: Plan,
+  lock: FileLock,
+): Promise<void> {
+  const { files, signal } = dependencies;
+  const temporary = temporaryDatabasePath(paths.database);
+  try {
+    removeTemporaryDatabases(files, paths.database);
+    const file = files.open(temporary, 'create');
+    work.onClose(() => file.close());
+    file.copyAccess?.(paths.database);
+    await writeDatabase(work, file, plan);
+    file.fsync();
+    // Windows cannot replace an open file.
+    work.close();
+    signal?.throwIfAborted();
+    if (!lock.held) (await dependencies.lock(paths.database, 0)).release();
+    await changeLog(files, plan.logEnd, plan.logChange);
+    replaceDatabase(files, temporary, paths.database);
+  } catch (error) {
+    work.close();
+    discardTree(files, temporary);
+    if (!(error instanceof FileError && NO_SPACE.has(error.code) && error.path === temporary)) throw error;
+    throw new OperationError('no-space', `${spaceNeeded(paths, plan)}: ${error.message}`, {
+      details: ['hint: nothing was changed; free that much space, or move the data directory to a larger disk'],
+      cause: error,
+    });
+  }
+}
+
+const spaceNeeded = ({ snapDir }: DataDirPaths, { size }: Plan): string =>
+  `the new database needs ${formatSize(size)} in ${snapDir}, beside the old one`;
+
+function describe(
+  { files, freeBytes }: CompactDependencies,
+  { records }: Workspace,
+  paths: DataDirPaths,
+  plan: Plan,
+  { dryRun = false, quotaBytes }: CompactOptions,
+): Compacted {
+  const { buckets, size, memberId, revision, appliedEntries, removedRecords, disarmedAlarms } = plan;
+  const old = openDatabase(paths.database, files);
+  old.close();
+  const warnings = quotaWarnings(plan, old.size, quotaBytes);
+  // A real run tries instead, because root may also use the blocks that a file system reserves.
+  const free = dryRun ? freeBytes(paths.snapDir) : size;
+  if (free < size) warnings.push(`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);
+  return {
+    dataDir: paths.dataDir,
+    dryRun,
+    memberId,
+    revision,
+    keys: records.live(plan.history).length,
+    leases: buckets.count('lease'),
+    users: buckets.count('authUsers'),
+    appliedEntries,
+    removedRecords,
+    disarmedAlarms,
+    sizeBefore: old.size,
+    sizeAfter: size,
+    isAboveQuota: quotaBytes === undefined ? undefined : isAbove(size, quotaBytes),
+    warnings,
+  };
+}
+
+const isAbove = (size: number, quotaBytes: number): boolean => size + STARTUP_BYTES >= quotaBytes;
+
+function quotaWarnings({ size, disarmedAlarms }: Plan, sizeBefore: number, quotaBytes: number | undefined): string[] {
+  const warn = (problem: string): string[] => [
+    `the current keys alone take ${formatSize(size)}, ${problem}. Start etcd with a higher --quota-backend-bytes, and delete keys`,
+  ];
+  if (quotaBytes !== undefined) {
+    const problem = `which fills the quota of ${formatSize(quotaBytes)}: the next write raises NOSPACE again`;
+    return isAbove(size, quotaBytes) ? warn(problem) : [];
+  }
+  if (disarmedAlarms > 0 && size >= NEARLY_FULL * sizeBefore)
+    return warn('nearly as much as when the quota was reached: NOSPACE may soon be raised again');
+  const problem = `which fills etcd's default quota: with that, the next write raises NOSPACE`;
+  return isAbove(size, DEFAULT_QUOTA_BYTES) ? warn(problem) : [];
+}

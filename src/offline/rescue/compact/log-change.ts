@@ -1,0 +1,94 @@
+/**
+ * An offline compaction is also written to the log, as the entries that a running member would have committed. Learners
+ * get them from there, and so does a database that is rebuilt from the log. Without them, both would keep the NOSPACE
+ * alarm and reject every later write.
+ */
+import type { FileSystem } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { type AlarmMember, EntryType, InternalRaftRequest } from '../../../protocol/wire/disk.ts';
+import { AlarmRequest_AlarmAction } from '../../../protocol/wire/index.ts';
+import {
+  EMPTY_SNAPSHOT,
+  type Entry,
+  type HardState,
+  type LogContent,
+  LogWriter,
+  readLog,
+  readSnapshotMarks,
+  repairLog,
+  type SnapshotMark,
+} from '../../../storage/wal/index.ts';
+import { max } from '../ranges.ts';
+
+/** The end of a log. */
+export interface LogEnd extends LogContent {
+  readonly directory: string;
+  readonly start: SnapshotMark;
+}
+
+export interface LogChange {
+  readonly entries: readonly Entry[];
+  /** Commits all entries: `--force-new-cluster` discards the others, although the new database has them. */
+  readonly hardState: HardState;
+}
+
+export interface Requests {
+  /** Undefined if the history is compacted already. */
+  readonly compaction: bigint | undefined;
+  readonly disarmed: readonly AlarmMember[];
+}
+
+export function readLogEnd(files: FileSystem, directory: string): LogEnd {
+  const start = readSnapshotMarks(files, directory).at(-1) ?? EMPTY_SNAPSHOT;
+  return { ...readLog(files, directory, start), directory, start };
+}
+
+/** @param applied the position of the database, which a power failure can leave ahead of the log */
+export function planLogChange(
+  { hardState, lastIndex }: LogEnd,
+  memberId: bigint,
+  applied: { readonly index: bigint; readonly term: bigint },
+  { compaction, disarmed }: Requests,
+): LogChange {
+  const requests = [
+    ...(compaction === undefined ? [] : [{ compaction: { revision: compaction, physical: false } }]),
+    ...disarmed.map((alarm) => ({ alarm: { ...alarm, action: AlarmRequest_AlarmAction.DEACTIVATE } })),
+  ];
+  if (requests.length === 0) return { entries: [], hardState: { ...hardState, commit: lastIndex } };
+  // A learner may have entries of the last term that never reached this disk. A new term replaces them.
+  const term = max(hardState.term, applied.term) + 1n;
+  const entries: Entry[] = [];
+  const nextIndex = (): bigint => lastIndex + BigInt(entries.length + 1);
+  const add = (data: Uint8Array): number => entries.push({ type: EntryType.NORMAL, term, index: nextIndex(), data });
+  while (nextIndex() <= applied.index) add(new Uint8Array(0));
+  for (const request of requests) {
+    const header = { ID: nextIndex(), username: '', auth_revision: 0n };
+    add(InternalRaftRequest.encode({ ...InternalRaftRequest.create(), header, ...request }).finish());
+  }
+  return { entries, hardState: { term, vote: memberId, commit: nextIndex() - 1n } };
+}
+
+/** Appends durably, in the last segment. @throws OperationError if the log no longer ends at `end` */
+export async function changeLog(files: FileSystem, end: LogEnd, { entries, hardState }: LogChange): Promise<void> {
+  const { directory, start } = end;
+  const now = readLog(files, directory, start);
+  // A server writes to its log as soon as it starts.
+  if (now.end.path !== end.end.path || now.end.offset !== end.end.offset)
+    throw new OperationError('running', `the log in ${directory} has changed meanwhile: stop etcd, and run this again`);
+  if (entries.length === 0 && hardState.commit === end.hardState.commit) return;
+  const repair = now.tornTail && repairLog(files, directory);
+  if (repair) {
+    const copy = files.open(repair.brokenPath, 'read');
+    try {
+      copy.copyAccess?.(repair.torn.path);
+    } finally {
+      copy.close();
+    }
+  }
+  const { writer } = LogWriter.open(files, directory, start, () => undefined, { segmentBytes: Number.MAX_SAFE_INTEGER });
+  try {
+    await writer.save(hardState, entries);
+  } finally {
+    await writer.close();
+  }
+}

@@ -1,0 +1,99 @@
+/** Computes the database and the log entries that result from a compaction. Writes nothing. */
+import { encodeUint64 } from '../../../base/index.ts';
+import { AlarmMember } from '../../../protocol/wire/disk.ts';
+import { AlarmType } from '../../../protocol/wire/index.ts';
+import { decodeMeta } from '../../../storage/bbolt/index.ts';
+import { type DataDirPaths, META } from '../../../storage/schema/index.ts';
+import type { Buckets } from '../database/buckets.ts';
+import { readRemains } from '../database/remains.ts';
+import { SurvivingLog } from '../log/surviving-log.ts';
+import { readV2Store } from '../log/v2-store.ts';
+import { max, min } from '../ranges.ts';
+import { compactHistory, type PlannedDatabase, planDatabase, type Spool } from '../salvage/output.ts';
+import { replay } from '../salvage/replay.ts';
+import type { Steps, Workspace } from '../workspace.ts';
+import { refuseDamage, refuseOtherVoters, refuseUncertain } from './checks.ts';
+import { type LogChange, type LogEnd, planLogChange, readLogEnd } from './log-change.ts';
+
+export interface Plan extends PlannedDatabase {
+  readonly logEnd: LogEnd;
+  readonly logChange: LogChange;
+  readonly memberId: bigint;
+  readonly revision: bigint;
+  /** The entries of the log that the old database lacked. */
+  readonly appliedEntries: number;
+  readonly removedRecords: number;
+  readonly disarmedAlarms: number;
+  /** The size of the new database in bytes. */
+  readonly size: number;
+}
+
+/** In memory, because the disk may be full and a dry run writes nothing. etcd keeps these entries in memory too. */
+class MemorySpool implements Spool {
+  readonly #records: Uint8Array[] = [];
+
+  append(bytes: Uint8Array): number {
+    return this.#records.push(bytes) - 1;
+  }
+
+  read(position: number, into: Buffer, offset: number): void {
+    into.set(this.#records[position] ?? [], offset);
+  }
+}
+
+/** @throws OperationError if the member must not be compacted */
+export function* planCompaction(work: Workspace, paths: DataDirPaths): Steps<Plan> {
+  const log = yield* SurvivingLog.read(work, paths.walDir);
+  const database = yield* readRemains(work, paths.database);
+  const { index } = database.buckets;
+  const committed = max(log.commit, min(index, log.lastIndex));
+  const member = { work, paths, log, database, v2: yield* readV2Store(work, log, paths.snapDir, committed) };
+  yield* refuseDamage(member);
+  refuseOtherVoters(member, committed);
+  const logEnd = readLogEnd(work.files, paths.walDir);
+
+  // Left to etcd, these entries would meet no alarm and no history: writes that it had rejected would succeed.
+  const job = { work, log, spool: new MemorySpool(), options: {}, appliedRevision: 0n, formerMembers: [] };
+  const replayed = yield* replay({ ...job, commit: log.lastIndex }, { ...database, index });
+  refuseUncertain(member, replayed);
+
+  const { revision } = replayed;
+  const buckets = replayed.buckets.copy();
+  const memberId = log.owner?.memberId ?? 0n;
+  const disarmed = buckets.alarms.filter(({ alarm }) => alarm === AlarmType.NOSPACE);
+  const compaction = revision > max(buckets.compactRevision, 1n) ? revision : undefined;
+  const logChange = planLogChange(logEnd, memberId, { index: buckets.index, term: buckets.term }, { compaction, disarmed });
+  const history = revision > 1n ? compactHistory(work.records, replayed.history, buckets, revision) : replayed.history;
+  for (const [key] of buckets.records('alarm')) {
+    if (AlarmMember.decode(key).alarm === AlarmType.NOSPACE) buckets.delete('alarm', key);
+  }
+  const last = logChange.entries.at(-1);
+  if (last) buckets.put('meta', META.consistentIndex, encodeUint64(last.index));
+  if (last) buckets.put('meta', META.term, encodeUint64(last.term));
+  keepFormat(buckets, database.buckets);
+
+  const metaPages = yield* planDatabase(work, buckets, history);
+  const { pageCount, pageSize } = decodeMeta(metaPages);
+  return {
+    metaPages,
+    buckets,
+    history,
+    logEnd,
+    logChange,
+    memberId,
+    revision,
+    appliedEntries: replayed.entries,
+    removedRecords: replayed.history.length - history.length,
+    disarmedAlarms: disarmed.length,
+    size: pageCount * pageSize,
+  };
+}
+
+/** etcd tells the release of a database by these records, and changes its storage version itself. */
+function keepFormat(buckets: Buckets, old: Buckets): void {
+  for (const key of [META.term, META.confState, META.storageVersion]) {
+    if (!old.get('meta', key)) buckets.delete('meta', key);
+  }
+  const storageVersion = old.get('meta', META.storageVersion);
+  if (storageVersion) buckets.put('meta', META.storageVersion, storageVersion);
+}

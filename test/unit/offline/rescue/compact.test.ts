@@ -1,0 +1,261 @@
+import { chmodSync, chownSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { FileError } from '../../../../src/base/index.ts';
+import type { CompactDependencies } from '../../../../src/offline/rescue/compact/compact.ts';
+import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../../../src/protocol/wire/index.ts';
+import { openDatabase, updateFile } from '../../../../src/storage/bbolt/index.ts';
+import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
+import { runOffline } from '../../../support/cli.ts';
+import type { MemoryFiles } from '../../../support/memory-files.ts';
+import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { Random } from '../../../support/random.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
+
+const alarm = (type: AlarmType, memberID = 1n): Request => ({
+  alarm: { action: AlarmRequest_AlarmAction.ACTIVATE, memberID, alarm: type },
+});
+const del = (key: string): Request => ({ delete_range: { key: Buffer.from(key) } });
+
+/** At revision 5, with the key `a`. */
+const fullLog = (): Log =>
+  new Log().add(put('a', 'old'), put('a', 'new'), put('b'), alarm(AlarmType.NOSPACE), del('b')).commit();
+
+/** @param more adds entries that the database lacks */
+async function filesOf(log: Log, more: (log: Log) => unknown = () => undefined): Promise<MemoryFiles> {
+  const database = await log.database();
+  more(log);
+  const files = log.files();
+  files.put(DB, database);
+  for (const directory of ['/', '/data', '/data/member']) files.syncDirectory(directory);
+  return files;
+}
+
+const compactIn = (files: MemoryFiles, options: Partial<CompactOptions> = {}, more: Partial<CompactDependencies> = {}) =>
+  compact(
+    { ...dependenciesOf(files), freeBytes: () => 2 ** 30, ...more },
+    { dataDir: '/data', lockTimeoutMs: 0, ...options },
+  );
+
+const contentOf = (files: MemoryFiles) => [files.list('/data/member/snap'), files.bytes(DB), files.bytes(WAL)];
+const logOf = (files: MemoryFiles) => readLog(files, '/data/member/wal', EMPTY_SNAPSHOT);
+
+async function expectRefusal(files: MemoryFiles, reason: string, more: Partial<CompactDependencies> = {}) {
+  const before = contentOf(files);
+  await expect(compactIn(files, {}, more)).rejects.toMatchObject({ reason });
+  expect(contentOf(files)).toEqual(before);
+}
+
+describe('compact', () => {
+  it('removes the history and all NOSPACE alarms, keeps the revision, and changes nothing the second time', async () => {
+    const files = await filesOf(fullLog().add(alarm(AlarmType.NOSPACE, 7n)).commit());
+    expect(await compactIn(files)).toMatchObject({ revision: 5n, keys: 1, removedRecords: 2, disarmedAlarms: 2 });
+    const content = contentOf(files);
+    const again = await compactIn(files);
+    expect(again).toMatchObject({ revision: 5n, keys: 1, removedRecords: 0, disarmedAlarms: 0, appliedEntries: 0 });
+    expect(contentOf(files)).toEqual(content);
+  });
+
+  it('applies and commits the entries that the database lacks, with the alarm in effect', async () => {
+    const files = await filesOf(new Log().add(put('a')).commit(), (log) =>
+      log.add(put('b'), { compaction: { revision: 3n } }, alarm(AlarmType.NOSPACE), put('rejected')),
+    );
+    expect(await compactIn(files)).toMatchObject({ revision: 3n, keys: 2, appliedEntries: 4, disarmedAlarms: 1 });
+    expect(logOf(files)).toMatchObject({ lastIndex: 7n, hardState: { term: 3n, vote: 1n, commit: 7n } });
+  });
+
+  it('continues the log after a database that is ahead of it', async () => {
+    const files = fullLog().files();
+    files.put(DB, await fullLog().add(del('a')).commit().database());
+    expect(await compactIn(files)).toMatchObject({ revision: 6n, keys: 0 });
+    expect(logOf(files).lastIndex).toBe(9n);
+  });
+
+  it('repairs a torn last record', async () => {
+    const files = await filesOf(fullLog());
+    const torn = Buffer.concat([files.bytes(WAL), Buffer.alloc(4096)]);
+    torn.writeUInt32LE(2048, logOf(files).end.offset);
+    files.put(WAL, torn);
+    await compactIn(files);
+    expect(logOf(files)).toMatchObject({ tornTail: undefined, lastIndex: 8n });
+  });
+
+  it('adds no record to the bucket meta that the release does not write', async () => {
+    const files = await filesOf(fullLog(), (log) => log.add({ cluster_version_set: { ver: '3.6.0' } }));
+    const keys = ['term', 'confState', 'storageVersion'];
+    updateFile(DB, (root) => keys.map((key) => root.bucket('meta')?.delete(key)), files);
+    await compactIn(files);
+    expect(keys.filter((key) => openDatabase(DB, files).bucket('meta')?.get(key))).toEqual([]);
+  });
+
+  it('only reads with --dry-run, reports the same, and warns of a small disk', async () => {
+    const files = await filesOf(fullLog(), (log) => log.add(del('a')));
+    files.calls.length = 0;
+    const planned = await compactIn(files, { dryRun: true }, { freeBytes: () => 1000 });
+    expect(files.calls.filter((call) => !/^(open|stat|read|close|list) /.test(call))).toEqual([]);
+    expect(planned.warnings.join()).toContain('only 1.0 kB are free');
+    expect({ ...(await compactIn(files)), warnings: [] }).toEqual({ ...planned, dryRun: false, warnings: [] });
+    expect(files.bytes(DB).length).toBe(planned.sizeAfter);
+  });
+
+  it('says when the current keys fill the quota, or may', async () => {
+    const full = () => filesOf(new Log().add(put('a', 'x'.repeat(200_000)), alarm(AlarmType.NOSPACE)).commit());
+    expect(await compactIn(await full(), { quotaBytes: 200_000 })).toMatchObject({
+      isAboveQuota: true,
+      warnings: [expect.stringContaining('fills the quota of 200 kB')],
+    });
+    expect(await compactIn(await full(), { quotaBytes: 900_000 })).toMatchObject({ isAboveQuota: false, warnings: [] });
+    expect((await compactIn(await full())).warnings.join()).toContain('NOSPACE may soon be raised again');
+  });
+
+  it('leaves all data after a power failure or an error at any file operation, and then finishes', async () => {
+    const prepare = () => filesOf(fullLog(), (log) => log.add(put('rejected')));
+    const whole = await prepare();
+    whole.calls.length = 0;
+    await compactIn(whole);
+    const steps = whole.calls.length;
+    const first = whole.calls.findIndex((call) => call.includes('db.tmp.'));
+    const random = new Random(1);
+    const states = [whole.crash()];
+    expect(states[0]!.bytes(DB)).toEqual(whole.bytes(DB));
+    for (let step = first; step < steps; step++) {
+      const files = await prepare();
+      let calls = 0;
+      files.fault = () => {
+        if (calls++ !== step) return undefined;
+        states.push(files.crash(), files.crash(() => random.below(2) === 0));
+        return 'EIO';
+      };
+      await compactIn(files).catch((error: unknown) => expect(error).toBeInstanceOf(FileError));
+      states.push(files);
+    }
+    for (const files of states) {
+      const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
+      expect(members[0]).toMatchObject({ starts: 'yes', database: { revision: 5n } });
+      expect(members[0]!.database!.index).toBeLessThanOrEqual(members[0]!.log!.commit);
+      expect(await compactIn(files)).toMatchObject({ revision: 5n, keys: 1 });
+      expect(contentOf(files).slice(0, 1)).toEqual([['db']]);
+      expect(await run(files)).toMatchObject({ verdict: 'exact', keys: 1, compactRevision: 5n, warnings: [] });
+    }
+  });
+});
+
+describe('compact changes nothing', () => {
+  it('in one of several voters, also if the change of members is only in the log', async () => {
+    await expectRefusal(await filesOf(new Log({ members: 3n }).add(put('a')).commit()), 'several-voters');
+    await expectRefusal(await filesOf(fullLog(), (log) => log.change('ConfChangeAddNode', 2n)), 'several-voters');
+    const pair = (isCommitted: boolean) =>
+      filesOf(new Log({ members: 2n }).add(put('a')).commit(), (log) => {
+        log.change('ConfChangeRemoveNode', 2n);
+        if (isCommitted) log.commit();
+      });
+    await expectRefusal(await pair(false), 'several-voters');
+    expect(await compactIn(await pair(true))).toMatchObject({ keys: 1 });
+    expect(await compactIn(await filesOf(fullLog(), (log) => log.change('ConfChangeAddLearnerNode', 2n)))).toMatchObject({
+      keys: 1,
+    });
+  });
+
+  it('with a CORRUPT alarm, in the database or in the log', async () => {
+    await expectRefusal(await filesOf(fullLog().add(alarm(AlarmType.CORRUPT)).commit()), 'corrupt');
+    await expectRefusal(await filesOf(fullLog(), (log) => log.add(alarm(AlarmType.CORRUPT))), 'corrupt');
+  });
+
+  it.each([DB, WAL])('if %s is damaged', async (path) => {
+    const files = await filesOf(new Log().add(put('a'), put('b')).commit());
+    corrupt(files, path, 'value of a');
+    await expectRefusal(files, 'damaged');
+  });
+
+  it('in a database of a later release, or with an unknown bucket', async () => {
+    await expectRefusal(await filesOf(fullLog().add({ cluster_version_set: { ver: '3.8.0' } }).commit()), 'unknown-format');
+    const files = await filesOf(fullLog());
+    updateFile(DB, (root) => root.createBucket('other'), files);
+    await expectRefusal(files, 'unknown-format');
+  });
+
+  it('if releases differ in the result of an entry', async () => {
+    const nested = { success: [{ request_txn: { success: [{ request_put: put('b').put }] } }] };
+    const log = new Log().add({ auth_user_add: { name: 'u', hashedPassword: btoa('$2a$x') } }, ...ENABLE_AUTH).commit();
+    const header = { ID: 1n, username: 'u', auth_revision: 99n };
+    await expectRefusal(await filesOf(log, () => log.add({ header, txn: nested })), 'uncertain');
+  });
+
+  it('on a full disk', async () => {
+    const files = await filesOf(fullLog());
+    files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+    await expectRefusal(files, 'no-space');
+  });
+
+  it('without a lock, unless it is forced and no server shows up', async () => {
+    const files = await filesOf(fullLog());
+    const unheld = { held: false, release: () => undefined };
+    await expectRefusal(files, 'not-locked', { lock: async () => unheld });
+    const database = files.bytes(DB);
+    const forced = (meanwhile: () => void) => {
+      let calls = 0;
+      const lock = async () => {
+        if (calls++ > 0) meanwhile();
+        return unheld;
+      };
+      return compactIn(files, { force: true }, { lock });
+    };
+    const locks = (): never => {
+      throw new FileError('lock', DB, 'EWOULDBLOCK', 'busy');
+    };
+    await expect(forced(locks)).rejects.toMatchObject({ code: 'EWOULDBLOCK' });
+    const writes = (): void => files.put(WAL, fullLog().add(del('a')).bytes());
+    await expect(forced(writes)).rejects.toMatchObject({ reason: 'running' });
+    expect(contentOf(files).slice(0, 2)).toEqual([['db'], database]);
+    expect((await forced(() => undefined)).warnings[0]).toContain('a running etcd may go unnoticed');
+  });
+});
+
+describe('etcdutl', () => {
+  const root = mkdtempSync(join(tmpdir(), 'compact-'));
+  afterAll(() => rmSync(root, { recursive: true }));
+
+  async function dataDir(log: Log, wal = 'member/wal'): Promise<string> {
+    const directory = mkdtempSync(join(root, 'm'));
+    for (const name of [wal, 'member/snap']) mkdirSync(join(directory, name), { recursive: true });
+    writeFileSync(join(directory, wal, basename(WAL)), log.bytes());
+    writeFileSync(join(directory, 'member/snap/db'), await log.database());
+    return directory;
+  }
+
+  it('compact needs --wal-dir for a log that is elsewhere, and exits with 1 above the quota', async () => {
+    const directory = await dataDir(fullLog(), 'log');
+    const compactWith = (...flags: string[]) => runOffline('etcdutl', ['compact', directory, ...flags]);
+    expect(await compactWith()).toMatchObject({ code: 1, err: expect.stringContaining('--wal-dir') });
+    const walDir = `--wal-dir=${directory}/log`;
+    expect((await compactWith(walDir, '--quota-backend-bytes=many')).err).toContain('want a size');
+    expect(await compactWith(walDir, '--dry-run')).toMatchObject({ code: 0, out: expect.stringContaining("nothing was done") });
+    const { code, out } = await compactWith(walDir, '--quota-backend-bytes=10kB', '-w', 'json');
+    expect([code, JSON.parse(out)]).toMatchObject([1, { memberId: '1', revision: 5, aboveQuota: true }]);
+  });
+
+  it('inspect names compact for the only voter with a NOSPACE alarm', async () => {
+    const inspect = async (directory: string) => (await runOffline('etcdutl', ['inspect', directory])).out;
+    const directory = await dataDir(fullLog());
+    const [command = ''] = printedCommands(await inspect(directory));
+    expect(await runOffline('etcdutl', printedArguments(command))).toMatchObject({ code: 0 });
+    expect(await inspect(directory)).not.toContain('NOSPACE');
+    const three = await inspect(await dataDir(new Log({ members: 3n }).add(alarm(AlarmType.NOSPACE)).commit()));
+    expect(printedCommands(three)).toEqual([expect.stringMatching(/^etcdctl .*alarm resolve/)]);
+  });
+
+  it.each(['compact ', 'defrag --data-dir='])('%skeeps owner and mode, and a hard link to the old file', async (command) => {
+    const directory = await dataDir(fullLog());
+    const path = join(directory, 'member/snap/db');
+    chmodSync(path, 0o640);
+    if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
+    linkSync(path, join(directory, 'backup'));
+    const [{ uid, gid, mode, ino }, bytes] = [statSync(path), readFileSync(path)];
+    expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
+    expect(statSync(path)).toMatchObject({ uid, gid, mode });
+    expect(statSync(path).ino).not.toBe(ino);
+    expect(readFileSync(join(directory, 'backup'))).toEqual(bytes);
+  });
+});
