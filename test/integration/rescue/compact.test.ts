@@ -18,7 +18,7 @@ import { freePorts } from '../../support/ports.ts';
 import { Random } from '../../support/random.ts';
 import { DB, type Model, readModel, readTree, type Tree } from './history.ts';
 import { anyRequest } from './requests.ts';
-import { filesOf, noLock, salvaged } from './salvaged.ts';
+import { filesOf, noLock } from './salvaged.ts';
 import { writeTree } from './served.ts';
 
 const QUOTA_BYTES = 1024 * 1024;
@@ -150,8 +150,9 @@ describeReleases(RELEASES, 'etcdutl compact on the files of etcd', (release) => 
       expect(await runOffline('etcdutl', ['inspect', member.dataDirectory])).toMatchObject({ code: 0 });
     }
     // A replay of the whole log must not reject the write that followed the compaction.
-    const replayed = await salvaged(filesOf(readTree(member.dataDirectory)));
-    expect(replayed).toMatchObject({ verdict: 'exact', revision: model.revision + 1n });
+    const output = `--output=${cluster.directory}/salvaged.db`;
+    const { out } = await runOffline('etcdutl', ['salvage', member.dataDirectory, output]);
+    expect(out).toMatch(new RegExp(`^exact: .*\n.*, revision ${model.revision + 1n},`));
   });
 
   it('loses nothing when it is killed at any point, whether it is run again or not', SLOW, async () => {

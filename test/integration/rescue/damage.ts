@@ -49,6 +49,24 @@ function keyRootOf(bytes: Buffer): number {
   }
 }
 
+/** The current records that were written since the log began. Keys are in base64. */
+const recordsInLog = ({ model, firstRevision }: History) =>
+  Object.entries(model.keys)
+    .map(([key, record]) => {
+      const [revision = '', , , , value = ''] = record.split(' ');
+      return { key, revision: BigInt(revision), value: Buffer.from(value, 'base64') };
+    })
+    .filter(({ revision }) => revision > firstRevision);
+
+export const firstInLog = (history: History) =>
+  recordsInLog(history).reduce((a, b) => (b.revision < a.revision ? b : a));
+
+/** Changes one byte in each copy of a value. */
+export function changeValue(bytes: Buffer, value: Buffer, offset: number): Buffer {
+  for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) bytes[at + offset] = 0x58;
+  return bytes;
+}
+
 export const DATABASE_DAMAGES = {
   none: (bytes) => bytes,
   'one meta page': destroy((_, random) => [random.below(2)]),
@@ -78,14 +96,14 @@ export const DATABASE_DAMAGES = {
     bytes.copy(bytes, root * PAGE + 8, leaf * PAGE + 8, (leaf + 1) * PAGE);
     return bytes;
   },
-  'changed values'(bytes, random, { model, firstRevision }) {
-    const records = Object.values(model.keys).map((record) => record.split(' '));
-    const inLog = records.filter(([revision = '']) => BigInt(revision) > firstRevision);
+  // No older record shows that the first one comes from the log, so salvage can only name it. That has its own test.
+  'changed values'(bytes, random, history) {
+    const inLog = recordsInLog(history);
+    const first = firstInLog(history);
     for (let count = 0; count < 3; count++) {
-      const value = Buffer.from(random.pick(inLog)[4]!, 'base64');
+      const { key, value } = random.pick(inLog);
       const offset = random.below(value.length);
-      if (value.length < 8) continue;
-      for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) bytes[at + offset] = 0x58;
+      if (value.length >= 8 && key !== first.key) changeValue(bytes, value, offset);
     }
     return bytes;
   },

@@ -8,7 +8,7 @@ import { describeReleases } from '../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
 import { peakKib } from '../../support/peak-memory.mjs';
 import { Random } from '../../support/random.ts';
-import { damaged, DATABASE_DAMAGES, destroyFreelist, LOG_DAMAGES } from './damage.ts';
+import { changeValue, damaged, DATABASE_DAMAGES, destroyFreelist, firstInLog, LOG_DAMAGES } from './damage.ts';
 import { FLAGS, FREE_LOG_BYTES, type History, restoreWithGo, type Tree, WAL, writeHistory } from './history.ts';
 import { judge, wrongKeys } from './judge.ts';
 import { filesOf, noLock, salvaged } from './salvaged.ts';
@@ -67,6 +67,13 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
     expect(failures).toEqual([]);
     // A damaged size or count must not decide how much is allocated.
     expect(peakKib()).toBeLessThan(MAX_MEMORY_KIB);
+  });
+
+  it('names a damaged first record of the log, which could also be older than a transaction that failed', async () => {
+    const { key, value } = firstInLog(kubernetes);
+    const tree = damaged(kubernetes, new Random(SEED), (bytes) => changeValue(bytes, value, 0), LOG_DAMAGES.none);
+    const { doubts } = await salvaged(filesOf(tree));
+    expect(doubts).toMatchObject([{ kind: 'value', keys: [Buffer.from(key, 'base64')] }]);
   });
 
   it('calls a snapshot exact only if its digest matches, and needs no freelist', async () => {
