@@ -1,5 +1,5 @@
 /** The commands that reports and errors suggest. */
-import { etcdutl, type FileSystem } from '../../base/index.ts';
+import { etcdctlAt, etcdutl, type FileSystem } from '../../base/index.ts';
 import { ownRestoreStep } from '../../base/own-restore.ts';
 import { dataDirPaths, type MemberRecord } from '../../storage/schema/index.ts';
 import { unusedPath } from '../snapshot/index.ts';
@@ -15,6 +15,14 @@ export function salvageCommand({ source, output, walDir, base, toRevision, allEn
 
 export const walCommand = ({ source, walDir }: Salvage, key: Uint8Array): string =>
   etcdutl`wal ${source} ${{ walDir }} --key=${key}`;
+
+/** How several voters free their space. */
+export function resolveStep(voters: readonly MemberRecord[]): string {
+  const urls = voters.flatMap(({ clientUrls }) => clientUrls);
+  const etcdctl = etcdctlAt({ endpoints: urls.join(',') || undefined });
+  const tls = urls.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
+  return `start the members, and free the space of all${tls}: ${etcdctl`alarm resolve`}`;
+}
 
 /** Without a database, and with `--to-rev`, a salvage may need a backup. */
 export const otherBaseHint = (options: Salvage, hasDatabase: boolean): string =>

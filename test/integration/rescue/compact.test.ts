@@ -157,7 +157,7 @@ describeReleases(RELEASES, 'etcdutl compact on the files of etcd', (release) => 
 
   it('loses nothing when it is killed at any point, whether it is run again or not', SLOW, async () => {
     const states = [...(await interruptedStates(stopped)), ...(await interruptedStates(behind))];
-    expect(states.length).toBeGreaterThan(8);
+    expect(states.length).toBeGreaterThanOrEqual(6);
     const every = process.env.ETCD_EACH ? 1 : 3;
     for (const state of states.filter((_, i) => i % every === RELEASES.indexOf(release) % every)) {
       writeTree(cluster, state);

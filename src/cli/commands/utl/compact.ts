@@ -5,8 +5,8 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, string } from '../../flags/index.ts';
-import type { Report } from '../../printers/printer.ts';
-import { Struct } from '../../printers/shapes/struct.ts';
+import type { Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
 import { only } from '../../shared/arguments.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
@@ -44,7 +44,7 @@ function report(result: Compacted): Report {
     ],
     shape() {
       const { isAboveQuota: aboveQuota = null, warnings, ...rest } = result;
-      return new Struct(Object.entries({ ...rest, memberId: result.memberId.toString(16), aboveQuota, warnings }));
+      return structOf({ ...rest, memberId: result.memberId.toString(16), aboveQuota, warnings });
     },
     table: () => ({
       head: ['DATA DIRECTORY', 'REVISION', 'KEYS', 'SIZE BEFORE', 'SIZE AFTER', 'NOSPACE ALARM', 'DRY RUN'],

@@ -1,9 +1,10 @@
 /** The states in which a member is not compacted offline. Each check throws an `OperationError`. */
-import { etcdctlAt, etcdutl, printable } from '../../../base/index.ts';
+import { etcdutl, printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import { dataDirPaths } from '../../../storage/schema/index.ts';
+import { resolveStep } from '../advice.ts';
 import type { Remains } from '../database/remains.ts';
 import { findProblems, type Subject } from '../inspect/findings.ts';
 import { max } from '../ranges.ts';
@@ -60,12 +61,9 @@ export function refuseOtherVoters(member: Member, committed: bigint): void {
   }
   if (voters.size === 1 && voters.has(own)) return;
   const role = voters.has(own) ? `one of ${voters.size} voters` : 'not a voter';
-  const urls = members.flatMap(({ id, clientUrls }) => (voters.has(id) ? clientUrls : []));
-  const etcdctl = etcdctlAt({ endpoints: urls.join(',') || undefined });
-  const tls = urls.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
   const message = `member ${formatId(own)} in ${paths.dataDir} is ${role}: its data would differ from its peers'`;
   throw new OperationError('several-voters', message, {
-    details: [`hint: start the members, and free the space of all${tls}: ${etcdctl`alarm resolve`}`, defragHint(member)],
+    details: [`hint: ${resolveStep(members.filter(({ id }) => voters.has(id)))}`, defragHint(member)],
   });
 }
 

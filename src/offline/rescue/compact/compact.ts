@@ -136,7 +136,7 @@ function describe(
   const { buckets, size, memberId, revision, appliedEntries, removedRecords, disarmedAlarms } = plan;
   const old = openDatabase(paths.database, files);
   old.close();
-  const warnings = quotaWarnings(plan, old.size, quotaBytes);
+  const warnings = quotaWarnings(plan, Math.max(old.size, plan.historyBytes), quotaBytes);
   // A real run tries instead, because root may also use the blocks that a file system reserves.
   const free = dryRun ? freeBytes(paths.snapDir) : size;
   if (free < size) warnings.push(`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);

@@ -24,6 +24,8 @@ export interface Plan extends PlannedDatabase {
   readonly appliedEntries: number;
   readonly removedRecords: number;
   readonly disarmedAlarms: number;
+  /** The bytes of all keys and values before the compaction, including those that were only in the log. */
+  readonly historyBytes: number;
   /** The size of the new database in bytes. */
   readonly size: number;
 }
@@ -85,6 +87,7 @@ export function* planCompaction(work: Workspace, paths: DataDirPaths): Steps<Pla
     appliedEntries: replayed.entries,
     removedRecords: replayed.history.length - history.length,
     disarmedAlarms: disarmed.length,
+    historyBytes: replayed.history.reduce((sum, row) => sum + work.records.size(row), 0),
     size: pageCount * pageSize,
   };
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, snapDatabaseName } from '../../../storage/schema/index.ts';
 import {
@@ -60,6 +61,7 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
     findings.push(...checkLog(subject, start));
     if (!database?.damaged.has('meta')) findings.push(...checkPositions(subject, start));
     findings.push(...checkV2Keys(subject));
+    if (isFull(subject)) findings.push(finding('database', 'notice', 'a NOSPACE alarm is active: etcd rejects writes'));
   } catch (error) {
     if (!(error instanceof WalError)) throw error;
     findings.push(finding('log', error.fault === 'snapshot-missing' ? 'unsafe' : 'fatal', error.message));
@@ -260,6 +262,19 @@ function checkMembers(subject: Subject, database: Remains): Finding[] {
     : 'this release ignores them, but 3.6 does not; 3.5.26 and later 3.5 remove them';
   const message = `it lists members that are not in the cluster (${former.join(', ')}): ${effect}`;
   return [finding('database', usesDatabase ? 'unsafe' : 'notice', message)];
+}
+
+/** Whether a NOSPACE alarm is active after the last entry of the log. */
+export function isFull({ database, log }: Subject): boolean {
+  if (!database) return false;
+  const { alarms, index } = database.buckets;
+  const members = new Set(alarms.flatMap(({ alarm, memberID }) => (alarm === AlarmType.NOSPACE ? memberID : [])));
+  for (const { request } of log.entries(index + 1n)) {
+    if (request?.alarm?.alarm !== AlarmType.NOSPACE) continue;
+    if (request.alarm.action === AlarmRequest_AlarmAction.ACTIVATE) members.add(request.alarm.memberID);
+    if (request.alarm.action === AlarmRequest_AlarmAction.DEACTIVATE) members.delete(request.alarm.memberID);
+  }
+  return members.size > 0;
 }
 
 function checkV2Keys({ v2: { keys } }: Subject): Finding[] {

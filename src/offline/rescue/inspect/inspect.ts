@@ -8,7 +8,7 @@ import { readV2Store } from '../log/v2-store.ts';
 import { findDataDir } from '../paths.ts';
 import { type RescueDependencies, Workspace } from '../workspace.ts';
 import { type Finding, findProblems } from './findings.ts';
-import { nextSteps, type Situation, situationOf } from './next-steps.ts';
+import { nextSteps, type Situation, situationOf, spaceSteps } from './next-steps.ts';
 
 interface Target {
   readonly dataDir: string;
@@ -57,7 +57,7 @@ export async function inspectDataDirs(
   }
   const situations = inspected.map(({ situation }) => situation);
   const members = inspected.map(({ situation, ...member }): Inspection => {
-    const whenItStarts = member.findings.length > 0 ? ['copy the directory, then start etcd'] : [];
+    const whenItStarts = member.findings.length > 0 ? ['copy the directory, then start etcd', ...spaceSteps(situation)] : [];
     const steps = member.starts === 'yes' ? whenItStarts : nextSteps(dependencies.files, situation, situations);
     return { ...member, nextSteps: steps };
   });

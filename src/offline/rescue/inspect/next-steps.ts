@@ -1,17 +1,17 @@
 /** Chooses the advice for a data directory on which etcd should not be started. */
 import { join } from 'node:path';
-import { etcdctlAt, type FileSystem } from '../../../base/index.ts';
+import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { ownRestoreStep } from '../../../base/own-restore.ts';
 import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
-import { salvageCommand } from '../advice.ts';
+import { resolveStep, salvageCommand } from '../advice.ts';
 import { isIntact } from '../database/remains.ts';
 import { formerMembers } from '../log/v2-store.ts';
 import { max } from '../ranges.ts';
 import { isRootLost } from '../salvage/auth.ts';
 import type { Steps } from '../workspace.ts';
-import { isRemoved, type Subject } from './findings.ts';
+import { isFull, isRemoved, type Subject } from './findings.ts';
 
 /** What the advice depends on. It outlasts the open files, so that directories can be compared. */
 export interface Situation {
@@ -23,6 +23,8 @@ export interface Situation {
   /** Undefined if they are unknown. */
   readonly members: readonly MemberRecord[] | undefined;
   readonly isRemoved: boolean;
+  /** Whether it starts, with a NOSPACE alarm. */
+  readonly isFull: boolean;
   /** What a salvage of this directory alone lacks: the keys before the log, the user root, or everything. */
   readonly loss: 'keys' | 'root' | 'all' | undefined;
   /** The index of the database, if it can be the base of a salvage. */
@@ -43,6 +45,7 @@ export function* situationOf(subject: Subject, walDir: string | undefined, start
     clusterId: log.owner?.clusterId,
     members: members ?? (stored.length > 0 ? stored.filter((member) => !former.includes(member)) : undefined),
     isRemoved: isRemoved(subject),
+    isFull: starts && isFull(subject),
     loss: starts ? undefined : yield* lossOf(subject),
     baseIndex: starts && database && isIntact(database) ? database.buckets.index : undefined,
     logRange: [log.lastRunIndex - 1n, log.lastIndex],
@@ -65,6 +68,14 @@ export function nextSteps(files: FileSystem, own: Situation, all: readonly Situa
   if (rejoin === undefined) return salvage;
   if (own.members === undefined) return [...salvage, rejoin];
   return [rejoin, ...salvage.map((step, i) => (i === 0 ? `otherwise ${step}` : step))];
+}
+
+/** How a member that starts gets rid of its NOSPACE alarm. Empty without one. */
+export function spaceSteps({ isFull, members = [], memberId, paths, walDir }: Situation): string[] {
+  if (!isFull) return [];
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  if (voters.length !== 1 || voters[0]?.id !== memberId) return [resolveStep(voters)];
+  return [`to free space, remove the history of the keys: ${etcdutl`compact ${paths.dataDir} ${{ walDir }}`}`];
 }
 
 /** Undefined if the other members cannot have a quorum. */

@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash, type Hash, randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { BackgroundWriter, discardTree, type File, type FileSystem, writeFully } from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
@@ -84,9 +84,7 @@ export async function writeSnapshot(
 ): Promise<void> {
   const file = createTemporary(work, output);
   const metaPages = await work.run(planDatabase(work, buckets, history));
-  const hash = createHash('sha256');
-  const size = await writeDatabase(work, file, { metaPages, buckets, history }, (chunk) => hash.update(chunk));
-  writeFully(file, hash.digest(), size);
+  await writeDatabase(work, file, { metaPages, buckets, history }, createHash('sha256'));
   file.fsync();
   refuseExisting(work.files, output);
   work.files.rename(file.path, output);
@@ -100,13 +98,13 @@ export interface PlannedDatabase {
   readonly history: readonly Row[];
 }
 
-/** Writes a database into an empty file, without a sync. Returns its size. */
+/** Writes a database into an empty file, without the last sync. With a hash, its digest follows. */
 export async function writeDatabase(
   work: Workspace,
   file: File,
   { metaPages, buckets, history }: PlannedDatabase,
-  onChunk?: (chunk: Uint8Array) => void,
-): Promise<number> {
+  hash?: Hash,
+): Promise<void> {
   // In a virtual machine, filling the page cache can take longer than the disk. It would also displace the source.
   file.bypassCache?.();
   const writer = new BackgroundWriter(file);
@@ -114,14 +112,14 @@ export async function writeDatabase(
   try {
     for (const chunk of chunksOf(work, new BulkStream(metaPages), buckets, history)) {
       await writer.write(chunk, size);
-      onChunk?.(chunk);
+      hash?.update(chunk);
       size += chunk.length;
       work.report();
     }
+    if (hash) await writer.write(hash.digest(), size);
   } finally {
     await writer.settle();
   }
-  return size;
 }
 
 /** Returns the meta pages. */

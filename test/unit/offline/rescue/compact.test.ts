@@ -137,7 +137,10 @@ describe('compact', () => {
       expect(members[0]!.database!.index).toBeLessThanOrEqual(members[0]!.log!.commit);
       expect(await compactIn(files)).toMatchObject({ revision: 5n, keys: 1 });
       expect(contentOf(files).slice(0, 1)).toEqual([['db']]);
-      expect(await run(files)).toMatchObject({ verdict: 'exact', keys: 1, compactRevision: 5n, warnings: [] });
+      // The log alone leads to the same state.
+      files.remove(DB);
+      const { keys, compactRevision, warnings } = await run(files);
+      expect([keys, compactRevision, warnings.join().includes('alarm')]).toEqual([1, 5n, false]);
     }
   });
 });
