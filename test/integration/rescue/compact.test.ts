@@ -224,7 +224,8 @@ describeReleases(RELEASES, 'etcdutl compact on the files of etcd', (release) => 
       const request = { key: 'AA==', range_end: 'AA==', serializable: true, keys_only: true, revision };
       return (await gateway.call<{ kvs: object[] }>('kv/range', request)).kvs;
     };
-    const expectSameKeys = () => vi.waitFor(async () => expect(await read(second)).toEqual(await read(pair.gateway)), WAIT);
+    const expectSameKeys = () =>
+      vi.waitFor(async () => expect(await read(second)).toEqual(await read(pair.gateway)), WAIT);
     await pair.gateway.call('cluster/member/add', { peerURLs: ['unix://m2:1'], isLearner: true });
     learner.start();
     await fill(pair.gateway);

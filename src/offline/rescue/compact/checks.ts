@@ -39,7 +39,9 @@ export function* refuseDamage(member: Member): Steps {
   const gap = log.reach(index) < log.lastIndex && `the log lacks the entries after the database's index ${index}`;
   const damage = problem ? `${problem.part}: ${printable(problem.message)}` : gap;
   if (damage)
-    throw new OperationError('damaged', `cannot compact ${paths.dataDir}: ${damage}`, { details: [inspectHint(member)] });
+    throw new OperationError('damaged', `cannot compact ${paths.dataDir}: ${damage}`, {
+      details: [inspectHint(member)],
+    });
   if (foreign !== undefined) {
     const message = `${paths.database} has a bucket that etcd does not use: ${printable(foreign)}`;
     throw new OperationError('unknown-format', message, { details: [defragHint(member)] });

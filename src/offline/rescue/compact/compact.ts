@@ -77,7 +77,9 @@ export async function compact(dependencies: CompactDependencies, options: Compac
   const work = new Workspace(dependencies);
   try {
     if (!lock.held && !options.dryRun && !options.force) {
-      const details = ['hint: install flock (util-linux); or make sure that etcd is stopped and stays so, and add --force'];
+      const details = [
+        'hint: install flock (util-linux); or make sure that etcd is stopped and stays so, and add --force',
+      ];
       throw new OperationError('not-locked', NOT_LOCKED, { details });
     }
     const plan = await work.run(planCompaction(work, paths));

@@ -85,7 +85,9 @@ export async function changeLog(files: FileSystem, end: LogEnd, { entries, hardS
       copy.close();
     }
   }
-  const { writer } = LogWriter.open(files, directory, start, () => undefined, { segmentBytes: Number.MAX_SAFE_INTEGER });
+  const { writer } = LogWriter.open(files, directory, start, () => undefined, {
+    segmentBytes: Number.MAX_SAFE_INTEGER,
+  });
   try {
     await writer.save(hardState, entries);
   } finally {

@@ -57,7 +57,8 @@ export async function inspectDataDirs(
   }
   const situations = inspected.map(({ situation }) => situation);
   const members = inspected.map(({ situation, ...member }): Inspection => {
-    const whenItStarts = member.findings.length > 0 ? ['copy the directory, then start etcd', ...spaceSteps(situation)] : [];
+    const whenItStarts =
+      member.findings.length > 0 ? ['copy the directory, then start etcd', ...spaceSteps(situation)] : [];
     const steps = member.starts === 'yes' ? whenItStarts : nextSteps(dependencies.files, situation, situations);
     return { ...member, nextSteps: steps };
   });

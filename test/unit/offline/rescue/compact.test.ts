@@ -1,4 +1,14 @@
-import { chmodSync, chownSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -33,7 +43,11 @@ async function filesOf(log: Log, more: (log: Log) => unknown = () => undefined):
   return files;
 }
 
-const compactIn = (files: MemoryFiles, options: Partial<CompactOptions> = {}, more: Partial<CompactDependencies> = {}) =>
+const compactIn = (
+  files: MemoryFiles,
+  options: Partial<CompactOptions> = {},
+  more: Partial<CompactDependencies> = {},
+) =>
   compact(
     { ...dependenciesOf(files), freeBytes: () => 2 ** 30, ...more },
     { dataDir: '/data', lockTimeoutMs: 0, ...options },
@@ -125,7 +139,10 @@ describe('compact', () => {
       let calls = 0;
       files.fault = () => {
         if (calls++ !== step) return undefined;
-        states.push(files.crash(), files.crash(() => random.below(2) === 0));
+        states.push(
+          files.crash(),
+          files.crash(() => random.below(2) === 0),
+        );
         return 'EIO';
       };
       await compactIn(files).catch((error: unknown) => expect(error).toBeInstanceOf(FileError));
@@ -156,7 +173,9 @@ describe('compact changes nothing', () => {
       });
     await expectRefusal(await pair(false), 'several-voters');
     expect(await compactIn(await pair(true))).toMatchObject({ keys: 1 });
-    expect(await compactIn(await filesOf(fullLog(), (log) => log.change('ConfChangeAddLearnerNode', 2n)))).toMatchObject({
+    expect(
+      await compactIn(await filesOf(fullLog(), (log) => log.change('ConfChangeAddLearnerNode', 2n))),
+    ).toMatchObject({
       keys: 1,
     });
   });
@@ -173,7 +192,14 @@ describe('compact changes nothing', () => {
   });
 
   it('in a database of a later release, or with an unknown bucket', async () => {
-    await expectRefusal(await filesOf(fullLog().add({ cluster_version_set: { ver: '3.8.0' } }).commit()), 'unknown-format');
+    await expectRefusal(
+      await filesOf(
+        fullLog()
+          .add({ cluster_version_set: { ver: '3.8.0' } })
+          .commit(),
+      ),
+      'unknown-format',
+    );
     const files = await filesOf(fullLog());
     updateFile(DB, (root) => root.createBucket('other'), files);
     await expectRefusal(files, 'unknown-format');
@@ -234,7 +260,10 @@ describe('etcdutl', () => {
     expect(await compactWith()).toMatchObject({ code: 1, err: expect.stringContaining('--wal-dir') });
     const walDir = `--wal-dir=${directory}/log`;
     expect((await compactWith(walDir, '--quota-backend-bytes=many')).err).toContain('want a size');
-    expect(await compactWith(walDir, '--dry-run')).toMatchObject({ code: 0, out: expect.stringContaining("nothing was done") });
+    expect(await compactWith(walDir, '--dry-run')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('nothing was done'),
+    });
     const { code, out } = await compactWith(walDir, '--quota-backend-bytes=10kB', '-w', 'json');
     expect([code, JSON.parse(out)]).toMatchObject([1, { memberId: '1', revision: 5, aboveQuota: true }]);
   });
@@ -249,16 +278,19 @@ describe('etcdutl', () => {
     expect(printedCommands(three)).toEqual([expect.stringMatching(/^etcdctl .*alarm resolve/)]);
   });
 
-  it.each(['compact ', 'defrag --data-dir='])('%skeeps owner and mode, and a hard link to the old file', async (command) => {
-    const directory = await dataDir(fullLog());
-    const path = join(directory, 'member/snap/db');
-    chmodSync(path, 0o640);
-    if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
-    linkSync(path, join(directory, 'backup'));
-    const [{ uid, gid, mode, ino }, bytes] = [statSync(path), readFileSync(path)];
-    expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
-    expect(statSync(path)).toMatchObject({ uid, gid, mode });
-    expect(statSync(path).ino).not.toBe(ino);
-    expect(readFileSync(join(directory, 'backup'))).toEqual(bytes);
-  });
+  it.each(['compact ', 'defrag --data-dir='])(
+    '%skeeps owner and mode, and a hard link to the old file',
+    async (command) => {
+      const directory = await dataDir(fullLog());
+      const path = join(directory, 'member/snap/db');
+      chmodSync(path, 0o640);
+      if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
+      linkSync(path, join(directory, 'backup'));
+      const [{ uid, gid, mode, ino }, bytes] = [statSync(path), readFileSync(path)];
+      expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
+      expect(statSync(path)).toMatchObject({ uid, gid, mode });
+      expect(statSync(path).ino).not.toBe(ino);
+      expect(readFileSync(join(directory, 'backup'))).toEqual(bytes);
+    },
+  );
 });

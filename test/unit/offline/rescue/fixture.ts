@@ -44,7 +44,13 @@ export class Log {
 
   change(type: ConfChangeV1['type'], id: bigint): this {
     const isLearner = type === 'ConfChangeAddLearnerNode';
-    const context = encodeMemberRecord({ id, name: `m${id}`, peerUrls: [`http://127.0.0.1:${id}`], clientUrls: [], isLearner });
+    const context = encodeMemberRecord({
+      id,
+      name: `m${id}`,
+      peerUrls: [`http://127.0.0.1:${id}`],
+      clientUrls: [],
+      isLearner,
+    });
     this.#entry(EntryType.CONF_CHANGE, encodeConfChange({ id, type, nodeId: id, context }).data);
     return this;
   }
