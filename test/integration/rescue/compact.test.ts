@@ -57,16 +57,18 @@ async function interruptedStates(tree: Tree): Promise<Tree[]> {
   for (const directory of ['/', '/data', '/data/member']) files.syncDirectory(directory);
   const states = new Map<string, Tree>();
   let hasBegun = false;
-  files.fault = (operation) => {
-    hasBegun ||= operation === 'write';
-    for (const isKept of hasBegun ? [true, false] : []) {
-      const state = treeOf(files.crash(() => isKept));
+  const record = (operation: string, path: string): undefined => {
+    hasBegun ||= path.includes('db.tmp.');
+    if (!hasBegun || operation === 'read') return;
+    files.fault = () => undefined;
+    for (const state of [files, files.crash()].map(treeOf)) {
       const hash = createHash('sha256');
       for (const bytes of state.values()) hash.update(`${bytes.length}`).update(bytes);
       states.set(hash.digest('hex'), state);
     }
-    return undefined;
+    files.fault = record;
   };
+  files.fault = record;
   await compactInMemory(files);
   return [...states.values()];
 }
@@ -157,8 +159,8 @@ describeReleases(RELEASES, 'etcdutl compact on the files of etcd', (release) => 
 
   it('loses nothing when it is killed at any point, whether it is run again or not', SLOW, async () => {
     const states = [...(await interruptedStates(stopped)), ...(await interruptedStates(behind))];
-    expect(states.length).toBeGreaterThanOrEqual(6);
-    const every = process.env.ETCD_EACH ? 1 : 3;
+    expect(states.length).toBeGreaterThanOrEqual(10);
+    const every = process.env.ETCD_EACH ? 1 : 4;
     for (const state of states.filter((_, i) => i % every === RELEASES.indexOf(release) % every)) {
       writeTree(cluster, state);
       await expectAllData(false);

@@ -81,7 +81,7 @@ For the only voter of a cluster, such as the etcd inside k3s. On a running clust
         {
           ...dependencies,
           lock: (path, timeoutMs, signal) => lockFile(path, kind, timeoutMs, signal),
-          freeBytes: thisMachine.freeBytes,
+          freeBytes: (directory) => thisMachine.freeBytes(directory),
         },
         options,
       ),

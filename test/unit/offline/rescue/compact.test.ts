@@ -39,6 +39,7 @@ async function filesOf(log: Log, more: (log: Log) => unknown = () => undefined):
   more(log);
   const files = log.files();
   files.put(DB, database);
+  files.put(WAL, Buffer.concat([log.bytes(), Buffer.alloc(1024)]));
   for (const directory of ['/', '/data', '/data/member']) files.syncDirectory(directory);
   return files;
 }
