@@ -62,6 +62,7 @@ const result = await build({
   bytecode: isBytecode,
   define: {
     __VERSION__: JSON.stringify(version),
+    __STANDALONE__: 'true',
     // The path of the second entry point inside the file.
     __CHECK_THREAD__: JSON.stringify(`${filesInside}/src/cli/commands/check/thread.js`),
   },

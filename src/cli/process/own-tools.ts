@@ -17,6 +17,9 @@ import { messageOf, shellQuote } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { childExit } from './child.ts';
 
+/** Defined by the build of the standalone executable. */
+declare const __STANDALONE__: boolean | undefined;
+
 const IS_WINDOWS = process.platform === 'win32';
 const TOOLS = ['etcdctl', 'etcdutl'];
 
@@ -81,9 +84,10 @@ function isExecutable(file: string): boolean {
 
 /** The words that start a tool on this runtime; undefined in the standalone executable, whose name selects the tool. */
 function launcherOf(tool: string): string[] | undefined {
+  if (typeof __STANDALONE__ === 'boolean') return undefined;
   const here = import.meta.filename;
   if (here.endsWith('.ts')) return [process.execPath, ...process.execArgv, join(dirname(here), '..', `${tool}.ts`)];
-  return here.endsWith('.cjs') ? [process.execPath, join(dirname(here), '..', 'bin', `${tool}.js`)] : undefined;
+  return [process.execPath, join(dirname(here), '..', 'bin', `${tool}.js`)];
 }
 
 const shellScript = (words: readonly string[]): string => `#!/bin/sh\nexec ${words.map(shellQuote).join(' ')} "$@"\n`;
