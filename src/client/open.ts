@@ -8,7 +8,7 @@ import { Callable, type Fail } from './callable.ts';
 import { Caller } from './caller.ts';
 import type { ClientConfig } from './config.ts';
 import { readEndpoints } from './endpoints.ts';
-import { ClientError, type Explanation } from './errors.ts';
+import { ClientError, type Explanation, type Obstacle } from './errors.ts';
 import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
 import type { MemberEndpoints } from './member-endpoints.ts';
 import type { Node } from './node.ts';
@@ -38,7 +38,7 @@ export interface ClientDeps extends StreamSettings {
    */
   readonly onLongWait?: (explanations: readonly Explanation[]) => void;
   /** Returns another hint for a call that has reached no endpoint. */
-  readonly suggestion?: () => Promise<string | undefined>;
+  readonly suggestion?: (obstacle: Obstacle) => Promise<string | undefined>;
   /** Called when a connection has been established or has ended. */
   readonly onConnectivity?: () => void;
   /**
@@ -96,7 +96,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     const isWanted = !bounds.signal?.aborted && !caller.isClosed;
     const found = isWanted ? await ifInTime(diagnose(), { ...bounds, deadline }) : undefined;
     const failure = explainCall(error, bounds, { ...(found ?? situation.now()), rpc });
-    return failure.obstacle && isWanted ? failure.withHint(await deps.suggestion?.()) : failure;
+    return failure.obstacle && isWanted ? failure.withHint(await deps.suggestion?.(failure.obstacle)) : failure;
   };
   if (token.isRenewable) {
     try {

@@ -1,3 +1,5 @@
+import { etcdutl, setPrintedConnection } from '../../base/index.ts';
+import { localFlagsOf } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
 import { badArgs } from '../errors/errors.ts';
 import { flagName } from '../flags/index.ts';
@@ -5,14 +7,14 @@ import type { Io } from '../io/io.ts';
 import type { Notices } from '../io/notices.ts';
 import { variableName } from '../settings/environment.ts';
 import { globalFlags } from '../settings/globals.ts';
-import type { SettingsSource } from '../settings/settings.ts';
-import { localFlagsOf } from '../contexts/choose.ts';
+import { printedConnection } from '../settings/printed-connection.ts';
+import type { Settings, SettingsSource } from '../settings/settings.ts';
 import { findLocalMember, type LocalMember, rootOf } from './local-member.ts';
 
 interface Applied extends SettingsSource {
   readonly local: LocalMember;
-  /** The connection flags that the user has set, and that are in effect. */
-  readonly own: ReadonlySet<string>;
+  /** Whether the user has set the endpoints. */
+  readonly hasOwnEndpoints: boolean;
 }
 
 /**
@@ -33,21 +35,43 @@ export function applyLocal(
   const kept: readonly string[] = localFlagsOf(typed).length > 0 ? [...secretFlags, 'metricsUrls'] : connectionFlags;
   const own = connectionFlags.filter((flag) => typed.has(flag) || (set.has(flag) && !isForeign && kept.includes(flag)));
   const unused = connectionFlags.filter((flag) => set.has(flag) && !own.includes(flag)).map(variableName);
+  if (io.env['ETCDCTL_CONTEXT']) unused.push('ETCDCTL_CONTEXT');
   if (unused.length > 0) notices.add(`Warning: --local was given, which leaves out ${unused.join(', ')}`);
 
+  setPrinted(io, { flags, set: new Set(own) });
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
   const local = findLocalMember(io, { root: rootOf(flags.localRoot), member: flags.localMember }, given);
   notices.add(local.summary);
   for (const warning of local.warnings) notices.add(`Warning: ${warning}`);
   // The member's own URLs for metrics are not those of --metrics-urls, which all members need.
-  const { metricsUrls: _, ...connection } = { ...local.connection, ...given };
-  const found: Connection = { ...connection, ...(given.metricsUrls && { metricsUrls: given.metricsUrls }) };
+  const { metricsUrls: _, ...connection } = local.connection;
+  const found: Connection = { ...connection, ...given };
   const values = connectionFlags.map((flag) => [flag, found[flag] ?? globalFlags[flag].default]);
   const rest = [...set].filter((flag) => !connectionFlags.some((each) => each === flag));
   return {
     local,
-    own: new Set(own),
+    hasOwnEndpoints: own.includes('endpoints'),
     flags: { ...flags, ...Object.fromEntries(values) },
     set: new Set([...rest, ...Object.keys(found)]),
   };
+}
+
+/** Printed commands repeat the search, and not what it has found. */
+function setPrinted(io: Io, source: SettingsSource): void {
+  const { localMember, localRoot } = source.flags;
+  const printed = printedConnection(io, source, '');
+  const { context: _, ...own } = printed.flags;
+  const search = { localMember: localMember || undefined, localRoot: localRoot || undefined };
+  setPrintedConnection({ ...printed, flags: { local: true, ...search, ...own } });
+}
+
+/** Adds what the member's definition tells beside the connection. */
+export function withLocal(settings: Settings, { local, hasOwnEndpoints }: Applied): Settings {
+  const { connection, peerCaFile, definition } = local;
+  const client = { ...settings.client, localMember: { metricsUrls: connection.metricsUrls ?? [], peerCaFile } };
+  if (hasOwnEndpoints) return { ...settings, client, local };
+  const { dataDir, walDir } = definition ?? {};
+  const inspect = dataDir === undefined ? '' : `; if it does not start: ${etcdutl`inspect ${dataDir} ${{ walDir }}`}`;
+  const hint = `while this node's member is down, add --endpoints with the URL of another${inspect}`;
+  return { ...settings, client, local, suggestion: async (obstacle) => (obstacle === 'connection' ? hint : undefined) };
 }

@@ -1,5 +1,5 @@
 import { Deadline } from '../../base/index.ts';
-import type { CallBounds, Client, ClientConfig, Explanation } from '../../client/index.ts';
+import type { CallBounds, Client, ClientConfig, ClientDeps, Explanation } from '../../client/index.ts';
 import type { ConfigChanges, Context } from './context.ts';
 import type { Io } from '../io/io.ts';
 import { Notices } from '../io/notices.ts';
@@ -17,7 +17,7 @@ export interface ClientNotices {
   debug?(text: string): void;
   /** Only set for commands that retry while the server is unreachable. Called again whenever the causes change. */
   onRetry?(explanations: readonly Explanation[]): void;
-  suggestion?(): Promise<string | undefined>;
+  readonly suggestion?: NonNullable<ClientDeps['suggestion']>;
 }
 
 export const openRealClient: OpenClient = async (config, notices) =>

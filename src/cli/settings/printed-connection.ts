@@ -26,6 +26,7 @@ export function printedConnection(
   const isTurnedOff =
     env['ETCDCTL_CONTEXT'] !== undefined || ['context', ...connectionFlags].some((name) => set.has(name));
   if (Object.keys(printed).length === 0 && isTurnedOff) printed['context'] = '';
+  if (set.has('local') && !flags.local && env['ETCDCTL_LOCAL']) printed['local'] = 'false';
 
   const program = isKubectlPlugin === true ? ['kubectl', 'etcdctl'] : ['etcdctl'];
   const kubeconfig = flags.kubeconfig === '' && kubeFlags.some((name) => flags[name]) ? env['KUBECONFIG'] : undefined;

@@ -21,7 +21,11 @@ export async function resolveSettings(
   source: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Promise<Settings> {
-  if (usesLocal(io, notices, source, typed)) return localSettings(io, notices, source, typed);
+  if (usesLocal(io, notices, source, typed)) {
+    const { applyLocal, withLocal } = await import('../local/apply.ts');
+    const applied = applyLocal(io, notices, source, typed);
+    return withLocal(await settingsOf(io, notices, applied), applied);
+  }
   // As a plugin, the tool follows kubectl's current context, not its own.
   const isPlugin = io.isKubectlPlugin === true;
   const name = chooseContext(isPlugin ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
@@ -57,26 +61,6 @@ function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typ
     io.isKubectlPlugin === true || Boolean(typed.get('context')) || targetFlags.some((flag) => set.has(flag));
   if (isNamed) notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
   return !isNamed;
-}
-
-async function localSettings(
-  io: Io,
-  notices: Notices,
-  source: SettingsSource,
-  typed: ReadonlyMap<string, unknown>,
-): Promise<Settings> {
-  const { applyLocal } = await import('../local/apply.ts');
-  const { local, own, flags, set } = applyLocal(io, notices, source, typed);
-  const { program = [], flags: printed } = printedConnection(io, { flags, set: own }, '');
-  const { context: _, ...beside } = printed;
-  const { localMember, localRoot } = flags;
-  setPrintedConnection({
-    program,
-    flags: { local: true, localMember: localMember || undefined, localRoot: localRoot || undefined, ...beside },
-  });
-  const settings = await settingsOf(io, notices, { flags, set });
-  const localFiles = { metricsUrls: local.connection.metricsUrls ?? [], peerCaFile: local.peerCaFile };
-  return { ...settings, client: { ...settings.client, localMember: localFiles }, local };
 }
 
 /** The node is searched only after a failure, and only if the command may have meant its member. */

@@ -1,4 +1,4 @@
-import type { ClientConfig } from '../../client/index.ts';
+import type { ClientConfig, ClientDeps } from '../../client/index.ts';
 import type { StoredContext } from '../contexts/connection.ts';
 import { badFeature } from '../errors/errors.ts';
 import type { GlobalValues } from './globals.ts';
@@ -30,7 +30,7 @@ export interface Settings {
   /** The member that `--local` has found. */
   readonly local?: LocalMember;
   /** Returns another hint for a connection that has failed. */
-  readonly suggestion?: () => Promise<string | undefined>;
+  readonly suggestion?: NonNullable<ClientDeps['suggestion']>;
 }
 
 /** The settings of a command that does not contact a cluster. */

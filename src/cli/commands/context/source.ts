@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits, limited, readLimited } from '../../../base/index.ts';
-import { type Connection, connectionFlags } from '../../contexts/connection.ts';
+import { type Connection, connectionFlags, targetFlags } from '../../contexts/connection.ts';
 import { distributions } from '../../local/distributions.ts';
 import { readPastedText } from '../../contexts/pasted-text.ts';
 import type { Context } from '../../program/context.ts';
@@ -46,6 +46,8 @@ export async function connectionOfNode(
   if (/\/proc\/\d+\/root\//.test([connection.cacert, connection.cert].join())) {
     context.note('Warning: the certificates are in the container of etcd, so the context ends with its process');
   }
+  const { metricsUrls: _, ...withoutMetrics } = connection;
+  if (targetFlags.some((flag) => typed[flag] !== undefined)) return withoutMetrics;
   // A context stands for the cluster, and OpenShift lists all members.
   const all = distribution === 'openshift' ? definition?.env.get('ETCDCTL_ENDPOINTS') : undefined;
   return all === undefined ? connection : { ...connection, endpoints: all.split(',') };

@@ -4,7 +4,7 @@ import { variableName } from '../../settings/environment.ts';
 
 /** Says on a terminal that variables are set which take precedence over the current context. */
 export function informOfVariables(context: Pick<Context, 'io' | 'inform'>): void {
-  const variables = connectionFlags.map(variableName).filter((variable) => context.io.env[variable]);
+  const variables = [...connectionFlags, 'local'].map(variableName).filter((variable) => context.io.env[variable]);
   if (variables.length === 0) return;
   context.inform(`Warning: commands without --context do not use the current context: ${variables.join(', ')} set`);
 }

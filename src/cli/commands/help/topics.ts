@@ -18,7 +18,7 @@ their disks are gone.
 1. On a survivor, take a snapshot. This works without a quorum. Of several survivors, take the one with
    the highest raft index (etcdctl endpoint status --cluster -w table). Without any, take the newest backup.
 
-     etcdctl snapshot save now.db --endpoints=https://127.0.0.1:2379
+     etcdctl snapshot save now.db --local
 
    A member that was started after the loss serves no requests, and a login with a password needs a quorum.
    In these cases, stop etcd and read its files. Do not copy member/snap/db: the last writes are only in the log.

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { checkLimit, inputLimits } from '../../../base/index.ts';
 import { unknown } from '../../contexts/shell/unknown.ts';
 import { below } from '../node-root.ts';
 import { findEtcd, startsMember } from './command-line.ts';
@@ -15,14 +16,14 @@ export function containersOf(manifest: Mapping, file: string, root: string): (La
     .map((container) => {
       const env: Variables = new Map();
       for (const { name, value, valueFrom } of listOf(container['env']).map(mappingOf)) {
-        env.set(textOf(name), { value: valueFrom ? unknown(textOf(name)) : expanded(textOf(value), env), file });
+        env.set(textOf(name), { value: valueFrom ? unknown(textOf(name)) : expanded(textOf(value), env, file), file });
       }
       const words = [...listOf(container['command']), ...listOf(container['args'])];
       const mounts = mountsOf(container, volumes);
       return {
         name: textOf(container['name']),
         source: file,
-        args: words.map((word) => expanded(textOf(word), env)),
+        args: words.map((word) => expanded(textOf(word), env, file)),
         env,
         gaps: container['envFrom'] ? [`${file} takes variables from other objects (envFrom)`] : [],
         cwd: textOf(container['workingDir']) || '/',
@@ -46,10 +47,14 @@ export function podLaunch(manifest: Mapping, file: string, root: string): Launch
 }
 
 /** Replaces `$(NAME)` as the kubelet does. */
-const expanded = (text: string, env: Variables): string =>
-  text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (match, name?: string) =>
-    name === undefined ? '$' : (env.get(name)?.value ?? match),
-  );
+function expanded(text: string, env: Variables, file: string): string {
+  let bytes = 0;
+  return text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (match, name?: string) => {
+    const value = name === undefined ? '$' : (env.get(name)?.value ?? match);
+    checkLimit((bytes += value.length), { ...inputLimits.pastedText, name: 'an expanded value' }, file);
+    return value;
+  });
+}
 
 /** Returns the container's folders and files that are on the node, innermost first. */
 function mountsOf(container: Mapping, volumes: readonly Mapping[]): { inner: string; outer: string }[] {

@@ -3,7 +3,7 @@ import { definitionOf, type MemberDefinition, settingOf } from '../definition/de
 import { readDefinition } from '../definition/read-definition.ts';
 import { unitFolders, unitLaunch } from '../definition/systemd-unit.ts';
 import { type Distribution, distributionOf } from '../distributions.ts';
-import { below, exists, linkTarget, namesIn } from '../node-root.ts';
+import { below, exists, linkTarget, namesIn, readLines } from '../node-root.ts';
 import { attempt, type Candidate, purposeIn } from './candidate.ts';
 
 /** The files from which the services read their settings. Without a unit, they are read directly. */
@@ -34,14 +34,12 @@ export function services(root: string): Candidate[] {
 }
 
 function ofFile(source: string, distribution: Distribution, unit: string, root: string): Candidate[] {
-  const found = attempt(distribution, source, () =>
-    exists(source) ? [{ distribution, source, definition: readDefinition(source, root) }] : [],
-  );
-  return found.map((each) => ({
-    ...each,
-    purpose: purposeIn(unit),
-    isFallback: each.definition?.settings.length === 0,
-  }));
+  const found = attempt(distribution, source, () => {
+    // A removed package leaves a file of comments.
+    const isUsed = exists(source) && /^[ \t]*[^#;\s]/m.test(readLines(source));
+    return isUsed ? [{ distribution, source, definition: readDefinition(source, root) }] : [];
+  });
+  return found.map((each) => ({ ...each, purpose: purposeIn(unit) }));
 }
 
 function ofUnit(name: string, folders: readonly string[], root: string): Candidate[] {

@@ -35,6 +35,8 @@ describe('several members', () => {
 
   it('do not include an unused, masked or unrelated service, nor the process of a pod', async () => {
     const root = await node('kubeadm');
+    root.put('/etc/default/etcd', '## Options of etcd\n');
+    expect((await connect(root)).err).toContain('Local member: kubeadm');
     root.put('/usr/lib/systemd/system/etcd.service', DEBIAN_UNIT);
     root.put('/etc/systemd/system/etcd-backup.service', '[Service]\nExecStart=/usr/bin/etcdctl snapshot save /b\n');
     root.process(5, ['etcd', '--data-dir=/bitnami/etcd/data']);
