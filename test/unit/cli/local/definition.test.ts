@@ -124,7 +124,10 @@ describe('a file that cannot be used', () => {
   it.each([
     ['ETCD_ROOT_PASSWORD="hunter2\n', 'the value of ETCD_ROOT_PASSWORD does not end'],
     ['name: a\npassword: [hunter2\n', 'invalid YAML in line 3'],
-    [pod({ env: Array.from({ length: 40 }, () => ({ name: 'A', value: '$(A)$(A)' })) }), 'an expanded value is larger than 64 KiB'],
+    [
+      pod({ env: Array.from({ length: 40 }, () => ({ name: 'A', value: '$(A)$(A)' })) }),
+      'an expanded value is larger than 64 KiB',
+    ],
     ['hunter2', 'not the definition of an etcd member'],
     [pod({ command: ['etcd', 'grpc-proxy', 'start'] }), 'not the definition of an etcd member'],
   ])('is refused without its text (%#)', (text, message) => {
