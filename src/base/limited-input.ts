@@ -26,6 +26,7 @@ export const inputLimits = {
   exportHeader: { name: 'the first line', maxBytes: MIB },
   exportLine: { name: 'the line', maxBytes: 32 * MIB },
   export: { name: 'the export', maxBytes: 64 * GIB },
+  unpacked: { name: 'the unpacked content', maxBytes: 64 * GIB },
   testData: { name: 'the file', maxBytes: 64 * MIB },
   testSnapshot: { name: 'the snapshot', maxBytes: 2 * GIB },
 } as const satisfies Record<string, InputLimit>;

@@ -26,7 +26,7 @@ export function damageOf(error: unknown): string | undefined {
 }
 
 const DAMAGES: Readonly<Record<string, readonly string[]>> = {
-  SnapshotError: ['digest-missing', 'digest-wrong'],
+  SnapshotError: ['digest-missing', 'digest-wrong', 'archive'],
   BboltError: ['invalid', 'checksum', 'truncated', 'corrupt'],
   WalError: ['corrupt', 'gap', 'metadata-conflict', 'snapshot-missing', 'snapshot-mismatch'],
 };
@@ -50,6 +50,7 @@ const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => 
   SnapshotError: {
     'digest-missing': `it was cut short, or is a database copied from a data directory, which lacks the last writes in the log; accept a copied database with --skip-hash-check, or ${fromFile()}`,
     'digest-wrong': `it was damaged after it was written; use another copy of it, take it as it is with --skip-hash-check, or ${fromFile()}`,
+    archive: anotherCopy(),
     exists:
       'a restore makes new directories: move the old one away (--replace does, with --as), or name another with --data-dir or --wal-dir',
   },
@@ -66,6 +67,7 @@ const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => 
   FileError: {
     EWOULDBLOCK: "stop that process, or wait longer with etcdutl's --timeout; of a member that runs, take a snapshot",
     ENOSPC: 'free disk space, or choose another directory',
-    'ENOSPC of a spool': 'a snapshot from stdin needs a temporary file: set TMPDIR to a directory with enough space',
+    'ENOSPC of a spool':
+      'a packed snapshot, or one from stdin, needs a temporary file: set TMPDIR to a directory with enough space',
   },
 });

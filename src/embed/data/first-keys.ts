@@ -1,8 +1,12 @@
 import { createReadStream } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { Readable } from 'node:stream';
 import {
   decodeSavedText,
   inputLimits,
+  limited,
   messageOf,
+  nodeFiles,
   peek,
   quote,
   readLimited,
@@ -15,48 +19,42 @@ import type { KeyAndValue } from './key-space.ts';
 
 /** A database begins with the number of its first page, which is 0, in 8 bytes. No text does. */
 const PAGE_NUMBER_BYTES = 8;
+/** Enough to recognize an archive. */
+const HEAD_BYTES = 512;
 
 /**
  * Returns the keys of the option `data`.
  * @throws StartError that names the file and what is wrong with it
  */
 export async function firstKeys(data: NonNullable<ClusterOptions['data']>): Promise<readonly KeyAndValue[]> {
-  if (data instanceof Uint8Array) return read(data, 'the snapshot');
+  if (data instanceof Uint8Array) return read(Readable.from([data]), 'the snapshot');
   if (typeof data === 'object') return Object.entries(data).map(entryOf);
-  let bytes: Uint8Array;
-  try {
-    bytes = await readDataFile(data);
-  } catch (cause) {
-    throw new StartError(`data: ${messageOf(cause)}`, { cause });
-  }
-  return read(bytes, quote(data));
+  return read(createReadStream(data), quote(data));
 }
 
 const isDatabase = (bytes: Uint8Array): boolean =>
   bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
 
-/** The first bytes decide which limit applies. */
-async function readDataFile(path: string): Promise<Uint8Array> {
-  const stream: AsyncIterable<Uint8Array> = createReadStream(path);
-  const { head, chunks } = await peek(stream, PAGE_NUMBER_BYTES);
-  if (!isDatabase(head)) return readLimited(chunks, inputLimits.testData);
-  const { checkedSnapshotStream } = await import('../../offline/snapshot/index.ts');
-  return readLimited(checkedSnapshotStream(chunks), inputLimits.testSnapshot);
-}
-
-async function read(bytes: Uint8Array, name: string): Promise<readonly KeyAndValue[]> {
+/** The first bytes decide how the rest is read, and which limit applies. */
+async function read(input: AsyncIterable<Uint8Array>, name: string): Promise<readonly KeyAndValue[]> {
+  const { head, chunks } = await peek(input, HEAD_BYTES).catch((cause: unknown) => {
+    throw new StartError(`data: ${messageOf(cause)}`, { cause });
+  });
   try {
-    return await (isDatabase(bytes) ? keysOfSnapshot(bytes) : keysOfText(decodeSavedText(bytes)));
+    const { formatOf } = await import('../../offline/snapshot/index.ts');
+    if (isDatabase(head) || formatOf(head)?.reader) return await keysOfSnapshot(chunks);
+    return await keysOfText(decodeSavedText(await readLimited(chunks, inputLimits.testData)));
   } catch (cause) {
     throw new StartError(`data: cannot read ${name}: ${messageOf(cause)}`, { cause });
   }
 }
 
-async function keysOfSnapshot(bytes: Uint8Array): Promise<readonly KeyAndValue[]> {
-  const { liveKeys, openDatabase } = await import('../../offline/snapshot/index.ts');
+async function keysOfSnapshot(input: AsyncIterable<Uint8Array>): Promise<readonly KeyAndValue[]> {
+  const { liveKeys, openDatabase, snapshotChunks } = await import('../../offline/snapshot/index.ts');
   const files = new MemoryFiles();
   const file = files.open('/db', 'create');
-  writeFully(file, bytes, 0);
+  const chunks = snapshotChunks(input, { files: nodeFiles, temporaryDirectory: tmpdir() });
+  for await (const chunk of limited(chunks, inputLimits.testSnapshot)) writeFully(file, chunk, file.size());
   file.close();
   const database = openDatabase('/db', files);
   try {

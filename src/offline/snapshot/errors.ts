@@ -5,6 +5,8 @@
  * - `digest-missing`, `digest-wrong`: the SHA-256 of the snapshot is missing or wrong
  * - `invalid`: the file is damaged or not what the operation expects
  * - `packed`: the file must be decompressed or unpacked first; `hint` says how
+ * - `archive`: a compressed file or archive is cut short or damaged
+ * - `choice`: an archive has no snapshot, or several
  * - `version`: the storage version does not allow the operation
  */
 export type SnapshotFault =
@@ -14,6 +16,8 @@ export type SnapshotFault =
   | 'digest-wrong'
   | 'invalid'
   | 'packed'
+  | 'archive'
+  | 'choice'
   | 'version';
 
 /** An error of this module. The message is etcd's if etcd has one for the case. */

@@ -27,6 +27,7 @@ it.each([
   ['cat s.db | etcdctl snapshot get /dev/stdin a', 'etcdctl snapshot get s.db a'],
   ['etcdutl snapshot diff <(cat s.db) s.db | wc -c', 'echo 0'],
   ['etcdutl snapshot restore <(cat s.db) --data-dir piped 2>&1 && ls piped/member', 'echo snap; echo wal'],
+  ['etcdutl snapshot status <(gzip -c s.db)', 'etcdutl snapshot status s.db'],
   ['etcdctl import <(cat keys) --if-exists=replace', 'echo + 0 "~" 0 = 1'],
 ])('%s', async (line, same) => {
   const out = await bash(line);
@@ -34,6 +35,6 @@ it.each([
 });
 
 it('names a packed snapshot in a pipe', async () => {
-  const { code, err } = await place.sh(`exec bash -c 'etcdutl snapshot status <(gzip -c s.db)'`);
-  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('packed with gzip') });
+  const { code, err } = await place.sh(`exec bash -c 'etcdutl snapshot status <(base64 s.db)'`);
+  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('encoded with base64') });
 });

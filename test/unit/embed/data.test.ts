@@ -79,7 +79,7 @@ describe('a cluster begins with the keys', () => {
     ['a key twice', 'a: 1\na: 2', /duplicated mapping key/],
     ['an empty key', '"": 1', /a key is empty/],
     ['zeros', new Uint8Array(5000), /^data: cannot read ".*data": invalid database/],
-    ['a packed file', Buffer.from('1f8b0800', 'hex'), /the file is not UTF-8/],
+    ['a packed file', Buffer.from('1f8b0800', 'hex'), /the packed file is cut short/],
   ])('unless the file is bad: %s', async (_, content, message) => {
     await expect(begun(fileOf(content))).rejects.toThrow(message);
   });

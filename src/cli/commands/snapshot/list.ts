@@ -1,5 +1,6 @@
-import { formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
-import { type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
+import { basename } from 'node:path';
+import { etcdutl, formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
+import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { type Shape, structOf } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -8,6 +9,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../shared/arguments.ts';
+import { ageText, fileText, runBackupCheck } from './backup-check.ts';
 import { orInterrupted } from './source.ts';
 
 function backupsReport(list: readonly KeptSnapshot[]): Report {
@@ -41,18 +43,6 @@ const backupShape = ({ path, clusterId, history, savedAt, size, revision, proble
     problem: problem || undefined,
   });
 
-const units = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-] as const;
-
-/** `3d`, `5h`, `12m`; `0m` for a snapshot of a clock that went back. */
-function ageText(ageMs: number): string {
-  const [unit, length] = units.find(([, each]) => ageMs >= each) ?? ['m', 60_000];
-  return `${Math.max(0, Math.floor(ageMs / length))}${unit}`;
-}
-
 async function run(context: Context, directory: string): Promise<void> {
   const signal = context.io.interrupts();
   const bar = progressBar(context.io, 'verifying', formatSize);
@@ -67,17 +57,42 @@ async function run(context: Context, directory: string): Promise<void> {
       directory,
     ),
   ).finally(() => bar.clear());
-  if (list.length === 0)
-    context.note(`Warning: nothing was verified: ${directory} has no files of snapshot save --dir`);
   context.print.report(backupsReport(list));
+  if (list.length === 0) return checkOthers(context, directory);
+  const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
+  const listed = new Set(list.map(({ path }) => basename(path)));
+  if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
+    context.note(`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
   const damaged = list.filter(({ problem }) => problem !== '').length;
   if (damaged > 0) throw new CliError(ExitCode.Error, `${damaged} of ${list.length} snapshots damaged`);
+}
+
+const verifyCommand = (directory: string): string => etcdutl`snapshot verify ${directory}`;
+
+/** The backups of another tool are not listed, but their damage must not look like success. */
+async function checkOthers(context: Context, directory: string): Promise<void> {
+  const backups = await runBackupCheck(context, { paths: [directory], timeout: 1 }).then(
+    (check) => check.backups,
+    (error: unknown) => {
+      if (error instanceof BackupError) return [];
+      throw error;
+    },
+  );
+  const noFiles = `${directory} has no files of snapshot save --dir`;
+  if (backups.length === 0) return context.note(`Warning: nothing was verified: ${noFiles}`);
+  context.note(`Warning: ${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
+  const damaged = backups.filter(({ state }) => state === 'damaged');
+  if (damaged.length === 0) return;
+  throw new CliError(ExitCode.Error, `${damaged.length} of ${backups.length} snapshots damaged`, {
+    details: damaged.map(fileText),
+  });
 }
 
 export const command = defineCommand({
   usage: '<directory>',
   long: `List the snapshots that snapshot save --dir has saved in a directory, the newest first, and verify each.
-The exit code is 1 if one is damaged. snapshot ls lists the keys of one.`,
+The exit code is 1 if one is damaged. snapshot verify checks the backups of any tool, and their age.
+snapshot ls lists the keys of one.`,
   examples: ['etcdutl snapshot list /backup -w table'],
   flags: {},
   offline: true,

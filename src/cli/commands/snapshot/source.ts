@@ -27,6 +27,8 @@ export function snapshotSource({ stdin }: Io, path: SnapshotSource): SnapshotSou
   return stdin;
 }
 
+export const temporaryDirectory = ({ env }: Io): string => env['TMPDIR'] || tmpdir();
+
 /** Runs `work`. If it fails after an interrupt, the command ends with the exit code of the signal. */
 export async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   try {
@@ -74,11 +76,13 @@ export async function withSource<T>(
   const { openSource } = await import('../../../offline/snapshot/source/database-source.ts');
   const signal = io.interrupts();
   return orInterrupted(signal, async () => {
-    const source = await openSource(snapshotSource(io, path), {
-      lockTimeoutMs: lockTimeoutMs(timeout),
-      temporaryDirectory: io.env['TMPDIR'] || tmpdir(),
-      signal,
-    });
+    const source = await withDamageHint(path, () =>
+      openSource(snapshotSource(io, path), {
+        lockTimeoutMs: lockTimeoutMs(timeout),
+        temporaryDirectory: temporaryDirectory(io),
+        signal,
+      }),
+    );
     try {
       return await withDamageHint(path, () => work(source.path, signal));
     } finally {

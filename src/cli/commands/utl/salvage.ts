@@ -6,6 +6,7 @@ import { bool, int64, string } from '../../flags/index.ts';
 import { salvageReport } from './reports.ts';
 import { only } from '../../shared/arguments.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
+import { temporaryDirectory } from '../snapshot/source.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
 
 const flags = {
@@ -69,7 +70,14 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
   },
   async run(context, options) {
     const { salvage } = await import('../../../offline/rescue/index.ts');
-    const result = await withProgress(context.io, (dependencies) => salvage({ ...dependencies, isInside }, options));
+    const { withUnpacked } = await import('../../../offline/snapshot/index.ts');
+    const result = await withProgress(context.io, (dependencies) =>
+      withUnpacked(
+        [options.source, options.base ?? options.source],
+        { ...dependencies, temporaryDirectory: temporaryDirectory(context.io) },
+        (files) => salvage({ ...dependencies, files, isInside }, options),
+      ),
+    );
     // The warnings come first, so that the output ends with the next step.
     for (const warning of result.warnings) context.note(`Warning: ${warning}`);
     context.print.report(salvageReport(result));

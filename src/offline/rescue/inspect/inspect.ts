@@ -74,7 +74,7 @@ const isBehind = (a: Inspection, b: Inspection): boolean =>
 type Inspected = Omit<Inspection, 'nextSteps'> & { readonly situation: Situation };
 
 async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): Promise<Inspected> {
-  await refusePackedFile(work.files, target.dataDir);
+  refusePackedFile(work.files, target.dataDir);
   const paths = findDataDir(work.files, target.dataDir, target.walDir);
   await work.lock(paths.database, lockTimeoutMs);
   const log = await work.run(SurvivingLog.read(work, paths.walDir));

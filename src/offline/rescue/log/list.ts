@@ -34,7 +34,7 @@ export async function listEntries(
   options: ListOptions,
   onEntry: (entry: ListedEntry) => void,
 ): Promise<{ damages: readonly string[]; hint: string }> {
-  await refusePackedFile(dependencies.files, options.dataDir);
+  refusePackedFile(dependencies.files, options.dataDir);
   const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
   const work = new Workspace(dependencies);
   try {

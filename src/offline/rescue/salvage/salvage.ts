@@ -82,7 +82,7 @@ async function checkPaths(
     if (!info) throw new FileError('stat', path, 'ENOENT', 'no such file or directory');
     if (info.kind === 'other' || (path === base && info.kind !== 'file'))
       throw new OperationError('not-a-file', `${path} is not a regular file`);
-    await refusePackedFile(files, path);
+    refusePackedFile(files, path);
   }
   const paths = findSource(files, source, walDir);
   refuseExisting(files, output);

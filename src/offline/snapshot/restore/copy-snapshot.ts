@@ -1,4 +1,4 @@
-import { checkedSnapshotStream } from '../source/stream.ts';
+import { tmpdir } from 'node:os';
 import {
   BackgroundWriter,
   equalBytes,
@@ -9,8 +9,8 @@ import {
 } from '../../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
-import { refusePackedFile } from '../source/packed.ts';
-import { untilAborted } from '../until-aborted.ts';
+import { formatOfFile } from '../source/packed/formats.ts';
+import { snapshotChunks } from '../source/packed/snapshot.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -34,7 +34,7 @@ export interface CopyOptions {
  * Copies the database of a snapshot to an empty file, and checks the digest at its end, which is not copied. Reads,
  * hashes and writes at the same time, and keeps only a few chunks in memory. The caller has to call fsync.
  * @returns the SHA-256 of the database
- * @throws SnapshotError `digest-missing`, `digest-wrong`, `packed`, or `invalid` if it is empty; FileError, the
+ * @throws SnapshotError `digest-missing`, `digest-wrong`, those of `snapshotChunks`, or `invalid` if it is empty; FileError, the
  * signal's reason
  */
 export async function copySnapshot(
@@ -43,10 +43,10 @@ export async function copySnapshot(
   target: File,
   options: CopyOptions,
 ): Promise<Uint8Array> {
-  if (typeof source !== 'string') {
-    return copyChunks(checkedSnapshotStream(untilAborted(source, options.signal)), target, undefined, options);
+  if (typeof source !== 'string' || formatOfFile(files, source)) {
+    const chunks = snapshotChunks(source, { files, temporaryDirectory: tmpdir(), signal: options.signal });
+    return copyChunks(chunks, target, undefined, options);
   }
-  await refusePackedFile(files, source);
   const file = files.open(source, 'read');
   try {
     if (files.stat(source)?.kind === 'directory') throw new FileError('read', source, 'EISDIR', 'is a directory');

@@ -7,7 +7,8 @@ import { type DataDirPaths, dataDirPaths, type MemberRecord } from '../../../sto
 import { SEGMENT_BYTES } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { initialMembership } from '../membership.ts';
-import { refusePackedFile } from '../source/packed.ts';
+import { formatOfFile } from '../source/packed/formats.ts';
+import { refusalOfFile } from '../source/packed/refusal.ts';
 import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
 import { type Machine, thisMachine } from './machine.ts';
 import {
@@ -60,7 +61,7 @@ export interface RestoredMember {
  */
 export async function restoreMember(options: MemberRestoreOptions): Promise<RestoredMember> {
   const { files = nodeFiles, name, peers = [], autoBump = false, machine = thisMachine } = options;
-  if (typeof options.source === 'string') await checkName(files, options.source, peers, name);
+  if (typeof options.source === 'string') checkName(files, options.source, peers, name);
   const dataDir = options.dataDir || `${name}.etcd`;
   const walDir = options.walDir || undefined;
   const suffix = options.replace
@@ -136,8 +137,10 @@ function unusedSuffix(files: FileSystem, paths: DataDirPaths, time: Date): strin
 const timeText = (time: Date): string => time.toISOString().replace(/[-:]|\.\d+/g, '');
 
 /** Refuses a wrong name before gigabytes are copied. Whatever else is wrong with the file, the copy finds out. */
-async function checkName(files: FileSystem, path: string, peers: readonly string[], name: string): Promise<void> {
-  await refusePackedFile(files, path);
+function checkName(files: FileSystem, path: string, peers: readonly string[], name: string): void {
+  const format = formatOfFile(files, path);
+  if (format?.reader) return;
+  if (format) throw refusalOfFile(files, path, format);
   try {
     const database = openDatabase(path, files);
     try {

@@ -1,7 +1,8 @@
 /** Chooses the advice for a database that cannot be read, from what its file is like. */
 import { basename, dirname, resolve } from 'node:path';
-import { etcdutl, type FileSystem, readFully } from '../../../base/index.ts';
+import { etcdutl, type FileSystem } from '../../../base/index.ts';
 import { isPageHeader } from '../../../storage/bbolt/index.ts';
+import { formatOf, headOf } from './packed/formats.ts';
 import { statedSize } from './stream.ts';
 import { unusedPath } from './unused-path.ts';
 
@@ -19,7 +20,11 @@ export function damageHint(files: FileSystem, path: string, fault: string): stri
   if (info?.kind === 'directory') return `to see what to do: ${etcdutl`inspect ${path}`}`;
   const sources = isInMember ? [resolve(path, '../../..')] : [];
   const salvage = etcdutl`salvage ${path} --output=${unusedPath(files, 'salvaged', '.db', sources)}`;
-  const head = headOf(files, path);
+  const head = headOf(files, path, SEARCHED_BYTES);
+  if (formatOf(head)?.reader) {
+    const copied = fault === 'digest-missing' ? ' accept a copied database with --skip-hash-check,' : '';
+    return `the snapshot in it is incomplete or damaged; use another copy of it,${copied} or recover its data: ${salvage}`;
+  }
   const stated = statedSize(head);
   const isCut = stated > (info?.size ?? 0);
   if (fault === 'digest-missing' && stated > 0 && !isCut)
@@ -34,17 +39,8 @@ export function damageHint(files: FileSystem, path: string, fault: string): stri
   return `the file was damaged after it was written; use another copy of it,${asItIs} or recover its data: ${salvage}`;
 }
 
-function headOf(files: FileSystem, path: string): Buffer {
-  const file = files.open(path, 'read');
-  try {
-    const head = Buffer.alloc(Math.min(SEARCHED_BYTES, file.size()));
-    return head.subarray(0, readFully(file, head, 0));
-  } finally {
-    file.close();
-  }
-}
-
-const hasPages = (head: Buffer): boolean =>
+/** Whether the start of a file has pages of a database, even if its meta pages are lost. */
+export const hasPages = (head: Buffer): boolean =>
   PAGE_SIZES.some((size) =>
     Array.from({ length: head.length / size }, (_, id) => id).some((id) => isPageHeader(head, id * size, id)),
   );

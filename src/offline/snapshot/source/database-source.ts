@@ -3,8 +3,7 @@ import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
 import type { SnapshotSource } from '../restore/copy-snapshot.ts';
 import { existingDataDir } from '../../../storage/schema/index.ts';
 import { hasDigest } from './digest.ts';
-import { refusePackedFile } from './packed.ts';
-import { spool } from './spool.ts';
+import { formatOfFile } from './packed/formats.ts';
 
 /** A database that can be read until `release` is called. */
 export interface DatabaseSource {
@@ -18,7 +17,7 @@ export interface SourceOptions {
   readonly signal?: AbortSignal | undefined;
   readonly files?: FileSystem;
   readonly lock?: TakeLock;
-  /** Directory for the temporary file of a stream. */
+  /** Directory for the temporary file of a stream or packed file. */
   readonly temporaryDirectory: string;
 }
 
@@ -26,19 +25,19 @@ const lockForReading: TakeLock = (path, timeoutMs, signal) => lockFile(path, 'sh
 
 /**
  * Opens a database for reading: the file of a snapshot, a member's database file, a member's data directory, or a
- * stream, which is written to a private temporary file. Takes bbolt's shared lock on a member's database, so that no
+ * stream or packed file, whose snapshot is written to a private temporary file. Takes bbolt's shared lock on a member's database, so that no
  * server writes to it. A snapshot, which its digest identifies, needs no lock.
- * @throws SnapshotError `packed`; FileError, with code EWOULDBLOCK after the lock timeout; the signal's reason
+ * @throws SnapshotError of `snapshotChunks`; FileError, with code EWOULDBLOCK after the lock timeout; the signal's reason
  */
 export async function openSource(source: SnapshotSource, options: SourceOptions): Promise<DatabaseSource> {
   const { files = nodeFiles, signal, lock = lockForReading } = options;
-  if (typeof source !== 'string') {
-    const spooled = await spool(files, source, options.temporaryDirectory, signal);
+  if (typeof source !== 'string' || formatOfFile(files, source)) {
+    const [{ snapshotChunks }, { spool }] = await Promise.all([import('./packed/snapshot.ts'), import('./spool.ts')]);
+    const spooled = await spool(files, snapshotChunks(source, { ...options, files }), options.temporaryDirectory);
     return { path: spooled.path, release: () => spooled.remove() };
   }
   const info = files.stat(source);
   if (!info) throw new FileError('stat', source, 'ENOENT', 'no such file or directory');
-  await refusePackedFile(files, source);
   if (info.kind === 'file' && hasDigest(info.size)) return { path: source, release: () => undefined };
   const path = info.kind === 'directory' ? existingDataDir(files, source).database : source;
   const held = await lock(path, options.lockTimeoutMs, signal);

@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { checkedSnapshotStream } from './stream.ts';
+import process from 'node:process';
 import { discardTree, type FileSystem, writeFullyAsync } from '../../../base/index.ts';
 import { SPOOL_PREFIX } from './spool-prefix.ts';
-import { untilAborted } from '../until-aborted.ts';
 
 /** A stream that was written to a temporary file, because reading a database needs random access. */
 export interface Spool {
@@ -14,33 +13,54 @@ export interface Spool {
 
 /**
  * Writes a stream to a file (mode 0600) in its own directory (mode 0700), because it may contain secrets. Leaves no
- * files behind if it fails or is aborted.
+ * files behind if the stream fails or the process ends.
  * @param parent the directory in which the new one is created
- * @throws SnapshotError `packed`, FileError, the stream's own error, the signal's reason
+ * @throws FileError, the stream's own error
  */
-export async function spool(
-  files: FileSystem,
-  chunks: AsyncIterable<Uint8Array>,
-  parent: string,
-  signal?: AbortSignal,
-): Promise<Spool> {
+export async function spool(files: FileSystem, chunks: AsyncIterable<Uint8Array>, parent: string): Promise<Spool> {
   const directory = join(parent, SPOOL_PREFIX + randomBytes(8).toString('hex'));
-  files.makeDirectories(directory);
+  const cancel = beforeProcessEnds(() => discardTree(files, directory));
   try {
+    files.makeDirectories(directory);
     const path = join(directory, 'db');
     const file = files.open(path, 'create');
     try {
       let position = 0;
-      for await (const chunk of checkedSnapshotStream(untilAborted(chunks, signal))) {
+      for await (const chunk of chunks) {
         await writeFullyAsync(file, chunk, position);
         position += chunk.length;
       }
     } finally {
       file.close();
     }
-    return { path, remove: () => files.removeTree(directory) };
+    return {
+      path,
+      remove() {
+        cancel();
+        files.removeTree(directory);
+      },
+    };
   } catch (error) {
+    cancel();
     discardTree(files, directory);
     throw error;
   }
+}
+
+/**
+ * SIGINT and SIGTERM abort a command, which then cleans up. This covers what ends it at once: a second interrupt,
+ * closed output, a closed terminal and SIGQUIT.
+ * @returns a function that cancels the step
+ */
+function beforeProcessEnds(step: () => void): () => void {
+  const cancel = (): void => void process.off('exit', step).off('SIGHUP', onSignal).off('SIGQUIT', onSignal);
+  const onSignal = (signal: NodeJS.Signals): void => {
+    step();
+    cancel();
+    // Otherwise, the listener that runs last decides whether the process ends.
+    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+  };
+  // First, because other listeners do not end the process while they see this one.
+  process.on('exit', step).prependListener('SIGHUP', onSignal).prependListener('SIGQUIT', onSignal);
+  return cancel;
 }

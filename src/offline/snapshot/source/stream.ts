@@ -1,11 +1,12 @@
 import { decodeMeta } from '../../../storage/bbolt/index.ts';
 import { type InputLimit, limited, peek } from '../../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
-import { refusePackedHead } from './packed.ts';
+import { formatOf } from './packed/formats.ts';
+import { refusalOfStream } from './packed/refusal.ts';
 
 /** Where a meta page can start: the first page, or the second one with each page size that systems have. */
 const META_POSITIONS = [0, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536];
-const HEAD_BYTES = 65 * 1024;
+export const META_BYTES = 65 * 1024;
 /** A database file is longer than its pages in use: bbolt allocates 16 MiB ahead, and a member may write meanwhile. */
 const SPARE_BYTES = 256 * 1024 * 1024;
 
@@ -15,7 +16,7 @@ const SPARE_BYTES = 256 * 1024 * 1024;
  * @throws SnapshotError `packed` or `invalid`, InputLimitError
  */
 export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
-  const { head, chunks } = await peek(input, HEAD_BYTES);
+  const { head, chunks } = await peek(input, META_BYTES);
   let isChecked = false;
   const statedBytes = statedSize(head);
   const limit: InputLimit = {
@@ -25,8 +26,9 @@ export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): 
   // The checks are inside the loop, so that a refused stream is closed.
   for await (const chunk of limited(chunks, limit)) {
     if (!isChecked) {
-      await refusePackedHead(head);
-      if (statedBytes === 0 && head.length >= HEAD_BYTES)
+      const format = formatOf(head);
+      if (format) throw refusalOfStream(format);
+      if (statedBytes === 0 && head.length >= META_BYTES)
         throw new SnapshotError('invalid', 'invalid database: the input does not start with a valid meta page');
       isChecked = true;
     }

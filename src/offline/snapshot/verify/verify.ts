@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
-import { refusePackedFile } from '../source/packed.ts';
+import { refusePackedFile } from '../source/packed/refusal.ts';
 import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
 import { RecordAudit } from './record-audit.ts';
@@ -11,6 +11,7 @@ import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
+const NOT_ETCD = 'not a database of etcd';
 
 /** The result of a verification. */
 export interface Verification {
@@ -34,7 +35,7 @@ export interface Verification {
  */
 export async function verifySnapshot(path: string, options: StatusOptions = {}): Promise<Verification> {
   const { files = nodeFiles, signal, onProgress } = options;
-  await refusePackedFile(files, path);
+  refusePackedFile(files, path);
   return await withFile(files, path, async (file) => {
     const database = new Database(file);
     const totalBytes = file.size() + database.size;
@@ -57,6 +58,10 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
     return { isSound, digest, ...contents };
   });
 }
+
+/** Whether a file is an intact database without keys of etcd v3, such as the one in a backup of the v2 store. */
+export const isOtherDatabase = ({ digest, problems }: Verification): boolean =>
+  digest === 'absent' && problems.length > 0 && problems.every((problem) => problem.startsWith(NOT_ETCD));
 
 /** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
 export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
@@ -136,7 +141,7 @@ class Pass {
     if (size % SECTOR_BYTES !== 0 && !hasDigest(size))
       this.#problems.add('the file is truncated or has trailing bytes');
     for (const name of [KEY_BUCKET, META_BUCKET]) {
-      if (!this.#database.bucket(name)) this.#problems.add(`not a database of etcd: it has no bucket "${name}"`);
+      if (!this.#database.bucket(name)) this.#problems.add(`${NOT_ETCD}: it has no bucket "${name}"`);
     }
   }
 

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { crc32, deflateRawSync, gzipSync } from 'node:zlib';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { SKIPPABLE, tarOf, zipOf, zstdOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
@@ -16,8 +17,6 @@ const begins = (start: Buffer | string): Buffer => Buffer.concat([Buffer.from(st
 const hex = (text: string): Buffer => begins(Buffer.from(text, 'hex'));
 
 const WRAPPED: Readonly<Record<string, readonly [bytes: Buffer, what: string, command: string]>> = {
-  gz: [gzipSync(snapshot), 'packed with gzip', 'gzip -dc'],
-  zst: [hex('28b52ffd'), 'packed with zstd', 'zstd -dc'],
   xz: [hex('fd377a585a00'), 'packed with xz', 'xz -dc'],
   bz2: [hex('425a6839'), 'packed with bzip2', 'bzip2 -dc'],
   base64: [Buffer.from(snapshot.toString('base64')), 'encoded with base64', 'base64 -d <'],
@@ -45,7 +44,7 @@ const errorOf = async (argv: readonly string[], stdin?: Uint8Array): Promise<str
   return err.replace(/^.*\tinfo\t.*\n/gm, '');
 };
 
-describe('a compressed or encrypted snapshot', () => {
+describe('a snapshot in a format that is not opened', () => {
   it.each(Object.entries(WRAPPED))('is named by its content, with the command for it (%s)', async (kind, wrapped) => {
     const [bytes, what, command] = wrapped;
     const path = scratch.put(`a ${kind}`, bytes);
@@ -66,76 +65,141 @@ describe('a compressed or encrypted snapshot', () => {
   });
 });
 
-type Members = Readonly<Record<string, Buffer | string>>;
+const others = { 'pki/ca.crt': 'certificate', image: randomBytes(300_000 + 64), empty: '' };
+const long = `${'long folder/'.repeat(10)}it's 12:00`;
+const gzip = (bytes: Uint8Array): Buffer => gzipSync(bytes);
 
-function tar(members: Members, ...flags: string[]): Buffer {
-  const directory = mkdtempSync(join(scratch.directory, 'tar'));
-  for (const [name, content] of Object.entries(members)) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), content);
-  }
-  return execFileSync('tar', [...flags, '-cf', '-', '--', ...Object.keys(members)], { cwd: directory });
-}
+const PACKED: Readonly<Record<string, () => Buffer>> = {
+  gzip: () => gzip(snapshot),
+  'gzip in two members': () => Buffer.concat([snapshot.subarray(0, 5000), snapshot.subarray(5000)].map(gzip)),
+  zstd: () => zstdOf(snapshot),
+  'zstd in frames, as pzstd writes it': () =>
+    Buffer.concat([snapshot.subarray(0, 5000), snapshot.subarray(5000)].flatMap((part) => [SKIPPABLE, zstdOf(part)])),
+  'tar.gz': () => tarOf({ ...others, 'etcd-snapshot.db': snapshot, 'k0s.yaml': 'a: 1' }, '-z'),
+  'tar.zst': () => zstdOf(tarOf({ s: snapshot, ...others })),
+  'tar with a long name': () => tarOf({ ...others, [long]: snapshot }),
+  'tar in the pax format': () => tarOf({ [long]: snapshot, ...others }, '--format=pax'),
+  'tar with a copied database too': () => tarOf({ copied, 's.db': snapshot }),
+  'tar with a gzip file': () => tarOf({ 'etcd.backup.gz': gzip(snapshot), ...others }),
+  'tar with a zip archive': () => tarOf({ 'etcd-snapshot-1.zip': zipOf({ s: snapshot }), ...others }),
+  zip: () => zipOf({ 'cluster.rkestate': '{}', 'backup/[1]': snapshot, ...others }),
+  'zip64 with data descriptors': () => zipOf({ ...others, s: snapshot }, { zip64: true, descriptors: true }),
+  'zip with names outside its folder': () => zipOf({ '../a': 'x', [scratch.path('b')]: snapshot }),
+};
 
-function zip(members: Members): Buffer {
-  const [parts, directory]: [Buffer[], Buffer[]] = [[], []];
-  for (const [name, content] of Object.entries(members)) {
-    const data = deflateRawSync(content);
-    const fields = Buffer.alloc(26);
-    fields.writeUInt16LE(20, 0);
-    fields.writeUInt16LE(8, 4);
-    [crc32(content), data.length, content.length, name.length].forEach(
-      (value, i) => void fields.writeUInt32LE(value, 10 + 4 * i),
-    );
-    const position = Buffer.alloc(14);
-    position.writeUInt32LE(Buffer.concat(parts).length, 10);
-    parts.push(Buffer.from('504b0304', 'hex'), fields, Buffer.from(name), data);
-    directory.push(Buffer.concat([Buffer.from('504b01021400', 'hex'), fields, position, Buffer.from(name)]));
-  }
-  const end = Buffer.concat([Buffer.from('504b0506', 'hex'), Buffer.alloc(18)]);
-  end.writeUInt32LE(directory.length * 0x10001, 8);
-  end.writeUInt32LE(Buffer.concat(directory).length, 12);
-  end.writeUInt32LE(Buffer.concat(parts).length, 16);
-  return Buffer.concat([...parts, ...directory, end]);
-}
+const utl = (argv: readonly string[], stdin?: Uint8Array) =>
+  runOffline('etcdutl', argv, { ...(stdin && { stdin }), env: { TMPDIR: scratch.directory } });
+
+describe.each(Object.entries(PACKED))('a snapshot in %s', (_, pack) => {
+  it('is read as the plain one, from a file and from stdin, and leaves no file', async () => {
+    const bytes = pack();
+    const [plain, packed] = [scratch.put('plain', snapshot), scratch.put('packed', bytes)];
+    const before = scratch.names();
+    for (const words of ['snapshot verify', 'snapshot status', 'hashkv']) {
+      const { out } = await utl([...words.split(' '), plain]);
+      expect(await utl([...words.split(' '), packed]), words).toMatchObject({ code: 0, out, err: '' });
+      expect(await utl([...words.split(' '), '-'], bytes), words).toMatchObject({ code: 0, out, err: '' });
+    }
+    expect(scratch.names()).toEqual(before);
+  });
+
+  it('is refused wherever the file is cut', async () => {
+    const bytes = pack();
+    // A tar archive ends with up to 10 KiB of padding.
+    const length = bytes.subarray(-1024).some((byte) => byte)
+      ? bytes.length
+      : bytes.findLastIndex((byte) => byte !== 0);
+    for (const end of [length - 1, length - 9, length >> 1, 300]) {
+      const run = await utl(['snapshot', 'verify', scratch.put('cut', bytes.subarray(0, end))]);
+      expect(run, `at ${end}`).toMatchObject({ code: 1, err: expect.stringContaining('hint: ') });
+    }
+    expect(scratch.names().filter((name) => name.startsWith('etcd-snapshot-'))).toEqual([]);
+  });
+});
+
+describe('a packed snapshot', () => {
+  const archive = (): string => scratch.put('k0s.tgz', tarOf({ ...others, 's.db': snapshot }, '-z'));
+
+  it.each([[[]], [['--as=m']]])('is restored (%j)', async (flags) => {
+    scratch.remove('restored');
+    const restored = await utl(['snapshot', 'restore', archive(), `--data-dir=${scratch.path('restored')}`, ...flags]);
+    expect(restored.code, restored.err).toBe(0);
+    expect((await utl(['snapshot', 'get', scratch.path('restored'), 'a/1'])).out).toBe('a/1\nuno\n');
+  });
+
+  it('is not restored if the archive is cut after it, or has another', async () => {
+    const cut = tarOf({ 's.db': snapshot, ...others }, '-z').subarray(0, -1000);
+    for (const bytes of [cut, tarOf({ a: snapshot, b: snapshot })]) {
+      await errorOf(['snapshot', 'restore', scratch.put('bad', bytes), `--data-dir=${scratch.path('none')}`]);
+      expect(scratch.names()).not.toContain('none');
+    }
+  });
+
+  it('is compared with a plain one', async () => {
+    const run = await utl(['snapshot', 'diff', archive(), scratch.put('plain', snapshot), '--exit-code']);
+    expect(run).toMatchObject({ code: 0, out: '', err: '' });
+  });
+
+  it('is the base or source of a salvage, which names no temporary file', async () => {
+    const [path, output] = [archive(), scratch.path('salvaged')];
+    const run = await utl(['salvage', path, `--base=${path}`, `--output=${output}`]);
+    expect(run).toMatchObject({ code: 0, out: expect.stringContaining(`from: ${path} `) });
+    expect((await utl(['snapshot', 'get', output, 'a/1'])).out).toBe('a/1\nuno\n');
+  });
+
+  it('is salvaged by the command in the hint if its archive is cut', async () => {
+    const large = withDigest(Buffer.concat([copied, randomBytes(1024 * 1024)]));
+    const hint = await hintFor('cut.gz', gzip(large).subarray(0, -1000));
+    const args = printedArguments(printedCommands(hint)[0] ?? '');
+    await utl(args.map((word) => word.replace('salvaged.db', scratch.path('from-cut'))));
+    expect((await utl(['snapshot', 'get', scratch.path('from-cut'), 'a/1'])).out).toBe('a/1\nuno\n');
+  });
+
+  it('may be a copied database, if the archive has no other', async () => {
+    const run = await utl(['snapshot', 'verify', scratch.put('copy.zip', zipOf({ ...others, db: copied }))]);
+    expect(run).toMatchObject({ code: 0, out: expect.stringMatching(/^sound: no digest/) });
+  });
+
+  it.each([
+    ['a wrong checksum in a zip archive', () => zipOf({ s: snapshot, state: 'x' }, { crc: 1 }), /wrong checksum of s/],
+    ['an encrypted zip archive', () => zipOf({ s: snapshot }, { flags: 1 }), /s in the zip archive is encrypted/],
+    ['age inside gzip', () => gzip(begins('age-encryption.org/v1\n')), /the content of .* is encrypted with age/],
+    ['a zstd window of 256 MiB', () => Buffer.from('28b52ffd0090010000', 'hex'), /window of more than 128 MiB/],
+    ['a zstd block of 2 MiB', () => Buffer.from('28b52ffd0050fbffff00', 'hex'), /invalid zstd block/],
+    ['megabytes of zeros', () => gzip(Buffer.alloc(4_000_000)), /does not start with a valid meta page/],
+    ['five layers', () => [1, 2, 3, 4, 5].reduce(gzip, snapshot), /is packed with gzip/],
+  ])('is refused with the cause for %s', async (_, bytes, message) => {
+    expect(await errorOf(['snapshot', 'status', scratch.put('refused', bytes())])).toMatch(message);
+  });
+});
 
 const hintFor = async (name: string, bytes: Uint8Array, words = 'snapshot status'): Promise<string> =>
   /hint: (.*)/.exec(await errorOf([...words.split(' '), scratch.put(name, bytes)]))?.[1] ?? '';
 
-describe('the hint for an archive', () => {
-  const others = { 'pki/ca.crt': 'certificate', image: randomBytes(300_000 + 64) };
-  const long = `${'long folder/'.repeat(10)}it's 12:00`;
-
-  it.each([
-    ['tar.gz', () => tar({ ...others, 'etcd-snapshot.db': snapshot, 'k0s.yaml': 'a: 1' }, '-z')],
-    ['a long name', () => tar({ ...others, [long]: snapshot })],
-    ['a long name in pax', () => tar({ [long]: snapshot, ...others }, '--format=pax')],
-    ['a long name in ustar', () => tar({ [long]: snapshot, ...others }, '--format=ustar')],
-    ['a name with a dash', () => tar({ ...others, '-s.db': snapshot })],
-    [
-      'several databases',
-      () => tar({ 'b.db': snapshot, 'a.db': withDigest(Buffer.concat([copied, Buffer.alloc(4096)])), c: copied }),
-    ],
-  ])('extracts the snapshot alone (%s)', async (_, archive) => {
-    const command = /: (tar .*)/.exec(await hintFor('a backup', archive()))?.[1] ?? '';
+describe('an archive without one snapshot', () => {
+  it.each(['b.db', '-b.db', long])('names its snapshots, and extracts the last by the hint (%s)', async (name) => {
+    const path = scratch.put(
+      'a backup',
+      tarOf({ [name]: snapshot, '+.db': withDigest(Buffer.concat([copied, copied])) }),
+    );
+    const error = await errorOf(['snapshot', 'status', path]);
+    expect(error).toContain(`has 2 snapshots: +.db, ${name}\n`);
     const cwd = mkdtempSync(join(scratch.directory, 'run'));
-    execFileSync('bash', ['-c', command], { cwd });
+    execFileSync('bash', ['-c', /: (tar .*)/.exec(error)?.[1] ?? ''], { cwd });
     expect(readFileSync(join(cwd, 'snapshot.db')).equals(snapshot)).toBe(true);
   });
 
-  it('names the snapshot in a zip archive as a pattern for unzip', async () => {
-    expect(await hintFor('rke.zip', zip({ 'cluster.rkestate': '{}', 'backup/[1]': snapshot, ...others }))).toBe(
-      `extract the snapshot alone: unzip -p ${scratch.path('rke.zip')} 'backup/\\[1]' >snapshot.db`,
+  it('names a snapshot in a zip archive as a pattern for unzip', async () => {
+    expect(await hintFor('rke.zip', zipOf({ a: snapshot, 'backup/[1]': snapshot }))).toBe(
+      `extract the one to use: unzip -p ${scratch.path('rke.zip')} 'backup/\\[1]' >snapshot.db`,
     );
   });
 
   it.each([
-    ['has no snapshot', () => tar(others, '-z'), /^none of its files is a snapshot.*: tar -tzvf /],
-    ['is cut', () => tar(others, '-z').subarray(0, 9000), /to find its name: tar -tzvf /],
-    ['is a cut zip', () => zip(others).subarray(0, 9000), /to find its name: unzip -l /],
+    ['has none', () => tarOf(others, '-z'), /^to list its files: tar -tvf /],
     [
       'has a data directory',
-      () => tar({ 'etcd/member/snap/db': copied }),
+      () => tarOf({ 'etcd/member/snap/db': copied }),
       /mkdir extracted && tar -xf \S+ -C extracted && etcdutl salvage extracted\/etcd\/member --output=snapshot.db$/,
     ],
   ])('writes no snapshot.db if it %s', async (_, archive, hint) => {

@@ -67,7 +67,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
       code: 1,
       err: 'Error: stat /nonexistent: no such file or directory\n',
     });
-    expect(await verify()).toMatchObject({ code: 128, err: 'Error: snapshot verify requires exactly one argument\n' });
+    expect(await verify()).toMatchObject({ code: 128, err: 'Error: snapshot verify requires a file or directory\n' });
     expect(await verify(file, '-w', 'protobuf')).toMatchObject({ code: 4 });
   });
 });

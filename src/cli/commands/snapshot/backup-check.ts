@@ -1,0 +1,109 @@
+/** The check of several files or of folders, and its report. */
+import { formatSize, nodeFiles, printable, systemClock } from '../../../base/index.ts';
+import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
+import { progressBar } from '../../io/progress.ts';
+import { type Column, linesOf, type Report, rowShape, tableOf, writeFields } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+import type { Context } from '../../program/context.ts';
+import { lockTimeoutMs } from './lock-flags.ts';
+import { orInterrupted, temporaryDirectory } from './source.ts';
+
+export interface BackupCheckOptions {
+  readonly paths: readonly string[];
+  readonly maxAgeMs?: number | undefined;
+  /** `--timeout` in milliseconds. */
+  readonly timeout: number;
+}
+
+export async function runBackupCheck(
+  { io }: Context,
+  { paths, maxAgeMs, timeout }: BackupCheckOptions,
+): Promise<BackupCheck> {
+  const { checkBackups } = await import('../../../operations/backup/check/index.ts');
+  const signal = io.interrupts();
+  const bar = progressBar(io, 'verifying', formatSize);
+  return orInterrupted(signal, () =>
+    checkBackups(paths, {
+      files: nodeFiles,
+      clock: systemClock,
+      temporaryDirectory: temporaryDirectory(io),
+      lockTimeoutMs: lockTimeoutMs(timeout),
+      maxAgeMs,
+      signal,
+      onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
+    }),
+  ).finally(() => bar.clear());
+}
+
+const AGE_UNITS = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['m', 60_000],
+] as const;
+
+/** `3d`, `5h`, `12m`; `0m` for a snapshot of a clock that went back. */
+export function ageText(ageMs: number): string {
+  const [unit, length] = AGE_UNITS.find(([, each]) => ageMs >= each) ?? ['m', 60_000];
+  return `${Math.max(0, Math.floor(ageMs / length))}${unit}`;
+}
+
+export const fileText = ({ path, entry }: CheckedBackup): string =>
+  printable(entry === undefined ? path : `${path} (${entry})`);
+
+const stateText = ({ state, detail }: CheckedBackup): string => printable(detail ? `${state}: ${detail}` : state);
+
+const columnsAt = (nowMs: number): Column<CheckedBackup>[] => [
+  {
+    name: 'ageSeconds',
+    title: 'AGE',
+    value: ({ savedAtMs }) => (savedAtMs === undefined ? undefined : Math.floor((nowMs - savedAtMs) / 1000)),
+    text: ({ savedAtMs = nowMs }) => ageText(nowMs - savedAtMs),
+  },
+  {
+    name: 'savedAt',
+    title: null,
+    value: ({ savedAtMs }) => (savedAtMs === undefined ? undefined : new Date(savedAtMs).toISOString()),
+  },
+  {
+    name: 'timeFrom',
+    title: null,
+    value: ({ savedAtMs, timeFrom }) => (savedAtMs === undefined ? undefined : timeFrom),
+  },
+  { name: 'size', value: ({ size }) => size, text: ({ size = 0 }) => formatSize(size) },
+  { name: 'revision', value: ({ revision }) => revision },
+  { name: 'state', value: ({ state }) => state, text: stateText },
+  { name: 'detail', title: null, value: ({ detail }) => detail || undefined },
+  { name: 'path', title: 'FILE', value: ({ path }) => path, text: fileText },
+  { name: 'entry', title: null, value: ({ entry }) => entry },
+];
+
+export function backupCheckReport({ nowMs, backups, newest, ignored, problems }: BackupCheck): Report {
+  const columns = columnsAt(nowMs);
+  const ok = problems.length === 0;
+  const sound = backups.filter(({ state }) => state === 'sound').length;
+  const summary = [
+    `${ok ? 'ok' : 'failed'}: ${sound} of ${backups.length} backups sound`,
+    ...(newest?.savedAtMs === undefined ? [] : [`the newest ${ageText(nowMs - newest.savedAtMs)} old`]),
+    ...(ignored.length > 0 ? [`${ignored.length} other ${ignored.length > 1 ? 'files' : 'file'} ignored`] : []),
+  ];
+  return {
+    lines: (view) => [...linesOf(tableOf(columns, backups, view), view), summary.join(', ')],
+    shape: () =>
+      structOf({
+        ok,
+        problems: problems.map(({ code, message }) => structOf({ code, message })),
+        newest: newest ? rowShape(columns, newest) : null,
+        backups: backups.map((backup) => rowShape(columns, backup)),
+        ignored: ignored.map(({ path, detail }) => structOf({ path, detail })),
+      }),
+    table: (view) => tableOf(columns, backups, view),
+    fields(page) {
+      page.field('Ok', ok);
+      for (const { message } of problems) page.quoted('Problem', message);
+      for (const backup of backups) {
+        page.end();
+        writeFields(page, columns, backup);
+      }
+    },
+  };
+}

@@ -1,0 +1,106 @@
+/** Lists the files of tar and zip archives. Their names are only shown: nothing is extracted to them. */
+import { Readable } from 'node:stream';
+import { callbackify } from 'node:util';
+import zlib from 'node:zlib';
+import { type File, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
+import { SnapshotError } from '../../errors.ts';
+
+export interface ArchivedFile {
+  readonly name: string;
+  readonly size: number;
+  /** Undefined if the archive has no time, or one without a zone. */
+  readonly modifiedMs: number | undefined;
+  /** Must be read to its end before the next file. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+const CHUNK_BYTES = 64 * 1024;
+
+export async function* chunksOf(file: File, start = 0, end = file.size()): AsyncGenerator<Buffer, undefined> {
+  for (let position = start; position < end; ) {
+    const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
+    const length = await readFullyAsync(file, chunk, position);
+    if (length === 0) return;
+    position += length;
+    yield chunk.subarray(0, length);
+  }
+}
+
+/** Passes chunks through a decompressor of zlib, and reads them to their end. */
+export async function* inflate(
+  input: AsyncIterable<Uint8Array>,
+  inflater: zlib.Gunzip | zlib.InflateRaw,
+): AsyncGenerator<Buffer, undefined> {
+  const source = Readable.from(input, { objectMode: false }).on('error', (error) => inflater.destroy(error));
+  try {
+    const output: AsyncIterable<Buffer> = source.pipe(inflater);
+    yield* output;
+  } finally {
+    source.destroy();
+  }
+}
+
+export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenerator<ArchivedFile, undefined> {
+  const { createTarDecoder } = await import('modern-tar');
+  // Without `strict`, an archive that is cut short would just end.
+  const { readable, writable } = createTarDecoder({ strict: true });
+  const writer = writable.getWriter();
+  const write = async (): Promise<void> => {
+    for await (const chunk of input) await writer.write(chunk);
+    await writer.close();
+  };
+  // The reader gets the error.
+  write().catch((error: unknown) => writer.abort(error).catch(() => undefined));
+  for await (const { header, body } of readable)
+    yield { name: header.name, size: header.size, modifiedMs: header.mtime?.getTime(), chunks: body };
+}
+
+const ZipMethod = { STORED: 0, DEFLATED: 8 } as const;
+/** The extra fields with a time in UTC: Unix and NTFS. */
+const TIME_FIELDS = [0x5455, 0x000a];
+
+export async function* filesInZip(file: File): AsyncGenerator<ArchivedFile, undefined> {
+  const { default: yauzl } = await import('yauzl');
+  const reader = new (class extends yauzl.RandomAccessReader {
+    override read = callbackify(async (into: Buffer, offset: number, length: number, position: number) => {
+      if (readFully(file, into.subarray(offset, offset + length), position) < length)
+        throw new Error('unexpected end of file');
+    });
+  })();
+  // With `decodeStrings`, an absolute name would be an error.
+  const zip = await yauzl.fromRandomAccessReaderPromise(reader, file.size(), { decodeStrings: false });
+  for await (const entry of zip.eachEntry()) {
+    const { generalPurposeBitFlag, fileNameRaw, extraFields, compressionMethod: method } = entry;
+    const name = yauzl.getFileNameLowLevel(generalPurposeBitFlag, fileNameRaw, extraFields, false);
+    if (entry.isEncrypted() || (method !== ZipMethod.STORED && method !== ZipMethod.DEFLATED)) {
+      const what = entry.isEncrypted() ? 'is encrypted' : `has the unsupported compression method ${method}`;
+      throw new SnapshotError('packed', `${printable(name)} in the zip archive ${what}`, {
+        hint: 'extract the snapshot first, with unzip or 7z',
+      });
+    }
+    const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true });
+    const stored = chunksOf(file, fileDataStart, fileDataStart + entry.compressedSize);
+    const chunks =
+      method === ZipMethod.STORED ? stored : inflate(stored, zlib.createInflateRaw({ chunkSize: CHUNK_BYTES }));
+    const hasTime = extraFields.some(({ id }) => TIME_FIELDS.includes(id));
+    yield {
+      name,
+      size: entry.uncompressedSize,
+      modifiedMs: hasTime ? entry.getLastModDate().getTime() : undefined,
+      chunks: checked(chunks, name, entry.crc32),
+    };
+  }
+}
+
+/** yauzl does not check the CRC. */
+async function* checked(chunks: AsyncIterable<Buffer>, name: string, crc: number): AsyncGenerator<Buffer, undefined> {
+  let actual = 0;
+  for await (const chunk of chunks) {
+    actual = zlib.crc32(chunk, actual);
+    yield chunk;
+  }
+  if (actual !== crc) throw new Error(`wrong checksum of ${printable(name)}`);
+}
+
+export const gunzip = (input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, undefined> =>
+  inflate(input, zlib.createGunzip({ chunkSize: CHUNK_BYTES }));

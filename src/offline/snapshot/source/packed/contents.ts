@@ -1,0 +1,176 @@
+/** Opens gzip, zstd, tar and zip, also inside each other, as streams. */
+import {
+  checkLimit,
+  FileError,
+  type FileSystem,
+  type InputLimit,
+  InputLimitError,
+  inputLimits,
+  messageOf,
+  peek,
+} from '../../../../base/index.ts';
+import { SnapshotError } from '../../errors.ts';
+import type { SnapshotSource } from '../../restore/copy-snapshot.ts';
+import { untilAborted } from '../../until-aborted.ts';
+import { spool } from '../spool.ts';
+import { META_BYTES, statedSize } from '../stream.ts';
+import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip } from './archives.ts';
+import { formatOf, startsLikeDatabase } from './formats.ts';
+
+export interface UnpackOptions {
+  readonly files: FileSystem;
+  /** For a zip archive in a stream, because its list of files is at its end. */
+  readonly temporaryDirectory: string;
+  readonly signal?: AbortSignal | undefined;
+  /** Of all that one step of unpacking yields, added up over the files. Tests lower both limits. */
+  readonly limit?: InputLimit;
+  readonly maxFiles?: number;
+}
+
+/** A file that is not packed any further, or in a format that is not opened here. */
+export interface Content {
+  /** The names in the archives that it is in, the outermost first. */
+  readonly names: readonly string[];
+  /** Undefined if it is known only at the end. */
+  readonly size: number | undefined;
+  readonly modifiedMs: number | undefined;
+  readonly head: Buffer;
+  readonly isDatabase: boolean;
+  /** All its bytes. They can be read until the next content is requested. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+type Packed = Omit<Content, 'head' | 'isDatabase'>;
+
+/** As in a tar.gz of a folder of zip archives. An archive can contain itself. */
+const MAX_DEPTH = 4;
+const MAX_FILES = 100_000;
+/** Other packed files in an archive, such as container images, are not opened. */
+const MAY_HAVE_SNAPSHOT = /etcd|snap|backup|on-demand|\bdb\b/i;
+
+/**
+ * Yields the files in a source, or the source itself if it is not packed. Archives are read to their end, so that
+ * damage after the snapshot is found too.
+ * @throws SnapshotError `archive` or `packed`, InputLimitError, FileError, the signal's reason; also from `chunks`
+ */
+export async function* contentsOf(source: SnapshotSource, options: UnpackOptions): AsyncGenerator<Content, undefined> {
+  const unpacker = new Unpacker(options);
+  const whole = { names: [], size: undefined, modifiedMs: undefined };
+  if (typeof source !== 'string') {
+    yield* unpacker.open({ ...whole, chunks: unpacker.own(source) }, 0);
+    return;
+  }
+  const file = options.files.open(source, 'read');
+  try {
+    yield* unpacker.open({ ...whole, chunks: unpacker.own(chunksOf(file)) }, 0, source);
+  } finally {
+    file.close();
+  }
+}
+
+class Unpacker {
+  readonly #options: UnpackOptions;
+  /** The bytes that have been read, by depth. */
+  readonly #bytes: number[] = [];
+  #files = 0;
+  /** An error of the source passes through the decoders, and is no damage. */
+  #sourceError: unknown;
+
+  constructor(options: UnpackOptions) {
+    this.#options = options;
+  }
+
+  async *own(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+    try {
+      yield* untilAborted(source, this.#options.signal);
+    } catch (error) {
+      this.#sourceError = error;
+      throw error;
+    }
+  }
+
+  /** @param path the file that has these bytes, if there is one */
+  async *open(packed: Packed, depth: number, path?: string): AsyncGenerator<Content, undefined> {
+    const input = depth === 0 ? packed.chunks : this.#counted(packed.chunks, depth);
+    const iterator = input[Symbol.asyncIterator]();
+    // Without `return`, so that a reader that stops early leaves the rest to be skipped.
+    const rest = { [Symbol.asyncIterator]: () => ({ next: () => iterator.next() }) };
+    try {
+      const { head, chunks } = await peek(rest, META_BYTES);
+      const name = packed.names.at(-1);
+      const reader = name === undefined || MAY_HAVE_SNAPSHOT.test(name) ? formatOf(head)?.reader : undefined;
+      if (reader === undefined || depth === MAX_DEPTH) {
+        yield { ...packed, head, chunks, isDatabase: startsLikeDatabase(head) || statedSize(head) > 0 };
+        if (name !== undefined) while ((await iterator.next()).done !== true);
+        return;
+      }
+      const bytes = depth === 0 ? this.#counted(chunks, 0) : chunks;
+      if (reader === 'zip') yield* this.#zip(packed, bytes, depth, path);
+      else if (reader === 'tar') yield* this.#each(packed, filesInTar(bytes), depth);
+      else {
+        const unpacked = reader === 'gzip' ? gunzip(bytes) : (await import('./zstd.ts')).decompressZstd(bytes);
+        yield* this.open({ ...packed, size: undefined, chunks: unpacked }, depth + 1);
+      }
+      // gzip stops at bytes after its own.
+      if (name !== undefined) while ((await iterator.next()).done !== true);
+    } finally {
+      // Do not wait for this: a pending read of a pipe may never finish.
+      iterator.return?.().catch(() => undefined);
+    }
+  }
+
+  async *#zip(
+    archive: Packed,
+    chunks: AsyncIterable<Uint8Array>,
+    depth: number,
+    path: string | undefined,
+  ): AsyncGenerator<Content, undefined> {
+    const { files, temporaryDirectory } = this.#options;
+    const stored = path === undefined ? await spool(files, chunks, temporaryDirectory) : { path, remove() {} };
+    try {
+      const file = files.open(stored.path, 'read');
+      try {
+        yield* this.#each(archive, filesInZip(file), depth);
+      } finally {
+        file.close();
+      }
+    } finally {
+      stored.remove();
+    }
+  }
+
+  async *#each(archive: Packed, list: AsyncIterable<ArchivedFile>, depth: number): AsyncGenerator<Content, undefined> {
+    for await (const { name, ...file } of this.#decoded(list)) {
+      if (++this.#files > (this.#options.maxFiles ?? MAX_FILES))
+        throw new SnapshotError('packed', `the archive has more than ${this.#files - 1} files`, {
+          hint: 'extract the snapshot first',
+        });
+      yield* this.open({ ...file, names: [...archive.names, name] }, depth + 1);
+    }
+  }
+
+  async *#counted(chunks: AsyncIterable<Uint8Array>, depth: number): AsyncGenerator<Uint8Array, undefined> {
+    for await (const chunk of this.#decoded(chunks)) {
+      const bytes = (this.#bytes[depth] ?? 0) + chunk.length;
+      this.#bytes[depth] = bytes;
+      checkLimit(bytes, this.#options.limit ?? inputLimits.unpacked);
+      yield chunk;
+    }
+  }
+
+  /** Passes on the output of a decoder, whose own errors mean damage. */
+  async *#decoded<T>(items: AsyncIterable<T>): AsyncGenerator<T, undefined> {
+    const { signal } = this.#options;
+    try {
+      for await (const item of items) {
+        signal?.throwIfAborted();
+        yield item;
+      }
+    } catch (cause) {
+      signal?.throwIfAborted();
+      const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
+      if (isKnown || cause === this.#sourceError) throw cause;
+      throw new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** Refuses packed files that cannot be opened here, with the command that gets the snapshot out of them. */
+import { isAbsolute } from 'node:path';
+import { etcdutl, type FileSystem, shellWord } from '../../../../base/index.ts';
+import { SnapshotError } from '../../errors.ts';
+import { unusedPath } from '../unused-path.ts';
+import { type Format, formatOfFile } from './formats.ts';
+
+const refusal = (subject: string, { name }: Format, hint: string): SnapshotError =>
+  new SnapshotError('packed', `${subject} is no database but ${name}`, { hint });
+
+const verbOf = ({ kind }: Format): string => (kind === 'encrypted' ? 'decrypt' : 'unpack');
+
+/** A leading dash would start a flag, and GNU tar takes what precedes a colon for a host. */
+export const operand = (path: string): string =>
+  shellWord(/^-|^[^/]+:/.test(path) && !isAbsolute(path) ? `./${path}` : path);
+
+export function refusalOfStream(format: Format): SnapshotError {
+  const hint =
+    format.kind === 'archive'
+      ? `extract the snapshot alone; to find its name: ${format.command} FILE`
+      : `${verbOf(format)} it on the way, by starting the pipe with: ${format.command} FILE`;
+  return refusal('standard input', format, hint);
+}
+
+export function refusalOfFile(files: FileSystem, path: string, format: Format): SnapshotError {
+  const command = `${format.command} ${operand(path)}`;
+  if (format.reader)
+    return refusal(path, format, `unpack it first, or check the database in it: ${etcdutl`snapshot verify ${path}`}`);
+  if (format.kind === 'archive')
+    return refusal(path, format, `extract the snapshot alone; to find its name: ${command}`);
+  // Only the name shows that the result will be a tar archive.
+  const isTar = /\.(tar\.\w+|txz|tbz2?)$/i.test(path);
+  const output = isTar ? unusedPath(files, 'backup', '.tar') : unusedPath(files, 'snapshot', '.db');
+  return refusal(path, format, `${verbOf(format)} it first: ${command} >${shellWord(output)}`);
+}
+
+/** For work that needs the file itself. @throws SnapshotError `packed`, FileError */
+export function refusePackedFile(files: FileSystem, path: string): void {
+  const format = formatOfFile(files, path);
+  if (format) throw refusalOfFile(files, path, format);
+}

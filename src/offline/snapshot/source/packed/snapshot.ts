@@ -1,0 +1,125 @@
+/** Gets the one snapshot out of a stream or a packed file. */
+import { dirname, join } from 'node:path';
+import { etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
+import { SnapshotError } from '../../errors.ts';
+import type { SnapshotSource } from '../../restore/copy-snapshot.ts';
+import { hasDigest } from '../digest.ts';
+import { type Spool, spool } from '../spool.ts';
+import { checkedSnapshotStream } from '../stream.ts';
+import { unusedPath } from '../unused-path.ts';
+import { type Content, contentsOf, type UnpackOptions } from './contents.ts';
+import { formatOf, formatOfFile } from './formats.ts';
+import { operand, refusalOfFile } from './refusal.ts';
+
+const MAX_LISTED = 5;
+
+type Names = Content['names'];
+
+/** The name of a file in an archive, for messages. */
+export const entryName = (names: Names): string => names.join('/');
+
+export const isMemberDatabase = (name: string): boolean => /(^|[/\\])snap[/\\]db$/.test(name);
+
+/**
+ * Yields the bytes of a stream, or of the snapshot in it if it is packed. A database without a digest is taken only
+ * from an archive that has no other. The bytes must not be used before their end, where a second snapshot or damage of
+ * the archive shows.
+ * @throws SnapshotError `packed`, `archive`, `choice` or `invalid`; InputLimitError, FileError, the signal's reason
+ */
+export async function* snapshotChunks(
+  source: SnapshotSource,
+  options: UnpackOptions,
+): AsyncGenerator<Uint8Array, undefined> {
+  const format = typeof source === 'string' ? formatOfFile(options.files, source) : undefined;
+  if (typeof source === 'string' && format && !format.reader) throw refusalOfFile(options.files, source, format);
+  const snapshots: Names[] = [];
+  const others: Names[] = [];
+  for await (const { names, size, head, isDatabase, chunks } of contentsOf(source, options)) {
+    const inner = format && names.length === 0 ? formatOf(head) : undefined;
+    if (inner) {
+      throw new SnapshotError('packed', `the content of ${subjectOf(source)} is ${inner.name}`, {
+        hint: `unpack it first with ${format?.command}, and then with ${inner.command}`,
+      });
+    }
+    if (names.length > 0 && !isDatabase) continue;
+    if (size !== undefined && !hasDigest(size)) others.push(names);
+    else if (snapshots.push(names) === 1) yield* checkedSnapshotStream(chunks);
+  }
+  if (snapshots.length === 1) return;
+  const found = snapshots.length > 0 ? snapshots : others;
+  if (found.length !== 1 || typeof source !== 'string' || isMemberDatabase(entryName(found.flat())))
+    throw noChoice(options.files, source, found);
+  for await (const { isDatabase, chunks } of contentsOf(source, options))
+    if (isDatabase) yield* checkedSnapshotStream(chunks);
+}
+
+const subjectOf = (source: SnapshotSource): string => (typeof source === 'string' ? source : 'the input');
+
+function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Names[]): SnapshotError {
+  const isZip = typeof source === 'string' && formatOfFile(files, source)?.reader === 'zip';
+  const archive = typeof source === 'string' ? operand(source) : 'FILE';
+  const error = (what: string, hint: string): SnapshotError =>
+    new SnapshotError('choice', `${subjectOf(source)} has ${what}`, { hint });
+  // Names of backups have their time, so the last one is the newest.
+  const sorted = found.toSorted((a, b) => (entryName(a) < entryName(b) ? -1 : 1));
+  const [name] = sorted.at(-1) ?? [];
+  if (name === undefined)
+    return error('no snapshot', `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
+  const output = unusedPath(files, 'snapshot', '.db');
+  if (isMemberDatabase(name)) {
+    const directory = unusedPath(files, 'extracted', '');
+    const extract = isZip ? `unzip -q ${archive} -d` : `tar -xf ${archive} -C`;
+    const salvage = etcdutl`salvage ${join(directory, dirname(dirname(name)))} --output=${output}`;
+    return error(
+      'no snapshot, but a data directory, whose last writes are in its log',
+      `make a snapshot of it: mkdir ${directory} && ${extract} ${directory} && ${salvage}`,
+    );
+  }
+  // unzip takes a pattern.
+  const extract = isZip
+    ? `unzip -p ${archive} ${shellWord(name.replace(/[\\[*?]|^-/g, '\\$&'))}`
+    : `tar -xOf ${archive} -- ${shellWord(name)}`;
+  const listed = [...(found.length > MAX_LISTED ? ['…'] : []), ...sorted.slice(-MAX_LISTED).map(entryName)];
+  const what = found.length > 1 ? `${found.length} snapshots` : 'only a database without a digest';
+  return error(`${what}: ${printable(listed.join(', '))}`, `extract the one to use: ${extract} >${shellWord(output)}`);
+}
+
+/**
+ * For salvage: runs `work` on a file system in which each packed file of `paths` has the content of its snapshot, as
+ * far as that can be unpacked. So messages name the user's file, not a temporary one.
+ */
+export async function withUnpacked<T>(
+  paths: readonly string[],
+  options: UnpackOptions,
+  work: (files: FileSystem) => Promise<T>,
+): Promise<T> {
+  const { files, temporaryDirectory } = options;
+  const spools = new Map<string, Spool>();
+  const real = (path: string): string => spools.get(path)?.path ?? path;
+  try {
+    for (const path of new Set(paths)) {
+      if (formatOfFile(files, path)?.reader)
+        spools.set(path, await spool(files, untilDamage(snapshotChunks(path, options)), temporaryDirectory));
+    }
+    if (spools.size === 0) return await work(files);
+    return await work({
+      ...files,
+      open: (path, mode) => files.open(real(path), mode),
+      stat: (path) => files.stat(real(path)),
+    });
+  } finally {
+    for (const each of spools.values()) each.remove();
+  }
+}
+
+async function* untilDamage(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+  let isEmpty = true;
+  try {
+    for await (const chunk of chunks) {
+      isEmpty = false;
+      yield chunk;
+    }
+  } catch (error) {
+    if (isEmpty || !(error instanceof SnapshotError && error.fault === 'archive')) throw error;
+  }
+}

@@ -1,0 +1,135 @@
+/** Decides what one file is, and verifies the snapshots in it. */
+import { basename } from 'node:path';
+import { FileError, InputLimitError, messageOf, readFully } from '../../../base/index.ts';
+import {
+  type Content,
+  checkedSnapshotStream,
+  contentsOf,
+  type Database,
+  DIGEST_BYTES,
+  entryName,
+  formatOf,
+  formatOfFile,
+  hasPages,
+  isMemberDatabase,
+  isOtherDatabase,
+  openSource,
+  revisionBounds,
+  SnapshotError,
+  type SourceOptions,
+  spool,
+  type UnpackOptions,
+  verifySnapshot,
+  withDatabase,
+} from '../../../offline/snapshot/index.ts';
+import type { OnProgress } from '../download.ts';
+import { mentionsBackup, namesPackedFile, namesSnapshot } from './names.ts';
+
+export interface ExamineOptions extends UnpackOptions, Pick<SourceOptions, 'lockTimeoutMs' | 'lock'> {
+  /** Called with the progress of each snapshot. */
+  readonly onProgress?: OnProgress | undefined;
+}
+
+/**
+ * - `unchecked`: encrypted, or packed in a format that is not opened here
+ * - `unreadable`: the check itself failed, as for lack of permission or of temporary space
+ */
+export type BackupState = 'sound' | 'damaged' | 'unchecked' | 'unreadable';
+
+export interface Examined {
+  /** `other` has no snapshot, which is damage only if its name is that of a backup. `ignored` is never a backup. */
+  readonly state: BackupState | 'other' | 'ignored';
+  /** Empty for a sound snapshot with a digest. */
+  readonly detail: string;
+  /** Its name in the archive. */
+  readonly entry?: string | undefined;
+  /** Its time in the archive. */
+  readonly modifiedMs?: number | undefined;
+  readonly revision?: bigint;
+  /** In hexadecimal, if it has one and is sound. */
+  readonly digest?: string | undefined;
+}
+
+/** SQLite, in which k3s and k0s can keep their data instead, and Thumbs.db of Windows. */
+const OTHER_DATABASES = /^(53514c69746520666f726d6174|d0cf11e0)/;
+
+/** Returns one result, or for an archive one for each snapshot. @throws the signal's reason */
+export async function examine(path: string, options: ExamineOptions): Promise<Examined[]> {
+  try {
+    const isPacked = formatOfFile(options.files, path)?.reader !== undefined;
+    const databases: Examined[] = [];
+    const suspects: Examined[] = [];
+    for await (const content of contentsOf(path, options)) {
+      const entry = entryName(content.names) || undefined;
+      const where = { entry, modifiedMs: content.modifiedMs };
+      if (content.isDatabase) databases.push({ ...(await verify(isPacked ? content : path, path, options)), ...where });
+      else if (entry === undefined) return [describeOther(basename(path), content.head, isPacked)];
+      else if (namesSnapshot(basename(entry)) && !/(^|\/)(\.[^/.]|member\/snap\/.*\.snap$)/.test(entry))
+        suspects.push({ ...describeOther(basename(entry), content.head, true), ...where });
+    }
+    const results = [databases, suspects].map((list) => list.filter(({ state }) => state !== 'ignored'));
+    const none: Examined = databases[0] ?? { state: 'other', detail: 'an archive without a snapshot' };
+    return results.find((list) => list.length > 0) ?? [none];
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    return [failure(error)];
+  }
+}
+
+function failure(error: unknown): Examined {
+  const detail = messageOf(error);
+  if (error instanceof FileError && error.code === 'EWOULDBLOCK')
+    return { state: 'ignored', detail: 'the database of a running member' };
+  if (error instanceof FileError || error instanceof InputLimitError) return { state: 'unreadable', detail };
+  return { state: error instanceof SnapshotError && error.fault === 'packed' ? 'unchecked' : 'damaged', detail };
+}
+
+function describeOther(name: string, head: Buffer, isUnpacked: boolean): Examined {
+  const format = formatOf(head);
+  if (format)
+    return { state: format.kind === 'encrypted' || mentionsBackup(name) ? 'unchecked' : 'other', detail: format.name };
+  if (OTHER_DATABASES.test(head.toString('hex', 0, 16)))
+    return { state: 'ignored', detail: 'another kind of database' };
+  if (hasPages(head)) return { state: 'damaged', detail: 'its meta pages are invalid' };
+  const isExpected = namesSnapshot(name) || (!isUnpacked && namesPackedFile(name));
+  return { state: isExpected ? 'damaged' : 'other', detail: head.length === 0 ? 'empty' : 'not a snapshot' };
+}
+
+/** @param source the content of a packed file, or the path of a plain one */
+async function verify(source: Content | string, path: string, options: ExamineOptions): Promise<Examined> {
+  const { files, temporaryDirectory } = options;
+  if (typeof source === 'string') {
+    const opened = await openSource(source, options);
+    return verifyFile(opened.path, path, options).finally(() => opened.release());
+  }
+  const stored = await spool(files, checkedSnapshotStream(source.chunks), temporaryDirectory);
+  return verifyFile(stored.path, entryName(source.names), options).finally(() => stored.remove());
+}
+
+async function verifyFile(path: string, name: string, options: ExamineOptions): Promise<Examined> {
+  try {
+    const verification = await verifySnapshot(path, options);
+    if (isOtherDatabase(verification)) return { state: 'ignored', detail: 'a database without the keys of etcd v3' };
+    const { isSound, digest, problems } = verification;
+    if (!isSound) return { state: 'damaged', detail: problems[0] ?? 'its digest differs' };
+    return await withDatabase(options.files, path, async (database): Promise<Examined> => {
+      const { revision } = revisionBounds(database, 0n);
+      if (digest === 'matches') return { state: 'sound', detail: '', revision, digest: digestOf(database) };
+      if (isMemberDatabase(name))
+        return { state: 'sound', detail: 'a data directory: it has no digest, and its log was not read', revision };
+      // A member's file has unused space after its pages. A snapshot has its digest there.
+      if (database.file.size() === database.size)
+        return { state: 'damaged', detail: 'its digest is missing', revision };
+      return { state: 'sound', detail: "a copy of a member's database: it has no digest", revision };
+    });
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    return failure(error);
+  }
+}
+
+function digestOf({ file }: Database): string {
+  const digest = Buffer.alloc(DIGEST_BYTES);
+  readFully(file, digest, file.size() - DIGEST_BYTES);
+  return digest.toString('hex');
+}

@@ -1,0 +1,64 @@
+/** Lists the files of a folder and its subfolders that may be backups. */
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { FileError, type FileSystem } from '../../../base/index.ts';
+import { BackupError } from '../errors.ts';
+import { isDownload } from './names.ts';
+
+export interface Found {
+  readonly path: string;
+  /** Why it is not opened. */
+  readonly ignored?: string;
+  readonly error?: FileError;
+}
+
+/** More are a sign of a wrong path, such as that of a home directory. */
+const MAX_FILES = 100_000;
+
+/** Of a data directory, only the database is returned. @throws BackupError if there are too many files */
+export function findFiles(files: FileSystem, root: string, maxFiles = MAX_FILES): Found[] {
+  const found: Found[] = [];
+  const visited = new Set<string>();
+  let count = 0;
+  const visit = (path: string, isRoot: boolean): void => {
+    if (++count > maxFiles) throw new BackupError('too-many-files', `${root} has more than ${maxFiles} files`);
+    try {
+      const kind = files.stat(path)?.kind;
+      if (isRoot && kind === undefined) throw new FileError('stat', path, 'ENOENT', 'no such file or directory');
+      const ignored = isRoot ? undefined : whyIgnored(basename(path), kind);
+      if (ignored !== undefined) found.push({ path, ignored });
+      else if (kind === 'file') found.push({ path });
+      else if (isFirstVisit(visited, path)) for (const child of childrenOf(files, path)) visit(child, false);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      found.push({ path, error });
+    }
+  };
+  visit(root, true);
+  return found;
+}
+
+function whyIgnored(name: string, kind: string | undefined): string | undefined {
+  // rsync writes to hidden files, and k3s keeps notes under the names of its snapshots in .metadata.
+  if (name.startsWith('.') || name === 'lost+found') return 'hidden';
+  if (isDownload(name)) return 'an incomplete download';
+  return kind === 'file' || kind === 'directory' ? undefined : 'not a regular file';
+}
+
+function childrenOf(files: FileSystem, directory: string): string[] {
+  const names = files.list(directory);
+  const snap = join(directory, 'snap');
+  const hasSnap = names.includes('snap') && files.stat(snap)?.kind === 'directory';
+  if (hasSnap && files.stat(join(snap, 'db'))) return [join(snap, 'db')];
+  // Without a database, the .snap files have only the v2 store.
+  if (hasSnap && names.includes('wal')) return [];
+  return names.map((name) => join(directory, name));
+}
+
+/** A symbolic link can lead to a folder above it. */
+function isFirstVisit(visited: Set<string>, directory: string): boolean {
+  const info = statSync(directory, { bigint: true, throwIfNoEntry: false });
+  if (info === undefined) return false;
+  const id = info.ino === 0n ? directory : `${info.dev}:${info.ino}`;
+  return visited.size < visited.add(id).size;
+}
