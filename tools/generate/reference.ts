@@ -15,7 +15,7 @@ const HEAD = `# Commands and flags
 
 \`etcdctl help COMMAND\` explains each flag and gives examples, and \`etcdctl options\` explains the global flags.
 Commands and flags in **bold** do not exist in Go's tools of 3.7.
-A command can be abbreviated as long as it is unambiguous.
+A command can be abbreviated as long as it is unambiguous, and \`--version\` is the same as \`version\`.
 `;
 
 const TABLE_HEAD = '| command | what it does | flags |\n|---|---|---|\n';

@@ -11,7 +11,8 @@ import {
 import { expandHome } from '../settings/environment.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { flagName, nearestFlag, parseCsvLine } from '../flags/index.ts';
+import { flagName, parseCsvLine } from '../flags/index.ts';
+import { nearestFlag } from '../flags/suggest.ts';
 import {
   type Connection,
   connectionFlags,

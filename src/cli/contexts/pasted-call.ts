@@ -1,5 +1,6 @@
 import { variableName } from '../settings/environment.ts';
-import { editDistance, flagName, type FlagSpec } from '../flags/index.ts';
+import { flagName, type FlagSpec } from '../flags/index.ts';
+import { editDistance } from '../flags/suggest.ts';
 import { globalFlags } from '../settings/globals.ts';
 import { type Connection, type ConnectionFlag, connectionFlags, fileFlags, secretFlags } from './connection.ts';
 import { inDirectory } from './shell/builtins.ts';

@@ -2,7 +2,7 @@
 import type { Help, Option } from 'commander';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
-import { flagUsages } from '../flags/index.ts';
+import { flagUsages } from '../flags/usage.ts';
 import type { Io } from '../io/io.ts';
 import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from './program.ts';
 

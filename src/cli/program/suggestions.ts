@@ -1,6 +1,7 @@
 /** What a user may have meant by an unknown command or flag: first by meaning, then by spelling. */
 import { aliasOf, type CommandNode } from './command-node.ts';
-import { flagName, type FlagSpecs, nearestFlag, suggest } from '../flags/index.ts';
+import { flagName, type FlagSpecs } from '../flags/index.ts';
+import { nearestFlag, suggest } from '../flags/suggest.ts';
 
 /** Words that people try as the first word, and the commands that do that. Each tool suggests those that it has. */
 const TASKS: Readonly<Record<string, readonly string[]>> = {
