@@ -3,6 +3,7 @@ import { defineCommand, type Invocation } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
 import { type FlagValues, string, uint } from '../flags/index.ts';
+import { prefixArgument, prefixFlag } from '../shared/arguments.ts';
 import { allowsStale, consistencyFlag, readWithProgress } from '../shared/key-reading.ts';
 import { keyBytes } from '../shared/ranges.ts';
 import { usageReport } from './du/report.ts';
@@ -12,6 +13,7 @@ const ranks = ['size', 'versions'] as const;
 const flags = {
   by: string('size', 'what to rank keys by: size, or versions (changes since the key was created)', { values: ranks }),
   limit: uint(10, 'number of keys to show'),
+  ...prefixFlag,
   ...consistencyFlag,
 } as const;
 
@@ -22,9 +24,8 @@ interface Options {
   readonly allowStale: boolean;
 }
 
-function options({ by, limit, consistency }: FlagValues<typeof flags>, { args }: Invocation): Options {
-  const [prefix = ''] = args;
-  if (args.length > 1) throw badArgs('top takes one prefix as argument, or none');
+function options({ by, limit, consistency, ...values }: FlagValues<typeof flags>, { args }: Invocation): Options {
+  const prefix = prefixArgument('top', values, args);
   const rank = ranks.find((name) => name === by);
   if (rank === undefined) throw badArgs(`unknown --by "${by}": must be size or versions`);
   if (limit === 0) throw badArgs('--limit has to be 1 or more');

@@ -1,4 +1,5 @@
 import { messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
+import { bool } from '../flags/index.ts';
 import type { Invocation } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
 
@@ -32,4 +33,21 @@ export function memberIdArgument(text: string): bigint {
   } catch (error) {
     throw badArgs(`bad member ID arg (${messageOf(error)}), expecting ID in Hex`);
   }
+}
+
+/** For commands whose argument is always a prefix, so that the habit from `get` and `del` is no error. */
+export const prefixFlag = { prefix: bool(true, 'the argument is a prefix, as it is without this flag') } as const;
+
+/**
+ * Returns the argument of a command that has `prefixFlag`; empty for all keys.
+ * @throws {CliError} exit code 128
+ */
+export function prefixArgument(
+  name: string,
+  { prefix }: { readonly prefix?: unknown },
+  args: readonly string[],
+): string {
+  if (args.length > 1) throw badArgs(`${name} takes one prefix as argument, or none`);
+  if (prefix === false) throw badArgs(`invalid --prefix=false: the argument of ${name} is always a prefix`);
+  return args[0] ?? '';
 }

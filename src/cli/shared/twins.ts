@@ -8,6 +8,7 @@ import { duration, type FlagSpecs, type FlagValues } from '../flags/index.ts';
 import type { ProgressBar } from '../io/progress.ts';
 import { type AnyCommand, type Command, defineCommand, type Invocation } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
+import { only, prefixArgument, prefixFlag } from './arguments.ts';
 import { readDependencies, readWithProgress } from './key-reading.ts';
 import { withTimeLimit } from './time-limit.ts';
 
@@ -38,10 +39,10 @@ const timeLimitFlags = {
 export function defineTwins<const Specs extends FlagSpecs, Options>(
   twins: Twins<Specs, Options>,
 ): { readonly command: AnyCommand; readonly snapshotCommand: AnyCommand } {
-  const { name, argument, flags, prints } = twins;
-  const isKey = argument === 'key';
+  const { name, prints } = twins;
+  const isKey = twins.argument === 'key';
+  const flags = { ...twins.flags, ...(!isKey && prefixFlag) };
   const usage = isKey ? '<key>' : '[prefix]';
-  const isValid = (args: readonly string[]): boolean => args.length === 1 || (args.length === 0 && !isKey);
   const options = (
     path: string | undefined,
     values: FlagValues<FlagSpecs>,
@@ -49,8 +50,9 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   ): Options & Origin => {
     const timeout = Number(values['timeout']);
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
+    const argument = isKey ? only(invocation, `${name} needs one key`) : prefixArgument(name, values, invocation.args);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both commands have all of `flags`
-    return { ...twins.options(invocation.args[0] ?? '', values as FlagValues<Specs>, invocation), path, timeout };
+    return { ...twins.options(argument, values as FlagValues<Specs>, invocation), path, timeout };
   };
   const common = {
     ...(prints && { prints }),
@@ -64,10 +66,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       flags: { ...flags, ...timeLimitFlags },
       completions: 'keys',
       mutatesCluster: false,
-      options(values, invocation) {
-        if (isValid(invocation.args)) return options(undefined, values, invocation);
-        throw badArgs(isKey ? `${name} needs one key` : `${name} takes one prefix as argument, or none`);
-      },
+      options: (values, invocation) => options(undefined, values, invocation),
     }),
     snapshotCommand: defineCommand<FlagSpecs, Options & Origin>({
       ...common,
@@ -77,7 +76,8 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       offline: true,
       options(values, invocation) {
         const [path, ...args] = invocation.args;
-        if (path !== undefined && isValid(args)) return options(path, values, { ...invocation, args });
+        if (path !== undefined && (isKey ? args.length === 1 : args.length <= 1))
+          return options(path, values, { ...invocation, args });
         throw badArgs(
           `snapshot ${name} needs a filename ${isKey ? 'and a key' : 'as argument and an optional prefix'}`,
         );

@@ -1,9 +1,10 @@
 import { exportKeys, type ExportOptions } from '../../../operations/transfer/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, badFeature } from '../../errors/errors.ts';
+import { badFeature } from '../../errors/errors.ts';
 import { bool, int64 } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
+import { prefixArgument, prefixFlag } from '../../shared/arguments.ts';
 import { allowsStale, consistencyFlag, readDependencies, readWithProgress } from '../../shared/key-reading.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
@@ -32,14 +33,14 @@ export const command = defineCommand({
 Keys with a lease have its time to live. With --decode, the file is for reading only.`,
   examples: ['etcdctl export /app/ >keys.jsonl', 'etcdctl export /registry/configmaps/ --decode --rev=1200'],
   flags: {
+    ...prefixFlag,
     ...consistencyFlag,
     rev: int64(0n, 'read the keys as of this revision'),
     ...valueFlags,
     decode: bool(false, 'write values decoded: Kubernetes objects, JSON and text'),
   },
   options: ({ rev, consistency, ...flags }, { args, given }): Options => {
-    const [prefix = '', ...more] = args;
-    if (more.length > 0) throw badArgs('export takes one prefix as argument, or none');
+    const prefix = prefixArgument('export', flags, args);
     return {
       prefix: keyBytes(prefix),
       allowStale: allowsStale(consistency),
