@@ -71,8 +71,11 @@ async function importFrom(context: Context, input: Spool, options: Options): Pro
 function importReport({ added, replaced, equal, skipped }: ImportReport, isDryRun: boolean): Report {
   const counts = { added, replaced, equal, skipped };
   const more = skipped > 0 ? `, ${skipped} skipped` : '';
+  const words = isDryRun
+    ? `${added} to add, ${replaced} to replace, ${equal} equal${more}; nothing was written (--dry-run)`
+    : `${added} added, ${replaced} replaced, ${equal} equal${more}`;
   return {
-    lines: () => [`+ ${added} ~ ${replaced} = ${equal}${more}`],
+    lines: ({ columns }) => [columns === undefined ? `+ ${added} ~ ${replaced} = ${equal}${more}` : words],
     shape: () => structOf({ ...counts, dry_run: isDryRun || undefined }),
     table: () => factTable(counts),
   };

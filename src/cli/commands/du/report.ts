@@ -92,21 +92,28 @@ export function usageName({ name }: UsageRow, of: Usage['of'], isHex: boolean): 
   return name.length === 0 ? 'total' : keyText(name, isHex);
 }
 
-/** Returns a line per row: `150 kB, 300, /registry/events/`. On a terminal, the columns are aligned and have bars. */
+/** Returns a line per row: `150 kB, 300, /registry/events/`. On a terminal, the columns have titles and bars. */
 function usageLines(usage: Usage, view: View): Line[] {
   const { of, rows, total } = usage;
   const all = total === undefined ? rows : [...rows, total];
   const columns = shownColumns([size, ...measures.filter((column) => column !== size)], all);
-  const cellsOf = (row: UsageRow): string[] =>
-    columns.map((column) => cellOf(column, row, view) + (column === history ? ' history' : ''));
   if (view.columns === undefined) {
     return all.map((row) => {
-      const before = `${cellsOf(row).join(', ')}, `;
+      const before = columns
+        .map((column) => `${cellOf(column, row, view)}${column === history ? ' history' : ''}, `)
+        .join('');
       return row.name?.length ? keyLine(before, row.name, view) : before + usageName(row, of, view.hex);
     });
   }
   const barOf = barsOf(usage, view.columns);
-  const lines = all.map((row) => ({ cells: cellsOf(row), rest: [...barOf(row), usageName(row, of, view.hex)] }));
+  if (all.length === 0) return [];
+  const lines = [
+    { cells: columns.map(titleOf), rest: [...barOf(undefined), of.toUpperCase()] },
+    ...all.map((row) => ({
+      cells: columns.map((column) => cellOf(column, row, view)),
+      rest: [...barOf(row), usageName(row, of, view.hex)],
+    })),
+  ];
   const widths = columns.map((_, at) => maxOf(lines.map(({ cells }) => cells[at]?.length ?? 0)));
   return lines.map(({ cells, rest }) =>
     [...cells.map((cell, at) => cell.padStart(widths[at] ?? 0)), ...rest].join('  '),
@@ -121,11 +128,11 @@ const barColumns = 20;
 const enoughColumns = 60;
 
 /** Returns a function that draws a row's share of the total, or of the largest row; as a cell, or none. */
-function barsOf({ rows, total }: Usage, columns: number): (row: UsageRow) => readonly string[] {
+function barsOf({ rows, total }: Usage, columns: number): (row: UsageRow | undefined) => readonly string[] {
   if (columns < enoughColumns || rows.length < 2) return () => [];
   const whole = maxOf((total === undefined ? rows : [total]).map(amountOf));
   return (row) => {
-    const length = row === total ? 0 : Math.round((barColumns * amountOf(row)) / whole);
+    const length = row === undefined || row === total ? 0 : Math.round((barColumns * amountOf(row)) / whole);
     return ['█'.repeat(length).padEnd(barColumns)];
   };
 }

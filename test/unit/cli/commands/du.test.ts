@@ -64,17 +64,18 @@ describe('du', () => {
     expect(await runCli(['du', ...argv], member())).toMatchObject({ code: 0, out, err: '' });
   });
 
-  it('has aligned columns and bars on a terminal, without bars on a narrow one', async () => {
+  it('has titles, aligned columns and bars on a terminal, without bars on a narrow one', async () => {
     const du = async (columns: number) => (await runCli(['du'], member(), { tty: true, columns })).out;
     expect(await du(80)).toBe(
       `${[
-        '460 B  3  ██████████████        /registry/pods/',
-        '124 B  1  ████                  /registry/minions/',
-        ' 49 B  1  ██                    /registry/cert-manager.io/',
-        '649 B  6                        total',
+        ' SIZE  KEYS                        PREFIX',
+        '460 B     3  ██████████████        /registry/pods/',
+        '124 B     1  ████                  /registry/minions/',
+        ' 49 B     1  ██                    /registry/cert-manager.io/',
+        '649 B     6                        total',
       ].join('\n')}\n`,
     );
-    expect(await du(59)).toContain('460 B  3  /registry/pods/\n');
+    expect(await du(59)).toContain(' SIZE  KEYS  PREFIX\n460 B     3  /registry/pods/\n');
   });
 
   it('counts superseded and deleted revisions of a snapshot with --history', async () => {
