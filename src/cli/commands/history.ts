@@ -1,6 +1,9 @@
-import { type KeyRange, utf8Encode } from '../../base/index.ts';
+import { type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { ClientError } from '../../client/index.ts';
 import { type Decoder, decoderFor, isKubernetes } from '../../kubernetes/index.ts';
 import type { HistoryOptions } from '../../operations/history/index.ts';
+import type { KeySource } from '../../operations/source/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { valueLines } from '../printers/decoded/changes.ts';
 import { diffLines } from '../printers/decoded/line-diff.ts';
@@ -34,10 +37,14 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   const { values, range, withPrevious } = options;
   const { print, settings } = context;
   const encryption = await readEncryptionConfig(values.encryptionConfig);
-  const { header, events, compactRevision, omitted, warnings } = await withKeySource(
+  const [{ header, events, compactRevision, omitted, warnings }, isOnlyPrefix] = await withKeySource(
     context,
     options,
-    (source) => source.history(range, options),
+    async (source) => {
+      const history = await source.history(range, options);
+      const isMissingKey = history.events.length === 0 && range.range_end.length === 0;
+      return [history, isMissingKey && (await hasKeysBelow(source, range.key))] as const;
+    },
     progressBar(context.io, 'revisions'),
   );
   const kvs = events.flatMap(({ kv, prev_kv }) => [kv ?? [], prev_kv ?? []].flat());
@@ -59,10 +66,24 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   else if (decode) print.decodedWatch(update, decode);
   else print.watch(update);
   for (const warning of warnings) context.note(`Warning: ${warning}`);
-  if (events.length === 0) context.inform('no versions found');
+  if (isOnlyPrefix)
+    context.note(`no versions of ${printable(range.key)}, but of keys that begin with it: add --prefix`);
+  else if (events.length === 0) context.inform('no versions found');
   if (omitted > 0) context.inform(`older changes not shown: ${omitted} (--limit)`);
   if (compactRevision > 0n)
     context.note(`the history is compacted at revision ${compactRevision}: earlier changes may be missing`);
+}
+
+/** Whether keys with a prefix exist, or did so. It is only for a hint: a user may lack the permission to read them. */
+async function hasKeysBelow(source: KeySource, prefix: Uint8Array): Promise<boolean> {
+  const range = prefixRange(prefix);
+  try {
+    for await (const [first] of source.scan(range, true)) if (first !== undefined) return true;
+    return (await source.history(range, { limit: 1, withPrevious: false })).events.length > 0;
+  } catch (error) {
+    if (error instanceof ClientError || error instanceof OperationError) return false;
+    throw error;
+  }
 }
 
 interface Style {

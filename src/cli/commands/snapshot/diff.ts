@@ -1,4 +1,4 @@
-import { etcdutl, type KeyRange, messageOf } from '../../../base/index.ts';
+import { etcdutl, type KeyRange, messageOf, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
@@ -83,17 +83,25 @@ function* peeked(keys: readonly LiveKey[]): Generator<{ readonly key: Uint8Array
 }
 
 async function run(context: Context, { paths, range, exitCode, timeout, values }: Options): Promise<number> {
-  const { diffKeys } = await import('../../../offline/snapshot/index.ts');
+  const { diffKeys, liveKeys } = await import('../../../offline/snapshot/index.ts');
   const print = await printerOf(context, values);
   const [first, second] = paths;
   const differences = await withKeys(context, { path: first, timeout }, (before, signal) =>
-    withKeys(context, { path: second, timeout }, (after) =>
-      printInBatches(
-        diffKeys(before, after, { ...(range && { range }), signal }),
-        context.settings.format,
-        print,
-      ).catch((error: unknown) => blameEither(error, [first, second])),
-    ),
+    withKeys(context, { path: second, timeout }, async (after) => {
+      const diff = (keys: KeyRange | undefined) => diffKeys(before, after, { ...(keys && { range: keys }), signal });
+      try {
+        const count = await printInBatches(diff(range), context.settings.format, print);
+        const isMissingKey =
+          count === 0 && range?.range_end.length === 0 && (await liveKeys(before, { range, signal }).next()).done;
+        if (isMissingKey && !(await diff(prefixRange(range.key)).next()).done)
+          context.note(
+            `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`,
+          );
+        return count;
+      } catch (error) {
+        return blameEither(error, [first, second]);
+      }
+    }),
   );
   return exitCode && differences > 0 ? ExitCode.Error : ExitCode.Success;
 }
