@@ -1,7 +1,7 @@
 import { type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
-import { type Decoder, decoderFor, isKubernetes } from '../../kubernetes/index.ts';
+import { type Decoder, isKubernetes } from '../../kubernetes/index.ts';
 import type { HistoryOptions } from '../../operations/history/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
@@ -18,6 +18,7 @@ import { keyRange } from '../shared/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../shared/twins.ts';
 import { readEncryptionConfig } from '../shared/values/encryption-config.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../shared/values/flags.ts';
+import { decoderOf } from '../shared/values/print.ts';
 import { watchMethod } from '../shared/values/printer.ts';
 
 const flags = {
@@ -51,7 +52,7 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   const isSimple = settings.format === 'simple';
   const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && withPrevious));
   const isDecoded = values.form === 'decoded' || (decodesObjects && kvs.some(({ value }) => isKubernetes(value)));
-  const decode = isDecoded ? await decoderFor(kvs, encryption) : undefined;
+  const decode = isDecoded ? await decoderOf(isSimple ? 'decoded' : values.form, kvs, encryption) : undefined;
   const update = {
     header,
     events,
@@ -63,7 +64,7 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   };
   if (isSimple)
     for (const event of events) print.line(versionText(event, { decode, isDiff: withPrevious, isHex: settings.hex }));
-  else if (decode) print.decodedWatch(update, decode);
+  else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
   else print.watch(update);
   for (const warning of warnings) context.note(`Warning: ${warning}`);
   if (isOnlyPrefix)

@@ -97,8 +97,11 @@ export interface Printer {
 export type Facts = Readonly<Record<string, string | bigint | number | boolean | readonly string[]>>;
 
 export interface DecodedOptions {
-  /** Writes IDs as the format does without decoding, not in hexadecimal. */
-  readonly hasDecimalIds?: boolean;
+  /**
+   * The response is decoded without `--decode`, because it has an object of Kubernetes. Its header, IDs and binary data
+   * are written as in any other response.
+   */
+  readonly isImplicit?: boolean;
 }
 
 export interface GetPrintOptions {

@@ -4,23 +4,35 @@ import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { changeKind } from '../stored.ts';
 import { hex } from '../text.ts';
+import { YamlBinary } from './yaml-text.ts';
 
 interface Members {
   readonly [name: string]: JsonInput | undefined;
 }
 
 /** The members of a key-value pair whose value is printed as what it is. */
-export function entryOf(kv: KeyValue, decode: Decoder, idText: (id: bigint) => string = hex): Members {
+export function entryOf(
+  kv: KeyValue,
+  decode: Decoder,
+  idText: (id: bigint) => string = hex,
+  isImplicit = false,
+): Members {
   const key = utf8DecodeStrict(kv.key);
   const decoded = decode(kv);
+  const isBinary = isImplicit && decoded.type === 'base64';
   return {
-    ...(key === undefined ? { key64: kv.key } : { key }),
+    ...(key === undefined ? { key: isImplicit ? new YamlBinary(kv.key) : undefined, key64: kv.key } : { key }),
     create_revision: kv.create_revision,
     mod_revision: kv.mod_revision,
     version: kv.version,
     lease: idText(kv.lease),
     value_type: decoded.type,
-    value: decoded.type === 'encrypted' ? { encrypted: { ...decoded.value } } : decoded.value,
+    value:
+      decoded.type === 'encrypted'
+        ? { encrypted: { ...decoded.value } }
+        : isBinary
+          ? new YamlBinary(kv.value)
+          : decoded.value,
     ...remarks(decoded),
   };
 }

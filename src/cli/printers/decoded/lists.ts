@@ -1,4 +1,4 @@
-import { formatJson } from '../../../base/index.ts';
+import { formatJson, type JsonInput } from '../../../base/index.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { DecodedOptions, Printer, PrinterOptions } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
@@ -26,14 +26,19 @@ export function decodedJsonPrinter({ out }: PrinterOptions): Pick<Printer, Metho
 }
 
 /** The methods of yaml. @param begin is called before each document */
-export function decodedYamlPrinter({ out }: PrinterOptions, begin: (sink: Sink) => void): Pick<Printer, Methods> {
+export function decodedYamlPrinter(
+  { out, hex: isHex }: PrinterOptions,
+  begin: (sink: Sink) => void,
+): Pick<Printer, Methods> {
   const print = printTo(out);
   return {
-    ...listPrinter((document) =>
-      print((sink) => {
-        begin(sink);
-        writeYamlDocument(sink, document);
-      }),
+    ...listPrinter(
+      (document) =>
+        print((sink) => {
+          begin(sink);
+          writeYamlDocument(sink, document);
+        }),
+      isHex,
     ),
     decodedDiff: (changes, decode) =>
       print((sink) => {
@@ -46,13 +51,27 @@ export function decodedYamlPrinter({ out }: PrinterOptions, begin: (sink: Sink) 
   };
 }
 
-function listPrinter(write: (document: ListDocument) => void): Pick<Printer, 'decodedGet' | 'decodedWatch'> {
+function listPrinter(
+  write: (document: ListDocument) => void,
+  isHex = true,
+): Pick<Printer, 'decodedGet' | 'decodedWatch'> {
+  const idText = (how: DecodedOptions | undefined): ((id: bigint) => string) =>
+    how?.isImplicit && !isHex ? String : hex;
+  const headerOf = (header: ResponseHeader | undefined, how: DecodedOptions | undefined): JsonInput =>
+    header === undefined
+      ? null
+      : {
+          cluster_id: idText(how)(header.cluster_id),
+          member_id: how?.isImplicit ? idText(how)(header.member_id) : undefined,
+          revision: header.revision,
+          raft_term: how?.isImplicit ? header.raft_term : undefined,
+        };
   return {
     decodedGet: ({ header, kvs, count, more }, decode, how) =>
       write({
         before: { header: headerOf(header, how) },
         name: 'kvs',
-        items: mapped(kvs, (kv) => entryOf(kv, decode, idText(how))),
+        items: mapped(kvs, (kv) => entryOf(kv, decode, idText(how), how?.isImplicit)),
         after: { count, more },
       }),
     decodedWatch: (update, decode, how) =>
@@ -61,21 +80,13 @@ function listPrinter(write: (document: ListDocument) => void): Pick<Printer, 'de
         name: 'events',
         items: mapped(update.events, ({ type, kv, prev_kv }) => ({
           type: eventTypeName(type),
-          ...(kv && entryOf(kv, decode, idText(how))),
-          prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how)),
+          ...(kv && entryOf(kv, decode, idText(how), how?.isImplicit)),
+          prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how), how?.isImplicit),
         })),
         after: { compact_revision: update.compactRevision, canceled: update.canceled, created: update.created },
       }),
   };
 }
-
-const idText = (how: DecodedOptions | undefined): ((id: bigint) => string) => (how?.hasDecimalIds ? String : hex);
-
-const headerOf = (
-  header: ResponseHeader | undefined,
-  how: DecodedOptions | undefined,
-): { cluster_id: string; revision: bigint } | null =>
-  header === undefined ? null : { cluster_id: idText(how)(header.cluster_id), revision: header.revision };
 
 function* mapped<From, To>(items: readonly From[], change: (item: From) => To): Iterable<To> {
   for (const item of items) yield change(item);

@@ -8,6 +8,9 @@ export function yamlText(value: JsonInput): string {
   return isBlock(value) ? block(value, '') : `${scalar(value, '')}\n`;
 }
 
+/** Bytes that are written with the tag `!!binary`. Other bytes become a string in base64, as in JSON. */
+export class YamlBinary extends Uint8Array {}
+
 type Collection = readonly JsonInput[] | { readonly [name: string]: JsonInput | undefined };
 
 /** Array.isArray does not narrow a readonly array. */
@@ -43,6 +46,7 @@ const nameText = (name: string): string => (isPlain(name) ? name : quoted(name))
 /** @param indent that of the line on which the value begins */
 function scalar(value: JsonInput, indent: string): string {
   if (typeof value === 'string') return stringText(value, indent);
+  if (value instanceof YamlBinary) return `!!binary ${Buffer.from(value).toString('base64')}`;
   if (value instanceof Uint8Array) return stringText(Buffer.from(value).toString('base64'), indent);
   if (typeof value === 'object' && value !== null) return isList(value) ? '[]' : '{}';
   return String(value);

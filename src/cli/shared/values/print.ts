@@ -1,3 +1,4 @@
+import { utf8DecodeStrict } from '../../../base/index.ts';
 import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
 import type { WatchUpdate } from '../../../client/index.ts';
 import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
@@ -38,12 +39,12 @@ export function decodingPrinter(
     if (form === 'auto' && !response.kvs.some(({ value }) => isKubernetes(value)))
       return context.print.get(response, how);
     const decode = await decoderOf(form, response.kvs, encryption);
-    context.print.decodedGet(response, decode, { ...how, hasDecimalIds: form === 'auto' && !context.settings.hex });
+    context.print.decodedGet(response, decode, { ...how, isImplicit: form === 'auto' });
   };
 }
 
 /** Without --decode, a value that is no object must not change its form because an object is beside it. */
-async function decoderOf(
+export async function decoderOf(
   form: ValueForm,
   kvs: readonly KeyValue[],
   encryption: EncryptionConfig | undefined,
@@ -52,7 +53,8 @@ async function decoderOf(
   if (form !== 'auto') return decode;
   return (kv) => {
     const decoded = decode(kv);
-    return decoded.type === 'json' ? { type: 'text', value: Buffer.from(kv.value).toString() } : decoded;
+    const text = decoded.type === 'json' || decoded.type === 'base64' ? utf8DecodeStrict(kv.value) : undefined;
+    return text === undefined ? decoded : { type: 'text', value: text };
   };
 }
 
@@ -89,7 +91,7 @@ export async function objectUpdatePrinter(
       if (form === 'auto' && !kvs.some(({ value }) => isKubernetes(value))) return print.watch(update);
       const decode = await decoderOf(form, kvs, encryption);
       if (isForPeople) print.decodedChanges(update, decode, new Date());
-      else print.decodedWatch(update, decode, { hasDecimalIds: form === 'auto' && !settings.hex });
+      else print.decodedWatch(update, decode, { isImplicit: form === 'auto' });
     },
   };
 }
