@@ -1,5 +1,5 @@
 const ZERO = 0x30;
-/** For more bytes, a call of the runtime's own copy pays. */
+/** Above this size, `set` is faster than a loop. */
 const FEW_BYTES = 160;
 
 /** Each function writes into `to` from `at` on, and returns the position after what it has written. */

@@ -20,7 +20,7 @@ const LABELS = {
   end: Buffer.from('\n'),
 };
 /** The labels and numbers of a pair. */
-const MOST_AROUND = 200;
+const MAX_OVERHEAD_BYTES = 200;
 const SHORT_BYTES = 8 * 1024;
 
 export function packedFields({ out, hex }: Pick<PrinterOptions, 'out' | 'hex'>): RangePrinter {
@@ -43,7 +43,7 @@ export function packedFields({ out, hex }: Pick<PrinterOptions, 'out' | 'hex'>):
         kvs.read(index, pair);
         const length = pair.keyEnd - pair.keyStart + pair.valueEnd - pair.valueStart;
         isPlain = false;
-        if (length <= SHORT_BYTES && !hex) sink.fill(MOST_AROUND + length, writePlain);
+        if (length <= SHORT_BYTES && !hex) sink.fill(MAX_OVERHEAD_BYTES + length, writePlain);
         if (isPlain) continue;
         writeKv(page, '', pair.keyValue());
         page.flush();
