@@ -9,6 +9,9 @@ export const etcdutlTree: CommandNode = {
   summary: "A command line tool for etcd's data files, for Node.js.",
   persistentFlags: utlFlags,
   children: [
+    parent('check', 'Check a data directory before an upgrade', [
+      leaf('v2store', 'Check for content of the v2 API', () => import('./commands/utl/check-v2store.ts')),
+    ]),
     leaf('compact', 'Free the space of a stopped member that is full', () => import('./commands/utl/compact.ts')),
     {
       name: 'completion',

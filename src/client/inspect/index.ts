@@ -3,6 +3,6 @@
  * cluster.
  */
 export { readCertificateFile, readServedCertificate, type ServedCertificate } from './certificates.ts';
-export { fetchMetrics, parseMetrics, readMetrics, type Sample } from './metrics.ts';
+export { fetchMetrics, fetchPage, parseMetrics, readMetrics, type Sample } from './metrics.ts';
 export { likelyMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
 export { acceptsConnections } from './socket.ts';

@@ -1,6 +1,6 @@
 import type { Reach } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
-import { httpGet } from './http.ts';
+import { type HttpAnswer, httpGet } from './http.ts';
 
 /** One value of a metric: `name{label="value"} 1.5`. */
 export interface Sample {
@@ -21,11 +21,16 @@ export const readMetrics = async (url: string, reach: Reach, timeoutMs: number):
 
 /** Like `readMetrics`, without parsing them. */
 export async function fetchMetrics(url: string, reach: Reach, timeoutMs: number): Promise<string> {
-  const [endpoint] = readEndpoints([url], reach.tls !== undefined);
-  if (endpoint === undefined || 'problem' in endpoint) throw new Error(`${url} is no address`);
-  const { status, text } = await httpGet(endpoint, reach, { path: '/metrics', timeoutMs, maxBytes });
+  const { status, text } = await fetchPage(url, '/metrics', reach, timeoutMs);
   if (status !== 200) throw new Error(`the answer has status ${status}`);
   return text;
+}
+
+/** Gets a path at a member's URL. @throws Error if there is no complete answer in time */
+export async function fetchPage(url: string, path: string, reach: Reach, timeoutMs: number): Promise<HttpAnswer> {
+  const [endpoint] = readEndpoints([url], reach.tls !== undefined);
+  if (endpoint === undefined || 'problem' in endpoint) throw new Error(`${url} is no address`);
+  return httpGet(endpoint, reach, { path, timeoutMs, maxBytes });
 }
 
 /** Parses the text format of Prometheus. Lines without a number are passed over. */

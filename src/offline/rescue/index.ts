@@ -10,4 +10,6 @@ export { type Inspection, inspectDataDirs, type Inspections } from './inspect/in
 export { type ListedEntry, listEntries, type ListOptions } from './log/list.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';
 export { salvage } from './salvage/salvage.ts';
+export { readStoredState } from './upgrade/stored-state.ts';
+export { findCustomV2Content } from './upgrade/v2-content.ts';
 export type { RescueDependencies } from './workspace.ts';

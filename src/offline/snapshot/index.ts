@@ -35,3 +35,4 @@ export { spool } from './source/spool.ts';
 export { checkedSnapshotStream } from './source/stream.ts';
 export { formatOf, formatOfFile } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
+export { readMembers } from './restore/snapshot-members.ts';

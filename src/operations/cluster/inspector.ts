@@ -15,6 +15,7 @@ export interface Inspector {
   readonly metricsUrls: readonly string[];
   likelyMetricsUrls(clientUrl: string): Promise<MetricsUrls>;
   metrics(url: string, timeoutMs: number): Promise<readonly Sample[]>;
+  page(url: string, path: string, timeoutMs: number): Promise<{ readonly status: number; readonly text: string }>;
   /** Returns undefined for a URL without TLS. */
   certificate(url: string, use: 'client' | 'peer', timeoutMs: number): Promise<ServedCertificate | undefined>;
   certificateFiles(): Promise<readonly FileCertificate[]>;
@@ -26,6 +27,7 @@ export const createInspector = (config: ClientConfig): Inspector => ({
   metricsUrls: config.metricsUrls ?? [],
   likelyMetricsUrls: async (clientUrl) => (await load()).likelyMetricsUrls(clientUrl, config),
   metrics: async (url, timeoutMs) => (await load()).readMetrics(url, config, timeoutMs),
+  page: async (url, path, timeoutMs) => (await load()).fetchPage(url, path, config, timeoutMs),
   // Peers show their certificate to clients without one. Ours is not meant for them.
   certificate: async (url, use, timeoutMs) =>
     (await load()).readServedCertificate(url, use === 'client' ? config : { ...config, tls: undefined }, timeoutMs),

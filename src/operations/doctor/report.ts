@@ -61,6 +61,7 @@ export type FindingCode =
   | 'space-reclaimable'
   | 'versions-differ'
   | 'downgrade-in-progress'
+  | 'release-data-fault'
   | 'learner-ready'
   | 'learner-unreachable'
   | 'learner-not-started'
@@ -125,6 +126,9 @@ export interface DoctorReport {
   readonly tookMs: number;
 }
 
+/** It is about the release, not about the state of the cluster, so it fails no check, not even a strict one. */
+export const isAdvice = ({ code }: Finding): boolean => code === 'release-data-fault';
+
 /** Whether a check has found nothing, and was not skipped as a whole. */
 export const hasPassed = ({ findings, skipped, measured }: CheckResult): boolean =>
-  findings.length === 0 && (skipped.length === 0 || measured.length > 0);
+  findings.every(isAdvice) && (skipped.length === 0 || measured.length > 0);

@@ -19,6 +19,7 @@ import {
   type CheckResult,
   type DoctorReport,
   type Finding,
+  isAdvice,
   type OptionalCheckName,
   requiredChecks,
 } from './report.ts';
@@ -39,12 +40,20 @@ export const optionalChecks: readonly OptionalCheckName[] = checkNames.filter(
 );
 
 /** @throws ClientError if no endpoint returns the list of members */
-export async function runDoctor(deps: DoctorDependencies, options: DoctorOptions = {}): Promise<DoctorReport> {
+export const runDoctor = async (deps: DoctorDependencies, options: DoctorOptions = {}): Promise<DoctorReport> =>
+  (await examineCluster(deps, options)).report;
+
+/** Like `runDoctor`, with the facts for further questions. There are none if the login has failed. */
+export async function examineCluster(
+  deps: DoctorDependencies,
+  options: DoctorOptions,
+): Promise<{ readonly report: DoctorReport; readonly facts?: Facts }> {
   const startMs = performance.now();
   const facts = await factsOf(deps).catch(requestFailure);
-  if (!(facts instanceof ClientError)) return report(options, startMs, (check) => examine(facts, check));
+  if (!(facts instanceof ClientError))
+    return { facts, report: await report(options, startMs, (check) => examine(facts, check)) };
   if (!hasNoLeader(facts)) throw facts;
-  return report(options, startMs, (check) => withoutLogin(facts, check));
+  return { report: await report(options, startMs, (check) => withoutLogin(facts, check)) };
 }
 
 async function factsOf(deps: DoctorDependencies): Promise<Facts> {
@@ -87,7 +96,7 @@ async function report(
   );
   const isOk = results.every(
     (result) =>
-      result.findings.every(({ level }) => level === 'warn' && !isStrict) &&
+      result.findings.every((finding) => isAdvice(finding) || (finding.level === 'warn' && !isStrict)) &&
       result.skipped.every(({ code }) => code === 'skip-requested' || !isStrict),
   );
   return { isOk, results, tookMs: performance.now() - startMs };

@@ -11,8 +11,8 @@ import { applyChange } from './apply/apply-change.ts';
 import { Quota } from './requests/quota.ts';
 import { State } from './state.ts';
 
-export { decodeRequest } from './apply/store-request.ts';
-export { applyMemberChange, emptyRoster, pathsOf, rosterOf } from './membership/stored-members.ts';
+export { decodeRequest, isStoreRequest } from './apply/store-request.ts';
+export { applyMemberChange, customPathsOf, emptyRoster, pathsOf, rosterOf } from './membership/stored-members.ts';
 
 /** The minimum lease TTL with etcd's default election timeout. A server raises TTLs to its own minimum when it starts. */
 const MIN_TTL_SECONDS = 2n;

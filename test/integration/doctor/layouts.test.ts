@@ -22,7 +22,8 @@ async function doctor({ home, credentials }: Nodes, flags: readonly string[]) {
   const checks: Entry[] = JSON.parse(String(stdout)).checks;
   return {
     exitCode,
-    findings: checks.filter(({ level }) => level !== 'ok' && level !== 'skipped'),
+    // The warning about an old release does not depend on the layout.
+    findings: checks.filter(({ level, code }) => !['ok', 'skipped'].includes(level) && code !== 'release-data-fault'),
     skips: checks.filter(({ level }) => level === 'skipped'),
     text: `${JSON.stringify(checks.filter(({ level }) => level !== 'ok'))}\n${String(stderr)}`,
   };

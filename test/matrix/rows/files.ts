@@ -131,6 +131,10 @@ export const fileRows: Rows = {
     goal: ({ out }) => expect(out).toContain('will start'),
     safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
   })),
+  'etcdutl check v2store': onFiles(({ dataDir }) => ({
+    args: `--data-dir=${dataDir}`,
+    goal: ({ out }) => expect(out).toContain('No custom content'),
+  })),
   'etcdutl wal --key=/app/key': onFiles(({ world }) => ({
     args: world.members[0]!.dataDir,
     goal: ({ out }) => expect(out).toMatch(/first[^]*second/),

@@ -4,31 +4,56 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { inspectionReport } from './reports.ts';
 import { lockFlags, lockTimeoutMs } from '../snapshot/lock-flags.ts';
+import { hasPassed } from '../../../upgrade/index.ts';
+import { withUpgrade } from '../upgrade/report.ts';
+import { upgradeTarget, upgradeToFlag } from '../upgrade/target.ts';
 import { withProgress } from './rescue.ts';
 
 export const command = defineCommand({
   usage: '<data-dir>... [options]',
   long: `Check the database, the log and the .snap files of a stopped member: whether etcd will start, why not, and what to do.
-With several directories, also print which is furthest. Changes nothing. The exit code is 0 only if etcd will start on all.`,
-  examples: ['etcdutl inspect /var/lib/etcd', 'etcdutl inspect m1.etcd m2.etcd m3.etcd -w json'],
+With several directories, also print which is furthest. Changes nothing. The exit code is 0 only if etcd will start on all.
+With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle either.`,
+  examples: [
+    'etcdutl inspect /var/lib/etcd',
+    'etcdutl inspect m1.etcd m2.etcd m3.etcd -w json',
+    'etcdutl inspect --upgrade-to=3.6 --definition=/etc/kubernetes/manifests/etcd.yaml /var/lib/etcd',
+  ],
   flags: {
     walDir: stringSlice([], 'directory of the write-ahead log, if it is elsewhere; one for each data directory'),
+    upgradeTo: upgradeToFlag,
+    definition: stringSlice(
+      [],
+      "with --upgrade-to: the member's manifest, unit, environment or configuration file; one for each data directory",
+    ),
     ...lockFlags,
   },
   offline: true,
   prints: () => ['report'],
-  options({ walDir, timeout }, { args }) {
+  options({ walDir, upgradeTo, definition, timeout }, { args, given }) {
     if (args.length === 0) throw badArgs('inspect requires a data directory');
     if (walDir.length > 0 && walDir.length !== args.length)
       throw badArgs('--wal-dir must be given once for each data directory');
-    return { targets: args.map((dataDir, i) => ({ dataDir, walDir: walDir[i] || undefined })), timeout };
+    const target = upgradeTarget(upgradeTo, given.has('upgradeTo'));
+    if (definition.length > 0 && target === undefined) throw badArgs('--definition requires --upgrade-to');
+    if (definition.length > 0 && definition.length !== args.length)
+      throw badArgs('--definition must be given once for each data directory');
+    const targets = args.map((dataDir, i) => ({ dataDir, walDir: walDir[i] || undefined }));
+    return { targets, target, definitionFiles: definition, timeout };
   },
-  async run({ io, print }, { targets, timeout }) {
+  async run({ io, print }, { targets, target, definitionFiles, timeout }) {
     const { inspectDataDirs } = await import('../../../offline/rescue/index.ts');
     const result = await withProgress(io, (dependencies) =>
       inspectDataDirs(dependencies, targets, lockTimeoutMs(timeout)),
     );
-    print.report(inspectionReport(result));
-    return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;
+    const report = inspectionReport(result);
+    if (target === undefined) {
+      print.report(report);
+      return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;
+    }
+    const { assessInspected } = await import('../upgrade/facts.ts');
+    const upgrade = assessInspected(result.members, definitionFiles, target);
+    print.report(withUpgrade(report, upgrade));
+    return hasPassed(upgrade) ? ExitCode.Success : ExitCode.Error;
   },
 });

@@ -1,5 +1,6 @@
 import { etcdctl } from '../../../base/index.ts';
-import { isAnswering } from '../../cluster/index.ts';
+import { advisedRelease, dataFaultsOf } from '../../../upgrade/index.ts';
+import { type AnsweringMember, isAnswering } from '../../cluster/index.ts';
 import { measured, memberName } from '../finding.ts';
 import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
@@ -28,8 +29,26 @@ export const checkVersions: Check = async (facts) => {
       fix: apart > 1 ? 'etcd supports one minor version at a time' : 'finish the upgrade',
     });
   }
-  if (findings.length > 0) return findings;
-  return states.map(({ member, status }) => measured({ version: status.version }, member));
+  const faults = states.flatMap(dataFaults);
+  if (findings.length > 0) return [...findings, ...faults];
+  return [...states.map(({ member, status }) => measured({ version: status.version }, member)), ...faults];
 };
+
+function dataFaults({ member, status: { version } }: AnsweringMember): Finding[] {
+  const [worst, ...others] = dataFaultsOf(version);
+  const advised = advisedRelease(version);
+  if (worst === undefined || advised === undefined) return [];
+  const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
+  return [
+    {
+      level: 'warn',
+      code: 'release-data-fault',
+      member: memberName(member),
+      text: `etcd ${version} has ${count} ${worst.effect}`,
+      fix: `upgrade to ${advised} or later; to compare the members' data: ${etcdctl`doctor --hash`}`,
+      values: { version, fixed_in: advised, source: worst.source },
+    },
+  ];
+}
 
 const minorOf = (version: string): number => Number(/^\d+\.(\d+)/.exec(version)?.[1] ?? 0);

@@ -61,6 +61,20 @@ export function pathsOf(data: Uint8Array): Map<string, number> {
   return paths;
 }
 
+/**
+ * Reads what etcd 3.6 refuses in a v2 store: keys and directories at the top of `/1`, and users and roles in `/2`. As
+ * in etcd's own check, names that begin with `_` are hidden.
+ */
+export function customPathsOf(data: Uint8Array): string[] {
+  if (data.length === 0) return [];
+  const below = (node: Json): Json[] =>
+    Object.entries(childrenOf(node)).flatMap(([name, child]) => (name.startsWith('_') ? [] : [child]));
+  const { 0: _members, 2: auth, ...others } = childrenOf(field(parseJson(utf8Decode(data)), 'Root'));
+  return [...Object.values(others), ...below(auth)]
+    .flatMap(below)
+    .flatMap((node) => textsOf([field(node, 'Path') ?? null]));
+}
+
 type Json = JsonValue | undefined;
 
 const field = (json: Json, name: string): Json =>

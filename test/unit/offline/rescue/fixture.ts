@@ -70,6 +70,12 @@ export class Log {
     return this;
   }
 
+  remove(id: bigint): this {
+    const change = { id, type: 'ConfChangeRemoveNode', nodeId: id, context: new Uint8Array() } as const;
+    this.#entry(EntryType.CONF_CHANGE, encodeConfChange(change).data);
+    return this;
+  }
+
   commit(): this {
     this.#record(RecordType.STATE, encodeHardState({ term: this.term, vote: 1n, commit: this.index }));
     return this;

@@ -144,6 +144,7 @@ export class SimulatedCluster {
           if (metrics === undefined) throw new Error('status 404');
           return parseMetrics(metrics);
         },
+        page: async () => ({ status: 404, text: '' }),
         certificate: async () => undefined,
         certificateFiles: async () => [],
       },

@@ -50,7 +50,7 @@ describe('the fix and the figures', () => {
 
   it('for an election and a slow member', async () => {
     const cluster = new SimulatedCluster().set(
-      { status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.0' } },
+      { status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.14' } },
       2,
     );
     expect(await doctor(cluster)).toEqual([
@@ -59,7 +59,7 @@ describe('the fix and the figures', () => {
       'run this again; if it stays so, some members cannot reach the others',
       'warn terms-differ cluster: the members are in different terms, so an election is under way: m1 2, m2 3, m3 2',
       'run this again; if it stays so, look at the network between the members',
-      'warn versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.6.0, m3 3.5.30',
+      'warn versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.6.14, m3 3.5.30',
       'finish the upgrade',
       'warn member-lagging m2: is 1000 entries behind the leader; at 5000 it refuses requests',
       'its disk or processor is too slow, or it has just started: run this again in a minute',

@@ -1,0 +1,86 @@
+import { assert, printable } from '../../../base/index.ts';
+import type { Obstacle, UpgradeReport } from '../../../upgrade/index.ts';
+import type { Report, View } from '../../printers/report.ts';
+import { type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
+import type { Listing } from '../../printers/table/draw.ts';
+
+const MARKS = { fail: 'FAIL', warn: 'WARN', unknown: '?   ', skipped: 'skip' } as const;
+const ORDER = Object.keys(MARKS);
+
+/** An obstacle that several members have in common. */
+type Group = Obstacle & { readonly members: readonly string[] };
+
+/** A command's own result, followed by the upgrade. JSON and YAML stay one document. */
+export const withUpgrade = (own: Report, upgrade: UpgradeReport): Report => ({
+  lines: (view) => [...own.lines(view), '', ...stepLines(upgrade, view), verdictLine(upgrade)],
+  table: (view) => [own.table(view), upgradeTable(upgrade)].flat(),
+  shape() {
+    const document = own.shape();
+    assert(document instanceof Struct, 'a report is an object');
+    return new Struct([...document.fields, ['upgrade', upgradeShape(upgrade)]]);
+  },
+});
+
+const upgradeTable = (upgrade: UpgradeReport): Listing => ({
+  texts: [],
+  head: ['BEFORE', 'LEVEL', 'MEMBERS', 'OBSTACLE', 'FIX'],
+  rows: [
+    ...(upgrade.steps.length === 0 ? [upgrade] : upgrade.steps).flatMap(({ to }, at) =>
+      groupsOf(upgrade, at).map(({ level, members, text, fix = '' }) => [to, level, members.join(', '), text, fix]),
+    ),
+    [upgrade.steps[0]?.to ?? upgrade.to, upgrade.verdict, '', verdictLine(upgrade), ''],
+  ].map((row) => row.map((cell) => printable(cell))),
+});
+
+/** The obstacles of one step, the worst first. */
+function groupsOf({ steps, obstacles, later }: UpgradeReport, at: number): Group[] {
+  const groups = new Map<string, Group>();
+  for (const obstacle of at === 0 ? obstacles : later.filter(({ before }) => before === steps[at]?.to)) {
+    const key = JSON.stringify([obstacle.level, obstacle.text, obstacle.fix]);
+    const members = [...(groups.get(key)?.members ?? []), ...(obstacle.member === undefined ? [] : [obstacle.member])];
+    groups.set(key, { ...obstacle, members });
+  }
+  return [...groups.values()].toSorted((a, b) => ORDER.indexOf(a.level) - ORDER.indexOf(b.level));
+}
+
+function stepLines(upgrade: UpgradeReport, { paint }: View): string[] {
+  const mark = (level: Obstacle['level']): string =>
+    paint?.out === undefined || level === 'skipped'
+      ? MARKS[level]
+      : paint.out[level === 'fail' ? 'bad' : 'doubtful'](MARKS[level]);
+  const obstacleLines = (at: number): string[] =>
+    groupsOf(upgrade, at).flatMap(({ level, members, text, fix }) => [
+      `  ${mark(level)}  ${printable(members.length === 0 ? text : `${members.join(', ')}: ${text}`)}`,
+      ...(fix === undefined ? [] : [`        ${printable(fix)}`]),
+    ]);
+  if (upgrade.steps.length === 0) return obstacleLines(0);
+  return upgrade.steps.flatMap(({ from, to, advised }, at) => [
+    `${at === 0 ? 'next' : 'then'}: ${from} to ${to}${advised === undefined ? '' : ` (use ${advised} or later)`}`,
+    ...obstacleLines(at),
+  ]);
+}
+
+function verdictLine({ verdict, from, to, steps: [next, following] }: UpgradeReport): string {
+  const step = next === undefined ? `the upgrade to ${to}` : `the step to ${next.to}`;
+  const again = next && following ? `; finish it on all members, and check again before ${following.to}` : '';
+  return {
+    safe: `${step} is safe${again}`,
+    partial: `no obstacle to ${step} was found, but not everything was checked${again}`,
+    done: `the cluster version is already ${from}: no step is left`,
+    unsafe: `${step} is not safe`,
+    unknown: `it is unknown whether ${step} is safe`,
+  }[verdict];
+}
+
+const obstacleShape = ({ level, code, member, text, fix, source }: Obstacle, before?: string): Shape =>
+  structOf({ before, level, code, member, text, fix, source });
+
+const upgradeShape = ({ from, to, verdict, steps, obstacles, later }: UpgradeReport): Shape =>
+  new Struct([
+    ['from', from ?? null],
+    ['to', to],
+    ['verdict', verdict],
+    ['steps', steps.map((step) => structOf({ ...step, advised: step.advised ?? null }))],
+    ['obstacles', obstacles.map((obstacle) => obstacleShape(obstacle))],
+    ['later', later.map((obstacle) => obstacleShape(obstacle, obstacle.before))],
+  ]);

@@ -1,0 +1,22 @@
+/** What `doctor` and `inspect` share of `--upgrade-to`. */
+import { parseTarget, TARGETS } from '../../../upgrade/index.ts';
+import { badFeature } from '../../errors/errors.ts';
+import { string } from '../../flags/index.ts';
+
+export const upgradeToFlag = string(
+  '',
+  'check the next step of an upgrade to this release of etcd, and list all steps',
+  {
+    values: TARGETS,
+  },
+);
+
+/** An empty value is refused: `--upgrade-to=$UNSET` in a script must not pass as a plain check. */
+export function upgradeTarget(text: string, isGiven: boolean): string | undefined {
+  if (!isGiven && text === '') return undefined;
+  const target = parseTarget(text);
+  if (target !== undefined) return target;
+  throw badFeature(
+    `invalid --upgrade-to ${JSON.stringify(text)}: must be one of ${TARGETS.join(', ')}, with or without a patch`,
+  );
+}

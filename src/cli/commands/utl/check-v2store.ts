@@ -1,0 +1,32 @@
+import { etcdutl, nodeFiles } from '../../../base/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { string } from '../../flags/index.ts';
+import { defineCommand } from '../../program/command.ts';
+import { walDirFlag } from './rescue.ts';
+import { requireFlags } from './usage-errors.ts';
+
+/** The texts are those of etcdutl 3.5.18 to 3.5.31. They miss requests in the log; that error is the one of 3.5.32. */
+export const command = defineCommand({
+  usage: '',
+  long: `Check for keys of the v2 API in the last snapshot, and for v2 requests in the log after it. Both stop etcd 3.6.
+'etcdutl inspect --upgrade-to=3.6' checks more, and suggests fixes.`,
+  examples: ['etcdutl check v2store --data-dir=/var/lib/etcd'],
+  flags: { dataDir: string('', 'path to the data directory of a member'), walDir: walDirFlag },
+  offline: true,
+  options({ dataDir, walDir }, invocation) {
+    requireFlags(invocation, ['dataDir']);
+    return { dataDir, walDir: walDir || undefined };
+  },
+  async run(context, { dataDir, walDir }) {
+    const { findCustomV2Content } = await import('../../../offline/rescue/index.ts');
+    const found = findCustomV2Content(nodeFiles, dataDir, walDir);
+    if (found === undefined) context.note('Warning: there is no write-ahead log, so nothing was checked');
+    else if (found.inSnapshot || found.inLog) {
+      const message = `detected custom ${found.inSnapshot ? 'content in v2store' : 'v2 content in WAL records'}`;
+      const hint = `hint: for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
+      throw new CliError(ExitCode.Error, message, { details: [hint] });
+    }
+    context.io.stdout.write('No custom content found in v2store.\n');
+  },
+});

@@ -1,0 +1,79 @@
+import { FileError, type FileSystem, TextError } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { BboltError, Database } from '../../../storage/bbolt/index.ts';
+import {
+  AUTH,
+  CLUSTER,
+  CLUSTER_BUCKET,
+  decodeUint64,
+  META,
+  META_BUCKET,
+  type MemberRecord,
+} from '../../../storage/schema/index.ts';
+import { decodeMemberIds, WalError } from '../../../storage/wal/index.ts';
+import type { StoredState, Unread } from '../../../upgrade/index.ts';
+import { readMembers } from '../../snapshot/index.ts';
+import { findDataDir } from '../paths.ts';
+import { readV2Content } from './v2-content.ts';
+
+const MAX_ATTEMPTS = 20;
+
+/** Reads what an upgrade depends on. It takes no lock and reads no keys, so the member may be running. */
+export function readStoredState(files: FileSystem, dataDir: string, walDir: string | undefined): StoredState | Unread {
+  try {
+    const paths = findDataDir(files, dataDir, walDir);
+    // The database first: then the log has every change of members that it has.
+    const { records, index, clusterVersion, isAuthEnabled } = readBuckets(files, paths.database);
+    const { metadata, members, pendingRemovals, votersInSnapshot, ...v2 } = readV2Content(files, paths, index);
+    const { memberId, clusterId } = (metadata && decodeMemberIds(metadata, paths.walDir)) ?? {};
+    const current = members.length > 0 ? members : records;
+    const find = (id: bigint): MemberRecord | undefined => current.find((member) => member.id === id);
+    const learners = records.filter(({ isLearner }) => isLearner);
+    return {
+      ...v2,
+      memberId,
+      clusterId,
+      clusterVersion,
+      isAuthEnabled,
+      size: current.length,
+      clientUrl: records.find(({ id }) => id === memberId)?.clientUrls[0],
+      formerMembers: records.filter(({ id }) => !find(id) && !pendingRemovals.includes(id)).map(describe),
+      staleLearners: learners.filter(({ id }) => find(id)?.isLearner === false).map(describe),
+      learnersAtStart: learners.filter(({ id }) => !votersInSnapshot.includes(id)).length,
+    };
+  } catch (error) {
+    const isExpected = [FileError, WalError, BboltError, TextError, OperationError].some(
+      (kind) => error instanceof kind,
+    );
+    if (!isExpected || !(error instanceof Error)) throw error;
+    return { error: error.message + (error instanceof FileError && error.code === 'EACCES' ? '; run as root' : '') };
+  }
+}
+
+const describe = ({ id, name }: MemberRecord): string => (name === '' ? formatId(id) : `${formatId(id)} (${name})`);
+
+/** A running member reuses pages, so a result counts only if it has not committed in the meantime. */
+function readBuckets(files: FileSystem, path: string) {
+  const file = files.open(path, 'read');
+  try {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const database = new Database(file);
+      const isCurrent = (): boolean => new Database(file).meta.txid === database.meta.txid;
+      try {
+        const buckets = {
+          records: readMembers(database),
+          index: decodeUint64(database.bucket(META_BUCKET)?.get(META.consistentIndex) ?? new Uint8Array()),
+          clusterVersion: database.bucket(CLUSTER_BUCKET)?.get(CLUSTER.version)?.toString(),
+          isAuthEnabled: database.bucket('auth')?.get(AUTH.enabled)?.[0] === 1,
+        };
+        if (isCurrent()) return buckets;
+      } catch (error) {
+        if (isCurrent()) throw error;
+      }
+    }
+    throw new FileError('read', path, 'EAGAIN', 'it changes too often');
+  } finally {
+    file.close();
+  }
+}

@@ -1,0 +1,86 @@
+import type { FileSystem } from '../../../base/index.ts';
+import type { StoreRequest } from '../../../protocol/wire/disk.ts';
+import {
+  applyMemberChange,
+  customPathsOf,
+  emptyRoster,
+  isStoreRequest,
+  rosterOf,
+} from '../../../server/member/offline.ts';
+import {
+  type DataDirPaths,
+  dataDirPaths,
+  type MemberRecord,
+  parseSegmentFileName,
+} from '../../../storage/schema/index.ts';
+import { EMPTY_SNAPSHOT, readLog, readNewestSnapFile, readSnapshotMarks } from '../../../storage/wal/index.ts';
+import type { StoredState } from '../../../upgrade/index.ts';
+import { decodeLogEntry, type LogEntry } from '../log/requests.ts';
+import { max } from '../ranges.ts';
+
+export interface V2Content extends Pick<StoredState, 'v2Paths' | 'v2Methods' | 'v2MemberRequests'> {
+  readonly metadata: Uint8Array | undefined;
+  /** As of the last committed entry. Empty if the files do not have them, as from 3.7 on. */
+  readonly members: readonly MemberRecord[];
+  /** The members that entries after `applied` remove. */
+  readonly pendingRemovals: readonly bigint[];
+  readonly votersInSnapshot: readonly bigint[];
+}
+
+/**
+ * Reads the v2 store as etcd does when it starts: the last snapshot, and the log after it. Unlike `readV2Store`, it
+ * accepts no damage. The member may be running.
+ * @param applied the index of the database. A running member may not have written its commit index yet.
+ * @throws WalError, FileError, TextError
+ */
+export function readV2Content(files: FileSystem, { snapDir, walDir }: DataDirPaths, applied = 0n): V2Content {
+  const marks = readSnapshotMarks(files, walDir);
+  const snapshot = files.stat(snapDir) && readNewestSnapFile(files, snapDir, marks);
+  const data = snapshot?.data ?? new Uint8Array();
+  const entries: (LogEntry & { readonly isMemberRequest: boolean })[] = [];
+  const { hardState, metadata } = readLog(files, walDir, snapshot ?? EMPTY_SNAPSHOT, (raw) => {
+    while ((entries.at(-1)?.index ?? 0n) >= raw.index) entries.pop();
+    const entry = decodeLogEntry(raw);
+    const isMemberRequest = entry.request !== undefined && isStoreRequest(raw.data);
+    if (isMemberRequest || entry.kind === 'v2' || entry.change) entries.push({ ...entry, isMemberRequest });
+  });
+  const roster = rosterOf(data) ?? emptyRoster();
+  const votersInSnapshot = roster.voters.map(({ id }) => id);
+  const inSnapshot = customPathsOf(data);
+  const paths = new Set(inSnapshot);
+  for (const { index, change, v2 } of entries) {
+    if (change && index <= max(hardState.commit, applied)) applyMemberChange(roster, change);
+    if (v2) applyToPaths(paths, v2);
+  }
+  return {
+    metadata,
+    members: roster.members,
+    pendingRemovals: entries.flatMap(({ index, change }) =>
+      index > applied && change?.type === 'ConfChangeRemoveNode' ? change.nodeId : [],
+    ),
+    votersInSnapshot,
+    v2Paths: { inSnapshot, afterLog: [...paths].sort() },
+    v2Methods: [...new Set(entries.filter(({ kind }) => kind === 'v2').map(({ v2 }) => v2?.Method ?? 'unknown'))],
+    v2MemberRequests: entries.filter(({ isMemberRequest }) => isMemberRequest).length,
+  };
+}
+
+/** A directory stays when its last key is deleted. Conditions and TTLs are ignored: the next snapshot decides. */
+function applyToPaths(paths: Set<string>, { Method, Path = '' }: StoreRequest): void {
+  const top = /^\/(?:1|2\/[^/]+)\/[^/_][^/]*/.exec(Path)?.[0];
+  if (top === undefined) return;
+  if (Method === 'PUT' || Method === 'POST') paths.add(top);
+  else if (Method === 'DELETE' && Path === top) paths.delete(top);
+}
+
+/** What `etcdutl check v2store` looks for. Undefined if the directory of the log is empty. @throws as `readV2Content` */
+export function findCustomV2Content(
+  files: FileSystem,
+  dataDir: string,
+  walDir: string | undefined,
+): { readonly inSnapshot: boolean; readonly inLog: boolean } | undefined {
+  const paths = dataDirPaths(dataDir, walDir);
+  if (!files.list(paths.walDir).some((name) => parseSegmentFileName(name))) return undefined;
+  const { v2Paths, v2Methods } = readV2Content(files, paths);
+  return { inSnapshot: v2Paths.inSnapshot.length > 0, inLog: v2Methods.length > 0 };
+}

@@ -1,0 +1,204 @@
+/** Reads from a running cluster what an upgrade depends on. It never asks for /health, which can write to the log. */
+import { type JsonValue, messageOf, parseJson } from '../../base/index.ts';
+import { ClientError, failedWith } from '../../client/index.ts';
+import { supports } from '../../protocol/wire/releases.ts';
+import {
+  assessUpgrade,
+  type Definition,
+  hasPassed,
+  type MemberFacts,
+  type Obstacle,
+  type Setting,
+  type StoredState,
+  type Unread,
+  type UpgradeReport,
+  type V2Api,
+} from '../../upgrade/index.ts';
+import { type AnsweringMember, isAnswering, requestFailure } from '../cluster/index.ts';
+import type { DoctorDependencies, Facts } from './facts.ts';
+import { memberName } from './finding.ts';
+import type { MemberMetrics } from './reach.ts';
+import { examine } from './registry.ts';
+import type { DoctorReport } from './report.ts';
+import { type DoctorOptions, examineCluster } from './run.ts';
+
+/** The member on this host. */
+interface LocalMember {
+  readonly name: string | undefined;
+  readonly definition: Definition;
+  readonly stored: StoredState | Unread;
+}
+
+export interface UpgradeRequest {
+  readonly target: string;
+  readonly local: LocalMember | undefined;
+  /** Parses the command line of a process; undefined if it is not etcd's, as with k3s. */
+  readonly flagsOf: (words: readonly string[]) => readonly Setting[] | undefined;
+}
+
+/** A member is stopped for its upgrade, so the others must be able to do without it. */
+const HEALTH_CHECKS = ['members', 'leader', 'alarms', 'versions', 'lag'] as const;
+
+/** Runs `doctor`, and assesses the upgrade; the report is ok only if both pass. @throws ClientError as `runDoctor` */
+export async function checkUpgrade(
+  deps: DoctorDependencies,
+  options: DoctorOptions,
+  request: UpgradeRequest,
+): Promise<{ readonly report: DoctorReport; readonly upgrade: UpgradeReport }> {
+  const { report, facts } = await examineCluster(deps, options);
+  if (facts === undefined) return { report, upgrade: upgradeWithoutAnswer('a login needs a leader', request.target) };
+  const members = await facts.metrics();
+  const [clusterVersion, isAuthEnabled, obstacles, live] = await Promise.all([
+    readClusterVersion(deps, members),
+    readAuth(deps, members),
+    healthObstacles(facts, report),
+    Promise.all(members.map((member) => readMember(deps, facts, member, request))),
+  ]);
+  const size = facts.members.length + ((await facts.hiddenPeers())?.length ?? 1);
+  const all = withLocal(members, live, request.local);
+  const upgrade = assessUpgrade({ clusterVersion, isAuthEnabled, size, members: all, obstacles }, request.target);
+  return { report: { ...report, isOk: report.isOk && hasPassed(upgrade, options.isStrict) }, upgrade };
+}
+
+export const upgradeWithoutAnswer = (error: string, target: string): UpgradeReport =>
+  assessUpgrade({ clusterVersion: { error }, isAuthEnabled: { error }, size: 0, members: [], obstacles: [] }, target);
+
+/** The checks of health count also if `--only` or `--skip` has left them out of the report. */
+async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obstacle[]> {
+  const health = await Promise.all(HEALTH_CHECKS.map((check) => examine(facts, check)));
+  const findings = [...health, ...report.results.filter(({ check }) => check === 'hash')].flatMap(
+    (each) => each.findings,
+  );
+  const failure = findings.find(({ level, code }) => level === 'fail' || code === 'downgrade-in-progress');
+  const unasked = (await facts.states()).filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
+  const obstacles: Obstacle[] = unasked.map((member) => ({
+    level: 'unknown',
+    code: 'not-checked',
+    member,
+    text: 'not checked: its release is unknown, as it could not be asked',
+  }));
+  if (facts.isBehindProxy && (await facts.hiddenPeers())?.length !== 0) {
+    const fix = "give the members' own addresses as --endpoints";
+    obstacles.push({ level: 'unknown', code: 'not-checked', text: 'not checked: the members behind the proxy', fix });
+  }
+  const { member, text, fix } = failure ?? findings.find(({ level }) => level === 'unknown') ?? {};
+  if (text === undefined || (failure === undefined && obstacles.length > 0)) return obstacles;
+  const first: Obstacle = {
+    level: failure === undefined ? 'unknown' : 'fail',
+    code: 'unhealthy',
+    text: `the cluster must be healthy first: ${member === undefined ? '' : `${member}: `}${text}`,
+    ...(fix !== undefined && { fix }),
+  };
+  return [first, ...obstacles];
+}
+
+interface Page {
+  readonly url: string;
+  readonly status: number;
+  readonly json: JsonValue | undefined;
+}
+
+/** With `--listen-client-http-urls`, HTTP is served where the metrics were found. Undefined without an answer. */
+async function readPage(
+  { inspector, access }: DoctorDependencies,
+  { state, metrics }: MemberMetrics,
+  path: string,
+): Promise<Page | undefined> {
+  const get = (url: string, at: string) => inspector.page(url, at, access.requestTimeoutMs).catch(() => undefined);
+  for (const url of new Set([state.endpoint, ...(metrics.error === undefined ? [metrics.url] : [])])) {
+    // A port for metrics alone answers 404 to every other path, which would look like an API that is off.
+    const version = await get(url, '/version');
+    if (version?.status !== 200) continue;
+    const page = path === '/version' ? version : await get(url, path);
+    return page && { url, status: page.status, json: jsonOf(page.text) };
+  }
+  return undefined;
+}
+
+function jsonOf(text: string): JsonValue | undefined {
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+const field = (json: JsonValue | undefined, name: string): JsonValue | undefined =>
+  json !== null && typeof json === 'object' && !Array.isArray(json) ? json[name] : undefined;
+
+const isText = (json: JsonValue | undefined): json is string => typeof json === 'string';
+
+/** The lowest that a member reports. */
+async function readClusterVersion(
+  deps: DoctorDependencies,
+  members: readonly MemberMetrics[],
+): Promise<string | Unread> {
+  const read = async (member: MemberMetrics): Promise<JsonValue | undefined> =>
+    field((await readPage(deps, member, '/version'))?.json, 'etcdcluster') ??
+    member.metrics.samples
+      ?.find(({ name, value }) => name === 'etcd_cluster_version' && value === 1)
+      ?.labels.get('cluster_version');
+  const versions = (await Promise.all(members.map(read))).filter(isText).filter((text) => /^\d+\.\d+/.test(text));
+  const [lowest] = versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return lowest ?? { error: 'no member reports it in /version or /metrics' };
+}
+
+/** 3.4 has no AuthStatus. A login without a name fails in either case, and its error tells which. */
+async function readAuth({ access }: DoctorDependencies, members: readonly MemberMetrics[]): Promise<boolean | Unread> {
+  const old = members.find(({ state }) => !supports(state.status.version, 'authStatus'));
+  if (old === undefined) return false;
+  const { auth } = await import('../../protocol/wire/services/auth.ts');
+  const answer = await old.state.client
+    .unary(auth.authenticate, { name: '', password: '' }, access.freshBounds())
+    .catch(requestFailure);
+  if (!(answer instanceof ClientError) || failedWith(answer, 'wrong-password')) return true;
+  return failedWith(answer, 'auth-disabled') ? false : { error: messageOf(answer) };
+}
+
+async function readMember(
+  deps: DoctorDependencies,
+  facts: Facts,
+  member: MemberMetrics,
+  { flagsOf }: UpgradeRequest,
+): Promise<MemberFacts> {
+  const { state } = member;
+  const known = { name: memberName(state.member), version: state.status.version };
+  if (await isShared(facts, state)) return known;
+  const [v2, vars] = await Promise.all(['/v2/keys/', '/debug/vars'].map((path) => readPage(deps, member, path)));
+  const words = field(vars?.json, 'cmdline');
+  const settings = Array.isArray(words) ? flagsOf(words.filter(isText)) : undefined;
+  const gaps = ['its variables and configuration file cannot be seen from here'];
+  return { ...known, v2Api: v2 && v2ApiOf(v2), definition: settings && { settings, gaps } };
+}
+
+/** Behind a balancer, an answer over HTTP may be any member's. */
+const isShared = async (facts: Facts, own: AnsweringMember): Promise<boolean> =>
+  facts.isBehindProxy ||
+  (await facts.states()).some((other) => other.member.ID !== own.member.ID && other.endpoint === own.endpoint);
+
+function v2ApiOf({ url, status, json }: Page): V2Api | undefined {
+  if (status === 404) return { isOn: false };
+  if (status === 401) return { isOn: true, url, keys: undefined };
+  if (status !== 200) return undefined;
+  const nodes = field(field(json, 'node'), 'nodes');
+  const keys = Array.isArray(nodes) ? nodes.map((node) => field(node, 'key')).filter(isText) : [];
+  return { isOn: true, url, keys: keys.toSorted() };
+}
+
+/** The files of this host count for the member that wrote them. */
+function withLocal(
+  members: readonly MemberMetrics[],
+  live: readonly MemberFacts[],
+  local: LocalMember | undefined,
+): readonly MemberFacts[] {
+  if (local === undefined) return live;
+  const { definition, stored } = local;
+  const at = members.findIndex(({ state: { member, status } }) =>
+    'error' in stored
+      ? member.name === local.name
+      : member.ID === stored.memberId && status.header?.cluster_id === stored.clusterId,
+  );
+  if (at >= 0) return live.map((member, index) => (index === at ? { ...member, definition, stored } : member));
+  const unread = 'error' in stored ? stored : { error: 'its data directory is not that of a member that answers' };
+  return [...live, { name: local.name ?? 'this host', definition, stored: unread }];
+}

@@ -1,0 +1,161 @@
+import { etcdctl, etcdctlAt } from '../base/index.ts';
+import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
+import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
+import { advisedRelease, compareReleases, dataFaultsOf, newest, seriesOf } from './releases.ts';
+import { type Step, STEPS } from './rules.ts';
+import { removedSettings } from './settings.ts';
+
+/** @param target a result of `parseTarget` */
+export function assessUpgrade(facts: UpgradeFacts, target: string): UpgradeReport {
+  const { clusterVersion } = facts;
+  const to = seriesOf(target);
+  const from = isUnread(clusterVersion) ? undefined : seriesOf(clusterVersion);
+  const first = STEPS.findIndex((step) => step.from === from);
+  const steps = first < 0 ? [] : STEPS.slice(first).filter((step) => compareReleases(step.to, to) <= 0);
+  const [next, ...rest] = steps;
+  const obstacles = [
+    ...facts.obstacles,
+    ...clusterVersionObstacles(facts, to),
+    ...targetObstacles(target),
+    ...(next === undefined ? [] : [...stepObstacles(next, facts, target), ...unchecked(next, facts, target)]),
+  ];
+  return {
+    from,
+    to: target,
+    verdict: verdictOf(obstacles, next !== undefined),
+    steps: steps.map((step, at) => ({
+      from: step.from,
+      to: step.to,
+      advised: newest([advisedRelease(step.to), steps[at + 1]?.leastPatch?.release].flatMap((each) => each ?? [])),
+      guide: step.guide,
+    })),
+    obstacles,
+    later: rest.flatMap((step) =>
+      stepObstacles(step, facts, target)
+        .filter(({ level }) => level === 'fail' || level === 'warn')
+        // 3.4 turns the v2 API off by itself.
+        .filter(({ code }) => code !== 'v2-api' || from !== '3.3')
+        .map((obstacle) => ({ ...obstacle, before: step.to })),
+    ),
+  };
+}
+
+/** Like `assessUpgrade`, where data directories are all that is known of the cluster. */
+export function assessFiles(
+  members: readonly MemberFacts[],
+  found: readonly Obstacle[],
+  target: string,
+): UpgradeReport {
+  const states = members.flatMap(({ stored }) => (stored === undefined || isUnread(stored) ? [] : stored));
+  const unread = members.flatMap(({ name, stored }): Obstacle[] =>
+    isUnread(stored) ? [{ level: 'unknown', code: 'not-checked', member: name, text: stored.error }] : [],
+  );
+  const [oldest] = states.flatMap(({ clusterVersion }) => clusterVersion ?? []).toSorted(compareReleases);
+  const error = states.length > 0 ? 'it is not in the database before etcd has run on it' : 'the files cannot be read';
+  const size = Math.max(0, ...states.map((state) => state.size));
+  const others: Obstacle[] =
+    size > members.length
+      ? [{ level: 'skipped', code: 'not-checked', text: 'not checked: the files of the other members' }]
+      : [];
+  const isAuthEnabled = states.some((state) => state.isAuthEnabled);
+  const obstacles = [...found, ...unread, ...others];
+  return assessUpgrade({ clusterVersion: oldest ?? { error }, isAuthEnabled, size, members, obstacles }, target);
+}
+
+/** @param isStrict whether warnings, and what cannot be checked from here, count as failures */
+export const hasPassed = ({ obstacles }: UpgradeReport, isStrict = false): boolean =>
+  obstacles.every(({ level }) => !isStrict && (level === 'warn' || level === 'skipped'));
+
+function verdictOf(obstacles: readonly Obstacle[], hasStep: boolean): UpgradeReport['verdict'] {
+  const has = (wanted: Obstacle['level']): boolean => obstacles.some(({ level }) => level === wanted);
+  if (has('fail')) return 'unsafe';
+  if (has('unknown')) return 'unknown';
+  if (!hasStep) return 'done';
+  return has('skipped') ? 'partial' : 'safe';
+}
+
+/** The series that a member runs, or that it ran at least. */
+function seriesAt({ version, stored }: MemberFacts): string | undefined {
+  const known = version ?? (isUnread(stored) ? undefined : stored?.clusterVersion);
+  return known === undefined ? undefined : seriesOf(known);
+}
+
+function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: string): Obstacle[] {
+  if (isUnread(clusterVersion))
+    return [{ level: 'unknown', code: 'not-checked', text: `the cluster version is unknown: ${clusterVersion.error}` }];
+  const from = seriesOf(clusterVersion);
+  const ahead = newest([from, ...members.flatMap((member) => seriesAt(member) ?? [])]) ?? from;
+  if (compareReleases(ahead, to) > 0) {
+    const fix = `this checks upgrades only; for the other direction: ${etcdctl`help downgrade`}`;
+    return [
+      { level: 'fail', code: 'target-older', text: `${ahead} is already in use, which is newer than ${to}`, fix },
+    ];
+  }
+  const step = STEPS.find((each) => each.from === from);
+  if (step === undefined && from !== to)
+    return [{ level: 'unknown', code: 'not-checked', text: `there are no rules for an upgrade from ${from}` }];
+  if (step === undefined || ahead === from) return [];
+  const behind = members.filter((member) => seriesAt(member) === from).map(({ name }) => name);
+  // Between two members of one step, that is as it should be.
+  if (behind.length > 0 && to === step.to) return [];
+  const fix =
+    behind.length > 0
+      ? `first upgrade ${behind.join(', ')} to ${step.to}: ${etcdctl`doctor --upgrade-to=${step.to}`}`
+      : 'wait some seconds: it rises when the leader has reached every member, learners too, at its peer URL';
+  const text = `the cluster version is still ${from}, although ${ahead} is in use`;
+  return [{ level: 'fail', code: 'cluster-version', text, fix, source: step.guide }];
+}
+
+function targetObstacles(target: string): Obstacle[] {
+  const [worst] = target === seriesOf(target) ? [] : dataFaultsOf(target);
+  if (worst === undefined) return [];
+  const text = `${target} has a known data fault: ${worst.effect}`;
+  const fix = `use ${advisedRelease(target)} or later`;
+  return [{ level: 'warn', code: 'target-data-fault', text, fix, source: worst.source }];
+}
+
+/** A member that runs the new release has overcome its obstacles. */
+const membersBefore = (step: Step, { members }: UpgradeFacts): MemberFacts[] =>
+  members.filter((member) => compareReleases(seriesAt(member) ?? step.from, step.to) < 0);
+
+function stepObstacles(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
+  const own = membersBefore(step, facts).flatMap((member) =>
+    [
+      ...leastPatch(step, member),
+      ...memberObstacles(step, member, target),
+      ...(member.definition === undefined ? [] : removedSettings(step, member.definition)),
+    ].map((obstacle) => ({ ...obstacle, member: member.name })),
+  );
+  return [...authObstacles(step, facts), ...own];
+}
+
+function leastPatch({ from, to, leastPatch: least, guide }: Step, { version }: MemberFacts): Obstacle[] {
+  if (least === undefined || version === undefined) return [];
+  if (seriesOf(version) !== from || compareReleases(version, least.release) >= 0) return [];
+  const text = `it runs ${version}, and etcd's guide asks for ${least.release} or later before ${to}`;
+  const fix = `first upgrade each member to the latest ${from}`;
+  return [{ level: least.level, code: 'least-patch', text, fix, source: guide }];
+}
+
+/** A data directory is unknown, not skipped, if none was read: that is where most obstacles of its step are. */
+function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
+  const needed = needsDataDir(step).join(', ');
+  const isOnHost = facts.members.some(({ stored }) => stored !== undefined);
+  const onItsHost = `on its host: ${etcdctlAt({})`doctor --local --upgrade-to=${target}`}`;
+  return membersBefore(step, facts).flatMap(({ name, version, stored, definition, v2Api }) => {
+    const found: Obstacle[] = [];
+    const add = (level: Obstacle['level'], text: string, fix?: string): void =>
+      void found.push({ level, code: 'not-checked', member: name, text, ...(fix !== undefined && { fix }) });
+    const isRunning = version !== undefined;
+    if (needed !== '' && isUnread(stored)) add('unknown', `not checked: ${needed}: ${stored.error}`);
+    if (needed !== '' && stored === undefined)
+      add(isOnHost ? 'skipped' : 'unknown', `not checked without its data directory: ${needed}`, onItsHost);
+    if (isRunning && v2Api === undefined && (step.rules['v2-api'] ?? step.rules['v2-off-by-default']) !== undefined)
+      add('skipped', 'not checked: its v2 API, as it does not answer HTTP here');
+    const definitionFix = isRunning ? onItsHost : 'give --definition with its manifest, unit or configuration file';
+    if (definition === undefined) add('skipped', 'not checked without its definition: removed settings', definitionFix);
+    for (const gap of definition?.gaps ?? [])
+      add('skipped', `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);
+    return found;
+  });
+}

@@ -1,0 +1,120 @@
+import type { RuleName } from './rules.ts';
+
+/** A flag, an `ETCD_*` variable or a key of a configuration file. */
+export interface Setting {
+  readonly kind: 'flag' | 'variable' | 'key';
+  /** As it is written: `--ca-file`, `ETCD_CA_FILE`, `client-transport-security.ca-file`. */
+  readonly name: string;
+  /** The flag that it stands for, without dashes. */
+  readonly flag: string;
+  readonly value: string | undefined;
+  /** Undefined for the command line of a running member. */
+  readonly file?: string;
+}
+
+export interface Definition {
+  readonly settings: readonly Setting[];
+  /** With it, etcd ignores variables. */
+  readonly configFile?: string | undefined;
+  /** Why there may be more settings than these. */
+  readonly gaps: readonly string[];
+}
+
+/** What a data directory has. "The log" is the part after the last snapshot, which etcd replays when it starts. */
+export interface StoredState {
+  readonly memberId: bigint | undefined;
+  readonly clusterId: bigint | undefined;
+  readonly clusterVersion: string | undefined;
+  readonly isAuthEnabled: boolean;
+  /** The number of members in the cluster. */
+  readonly size: number;
+  readonly clientUrl: string | undefined;
+  /** The top-level keys and directories of the v2 store, such as `/1/app`, and its users and roles, `/2/users/root`. */
+  readonly v2Paths: { readonly inSnapshot: readonly string[]; readonly afterLog: readonly string[] };
+  /** The methods of the v2 requests in the log, without those that `v2MemberRequests` counts. */
+  readonly v2Methods: readonly string[];
+  /** The v2 requests in the log with which releases up to 3.5 publish their URLs and the cluster version. */
+  readonly v2MemberRequests: number;
+  /** The members that only the database has. */
+  readonly formerMembers: readonly string[];
+  /** The voters that the database has as learners. */
+  readonly staleLearners: readonly string[];
+  /** The learners in the database that the last snapshot does not have as voters. */
+  readonly learnersAtStart: number;
+}
+
+/** Something that should have been read. */
+export interface Unread {
+  readonly error: string;
+}
+
+/** Of a running member. `keys` is undefined if it refuses to list them. */
+export type V2Api =
+  | { readonly isOn: false }
+  | { readonly isOn: true; readonly url: string; readonly keys: readonly string[] | undefined };
+
+/** What is undefined was out of reach. */
+export interface MemberFacts {
+  readonly name: string;
+  /** The release that runs. A data directory does not show it. */
+  readonly version?: string;
+  readonly stored?: StoredState | Unread | undefined;
+  readonly definition?: Definition | undefined;
+  readonly v2Api?: V2Api | undefined;
+}
+
+export interface UpgradeFacts {
+  readonly clusterVersion: string | Unread;
+  readonly isAuthEnabled: boolean | Unread;
+  /** The number of members in the cluster. `members` may have fewer. */
+  readonly size: number;
+  readonly members: readonly MemberFacts[];
+  /** What the caller has found, such as a member that is down. These count for the next step. */
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface Obstacle {
+  /** As in `doctor`: `unknown` should have been checked, and `skipped` cannot be checked from here. */
+  readonly level: 'fail' | 'warn' | 'unknown' | 'skipped';
+  readonly code:
+    | RuleName
+    | 'unhealthy'
+    | 'cluster-version'
+    | 'target-older'
+    | 'target-data-fault'
+    | 'least-patch'
+    | 'removed-setting'
+    | 'not-checked';
+  readonly member?: string;
+  readonly text: string;
+  readonly fix?: string;
+  readonly source?: string;
+}
+
+export interface UpgradeStep {
+  readonly from: string;
+  readonly to: string;
+  /** The oldest release of `to` that has no known data fault, and from which the following step can start. */
+  readonly advised: string | undefined;
+  readonly guide: string;
+}
+
+export interface UpgradeReport {
+  /** The cluster version; undefined if it is unknown. */
+  readonly from: string | undefined;
+  readonly to: string;
+  /**
+   * About the first step.
+   * - `safe`: everything was checked
+   * - `partial`: no obstacle was found, but something cannot be checked from here
+   * - `done`: there is no step
+   */
+  readonly verdict: 'safe' | 'partial' | 'done' | 'unsafe' | 'unknown';
+  readonly steps: readonly UpgradeStep[];
+  readonly obstacles: readonly Obstacle[];
+  /** What is already known to be in the way of the later steps. It does not affect the verdict. */
+  readonly later: readonly (Obstacle & { readonly before: string })[];
+}
+
+export const isUnread = (value: unknown): value is Unread =>
+  typeof value === 'object' && value !== null && 'error' in value;

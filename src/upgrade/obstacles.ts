@@ -1,0 +1,157 @@
+/** Finds the obstacle of each rule at one member, and words its fix. */
+import { etcdctl, shellWord } from '../base/index.ts';
+import { isUnread, type MemberFacts, type Obstacle, type StoredState, type UpgradeFacts } from './facts.ts';
+import { compareReleases } from './releases.ts';
+import { DEFAULT_MAX_LEARNERS, REPAIRS_MEMBERS, type RuleName, SKIPS_V2_CHECK, type Step } from './rules.ts';
+import { valueIn } from './settings.ts';
+
+type Subject = Omit<MemberFacts, 'stored'> & { readonly stored: StoredState | undefined };
+type Found = Pick<Obstacle, 'level' | 'text' | 'fix'> | undefined;
+
+const MAX_LISTED = 20;
+const KEYS = '/1/';
+
+const listOf = (items: readonly string[]): string =>
+  items.slice(0, MAX_LISTED).join(', ') + (items.length > MAX_LISTED ? `, and ${items.length - MAX_LISTED} more` : '');
+
+/** With this flag, etcd takes a snapshot as soon as it has replayed its log. */
+const snapshotFix = ({ from }: Step): string =>
+  `start it once with etcd ${from} and --snapshot-count=1 until it is healthy, then remove that flag`;
+
+const repairFix = `restart each member with etcd ${REPAIRS_MEMBERS} or a later 3.5, which repairs this`;
+
+/** A running member knows its v2 keys better than its files do, unless its v2 API serves keys of the v3 store. */
+function v2PathsOf({ v2Api: api, stored, definition }: Subject): readonly string[] {
+  const paths = stored?.v2Paths.afterLog ?? [];
+  if (!api?.isOn || api.keys === undefined || valueIn(definition, 'experimental-enable-v2v3')) return paths;
+  return [...api.keys.map((key) => `/1${key}`), ...paths.filter((path) => !path.startsWith(KEYS))];
+}
+
+const keysIn = (paths: readonly string[]): string[] =>
+  paths.filter((path) => path.startsWith(KEYS)).map((path) => path.slice(KEYS.length - 1));
+
+function v2OffByDefault(member: Subject): Found {
+  const keys = keysIn(v2PathsOf(member));
+  if (keys.length === 0 || valueIn(member.definition, 'enable-v2') !== undefined) return undefined;
+  return {
+    level: 'warn',
+    text: `it has keys of the v2 API, which 3.4 does not serve by default: ${listOf(keys)}`,
+    fix: 'if clients still use them, add --enable-v2=true',
+  };
+}
+
+function v2Api({ v2Api: api }: Subject): Found {
+  if (!api?.isOn) return undefined;
+  return {
+    level: 'fail',
+    text: 'it serves the v2 API: a v2 write or a request to its /health crashes the members that run 3.6',
+    fix: 'restart it without --enable-v2 before any member runs 3.6',
+  };
+}
+
+function v2Keys(member: Subject, step: Step, target: string): Found {
+  const { stored, v2Api: api, definition } = member;
+  const paths = v2PathsOf(member);
+  if (paths.length === 0 && !stored?.v2Paths.inSnapshot.length) return undefined;
+  const { release, flag, value } = SKIPS_V2_CHECK;
+  const keys = keysIn(paths);
+  const what =
+    paths.length === 0
+      ? 'deleted v2 keys that the last snapshot still has'
+      : `the v2 ${keys.length > 0 ? `keys ${listOf(keys)}` : `users and roles ${listOf(paths)}`}`;
+  const isTooOld = target.startsWith(`${step.to}.`) && compareReleases(target, release) < 0;
+  if (valueIn(definition, flag) === value && !isTooOld)
+    return { level: 'warn', text: `only ${release} and later start on ${what}, and do not serve them` };
+  const text = `etcd 3.6 does not start on ${what}`;
+  if (paths.length === 0) return { level: 'fail', text, fix: snapshotFix(step) };
+  const skip = `leave them unused, with ${release} or later and --${flag}=${value}`;
+  if (keys.length === 0) return { level: 'fail', text, fix: skip };
+  const base = (api?.isOn ? api.url : stored?.clientUrl) ?? 'URL';
+  const urls = keys.slice(0, MAX_LISTED).map((key) => `${base}/v2/keys/${encodeURIComponent(key.slice(1))}`);
+  const tls = base.startsWith('https:') ? ", with curl's flags for your certificates" : '';
+  const command = ['curl', '-X', 'DELETE', ...urls.map((url) => `${url}?recursive=true`)].map(shellWord).join(' ');
+  const fix = `${skip}; or copy what you need, as no backup has them, and delete them while it runs with --enable-v2${tls}: ${command}`;
+  return { level: 'fail', text, fix };
+}
+
+function v2Requests({ stored }: Subject, step: Step): Found {
+  if (!stored?.v2Methods.length) return undefined;
+  const methods = stored.v2Methods.map((method) => (method === 'QGET' ? 'QGET, as from /health' : method));
+  return {
+    level: 'fail',
+    text: `etcd 3.6 crashes on the v2 requests in its log (${methods.join('; ')})`,
+    fix: `without --enable-v2 on any member, ${snapshotFix(step)}`,
+  };
+}
+
+function v2MemberRequests({ stored }: Subject, step: Step): Found {
+  if (!stored?.v2MemberRequests) return undefined;
+  const text = 'etcd 3.7 crashes on the v2 requests that 3.5 and older wrote to its log when they started';
+  return { level: 'fail', text, fix: snapshotFix(step) };
+}
+
+function formerMembers({ stored }: Subject): Found {
+  if (!stored?.formerMembers.length) return undefined;
+  const text = `its database lists former members, which 3.6 takes for members: ${listOf(stored.formerMembers)}`;
+  return { level: 'fail', text, fix: repairFix };
+}
+
+/** 3.6 corrects the marks from the last snapshot, then counts the learners, and then corrects the rest from the log. */
+function staleLearners({ stored, definition }: Subject): Found {
+  if (!stored?.staleLearners.length) return undefined;
+  const isRefused = stored.learnersAtStart > Number(valueIn(definition, 'max-learners') ?? DEFAULT_MAX_LEARNERS);
+  const effect = isRefused ? ', so 3.6 does not start' : '';
+  const text = `its database has voting members as learners${effect}: ${listOf(stored.staleLearners)}`;
+  return { level: isRefused ? 'fail' : 'warn', text, fix: repairFix };
+}
+
+interface Detector {
+  readonly code: RuleName;
+  readonly find: (member: Subject, step: Step, target: string) => Found;
+  /** What is not checked without the data directory. */
+  readonly stored?: string;
+}
+
+const detectors: readonly Detector[] = [
+  { code: 'v2-off-by-default', find: v2OffByDefault },
+  { code: 'v2-api', find: v2Api },
+  { code: 'v2-keys', find: v2Keys, stored: 'v2 keys' },
+  { code: 'v2-requests', find: v2Requests, stored: 'v2 requests in the log' },
+  { code: 'v2-member-requests', find: v2MemberRequests, stored: 'v2 requests in the log' },
+  { code: 'former-members', find: formerMembers, stored: 'former members' },
+  { code: 'stale-learners', find: staleLearners, stored: 'learner marks' },
+];
+
+const detectorsOf = ({ rules }: Step) =>
+  detectors.flatMap((detector) => {
+    const source = rules[detector.code];
+    return source === undefined ? [] : { ...detector, source };
+  });
+
+/** What only the data directory shows for a step. */
+export const needsDataDir = (step: Step): string[] => detectorsOf(step).flatMap(({ stored }) => stored ?? []);
+
+export function memberObstacles(step: Step, member: MemberFacts, target: string): Obstacle[] {
+  const subject = { ...member, stored: isUnread(member.stored) ? undefined : member.stored };
+  return detectorsOf(step).flatMap(({ code, source, find }) => {
+    const found = find(subject, step, target);
+    return found === undefined ? [] : { ...found, code, source };
+  });
+}
+
+/** 3.5 logs the hash of a password in a field that 3.4 does not know. A single member has no such peer. */
+export function authObstacles({ rules }: Step, { isAuthEnabled, size }: UpgradeFacts): Obstacle[] {
+  const source = rules['auth-enabled'];
+  if (source === undefined || size < 2 || isAuthEnabled === false) return [];
+  if (isUnread(isAuthEnabled))
+    return [{ level: 'unknown', code: 'not-checked', text: `authentication is not checked: ${isAuthEnabled.error}` }];
+  return [
+    {
+      level: 'fail',
+      code: 'auth-enabled',
+      text: 'authentication is on: while 3.4 and 3.5 run together, the members on 3.4 store wrong passwords',
+      fix: `stop all members before you start any with 3.5; or change no user, and let every client in until all run 3.5: ${etcdctl`auth disable`}`,
+      source,
+    },
+  ];
+}

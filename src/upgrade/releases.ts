@@ -1,0 +1,33 @@
+import { DATA_FAULTS, type DataFault, STEPS } from './rules.ts';
+
+/** The series for which there are rules. */
+export const TARGETS: readonly string[] = STEPS.map(({ to }) => to);
+
+const numbersOf = (version: string): number[] => (/^v?([\d.]*)/.exec(version)?.[1] ?? '').split('.').map(Number);
+
+/** `3.5` for `3.5.30`. */
+export const seriesOf = (version: string): string => numbersOf(version).slice(0, 2).join('.');
+
+/** Negative if `a` is older. A missing patch is 0. */
+export function compareReleases(a: string, b: string): number {
+  const [left, right] = [numbersOf(a), numbersOf(b)];
+  return [0, 1, 2].map((at) => (left[at] ?? 0) - (right[at] ?? 0)).find((order) => order !== 0) ?? 0;
+}
+
+export const newest = (versions: readonly string[]): string | undefined => versions.toSorted(compareReleases).at(-1);
+
+/** Accepts `3.6`, `v3.6.5` and the tag of an image, `3.6.5-0`. Undefined if there are no rules for that series. */
+export function parseTarget(text: string): string | undefined {
+  const version = /^v?(\d+\.\d+(?:\.\d+)?)(?:-[\w.]+)?$/.exec(text)?.[1];
+  return version !== undefined && TARGETS.includes(seriesOf(version)) ? version : undefined;
+}
+
+const fixIn = ({ fixedIn }: DataFault, version: string): string | undefined =>
+  fixedIn.find((release) => seriesOf(release) === seriesOf(version));
+
+export const dataFaultsOf = (version: string): DataFault[] =>
+  DATA_FAULTS.filter((fault) => compareReleases(version, fixIn(fault, version) ?? version) < 0);
+
+/** The first release of a version's series without a known data fault; undefined if none has one. */
+export const advisedRelease = (version: string): string | undefined =>
+  newest(DATA_FAULTS.flatMap((fault) => fixIn(fault, version) ?? []));

@@ -1,0 +1,154 @@
+/** The rules of upgrades as data. Each has its source: a pull request, a file of etcd at a tag, or a page of etcd.io. */
+
+const pull = (number: number): string => `https://github.com/etcd-io/etcd/pull/${number}`;
+const file = (tag: string, path: string): string => `https://github.com/etcd-io/etcd/blob/${tag}/${path}`;
+const guide = (series: string): string =>
+  `https://etcd.io/docs/v${series}/upgrades/upgrade_${series.replace('.', '_')}/`;
+
+export interface DataFault {
+  readonly effect: string;
+  /** The first release without it, in each series that is known to have it. */
+  readonly fixedIn: readonly string[];
+  readonly source: string;
+}
+
+/** From etcd's changelogs, the worst first. */
+export const DATA_FAULTS: readonly DataFault[] = [
+  { effect: 'a killed member can lose committed writes', fixedIn: ['3.5.3'], source: pull(13908) },
+  { effect: 'defragmentation can corrupt data', fixedIn: ['3.3.19', '3.4.4'], source: pull(11613) },
+  { effect: 'members can differ after a restart', fixedIn: ['3.3.21', '3.4.8'], source: pull(11652) },
+  { effect: 'the log and the snapshot can disagree after a crash', fixedIn: ['3.3.21', '3.4.8'], source: pull(11888) },
+  { effect: 'a single member can lose an acknowledged write', fixedIn: ['3.4.21', '3.5.5'], source: pull(14424) },
+  { effect: 'revisions can differ after a crash during defragmentation', fixedIn: ['3.5.6'], source: pull(14733) },
+  {
+    effect: 'a snapshot that arrives during defragmentation can corrupt data',
+    fixedIn: ['3.4.38', '3.5.23', '3.6.5'],
+    source: pull(20653),
+  },
+  { effect: 'a watch can miss a deletion', fixedIn: ['3.4.36', '3.5.18'], source: pull(19249) },
+];
+
+export interface RemovedFlag {
+  readonly flag: string;
+  /** Only this value is refused. */
+  readonly value?: string;
+  /** The flag that replaces it, and its value if that changes. Without it and `gate`, nothing does. */
+  readonly use?: readonly [flag: string, value?: string];
+  /** A flag that the old one implied. */
+  readonly also?: string;
+  /** The entry of `--feature-gates` that replaces it. */
+  readonly gate?: string;
+  /** Whether TLS depends on it, so that it is a failure too if it is only ignored. */
+  readonly isEssential?: true;
+}
+
+/** The kinds of obstacles that only some steps have. */
+export type RuleName =
+  | 'v2-off-by-default'
+  | 'auth-enabled'
+  | 'v2-api'
+  | 'v2-keys'
+  | 'v2-requests'
+  | 'v2-member-requests'
+  | 'former-members'
+  | 'stale-learners';
+
+export interface Step {
+  readonly from: string;
+  readonly to: string;
+  readonly guide: string;
+  readonly leastPatch?: { readonly release: string; readonly level: 'fail' | 'warn' };
+  /** The source of each rule that applies. */
+  readonly rules: { readonly [Name in RuleName]?: string };
+  readonly removed: readonly RemovedFlag[];
+  readonly removedSource: string;
+}
+
+const gone = (...flags: string[]): RemovedFlag[] => flags.map((flag) => ({ flag }));
+const stable = (...flags: string[]): RemovedFlag[] =>
+  flags.map((flag) => ({ flag: `experimental-${flag}`, use: [flag] }));
+
+export const STEPS: readonly Step[] = [
+  {
+    from: '3.3',
+    to: '3.4',
+    guide: guide('3.4'),
+    rules: { 'v2-off-by-default': guide('3.4') },
+    removedSource: file('v3.4.45', 'etcdmain/config.go'),
+    removed: [
+      { flag: 'ca-file', use: ['trusted-ca-file'], also: 'client-cert-auth', isEssential: true },
+      { flag: 'peer-ca-file', use: ['peer-trusted-ca-file'], also: 'peer-client-cert-auth', isEssential: true },
+    ],
+  },
+  {
+    from: '3.4',
+    to: '3.5',
+    guide: guide('3.5'),
+    rules: { 'auth-enabled': pull(11943) },
+    removedSource: file('v3.5.33', 'server/etcdmain/config.go'),
+    removed: [
+      { flag: 'debug', use: ['log-level', 'debug'] },
+      { flag: 'log-output', use: ['log-outputs'] },
+      { flag: 'logger', value: 'capnslog', use: ['logger', 'zap'] },
+      ...stable('backend-bbolt-freelist-type'),
+      ...gone('log-package-levels', 'next-cluster-version-compatible'),
+    ],
+  },
+  {
+    from: '3.5',
+    to: '3.6',
+    guide: guide('3.6'),
+    // A warning: 3.6 starts after older patches, as kubeadm has it, and what the later ones repair or detect are the
+    // rules below.
+    leastPatch: { release: '3.5.32', level: 'warn' },
+    rules: {
+      'v2-api': file('v3.5.33', 'server/etcdserver/api/etcdhttp/health.go'),
+      'v2-keys': file('v3.6.14', 'server/storage/util.go'),
+      'v2-requests': file('v3.6.14', 'server/etcdserver/apply_v2.go'),
+      'former-members': pull(20995),
+      'stale-learners': pull(20797),
+    },
+    removedSource: file('v3.6.14', 'server/etcdmain/config.go'),
+    removed: [
+      ...gone('enable-v2', 'experimental-enable-v2v3', 'proxy', 'proxy-failure-wait', 'proxy-refresh-interval'),
+      ...gone('proxy-dial-timeout', 'proxy-read-timeout', 'proxy-write-timeout'),
+      { flag: 'v2-deprecation', value: 'not-yet' },
+      { flag: 'discovery-fallback', value: 'proxy' },
+    ],
+  },
+  {
+    from: '3.6',
+    to: '3.7',
+    guide: guide('3.7'),
+    // A failure: the guide says that older patches may be incompatible with 3.7, and no other rule covers that.
+    leastPatch: { release: '3.6.11', level: 'fail' },
+    rules: { 'v2-member-requests': file('v3.7.1', 'server/etcdserver/apply/apply.go') },
+    removedSource: file('v3.7.1', 'server/embed/config.go'),
+    removed: [
+      ...gone('discovery', 'discovery-proxy'),
+      ...stable('bootstrap-defrag-threshold-megabytes', 'compact-hash-check-time', 'compaction-batch-limit'),
+      ...stable('compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time', 'memory-mlock'),
+      ...stable('enable-distributed-tracing', 'distributed-tracing-address', 'distributed-tracing-instance-id'),
+      ...stable('distributed-tracing-sampling-rate', 'distributed-tracing-service-name'),
+      ...stable('peer-skip-client-san-verification', 'snapshot-catchup-entries', 'watch-progress-notify-interval'),
+      ...stable('warning-apply-duration', 'warning-unary-request-duration'),
+      // Its key in a configuration file.
+      { flag: 'experimental-snapshot-catch-up-entries', use: ['snapshot-catchup-entries'] },
+      { flag: 'experimental-compact-hash-check-enabled', gate: 'CompactHashCheck' },
+      { flag: 'experimental-initial-corrupt-check', gate: 'InitialCorruptCheck' },
+      { flag: 'experimental-enable-lease-checkpoint', gate: 'LeaseCheckpoint' },
+      { flag: 'experimental-enable-lease-checkpoint-persist', gate: 'LeaseCheckpointPersist' },
+      { flag: 'experimental-stop-grpc-service-on-defrag', gate: 'StopGRPCServiceOnDefrag' },
+      { flag: 'experimental-txn-mode-write-with-shared-buffer', gate: 'TxnModeWriteWithSharedBuffer' },
+    ],
+  },
+];
+
+/** It removes former members from its database when it starts, and stores its own role in those of all members. */
+export const REPAIRS_MEMBERS = '3.5.26';
+
+/** From this release on, 3.6 can be told to start on v2 keys. */
+export const SKIPS_V2_CHECK = { release: '3.6.13', flag: 'v2-deprecation', value: 'write-only-skip-check' } as const;
+
+/** 3.6 does not start with more learners in its database, unless `--max-learners` allows them. */
+export const DEFAULT_MAX_LEARNERS = 1;

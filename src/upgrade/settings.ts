@@ -1,0 +1,59 @@
+import type { Definition, Obstacle, Setting } from './facts.ts';
+import type { RemovedFlag, Step } from './rules.ts';
+
+/** etcd stops at a flag that it does not know and at an invalid value. It ignores unknown variables and keys. */
+export function removedSettings(step: Step, { settings, configFile }: Definition): Obstacle[] {
+  return settings.flatMap((setting): Obstacle[] => {
+    const { kind, flag, value, file } = setting;
+    const rule = step.removed.find((each) => each.flag === flag && (each.value ?? value) === value);
+    if (rule === undefined) return [];
+    // Values of flags and variables are parsed in any case. Of the keys, only the logger is checked.
+    const isRefused = kind === 'flag' || (rule.value !== undefined && (kind === 'variable' || flag === 'logger'));
+    const isUnused = (kind === 'variable' && configFile !== undefined) || value === '';
+    if (isUnused && !isRefused) return [];
+    const what = rule.value === undefined ? setting.name : written(setting, flag, rule.value);
+    const effect = isRefused ? 'does not start with' : 'ignores';
+    return [
+      {
+        level: isRefused || rule.isEssential ? 'fail' : 'warn',
+        code: 'removed-setting',
+        text: `etcd ${step.to} ${effect} ${what}${file === undefined ? '' : `, which is in ${file}`}`,
+        fix: `for ${step.to}, ${change(setting, rule, what)}`,
+        source: step.removedSource,
+      },
+    ];
+  });
+}
+
+function change(setting: Setting, { use, also, gate }: RemovedFlag, what: string): string {
+  const { kind, value = 'VALUE' } = setting;
+  if (gate !== undefined) {
+    const entry = `${gate}=${value}`;
+    // The flag can be repeated; a variable or a key cannot.
+    return kind === 'flag'
+      ? `replace ${what} with ${written(setting, 'feature-gates', entry)}`
+      : `remove ${what}, and add ${entry} to the list in ${nameOf(setting, 'feature-gates')}`;
+  }
+  if (use === undefined || value === '' || (use[1] !== undefined && isFalse(value))) return `remove ${what}`;
+  const added = also === undefined ? '' : ` and ${written(setting, also, 'true')}`;
+  return `replace ${what} with ${written(setting, use[0], use[1] ?? value)}${added}`;
+}
+
+const isFalse = (value: string): boolean => /^(0|f|false)$/i.test(value);
+
+/** The name of a flag in the form of a setting. */
+function nameOf({ kind, name }: Setting, flag: string): string {
+  if (kind === 'flag') return `--${flag}`;
+  if (kind === 'variable') return `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
+  return name.includes('.') ? name.replace(/[^.]*$/, flag.replace(/^peer-/, '')) : flag;
+}
+
+const written = (setting: Setting, flag: string, value: string): string =>
+  `${nameOf(setting, flag)}${setting.kind === 'key' ? ': ' : '='}${value}`;
+
+/** The value in effect. A flag wins over a variable, and a configuration file over both. */
+export function valueIn(definition: Definition | undefined, flag: string): string | undefined {
+  const last = (kind: Setting['kind']): Setting | undefined =>
+    definition?.settings.findLast((each) => each.kind === kind && each.flag === flag);
+  return (definition?.configFile === undefined ? (last('flag') ?? last('variable')) : last('key'))?.value;
+}

@@ -1,0 +1,127 @@
+import { describe, expect, it } from 'vitest';
+import { readStoredState } from '../../../../src/offline/rescue/index.ts';
+import { customPathsOf } from '../../../../src/server/member/offline.ts';
+import { updateFile } from '../../../../src/storage/bbolt/index.ts';
+import { encodeMemberRecord } from '../../../../src/storage/schema/index.ts';
+import { runCli, runOffline } from '../../../support/cli.ts';
+import { NodeRoot } from '../../../support/node-root.ts';
+import { DB, Log, put, WAL } from './fixture.ts';
+
+const version = (ver: string) => ({ Method: 'PUT', Path: '/0/version', Val: ver });
+const logOf35 = (): Log => new Log().addV2(version('3.5.0')).add(put('a'));
+
+async function dataDir(log: Log): Promise<{ root: NodeRoot; path: string }> {
+  const root = new NodeRoot({ [WAL]: log.commit().bytes(), [DB]: await log.database() });
+  updateFile(root.at(DB), (buckets) => buckets.bucket('cluster')?.put('clusterVersion', Buffer.from('3.5.0')));
+  return { root, path: root.at('/data') };
+}
+
+describe('readStoredState', () => {
+  const read = async (log: Log) => {
+    const files = log.commit().files();
+    files.put(DB, await log.database());
+    return { files, state: () => readStoredState(files, '/data', undefined) };
+  };
+
+  it('keeps a v2 directory whose last key was deleted, and no hidden key', async () => {
+    const log = logOf35();
+    for (const Path of ['/1/dir/key', '/1/_hidden', '/1/gone']) log.addV2({ Method: 'PUT', Path });
+    for (const Path of ['/1/dir/key', '/1/gone']) log.addV2({ Method: 'DELETE', Path });
+    expect((await read(log)).state()).toMatchObject({
+      v2Paths: { inSnapshot: [], afterLog: ['/1/dir'] },
+      v2Methods: ['PUT', 'DELETE'],
+      v2MemberRequests: 1,
+    });
+  });
+
+  it('finds a removed member that the database still has, as after --force-new-cluster', async () => {
+    const { files, state } = await read(new Log({ members: 2n }).remove(2n).add(put('a')));
+    expect(state()).toMatchObject({ formerMembers: [], size: 1 });
+    const record = encodeMemberRecord({ id: 2n, name: 'm2', peerUrls: [], clientUrls: [], isLearner: false });
+    updateFile(DB, (root) => root.bucket('members')?.put('2', record), files);
+    expect(state()).toMatchObject({ formerMembers: ['2 (m2)'] });
+  });
+
+  it('does not take a removal that the database has yet to apply for a former member', async () => {
+    const log = new Log({ members: 2n });
+    const { files, state } = await read(log);
+    files.put(WAL, log.remove(2n).commit().bytes());
+    expect(state()).toMatchObject({ formerMembers: [], size: 1 });
+  });
+
+  it('returns the error of a damaged file', async () => {
+    const { files, state } = await read(logOf35());
+    files.put(DB, Buffer.alloc(0));
+    expect(state()).toEqual({ error: 'invalid database: the file is empty' });
+  });
+});
+
+it('customPathsOf finds empty directories and v2 users, but not the members or an empty list of roles', () => {
+  const node = (Path: string, Children: object | null = {}) => ({ Path, Children });
+  const Root = node('/', {
+    0: node('/0', { members: node('/0/members') }),
+    1: node('/1', { dir: node('/1/dir'), _hidden: node('/1/_hidden', null) }),
+    2: node('/2', { roles: node('/2/roles'), users: node('/2/users', { root: node('/2/users/root', null) }) }),
+  });
+  expect(customPathsOf(Buffer.from(JSON.stringify({ Root })))).toEqual(['/1/dir', '/2/users/root']);
+});
+
+describe('etcdutl check v2store', () => {
+  const check = (...flags: string[]) => runOffline('etcdutl', ['check', 'v2store', ...flags]);
+  const out = 'No custom content found in v2store.\n';
+
+  it('passes the requests with which members start, and fails for that of /health', async () => {
+    const { root, path } = await dataDir(logOf35());
+    expect(await check(`--data-dir=${path}`)).toMatchObject({ code: 0, out, err: '' });
+    root.put(WAL.replace('/data/member', ''), logOf35().addV2({ Method: 'QGET' }).bytes());
+    expect(await check(`--data-dir=${path}`, `--wal-dir=${root.at('wal')}`)).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/^Error: detected custom v2 content in WAL records\n/),
+    });
+  });
+
+  it('fails without a directory, and says so if it has no log', async () => {
+    const root = new NodeRoot({ '/member/wal/other': '' });
+    expect(await check()).toMatchObject({ code: 1, err: expect.stringContaining('"data-dir" not set') });
+    expect(await check(`--data-dir=${root.at('none')}`)).toMatchObject({ code: 1, out: '' });
+    expect(await check(`--data-dir=${root.path}`)).toMatchObject({ code: 0, err: expect.stringContaining('nothing') });
+  });
+});
+
+describe('--upgrade-to', () => {
+  it('inspect prints the steps and what it has not checked, and never calls that safe', async () => {
+    const { root, path } = await dataDir(logOf35());
+    const { code, out } = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.7']);
+    expect(code).toBe(0);
+    expect(out.replaceAll(path, 'DIR').split('\n\n')[1]).toMatchInlineSnapshot(`
+      "next: 3.5 to 3.6 (use 3.6.11 or later)
+        skip  not checked: the patch releases and the health of the running members
+              while they run: etcdctl doctor --upgrade-to=3.7
+        skip  DIR: not checked without its definition: removed settings
+              give --definition with its manifest, unit or configuration file
+      then: 3.6 to 3.7
+        FAIL  DIR: etcd 3.7 crashes on the v2 requests that 3.5 and older wrote to its log when they started
+              start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then remove that flag
+      no obstacle to the step to 3.6 was found, but not everything was checked; finish it on all members, and check again before 3.7
+      "
+    `);
+    const definition = `--definition=${root.put('etcd.yml', 'name: m1\nlogger: zap\nenable-v2: true\n')}`;
+    const table = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.6', definition, '-w', 'table']);
+    expect(table.out).toMatch(/warn .* etcd 3\.6 ignores enable-v2/);
+  });
+
+  it.each([
+    [['--upgrade-to='], 'invalid --upgrade-to ""'],
+    [['--upgrade-to=3.8'], 'must be one of 3.4, 3.5, 3.6, 3.7'],
+    [['--definition=a'], '--definition requires --upgrade-to'],
+    [['--upgrade-to=3.6', '--definition=a,b'], 'once for each data directory'],
+  ])('inspect refuses %j', async (flags, message) => {
+    const { code, err } = await runOffline('etcdutl', ['inspect', 'dir', ...flags]);
+    expect([code === 0, err]).toEqual([false, expect.stringContaining(message)]);
+  });
+
+  it('doctor prints an unknown verdict if it reaches no member', async () => {
+    const { out } = await runCli(['doctor', '--upgrade-to=3.6', '-w', 'json'], undefined);
+    expect(JSON.parse(out)).toMatchObject({ ok: false, upgrade: { from: null, verdict: 'unknown', steps: [] } });
+  });
+});

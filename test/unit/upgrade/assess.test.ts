@@ -1,0 +1,228 @@
+import { describe, expect, it } from 'vitest';
+import {
+  assessFiles,
+  assessUpgrade,
+  dataFaultsOf,
+  hasPassed,
+  type MemberFacts,
+  parseTarget,
+  type Setting,
+  type StoredState,
+  type UpgradeFacts,
+  type UpgradeReport,
+} from '../../../src/upgrade/index.ts';
+
+const clean: StoredState = {
+  memberId: 1n,
+  clusterId: 9n,
+  clusterVersion: '3.5.0',
+  isAuthEnabled: false,
+  size: 1,
+  clientUrl: 'https://127.0.0.1:2379',
+  v2Paths: { inSnapshot: [], afterLog: [] },
+  v2Methods: [],
+  v2MemberRequests: 0,
+  formerMembers: [],
+  staleLearners: [],
+  learnersAtStart: 0,
+};
+
+const member = (version: string, changes: Partial<MemberFacts> = {}): MemberFacts => ({
+  name: 'm1',
+  version,
+  stored: clean,
+  definition: { settings: [], gaps: [] },
+  v2Api: { isOn: false },
+  ...changes,
+});
+
+function assess(target: string, members: MemberFacts[], changes: Partial<UpgradeFacts> = {}): UpgradeReport {
+  const clusterVersion = members[0]?.version ?? '';
+  const facts = { clusterVersion, isAuthEnabled: false, size: members.length, members, obstacles: [], ...changes };
+  return assessUpgrade(facts, target);
+}
+
+const summary = ({ verdict, obstacles }: UpgradeReport): string =>
+  [verdict, ...obstacles.map(({ level, code }) => `${level} ${code}`)].join(', ');
+
+const withStored = (changes: Partial<StoredState>, version = '3.5.32'): MemberFacts =>
+  member(version, { stored: { ...clean, ...changes } });
+
+describe('the verdict', () => {
+  const remote = member('3.5.32', { name: 'm2', stored: undefined });
+  it.each<[string, string, MemberFacts[], string, Partial<UpgradeFacts>?]>([
+    ['all is checked', '3.6', [member('3.5.32')], 'safe'],
+    ['no data directory', '3.6', [remote], 'unknown, unknown not-checked'],
+    ['a step that needs no data directory', '3.5', [member('3.4.38', { stored: undefined })], 'safe'],
+    ["only this host's data directory", '3.6', [member('3.5.32'), remote], 'partial, skipped not-checked'],
+    ['an unreadable one', '3.6', [member('3.5.32', { stored: { error: 'x' } })], 'unknown, unknown not-checked'],
+    ['no definition', '3.6', [member('3.5.32', { definition: undefined })], 'partial, skipped not-checked'],
+    ['no HTTP', '3.6', [member('3.5.32', { v2Api: undefined })], 'partial, skipped not-checked'],
+    ['an old patch of 3.5', '3.6', [member('3.5.31')], 'safe, warn least-patch'],
+    ['an old patch of 3.6', '3.7', [member('3.6.10')], 'unsafe, fail least-patch'],
+    ['the least patch of 3.6', '3.7', [member('3.6.11')], 'safe'],
+    ['a target with a data fault', '3.5.1', [member('3.4.38')], 'safe, warn target-data-fault'],
+    ['the target in use', '3.5', [member('3.5.30')], 'done'],
+    ['an older target', '3.4', [member('3.5.30')], 'unsafe, fail target-older'],
+    ['a release without rules', '3.4', [member('3.2.32')], 'unknown, unknown not-checked'],
+    [
+      'no cluster version',
+      '3.5',
+      [member('3.4.38')],
+      'unknown, unknown not-checked',
+      { clusterVersion: { error: 'x' } },
+    ],
+    ['a step under way', '3.5', [member('3.4.38'), member('3.5.32')], 'safe'],
+    ['a step that is left unfinished', '3.6', [member('3.4.38'), member('3.5.32')], 'unsafe, fail cluster-version'],
+    [
+      'a version that has not risen',
+      '3.5',
+      [member('3.5.32')],
+      'unsafe, fail cluster-version',
+      { clusterVersion: '3.4.0' },
+    ],
+    ['authentication', '3.5', [member('3.4.38')], 'unsafe, fail auth-enabled', { isAuthEnabled: true, size: 3 }],
+    ['authentication on a single member', '3.5', [member('3.4.38')], 'safe', { isAuthEnabled: true }],
+    [
+      'unknown authentication',
+      '3.5',
+      [member('3.4.38')],
+      'unknown, unknown not-checked',
+      { isAuthEnabled: { error: 'x' }, size: 3 },
+    ],
+    [
+      'a mark that 3.6 repairs',
+      '3.6',
+      [withStored({ staleLearners: ['a'], learnersAtStart: 1 })],
+      'safe, warn stale-learners',
+    ],
+    [
+      'two learners at the start',
+      '3.6',
+      [withStored({ staleLearners: ['a'], learnersAtStart: 2 })],
+      'unsafe, fail stale-learners',
+    ],
+    ["3.5's own v2 requests before 3.6", '3.6', [withStored({ v2MemberRequests: 1 })], 'safe'],
+    [
+      "3.5's own v2 requests before 3.7",
+      '3.7',
+      [withStored({ v2MemberRequests: 1 }, '3.6.14')],
+      'unsafe, fail v2-member-requests',
+    ],
+  ])('with %s', (_, target, members, expected, changes) => {
+    const report = assess(target, members, changes);
+    expect(summary(report)).toBe(expected);
+    expect(hasPassed(report)).toBe(!expected.startsWith('un'));
+    expect(hasPassed(report, true)).toBe(!expected.includes(','));
+  });
+
+  it('is about the next step, and lists the others with what is in their way', () => {
+    const report = assess('3.7', [withStored({ formerMembers: ['a'] }, '3.3.15')]);
+    expect(summary(report)).toBe('safe');
+    expect(report.steps.map(({ advised }) => advised)).toEqual(['3.4.38', '3.5.32', '3.6.11', undefined]);
+    expect(report.later).toMatchObject([{ before: '3.6', code: 'former-members', source: expect.any(String) }]);
+  });
+
+  it('is unknown if one of several data directories cannot be read', () => {
+    const members = [
+      { name: 'a', stored: { ...clean, clusterVersion: '3.4.0' } },
+      { name: 'b', stored: { error: 'x' } },
+    ];
+    expect(assessFiles(members, [], '3.5').verdict).toBe('unknown');
+  });
+});
+
+describe('a removed setting', () => {
+  const of = (kind: Setting['kind'], name: string, flag: string, value?: string): Setting => ({
+    kind,
+    name,
+    flag,
+    value,
+  });
+  const gate = 'experimental-initial-corrupt-check';
+  it.each<[string, Setting, string]>([
+    [
+      '3.4',
+      of('variable', 'ETCD_CA_FILE', 'ca-file', 'a'),
+      'fail replace ETCD_CA_FILE with ETCD_TRUSTED_CA_FILE=a and ETCD_CLIENT_CERT_AUTH=true',
+    ],
+    [
+      '3.4',
+      of('key', 'peer-transport-security.ca-file', 'peer-ca-file', 'a'),
+      'fail replace peer-transport-security.ca-file with peer-transport-security.trusted-ca-file: a and peer-transport-security.client-cert-auth: true',
+    ],
+    ['3.4', of('key', 'client-transport-security.ca-file', 'ca-file', ''), ''],
+    ['3.5', of('flag', '--debug', 'debug', 'true'), 'fail replace --debug with --log-level=debug'],
+    ['3.5', of('key', 'debug', 'debug', 'false'), 'warn remove debug'],
+    [
+      '3.5',
+      of('variable', 'ETCD_LOGGER', 'logger', 'capnslog'),
+      'fail replace ETCD_LOGGER=capnslog with ETCD_LOGGER=zap',
+    ],
+    ['3.5', of('flag', '--logger', 'logger', 'zap'), ''],
+    ['3.5', of('flag', '--log-output', 'log-output'), 'fail replace --log-output with --log-outputs=VALUE'],
+    ['3.6', of('variable', 'ETCD_PROXY', 'proxy', 'off'), 'warn remove ETCD_PROXY'],
+    ['3.6', of('flag', '--v2-deprecation', 'v2-deprecation', 'not-yet'), 'fail remove --v2-deprecation=not-yet'],
+    ['3.6', of('flag', `--${gate}`, gate, 'true'), ''],
+    [
+      '3.7',
+      of('flag', `--${gate}`, gate, 'true'),
+      `fail replace --${gate} with --feature-gates=InitialCorruptCheck=true`,
+    ],
+    [
+      '3.7',
+      of('key', gate, gate, 'true'),
+      `warn remove ${gate}, and add InitialCorruptCheck=true to the list in feature-gates`,
+    ],
+  ])('before %s: %j', (target, setting, expected) => {
+    const version = `3.${Number(target.at(-1)) - 1}.99`;
+    const { obstacles } = assess(target, [member(version, { definition: { settings: [setting], gaps: [] } })]);
+    expect(obstacles.map(({ level, fix }) => `${level} ${fix?.replace(`for ${target}, `, '')}`).join()).toBe(expected);
+  });
+});
+
+describe('v2 keys', () => {
+  const paths = ["/1/it's $(a) b?"];
+  const stored = { ...clean, v2Paths: { inSnapshot: paths, afterLog: paths } };
+
+  it('stay text in the command that deletes them', () => {
+    expect(assess('3.6', [member('3.5.32', { stored })]).obstacles[0]?.fix).toContain(
+      String.raw`: curl -X DELETE 'https://127.0.0.1:2379/v2/keys/it'\''s%20%24(a)%20b%3F?recursive=true'`,
+    );
+  });
+
+  it('are not those that the v2 API serves from the v3 store', () => {
+    const flag = 'experimental-enable-v2v3';
+    const v2Api = { isOn: true, url: 'http://127.0.0.1:2379', keys: ['/a'] } as const;
+    const definition = { settings: [{ kind: 'flag', name: `--${flag}`, flag, value: '/v2' } as const], gaps: [] };
+    expect(summary(assess('3.6', [member('3.5.32', { v2Api })]))).toContain('v2-keys');
+    expect(summary(assess('3.6', [member('3.5.32', { v2Api, definition })]))).not.toContain('v2-keys');
+  });
+
+  it('are a warning if the definition skips the check', () => {
+    const flag = 'v2-deprecation';
+    const settings = [{ kind: 'flag', name: `--${flag}`, flag, value: 'write-only-skip-check' } as const];
+    const members = [member('3.5.32', { stored, definition: { settings, gaps: [] } })];
+    expect(summary(assess('3.6', members))).toBe('safe, warn v2-keys');
+    expect(summary(assess('3.6.12', members))).toBe('unsafe, fail v2-keys');
+  });
+});
+
+it.each([
+  ['3.3.15', 3],
+  ['3.3.21', 0],
+  ['3.4.37', 1],
+  ['3.4.38', 0],
+  ['3.5.2', 5],
+  ['3.5.23', 0],
+  ['3.6.0-rc.1', 1],
+  ['3.7.0', 0],
+  ['', 0],
+])('etcd %j has %i known data faults', (version, count) => {
+  expect(dataFaultsOf(version)).toHaveLength(count);
+});
+
+it('a target is a release for which there are rules', () => {
+  expect(['3.6', 'v3.6.5', '3.5.24-0'].map(parseTarget)).toEqual(['3.6', '3.6.5', '3.5.24']);
+  expect(['', '3', '3.3', '3.8', '3.60', '3.6.x', 'latest'].filter(parseTarget)).toEqual([]);
+});
