@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
+import { flagName } from '../../../src/cli/flags/index.ts';
 import type { CommandNode } from '../../../src/cli/program/command-node.ts';
 import { findCommand, FlagOption } from '../../../src/cli/program/program.ts';
 import { flagsInGo } from '../../../tools/generate/go-commands.ts';
@@ -49,6 +50,41 @@ it('a summary is one line that begins with a capital and has no full stop', () =
   const below = ({ children = [] }: CommandNode): CommandNode[] => children.flatMap((node) => [node, ...below(node)]);
   const summaries = tools.flatMap(below).map(({ summary }) => summary);
   expect(summaries.filter((summary) => !/^[A-Z].{1,78}[^.]$/.test(summary))).toEqual([]);
+});
+
+it('a command that takes a prefix or a range of keys accepts --prefix', () => {
+  const ranged = [...commands].filter(([, { usage }]) => /prefix|range_end|endkey|\[key\]/.test(usage));
+  expect(ranged.length).toBeGreaterThan(10);
+  expect(ranged.filter(([, { flags }]) => flags['prefix']?.typeName !== 'bool').map(([name]) => name)).toEqual([]);
+});
+
+describe('a live command and its snapshot twin', () => {
+  /** The flags that only one of the twins has, by the reason. */
+  const ONE_SIDED = {
+    'a file has no members that could lag': /^\w+ --consistency$/,
+    'only a file has a lock to wait for': /^snapshot \w+ --timeout$/,
+    'it chooses the RPC': /^get --stream$/,
+  };
+  const twins = [...commands.keys()]
+    .flatMap((name) => /^etcdctl snapshot (.*)/.exec(name)?.[1] ?? [])
+    .filter((name) => commands.has(`etcdctl ${name}`));
+
+  const flagsOf = (name: string): string[] =>
+    Object.entries(commands.get(`etcdctl ${name}`)?.flags ?? {}).map(
+      ([key, { short }]) => `--${flagName(key)}${short === undefined ? '' : ` -${short}`}`,
+    );
+  const onlyIn = (name: string, other: string): string[] =>
+    flagsOf(name).flatMap((flag) => (flagsOf(other).includes(flag) ? [] : `${name} ${flag}`));
+  const oneSided = twins.flatMap((name) => [...onlyIn(name, `snapshot ${name}`), ...onlyIn(`snapshot ${name}`, name)]);
+
+  it('have the same flags, or a reason', () => {
+    expect(twins).toEqual(expect.arrayContaining(['browse', 'du', 'get', 'history', 'ls']));
+    expect(oneSided.filter((flag) => !Object.values(ONE_SIDED).some((reason) => reason.test(flag)))).toEqual([]);
+  });
+
+  it.each(Object.entries(ONE_SIDED))('still differ because %s', (_reason, pattern) => {
+    expect(oneSided).toContainEqual(expect.stringMatching(pattern));
+  });
 });
 
 it('docs/json.md describes each of our commands that prints JSON', () => {

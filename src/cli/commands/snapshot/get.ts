@@ -6,7 +6,7 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, mustExist, noSuchKey } from '../get/get.ts';
+import { getFlags, type GetOptions, getOptions, mustExist, noSuchKey } from '../get/get.ts';
 import { keyRange } from '../../shared/ranges.ts';
 import {
   objectFlags,
@@ -19,32 +19,19 @@ import {
 } from '../../shared/values/flags.ts';
 import type { PrintRange } from '../../shared/values/print.ts';
 import { rangeMethod, rangePrinter } from '../../shared/values/printer.ts';
+import { selectKeys } from './get-order.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 import type { SourceOptions } from './source.ts';
 
-const { prefix, fromKey, rev, limit, keysOnly, countOnly, printValueOnly } = getFlags;
-const flags = {
-  prefix,
-  fromKey,
-  rev,
-  limit,
-  keysOnly,
-  countOnly,
-  printValueOnly,
-  mustExist,
-  ...objectFlags,
-  ...lockFlags,
-} as const;
+const { consistency: _consistency, stream: _stream, ...rangeFlags } = getFlags;
+const flags = { ...rangeFlags, mustExist, ...objectFlags, ...lockFlags } as const;
 
-interface Options extends SourceOptions {
+interface Options extends SourceOptions, GetOptions {
   readonly range: KeyRange;
   readonly revision: bigint;
   /** 0 means no limit. */
   readonly limit: bigint;
-  readonly keysOnly: boolean;
-  readonly countOnly: boolean;
-  readonly valueOnly: boolean;
   readonly mustExist: boolean;
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
@@ -57,27 +44,17 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (path === undefined || (key === undefined && !selectsObjects(given)) || more.length > 0) {
     throw badArgs('snapshot get needs a filename and a key as arguments, and an optional argument as range_end');
   }
-  if (values.prefix && values.fromKey) {
-    throw badArgs('`--prefix` and `--from-key` cannot be set at the same time, choose one');
-  }
-  if (values.keysOnly && values.countOnly) {
-    throw badArgs('`--keys-only` and `--count-only` cannot be set at the same time, choose one');
-  }
-  if (rangeEnd !== undefined && (values.prefix || values.fromKey)) {
-    throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
-  }
+  const read = getOptions({ ...values, consistency: 'l', stream: false }, key === undefined ? [''] : args.slice(1));
   const range = keyRange(key ?? '', values, rangeEnd);
   return {
+    ...read,
     path,
     timeout: values.timeout,
-    range: range,
+    range,
     selection: selectionOf(values, given, key === undefined ? undefined : range),
     typed: { args, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,
     limit: values.limit > 0n ? values.limit : 0n,
-    keysOnly: values.keysOnly,
-    countOnly: values.countOnly,
-    valueOnly: values.printValueOnly,
     mustExist: values.mustExist,
     values: objectOptions(values, given),
   };
@@ -133,26 +110,25 @@ async function print(
 ): Promise<void> {
   const { liveKeys } = await import('../../../offline/snapshot/index.ts');
   const header = await headerOf(database);
-  const { range, revision, limit } = options;
+  const { range, revision, request } = options;
   let kvs: KeyValue[] = [];
   let held = 0;
-  let count = 0n;
+  let isFound = false;
+  const totals = { count: 0n, more: false };
   const flush = async (): Promise<void> => {
-    const more = limit > 0n && count > limit;
-    await printRange({ header, kvs, more, count });
+    await printRange({ header, kvs, ...totals });
     kvs = [];
     held = 0;
   };
-  for await (const key of liveKeys(database, { range, revision, signal })) {
-    count++;
-    if (options.countOnly || (limit > 0n && count > limit)) continue;
+  for await (const key of selectKeys(liveKeys(database, { range, revision, signal }), request, totals)) {
+    isFound = true;
     const kv = key.read();
     kvs.push(options.keysOnly ? { ...kv, value: new Uint8Array(0) } : kv);
     held += key.valueSize;
     if (isStreamed && held >= batchBytes) await flush();
   }
   await flush();
-  if (options.mustExist && count === 0n) throw noSuchKey();
+  if (options.mustExist && !(options.countOnly ? totals.count > 0n : isFound)) throw noSuchKey();
 }
 
 /**

@@ -33,6 +33,32 @@ describe('snapshot get', () => {
     expect(await get(...argv)).toMatchObject({ code: 0, out, err: '' });
   });
 
+  // a/1 was created at 2 and a/2 at 3. Revision 5 changed a/1, and created b without a value.
+  it.each([
+    ['--order=DESCEND', 'b a/2 a/1'],
+    ['--order=DESCEND --limit=1', 'b', true],
+    ['--sort-by=MODIFY', 'a/2 a/1 b'],
+    ['--sort-by=CREATE --order=DESCEND', 'b a/2 a/1'],
+    ['--sort-by=VERSION --order=DESCEND', 'a/1 a/2 b'],
+    ['--sort-by=VALUE --keys-only', 'b a/2 a/1'],
+    ['--sort-by=VALUE --order=ASCEND --limit=1', 'b', true],
+    // Without an order, etcd sorts only one key more than the limit.
+    ['--sort-by=VALUE --limit=1', 'a/2', true],
+    ['--min-mod-rev=4', 'a/1 b'],
+    ['--max-mod-rev=3 --limit=1', 'a/2'],
+    ['--min-create-rev=3 --limit=1', 'a/2', true],
+    ['--max-create-rev=3 --order=DESCEND', 'a/2 a/1'],
+  ])('sorts and filters with %s as etcd does, and counts all keys', async (flags, keys, more = false) => {
+    const run = await get('', '--prefix', '-w', 'protobuf', ...flags.split(' '));
+    const response = RangeResponse.decode(Uint8Array.from(run.io.outBytes()));
+    expect(response.kvs.map(({ key }) => Buffer.from(key).toString()).join(' ')).toBe(keys);
+    expect(response).toMatchObject({ more, count: 3n });
+  });
+
+  it('--must-exist fails if a filter leaves no key', async () => {
+    expect(await get('a/2', '--must-exist', '--min-mod-rev=4')).toMatchObject({ code: 1, out: '' });
+  });
+
   it('--must-exist fails if no key was found', async () => {
     const failed = { code: 1, out: '', err: 'Error: no such key\n' };
     expect(await get('gone', '--must-exist')).toMatchObject(failed);

@@ -1,0 +1,73 @@
+/** The filters, order and limit of a range request, applied to the keys of a snapshot as etcd applies them. */
+import { compareBytes } from '../../../base/index.ts';
+import type { LiveKey } from '../../../offline/snapshot/index.ts';
+import {
+  type Init,
+  type KeyValue,
+  type RangeRequest,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+} from '../../../protocol/wire/index.ts';
+
+const { NONE, DESCEND } = RangeRequest_SortOrder;
+const { KEY, VERSION, CREATE, MOD, VALUE } = RangeRequest_SortTarget;
+
+/** The `count` and `more` of the response. They are complete when the last key has been yielded. */
+export interface Totals {
+  count: bigint;
+  more: boolean;
+}
+
+/**
+ * Yields the keys of the response. Keys that are equal in the sort target stay in key order.
+ * @param keys all keys of the range, in key order
+ */
+export async function* selectKeys(
+  keys: AsyncIterable<LiveKey>,
+  request: Init<RangeRequest>,
+  totals: Totals,
+): AsyncGenerator<LiveKey> {
+  const { sort_order: order = NONE, sort_target: target = KEY, limit = 0n } = request;
+  const maximum = limit > 0n ? Number(limit) : Infinity;
+  const filter = filterOf(request);
+  const isSorted = target !== KEY || order === DESCEND;
+  // With a sort target but no order and no filter, etcd sorts only the first keys.
+  const considered = order === NONE && filter === undefined ? maximum + 1 : Infinity;
+  const unsorted: { key: LiveKey; by: bigint | Uint8Array }[] = [];
+  let matches = 0;
+  for await (const key of keys) {
+    totals.count++;
+    if (matches >= considered || filter?.(key) === false) continue;
+    totals.more = ++matches > maximum;
+    if (request.count_only === true) continue;
+    if (isSorted) unsorted.push({ key, by: sortField(key, target) });
+    else if (!totals.more) yield key;
+  }
+  const sign = order === DESCEND ? -1 : 1;
+  unsorted.sort((a, b) => sign * compare(a.by, b.by));
+  for (const { key } of unsorted.slice(0, maximum)) yield key;
+}
+
+function filterOf(request: Init<RangeRequest>): ((key: LiveKey) => boolean) | undefined {
+  const { min_mod_revision: minMod = 0n, max_mod_revision: maxMod = 0n } = request;
+  const { min_create_revision: minCreate = 0n, max_create_revision: maxCreate = 0n } = request;
+  if (minMod + maxMod + minCreate + maxCreate === 0n) return undefined;
+  return (key) =>
+    isWithin(key.modRevision, minMod, maxMod) && isWithin(key.peek().create_revision, minCreate, maxCreate);
+}
+
+const isWithin = (revision: bigint, min: bigint, max: bigint): boolean =>
+  revision >= min && (max === 0n || revision <= max);
+
+/** Only a sort by value keeps the values in memory. */
+function sortField(key: LiveKey, target: RangeRequest['sort_target']): KeyValue['version' | 'value'] {
+  if (target === VALUE) return key.read().value;
+  if (target === VERSION) return key.peek().version;
+  if (target === CREATE) return key.peek().create_revision;
+  return target === MOD ? key.modRevision : key.key;
+}
+
+function compare(a: bigint | Uint8Array, b: bigint | Uint8Array): number {
+  if (typeof a !== 'bigint' && typeof b !== 'bigint') return compareBytes(a, b);
+  return Number(a > b) - Number(a < b);
+}
