@@ -36,7 +36,8 @@ export const createInspector = (config: ClientConfig): Inspector => ({
     const { certFile = '', caFile = '' } = config.tls ?? {};
     const read = (flag: FileCertificate['flag'], path: string): FileCertificate[] =>
       path === '' ? [] : readCertificateFile(path).map((certificate) => ({ flag, path, certificate }));
-    return [...read('--cert', certFile).slice(0, 1), ...read('--cacert', caFile)];
+    const authorities = new Set([caFile, config.localMember?.peerCaFile ?? '']);
+    return [...read('--cert', certFile).slice(0, 1), ...[...authorities].flatMap((path) => read('--cacert', path))];
   },
 });
 

@@ -50,6 +50,8 @@ async function failureReport(error: unknown, options: Options, startMs: number):
 }
 
 async function run(context: Context, options: Options): Promise<number> {
+  // A terminal has got this line already. Other commands leave it out of a script that succeeds.
+  if (context.settings.local && !context.io.stderr.isTty) context.note(context.settings.local.summary);
   const progress = statusLine(context.io);
   const startMs = performance.now();
   progress.show('checking the members');
