@@ -15,6 +15,8 @@ export const prefixRange = (prefix: Uint8Array): KeyRange => ({
   range_end: prefixEnd(prefix),
 });
 
+export const singleKey = (key: Uint8Array): KeyRange => ({ key, range_end: new Uint8Array(0) });
+
 export const allKeys = (): KeyRange => prefixRange(new Uint8Array(0));
 
 export function rangeContains({ key: start, range_end: end }: KeyOrRange, key: Uint8Array): boolean {

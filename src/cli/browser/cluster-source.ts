@@ -1,6 +1,5 @@
 import { equalBytes, prefixEnd, prefixRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { eachKey, readPages } from '../../client/pages.ts';
 import {
   createInspector,
   isAnswering,
@@ -11,7 +10,8 @@ import {
 } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { KeyReader } from '../../operations/keys/index.ts';
-import { type ListEntry, listInParts } from '../../operations/list/index.ts';
+import type { ListEntry } from '../../operations/list/index.ts';
+import { clusterKeys, type KeySource } from '../../operations/source/index.ts';
 import { clusterAccess } from '../shared/cluster-access.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../contexts/hosts.ts';
@@ -25,38 +25,29 @@ const isRefused = (error: unknown): boolean => error instanceof ClientError && i
 export function clusterSource(context: Context, client: Client, delimiter: Uint8Array, revision = 0n): Source {
   const { context: stored, client: config } = context.settings;
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
-  const access = clusterAccess(context);
   /** Each action has a proof of its own that what it reads is current. */
-  const readerOf = async (prefix: Uint8Array, signal: AbortSignal): Promise<KeyReader['range']> =>
-    (await KeyReader.on(client, { access, signal, onWarning: () => undefined }, prefixRange(prefix).key)).range;
+  const keysOf = (access: ClusterAccess, signal: AbortSignal): KeySource =>
+    clusterKeys({ access, signal }, (key) => KeyReader.on(client, { access, signal, onWarning: () => undefined }, key), revision);
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
     ...(revision > 0n && { past: { revision, latest: clusterSource(context, client, delimiter) } }),
-    async *list(prefix, depth, signal) {
-      try {
-        const read = await readerOf(prefix, signal);
-        for await (const { entries } of listInParts(read, { prefix, delimiter, depth, revision, counts: depth === 1 }))
-          yield* entries;
-      } catch (error) {
-        if (!isRefused(error) || config.user === undefined || depth !== 1) throw error;
-        const readable = await readableBelow(client, config.user.name, prefix, bounds(signal));
-        if (readable.length === 0) throw error;
-        yield* readable;
-      }
-    },
-    async *sizes(prefix, signal) {
-      const { pages } = await readPages(await readerOf(prefix, signal), { ...prefixRange(prefix), revision });
-      for await (const { key, value } of eachKey(pages)) yield [idOf(key), key.length + value.length];
-    },
-    async read(key, signal) {
-      const read = await readerOf(key, signal);
-      return (await read({ key, revision })).kvs.at(0);
-    },
-    async history(key, limit, signal) {
-      const { readHistory } = await import('../../operations/history/index.ts');
-      const range = { key, range_end: new Uint8Array(0) };
-      return withAccess(context, (own) => readHistory({ access: own, signal }, range, { limit, withPrevious: true }));
+    keys(signal) {
+      const keys = keysOf(clusterAccess(context), signal);
+      return {
+        ...keys,
+        async *list(request) {
+          try {
+            yield* keys.list(request);
+          } catch (error) {
+            if (!isRefused(error) || config.user === undefined || request.depth !== 1) throw error;
+            const readable = await readableBelow(client, config.user.name, request.prefix, bounds(signal));
+            if (readable.length === 0) throw error;
+            yield* readable;
+          }
+        },
+        history: (range, options) => withAccess(context, (own) => keysOf(own, signal).history(range, options)),
+      };
     },
     cluster: liveSource(context, client),
   };

@@ -1,4 +1,6 @@
-import { entryOf } from './source.ts';
+import { prefixRange } from '../../base/index.ts';
+import type { KeySource } from '../../operations/source/index.ts';
+import { entryOf, idOf } from './source.ts';
 
 /** Of a larger tree, only the level that was asked for is kept. */
 const MAX_ENTRIES = 200_000;
@@ -48,5 +50,12 @@ export class Sizes {
     this.#levels.set(prefix, top);
     if (entries <= this.#maxEntries) for (const [level, sizes] of below) this.#levels.set(level, sizes);
     return top;
+  }
+}
+
+/** Yields `idOf` each key below a prefix, with the bytes of the key and its value. */
+export async function* keySizes(source: KeySource, prefix: Uint8Array): AsyncGenerator<readonly [string, number]> {
+  for await (const page of source.scan(prefixRange(prefix))) {
+    for (const { key, valueSize } of page) yield [idOf(key), key.length + valueSize];
   }
 }

@@ -1,8 +1,7 @@
 import type { MemberState } from '../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../operations/doctor/index.ts';
-import type { KeyHistory } from '../../operations/history/index.ts';
-import type { ListEntry } from '../../operations/list/index.ts';
-import type { Event, KeyValue } from '../../protocol/wire/index.ts';
+import type { KeySource } from '../../operations/source/index.ts';
+import type { Event } from '../../protocol/wire/index.ts';
 
 /** What the browser shows: a cluster or a snapshot. No method changes anything. */
 export interface Source {
@@ -10,12 +9,8 @@ export interface Source {
   readonly delimiter: Uint8Array;
   /** The path of the snapshot; undefined for a cluster. */
   readonly file?: string;
-  /** @param depth 1 for the next level, with counts; Infinity for all keys */
-  list(prefix: Uint8Array, depth: number, signal: AbortSignal): AsyncIterable<ListEntry>;
-  /** Yields `idOf` each key below a prefix, with the bytes of the key and its value. */
-  sizes(prefix: Uint8Array, signal: AbortSignal): AsyncIterable<readonly [string, number]>;
-  read(key: Uint8Array, signal: AbortSignal): Promise<KeyValue | undefined>;
-  history(key: Uint8Array, limit: number, signal: AbortSignal): Promise<KeyHistory>;
+  /** Returns the keys for one action, which the signal cancels. */
+  keys(signal: AbortSignal): KeySource;
   /** Set if keys and values are those of an earlier revision. The history is always whole. */
   readonly past?: { readonly revision: bigint; readonly latest: Source };
   /** Absent for a snapshot. */

@@ -1,10 +1,7 @@
 import { formatSize, hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../offline/snapshot/index.ts';
-import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { Line, View } from './report.ts';
 import type { Rows } from './rows.ts';
-
-export const readKeyValue = (key: LiveKey): KeyValue => key.read();
 
 export type ChangeKind = 'added' | 'removed' | 'changed';
 

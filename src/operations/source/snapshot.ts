@@ -1,4 +1,4 @@
-import { allKeys, type KeyRange, prefixRange } from '../../base/index.ts';
+import { allKeys, type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
 import type { Database, LiveKey } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { readSnapshotHistory } from '../history/index.ts';
@@ -7,25 +7,27 @@ import { keyOf, type KeySource, type ScannedKey } from './key-source.ts';
 
 const PAGE_KEYS = 256;
 
+/** Commands that read a cluster do not need the code for database files. */
+const loadSnapshots = () => import('../../offline/snapshot/index.ts');
+
 /**
  * The keys of a database file. The file is ordered by revision, so each call scans it once.
  * @param revision 0: the latest
  */
-export async function snapshotKeys(database: Database, signal: AbortSignal, revision = 0n): Promise<KeySource> {
-  // Commands that read a cluster do not need the code for database files.
-  const { eachRecord, groupKeys, groupKeysBy, liveKeys } = await import('../../offline/snapshot/index.ts');
-  const keysOf = (range: KeyRange): AsyncIterable<LiveKey> => liveKeys(database, { range, revision, signal });
+export function snapshotKeys(database: Database, signal: AbortSignal, revision = 0n): KeySource {
+  const keysOf = async (range: KeyRange): Promise<AsyncIterable<LiveKey>> => (await loadSnapshots()).liveKeys(database, { range, revision, signal });
 
   async function select(range: KeyRange, matches: (key: Buffer) => boolean, keysOnly: boolean): Promise<KeyValue[]> {
     const kvs: KeyValue[] = [];
-    for await (const live of keysOf(range)) {
+    for await (const live of await keysOf(range)) {
       if (matches(live.key)) kvs.push(keysOnly ? { ...live.peek(), value: new Uint8Array(0) } : live.read());
     }
     return kvs;
   }
 
   const list: KeySource['list'] = async function* ({ by = 'prefix', prefix, delimiter, depth }) {
-    const keys = keysOf(prefixRange(prefix));
+    const { groupKeys, groupKeysBy } = await loadSnapshots();
+    const keys = await keysOf(prefixRange(prefix));
     if (by === 'prefix') return yield* groupKeys(keys, { skip: prefix.length, delimiter, depth });
     const { parseRegistryKey } = await import('../../kubernetes/index.ts');
     return yield* await groupKeysBy(keys, (key) => parseRegistryKey(key.toString('latin1'))?.[by]);
@@ -34,7 +36,7 @@ export async function snapshotKeys(database: Database, signal: AbortSignal, revi
   return {
     async *scan(range) {
       let page: ScannedKey[] = [];
-      for await (const live of keysOf(range)) {
+      for await (const live of await keysOf(range)) {
         if (page.push(live) < PAGE_KEYS) continue;
         yield page;
         page = [];
@@ -47,11 +49,11 @@ export async function snapshotKeys(database: Database, signal: AbortSignal, revi
       const [first] = keys;
       if (first === undefined) return [];
       const names = new Set(keys.map((key) => Buffer.from(key).toString('latin1')));
-      const range = keys.length === 1 ? { key: first, range_end: new Uint8Array(0) } : allKeys();
+      const range = keys.length === 1 ? singleKey(first) : allKeys();
       return select(range, (key) => names.has(key.toString('latin1')), false);
     },
     filter: (range, matches, keysOnly) => select(range, (key) => matches(keyOf({ key })), keysOnly),
     history: (range, options) => readSnapshotHistory({ database, signal }, range, options),
-    eachRecord: (range, visit) => eachRecord(database, { range, signal }, visit),
+    eachRecord: async (range, visit) => (await loadSnapshots()).eachRecord(database, { range, signal }, visit),
   };
 }

@@ -139,8 +139,8 @@ export async function measureHistory(dependencies: HistoryDependencies, options:
   const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
   // The live keys do not tell which levels the deleted ones share.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;
-  return withCurrentSnapshot(reader, dependencies, async (database, signal) =>
-    sumUsage(await snapshotKeys(database, signal), { ...options, history: true }, shared),
+  return withCurrentSnapshot(reader, dependencies, (database, signal) =>
+    sumUsage(snapshotKeys(database, signal), { ...options, history: true }, shared),
   );
 }
 

@@ -1,4 +1,4 @@
-import { formatSize, messageOf, nodeFiles, printable } from '../../../base/index.ts';
+import { formatSize, messageOf, nodeFiles, printable, singleKey } from '../../../base/index.ts';
 import { type DecodedValue, type Decoder, decoderFor } from '../../../kubernetes/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
@@ -87,7 +87,7 @@ export class ValueView extends KeyView {
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const kv = await this.host.source.read(this.key, signal);
+    const [kv] = await this.host.source.keys(signal).get([this.key]);
     const value = kv && ([kv, (await decoderFor([kv], this.host.encryption))(kv)] as const);
     signal.throwIfAborted();
     this.#value = value ?? 'missing';
@@ -163,7 +163,7 @@ export class HistoryView extends KeyView {
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const history = await this.host.source.history(this.key, MAX_VERSIONS, signal);
+    const history = await this.host.source.keys(signal).history(singleKey(this.key), { limit: MAX_VERSIONS, withPrevious: true });
     const versions = history.events.flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
     const decode = await decoderFor(versions, this.host.encryption);
     signal.throwIfAborted();

@@ -4,8 +4,8 @@ import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { fit, type Line, span } from '../line.ts';
-import type { LevelSizes } from '../sizes.ts';
-import { idOf } from '../source.ts';
+import { keySizes, type LevelSizes } from '../sizes.ts';
+import { idOf, type Source } from '../source.ts';
 import type { Size } from '../terminal.ts';
 import { type Host, View } from '../view.ts';
 import { ChangesView } from './changes.ts';
@@ -150,7 +150,7 @@ export class LevelView extends View {
     let hasMore = false;
     let nameWidth = NAME_WIDTH;
     const search = this.#search.toLowerCase();
-    for await (const entry of this.host.source.list(this.prefix, this.#depth, signal)) {
+    for await (const entry of this.#list(this.host.source, signal)) {
       if (!utf8Decode(entry.name).toLowerCase().includes(search)) continue;
       // The largest entry may be the last.
       hasMore = !showsSizes && entries.length === this.#limit;
@@ -180,7 +180,12 @@ export class LevelView extends View {
     signal: AbortSignal,
   ): Promise<LevelSizes> {
     if (known && entries.every(({ name }) => known.has(idOf(name)))) return known;
-    return this.host.sizes.measure(idOf(this.prefix), this.host.source.sizes(this.prefix, signal));
+    return this.host.sizes.measure(idOf(this.prefix), keySizes(this.host.source.keys(signal), this.prefix));
+  }
+
+  #list(source: Source, signal: AbortSignal): AsyncIterable<ListEntry> {
+    const depth = this.#depth;
+    return source.keys(signal).list({ prefix: this.prefix, delimiter: source.delimiter, depth, counts: depth === 1 });
   }
 
   /** @param entries in the order of their keys */
@@ -189,7 +194,7 @@ export class LevelView extends View {
     const last = entries.at(-1);
     if (latest === undefined || last === undefined) return new Set();
     const deleted = new Set(entries.map(({ name }) => idOf(name)));
-    for await (const { name } of latest.list(this.prefix, this.#depth, signal)) {
+    for await (const { name } of this.#list(latest, signal)) {
       if (Buffer.compare(name, last.name) > 0) break;
       deleted.delete(idOf(name));
     }

@@ -1,6 +1,7 @@
 import { messageOf } from '../../../base/index.ts';
 import { type Database, revisionBounds } from '../../../offline/snapshot/index.ts';
-import { snapshotSource } from '../../browser/snapshot-source.ts';
+import { snapshotKeys } from '../../../operations/source/index.ts';
+import type { Source } from '../../browser/source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../../browser/start.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -22,6 +23,15 @@ function checkRevision(database: Database, asked: bigint): void {
     throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
   }
 }
+
+/** @param revision 0 for the latest */
+const snapshotSource = (database: Database, path: string, delimiter: Uint8Array, revision = 0n): Source => ({
+  name: path,
+  delimiter,
+  file: path,
+  keys: (signal) => snapshotKeys(database, signal, revision),
+  ...(revision > 0n && { past: { revision, latest: snapshotSource(database, path, delimiter) } }),
+});
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> [prefix]',

@@ -78,7 +78,7 @@ async function getObjects(context: Context, database: Database, options: Options
   const { printObjects } = await import('../../shared/values/objects.ts');
   const header = await headerOf(database);
   const source = {
-    store: await snapshotKeys(database, signal, options.revision),
+    store: snapshotKeys(database, signal, options.revision),
     current: undefined,
     isSnapshot: true,
     command: (form: PrintedFlags) => etcdutl`snapshot get ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
