@@ -18,7 +18,15 @@ export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } 
 export { crc32c, crc32cRange, Crc32cStream } from './crc32c.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
-export { allKeys, hasPrefix, type KeyOrRange, type KeyRange, prefixRange, rangeContains, singleKey } from './key-range.ts';
+export {
+  allKeys,
+  hasPrefix,
+  type KeyOrRange,
+  type KeyRange,
+  prefixRange,
+  rangeContains,
+  singleKey,
+} from './key-range.ts';
 export { BackgroundWriter } from './background-writer.ts';
 export { EarlySync } from './early-sync.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';

@@ -27,7 +27,11 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
   /** Each action has a proof of its own that what it reads is current. */
   const keysOf = (access: ClusterAccess, signal: AbortSignal): KeySource =>
-    clusterKeys({ access, signal }, (key) => KeyReader.on(client, { access, signal, onWarning: () => undefined }, key), revision);
+    clusterKeys(
+      { access, signal },
+      (key) => KeyReader.on(client, { access, signal, onWarning: () => undefined }, key),
+      revision,
+    );
   return {
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,

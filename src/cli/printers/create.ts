@@ -3,7 +3,8 @@ import { layoutOf } from '../settings/environment.ts';
 import type { Io } from '../io/io.ts';
 import type { Settings } from '../settings/settings.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import type { Paint, Printer, PrinterFactory, PrinterMethod, PrinterOptions } from './printer.ts';
+import type { Paint, PrinterOptions } from './options.ts';
+import type { Printer, PrinterFactory, PrinterMethod } from './printer.ts';
 
 /** The printer of an output format. */
 export interface FormatPrinter {

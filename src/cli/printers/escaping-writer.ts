@@ -1,5 +1,5 @@
 import { escapeControls, unprintable } from '../../base/index.ts';
-import type { Writer } from './printer.ts';
+import type { Writer } from './options.ts';
 
 /** JSON allows DEL, C1 controls and direction marks in its strings. As \u escapes they have the same value. */
 const escapeJson = (text: string): string =>

@@ -8,5 +8,7 @@
  */
 export { createPrinter, openFormat } from './create.ts';
 export type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
-export type { Facts, Format, GetPrintOptions, Printer, PrinterMethod, PrinterOptions, Writer } from './printer.ts';
+export type { PrinterOptions, Writer } from './options.ts';
+export type { Format, GetPrintOptions, Printer, PrinterMethod } from './printer.ts';
+export type { Facts } from './report.ts';
 export { formats } from './printer.ts';

@@ -1,4 +1,5 @@
-import type { Report } from './report.ts';
+import type { PrinterOptions } from './options.ts';
+import type { Facts, Report } from './report.ts';
 import type { JsonObject } from '../../base/index.ts';
 import type { Decoder } from '../../kubernetes/index.ts';
 import type { KeyChange, KvHash, SnapshotStatus } from '../../offline/snapshot/index.ts';
@@ -93,9 +94,6 @@ export interface Printer {
   ): void;
 }
 
-/** Values by their names in YAML, such as `compacted_revision`. */
-export type Facts = Readonly<Record<string, string | bigint | number | boolean | readonly string[]>>;
-
 export interface DecodedOptions {
   /**
    * The response is decoded without `--decode`, because it has an object of Kubernetes. Its header, IDs and binary data
@@ -119,35 +117,6 @@ export type PrinterMethod = keyof Printer | 'fields' | 'colours';
 /** The values of `--write-out`. All except yaml are also etcdctl's. */
 export const formats = ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'] as const;
 export type Format = (typeof formats)[number];
-
-/** The options of a format's printer. */
-export interface PrinterOptions {
-  readonly out: Writer;
-  /** stderr. `simple` prints unhealthy endpoints there. */
-  readonly err: Writer;
-  /** Whether `--hex` is set. */
-  readonly hex: boolean;
-  /** Whether `fields` prints the lines of etcdctl 3.4 and 3.5. */
-  readonly isOldLayout?: boolean;
-  /** Also without what 3.4 added. */
-  readonly isLayout33?: boolean;
-  /** The maximum width of a table, if the output is a terminal. */
-  readonly columns: number | undefined;
-  /** Colours for healthy and unhealthy states. If undefined, the output is plain text. */
-  readonly paint?: { readonly out: Paint; readonly err: Paint };
-}
-
-/** Colours a text as a good, a doubtful or a bad state. */
-export interface Paint {
-  good(text: string): string;
-  doubtful(text: string): string;
-  bad(text: string): string;
-}
-
-/** The output of a printer. The printer does not modify a chunk after passing it to `write`. */
-export interface Writer {
-  write(chunk: string | Uint8Array): void;
-}
 
 /** The export of each format's module. Returns the methods that the format supports. */
 export type PrinterFactory = (options: PrinterOptions) => Partial<Printer>;

@@ -4,7 +4,8 @@
  */
 import * as codecs from '../../protocol/wire/codecs.ts';
 import type * as pb from '../../protocol/wire/index.ts';
-import type { Printer, PrinterOptions } from './printer.ts';
+import type { PrinterOptions } from './options.ts';
+import type { Printer } from './printer.ts';
 import { watchHeader } from './watch-header.ts';
 
 interface Codec<Message> {

@@ -1,6 +1,6 @@
 /** What the commands that Go's tools lack print: a report, most often made from a list of columns. */
 import type { Page } from './fields/page.ts';
-import type { Facts, PrinterOptions } from './printer.ts';
+import type { PrinterOptions } from './options.ts';
 import { given, type Shape, Struct } from './shapes/struct.ts';
 import type { Listing } from './table/draw.ts';
 
@@ -123,6 +123,9 @@ export const recordReport = <Row>(columns: readonly Column<Row>[], row: Row, lin
   table: (view) => tableOf(columns, [row], view),
   fields: (page) => writeFields(page, columns, row),
 });
+
+/** Values by their names in YAML, such as `compacted_revision`. */
+export type Facts = Readonly<Record<string, string | bigint | number | boolean | readonly string[]>>;
 
 /** A table of one row. */
 export const factTable = (facts: Facts): Listing => ({

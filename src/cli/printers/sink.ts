@@ -1,4 +1,4 @@
-import type { Writer } from './printer.ts';
+import type { Writer } from './options.ts';
 
 const chunkBytes = 64 * 1024;
 const textLimit = 8 * 1024;

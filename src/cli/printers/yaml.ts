@@ -6,7 +6,8 @@
 import { DEFAULT_SCHEMA, dump, Type } from 'js-yaml';
 import { utf8DecodeStrict } from '../../base/index.ts';
 import { decodedYamlPrinter } from './decoded/index.ts';
-import type { Printer, PrinterOptions } from './printer.ts';
+import type { PrinterOptions } from './options.ts';
+import type { Printer } from './printer.ts';
 import { isZero, type Shape, shapePrinter, Struct } from './shapes/index.ts';
 import { printTo, type Sink } from './sink.ts';
 import { statusRows } from './status-columns.ts';

@@ -115,7 +115,5 @@ export async function withKeySource<T>(
     return readCluster(context, origin, read, bar);
   }
   const { withKeys } = await import('../commands/snapshot/key-space.ts');
-  return withKeys(context, { path, timeout }, (database, signal) =>
-    work(snapshotKeys(database, signal, revision)),
-  );
+  return withKeys(context, { path, timeout }, (database, signal) => work(snapshotKeys(database, signal, revision)));
 }

@@ -15,7 +15,8 @@ const loadSnapshots = () => import('../../offline/snapshot/index.ts');
  * @param revision 0: the latest
  */
 export function snapshotKeys(database: Database, signal: AbortSignal, revision = 0n): KeySource {
-  const keysOf = async (range: KeyRange): Promise<AsyncIterable<LiveKey>> => (await loadSnapshots()).liveKeys(database, { range, revision, signal });
+  const keysOf = async (range: KeyRange): Promise<AsyncIterable<LiveKey>> =>
+    (await loadSnapshots()).liveKeys(database, { range, revision, signal });
 
   async function select(range: KeyRange, matches: (key: Buffer) => boolean, keysOnly: boolean): Promise<KeyValue[]> {
     const kvs: KeyValue[] = [];

@@ -163,7 +163,9 @@ export class HistoryView extends KeyView {
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const history = await this.host.source.keys(signal).history(singleKey(this.key), { limit: MAX_VERSIONS, withPrevious: true });
+    const history = await this.host.source
+      .keys(signal)
+      .history(singleKey(this.key), { limit: MAX_VERSIONS, withPrevious: true });
     const versions = history.events.flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
     const decode = await decoderFor(versions, this.host.encryption);
     signal.throwIfAborted();

@@ -1,6 +1,6 @@
 import { printable } from '../../../base/index.ts';
 import { type CheckResult, type DoctorReport, hasPassed, type Level } from '../../../operations/doctor/report.ts';
-import type { Paint } from '../../printers/printer.ts';
+import type { Paint } from '../../printers/options.ts';
 import type { Report, View } from '../../printers/report.ts';
 import { type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
 import type { Listing } from '../../printers/table/draw.ts';

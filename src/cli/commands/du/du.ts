@@ -14,7 +14,7 @@ import { progressBar } from '../../io/progress.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../shared/key-reading.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { defineTwins, type Origin, readCluster, withKeySource } from '../../shared/twins.ts';
-import { printInBatches } from '../snapshot/batches.ts';
+import { printInBatches } from '../../shared/batches.ts';
 import { groupsReport, usageReport } from './report.ts';
 
 const flags = {

@@ -7,7 +7,7 @@ import { withSpooledOutput } from '../../io/spooled-output.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../shared/key-reading.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../../shared/twins.ts';
-import { printInBatches } from '../snapshot/batches.ts';
+import { printInBatches } from '../../shared/batches.ts';
 import { entriesReport } from './report.ts';
 
 const flags = {

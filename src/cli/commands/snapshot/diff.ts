@@ -11,7 +11,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../../shared/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../shared/values/flags.ts';
-import { printInBatches } from './batches.ts';
+import { printInBatches } from '../../shared/batches.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
 

@@ -1,10 +1,10 @@
 import { formatJson, type JsonInput } from '../../../base/index.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
-import type { DecodedOptions, Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { DecodedOptions, Printer } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName, hex } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';
-import { type ListDocument, writeJsonDocument, writeYamlDocument } from './documents.ts';
 import { differenceOf, entryOf } from './entry.ts';
 import { yamlText } from './yaml-text.ts';
 
@@ -90,4 +90,36 @@ function listPrinter(
 
 function* mapped<From, To>(items: readonly From[], change: (item: From) => To): Iterable<To> {
   for (const item of items) yield change(item);
+}
+
+/** An object with one long list, whose items are made while they are printed. */
+interface ListDocument {
+  readonly before: { readonly [name: string]: JsonInput | undefined };
+  readonly name: string;
+  readonly items: Iterable<JsonInput>;
+  /** At least one member. */
+  readonly after: { readonly [name: string]: JsonInput | undefined };
+}
+
+/** A line of JSON. */
+function writeJsonDocument(sink: Sink, { before, name, items, after }: ListDocument): void {
+  sink.text(`${formatJson(before).slice(0, -1)},"${name}":[`);
+  let separator = '';
+  for (const item of items) {
+    sink.text(separator + formatJson(item));
+    separator = ',';
+  }
+  sink.text(`],${formatJson(after).slice(1)}\n`);
+}
+
+function writeYamlDocument(sink: Sink, { before, name, items, after }: ListDocument): void {
+  sink.text(yamlText(before));
+  let isEmpty = true;
+  for (const item of items) {
+    if (isEmpty) sink.text(`${name}:\n`);
+    isEmpty = false;
+    sink.text(yamlText([item]));
+  }
+  if (isEmpty) sink.text(`${name}: []\n`);
+  sink.text(yamlText(after));
 }

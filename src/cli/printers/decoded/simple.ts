@@ -1,6 +1,7 @@
 import type { Decoder } from '../../../kubernetes/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName } from '../text.ts';
 import { changeText, differenceText } from './changes.ts';

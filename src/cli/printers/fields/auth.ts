@@ -1,6 +1,7 @@
 import { quote } from '../../../base/index.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { permissionTypeName } from '../text.ts';
 import { printPage } from './page.ts';
 

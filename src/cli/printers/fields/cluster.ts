@@ -1,6 +1,7 @@
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { EndpointFailure, EndpointStatus } from '../endpoints.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { tookText } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
 import { hasQuota, hasSizeInUse } from '../status-columns.ts';

@@ -1,11 +1,10 @@
 /** fields/: prints one `"Name" : value` line per field. Strings and bytes are quoted like Go's %q. */
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { authPrinter } from './auth.ts';
 import { clusterPrinter } from './cluster.ts';
 import { kvPrinter } from './kv.ts';
-import { leasePrinter } from './lease.ts';
 import { printPage } from './page.ts';
-import { snapshotPrinter } from './snapshot.ts';
 
 export function fieldsPrinter(options: PrinterOptions): Partial<Printer> {
   return {
@@ -22,3 +21,53 @@ export const fieldsReportPrinter = (options: PrinterOptions): Partial<Printer> =
   ...fieldsPrinter(options),
   report: (report) => printPage(options)((page) => report.fields?.(page)),
 });
+
+function snapshotPrinter(options: PrinterOptions): Pick<Printer, 'snapshotStatus' | 'offlineHashKv'> {
+  const print = printPage(options);
+  return {
+    snapshotStatus: ({ hash, revision, liveKeys, totalSize, version }) =>
+      print((page) => {
+        page.field('Hash', hash);
+        page.field('Revision', revision);
+        page.field('Keys', liveKeys);
+        page.field('Size', totalSize);
+        if (!page.isOldLayout) page.field('Version', version);
+      }),
+    offlineHashKv: ({ hash, hashRevision, compactRevision }) =>
+      print((page) => {
+        page.field('Hash', hash);
+        page.field('Hash revision', hashRevision);
+        page.field('Compact revision', compactRevision);
+      }),
+  };
+}
+
+type Methods = 'leaseGrant' | 'leaseRevoke' | 'leaseTimeToLive' | 'leaseList' | 'leaseKeepAlive';
+
+function leasePrinter(options: PrinterOptions): Pick<Printer, Methods> {
+  const print = printPage(options);
+  const printRenewal: Printer['leaseKeepAlive'] = ({ header, ID, TTL }) =>
+    print((page) => {
+      page.header(header);
+      page.leaseId('ID', ID);
+      page.field('TTL', TTL);
+    });
+  return {
+    leaseGrant: printRenewal,
+    leaseKeepAlive: printRenewal,
+    leaseRevoke: (_id, { header }) => print((page) => page.header(header)),
+    leaseTimeToLive: ({ header, ID, TTL, grantedTTL, keys }) =>
+      print((page) => {
+        page.header(header);
+        page.leaseId('ID', ID);
+        page.field('TTL', TTL);
+        page.field('GrantedTTL', grantedTTL);
+        for (const key of keys) page.quoted('Key', key);
+      }),
+    leaseList: ({ header, leases }) =>
+      print((page) => {
+        page.header(header);
+        for (const { ID } of leases) page.leaseId('ID', ID);
+      }),
+  };
+}

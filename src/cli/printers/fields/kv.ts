@@ -5,7 +5,8 @@ import type {
   RangeResponse,
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { eventTypeName } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';
 import { type Page, printPage } from './page.ts';

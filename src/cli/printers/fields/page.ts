@@ -1,6 +1,6 @@
 import { quote } from '../../../base/index.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
-import type { PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
 import { Sink } from '../sink.ts';
 import { hex, hex16 } from '../text.ts';
 

@@ -1,6 +1,7 @@
 /** json/: prints one line of JSON per response, identical to the output of Go's encoding/json. */
 import { answered } from '../endpoints.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { type Shape, shapePrinter } from '../shapes/index.ts';
 import { printTo } from '../sink.ts';
 import { writeJson } from './encode.ts';

@@ -1,7 +1,7 @@
 import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import { writeKv } from '../fields/kv.ts';
 import { Page } from '../fields/page.ts';
-import type { PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
 import { Sink } from '../sink.ts';
 import * as bytes from './bytes.ts';
 import type { RangePrinter } from './range-printer.ts';

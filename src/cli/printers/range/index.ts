@@ -2,7 +2,8 @@
  * range/: prints a range in parts, as it arrives, and without an object for each key. The output is that of `Printer.get`
  * for the whole range.
  */
-import type { GetPrintOptions, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { GetPrintOptions } from '../printer.ts';
 import type { RangePrinter } from './range-printer.ts';
 
 export type { RangePrinter };

@@ -1,7 +1,7 @@
 import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
 import { writeJson } from '../json/encode.ts';
 import * as range from './json-keys.ts';
-import type { PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
 import { Sink } from '../sink.ts';
 import type { RangePrinter } from './range-printer.ts';
 

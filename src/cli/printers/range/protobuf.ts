@@ -1,5 +1,5 @@
 import { kv } from '../../../protocol/wire/services/kv.ts';
-import type { PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
 import type { RangePrinter } from './range-printer.ts';
 
 /** The encoding of a message is that of its fields, one after the other. */

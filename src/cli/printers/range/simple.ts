@@ -1,6 +1,7 @@
 import { hexEscape } from '../../../base/index.ts';
 import { KeyValueReader } from '../../../protocol/wire/key-value-reader.ts';
-import type { GetPrintOptions, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { GetPrintOptions } from '../printer.ts';
 import { Sink } from '../sink.ts';
 import * as bytes from './bytes.ts';
 import type { RangePrinter } from './range-printer.ts';

@@ -3,12 +3,123 @@
  * are printed as received. The others have the structure of etcd's Go client, which scripts depend
  * on.
  */
+import { formatDuration } from '../../../base/index.ts';
+import type { WatchUpdate } from '../../../client/index.ts';
+import type {
+  LeaseGrantResponse,
+  LeaseKeepAliveResponse,
+  LeaseLeasesResponse,
+  LeaseTimeToLiveResponse,
+  Member,
+  ResponseHeader,
+  ResponseOp,
+  TxnResponse,
+} from '../../../protocol/wire/index.ts';
+import type { EndpointFailure, EndpointHashKv, EndpointHealth, EndpointStatus } from '../endpoints.ts';
 import type { Printer } from '../printer.ts';
-import { hashKvListShape, healthListShape, statusListShape } from './endpoint.ts';
-import { txnShape, watchShape } from './kv.ts';
-import { grantShape, keepAliveShape, leasesShape, timeToLiveShape } from './lease.ts';
-import { hexMembersShape, type MembersResponse } from './member.ts';
-import { type Shape, structOf } from './struct.ts';
+import { hex } from '../text.ts';
+import { watchHeader } from '../watch-header.ts';
+import { type Field, isZero, type Shape, Struct, structOf } from './struct.ts';
+
+interface MembersResponse {
+  readonly header: ResponseHeader | undefined;
+  readonly member?: Member | undefined;
+  readonly members: readonly Member[];
+}
+
+/** Converts a member response for `--hex`, with IDs as hexadecimal strings. */
+function hexMembersShape(response: MembersResponse): Shape {
+  const fields: Field[] = [['header', response.header === undefined ? null : hexHeader(response.header)]];
+  if ('member' in response) fields.push(['member', response.member === undefined ? null : hexMember(response.member)]);
+  fields.push(['members', response.members.map(hexMember)]);
+  return new Struct(fields);
+}
+
+const hexHeader = (header: ResponseHeader): Shape =>
+  new Struct([
+    ['cluster_id', hex(header.cluster_id)],
+    ['member_id', hex(header.member_id)],
+    ...nonZero([
+      ['revision', header.revision],
+      ['raft_term', header.raft_term],
+    ]),
+  ]);
+
+const hexMember = (member: Member): Shape =>
+  new Struct([
+    ['ID', hex(member.ID)],
+    ...nonZero([
+      ['name', member.name],
+      ['peerURLs', member.peerURLs],
+      ['clientURLs', member.clientURLs],
+      ['isLearner', member.isLearner],
+    ]),
+  ]);
+
+const nonZero = (fields: readonly Field[]): Field[] => fields.filter(([, value]) => !isZero(value));
+
+/** Puts the header's fields next to the response's own fields, as in all lease responses except revoke's. */
+function flattened(header: ResponseHeader | undefined, fields: readonly Field[]): Shape {
+  const own: Field[] = header === undefined ? [] : Object.entries(header);
+  return new Struct([...own.filter(([, value]) => !isZero(value)), ...fields]);
+}
+
+const grantShape = (response: LeaseGrantResponse): Shape =>
+  flattened(response.header, [
+    ['ID', response.ID],
+    ['TTL', response.TTL],
+    ['Error', response.error],
+  ]);
+
+const keepAliveShape = (response: LeaseKeepAliveResponse): Shape =>
+  flattened(response.header, [
+    ['ID', response.ID],
+    ['TTL', response.TTL],
+  ]);
+
+const timeToLiveShape = (response: LeaseTimeToLiveResponse): Shape =>
+  flattened(response.header, [
+    ['id', response.ID],
+    ['ttl', response.TTL],
+    ['granted-ttl', response.grantedTTL],
+    ['keys', response.keys.length === 0 ? null : response.keys],
+  ]);
+
+const leasesShape = (response: LeaseLeasesResponse): Shape =>
+  flattened(response.header, [['leases', response.leases.map((lease) => new Struct([['id', lease.ID]]))]]);
+
+/** Like Go, encodes an empty list as null. */
+const listOf = (entries: readonly Shape[]): Shape => (entries.length === 0 ? null : entries);
+
+const healthListShape = (list: readonly EndpointHealth[]): Shape => listOf(list.map(healthShape));
+
+function healthShape(entry: EndpointHealth): Shape {
+  const fields: Field[] = [
+    ['endpoint', entry.endpoint],
+    ['health', entry.health],
+    ['took', entry.tookNs === undefined ? '' : formatDuration(entry.tookNs)],
+  ];
+  if (entry.error !== '') fields.push(['error', entry.summary ?? entry.error]);
+  return new Struct(fields);
+}
+
+const statusListShape = (list: readonly EndpointStatus[]): Shape => listOf(list.map(statusShape));
+
+const statusShape = (entry: EndpointStatus): Shape =>
+  entry.failure === undefined ? entryShape(entry.endpoint, 'Status', entry.status) : failureShape(entry);
+
+const hashKvListShape = (list: readonly EndpointHashKv[]): Shape => listOf(list.map(hashKvShape));
+
+const hashKvShape = (entry: EndpointHashKv): Shape =>
+  entry.failure === undefined ? entryShape(entry.endpoint, 'HashKV', entry.hashKv) : failureShape(entry);
+
+const failureShape = ({ endpoint, failure }: EndpointFailure): Shape => entryShape(endpoint, 'Error', failure);
+
+const entryShape = (endpoint: string, name: string, shape: Shape): Shape =>
+  new Struct([
+    ['Endpoint', endpoint],
+    [name, shape],
+  ]);
 
 /** Responses that are not printed as trees, or not by both formats. */
 type Special = 'endpointColumns' | 'outcome' | `decoded${string}`;
@@ -75,3 +186,28 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
 
 const isIterator = (shape: Shape): shape is IterableIterator<Shape> =>
   typeof shape === 'object' && shape !== null && 'next' in shape && Symbol.iterator in shape;
+
+/** Wraps each response of a transaction in a `Response` field, as etcdctl's JSON output does. */
+function txnShape(response: TxnResponse): Shape {
+  return {
+    header: response.header,
+    succeeded: response.succeeded,
+    responses: response.responses.map((op) => new Struct([['Response', answerShape(op)]])),
+  };
+}
+
+function answerShape(op: ResponseOp): Shape {
+  return op.response_txn === undefined ? op : { response_txn: txnShape(op.response_txn) };
+}
+
+/** Leaves the cancel reason empty, because it is only reported on stderr. */
+function watchShape(update: WatchUpdate): Shape {
+  return new Struct([
+    ['Header', watchHeader(update) ?? {}],
+    ['Events', update.events.length === 0 ? null : update.events],
+    ['CompactRevision', update.compactRevision],
+    ['Canceled', update.canceled],
+    ['Created', update.created],
+    ['CancelReason', ''],
+  ]);
+}

@@ -1,7 +1,8 @@
 import { type AlarmMember, AlarmType } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointHealth } from '../endpoints.ts';
 import { leaderMovedText } from '../member-text.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { hashKvRows, type Rows, tookText } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
 import { alarmTypeName } from '../text.ts';

@@ -6,7 +6,8 @@ import type {
   RangeResponse,
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName } from '../text.ts';
 

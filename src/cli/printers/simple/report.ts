@@ -1,4 +1,5 @@
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { printTo } from '../sink.ts';
 
 /** Prints the lines of a report. fields and protobuf use it too, for the end of a job. */

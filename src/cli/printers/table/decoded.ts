@@ -1,7 +1,8 @@
 import { utf8Encode } from '../../../base/index.ts';
 import type { Decoder } from '../../../kubernetes/index.ts';
 import { decodedText } from '../decoded/text.ts';
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { changedLines } from '../decoded/changes.ts';
 import { changeRows, valueText } from '../stored.ts';
 import { showRange, showUpdate, type ValueText } from './kv.ts';

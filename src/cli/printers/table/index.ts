@@ -1,13 +1,17 @@
 /** table/: prints tables with box-drawing characters. On a terminal, tables are fitted to its width. */
-import type { Printer, PrinterOptions } from '../printer.ts';
+import type { LeaseTimeToLiveResponse } from '../../../protocol/wire/index.ts';
+import type { PrinterOptions } from '../options.ts';
+import type { Printer } from '../printer.ts';
 import { factTable } from '../report.ts';
 import { hashKvRows, healthRows, offlineHashRows, snapshotRows } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
+import { keyText } from '../stored.ts';
+import { hex16 } from '../text.ts';
 import { authTables } from './auth.ts';
 import { clusterTables } from './cluster.ts';
+import type { Listing } from './draw.ts';
 import { kvTables } from './kv.ts';
-import { leaseTables } from './lease.ts';
-import { showTo } from './show.ts';
+import { rowsOf, type Show, showTo } from './show.ts';
 
 /** Every response has a table. What --decode prints is in decoded.ts, because few commands need it. */
 export function tablePrinter(options: PrinterOptions): Omit<Printer, `decoded${string}`> {
@@ -29,5 +33,34 @@ export function tablePrinter(options: PrinterOptions): Omit<Printer, `decoded${s
     endpointHashKv: (list) => show(hashKvRows(list)),
     snapshotStatus: (status) => show(snapshotRows(status)),
     offlineHashKv: (hash) => show(offlineHashRows(hash)),
+  };
+}
+
+type Methods = 'leaseGrant' | 'leaseRevoke' | 'leaseTimeToLive' | 'leaseList' | 'leaseKeepAlive';
+
+function leaseTables(show: Show, isHex: boolean): Pick<Printer, Methods> {
+  const showTtl = ({ ID, TTL }: { readonly ID: bigint; readonly TTL: bigint }): void =>
+    show({ head: ['LEASE', 'TTL'], rows: [[hex16(ID), `${TTL}s`]] });
+  return {
+    leaseGrant: showTtl,
+    leaseRevoke: (id) => show({ head: ['LEASE', 'RESULT'], rows: [[hex16(id), 'revoked']] }),
+    leaseTimeToLive: (response, withKeys) => show(timeToLive(response, withKeys, isHex)),
+    leaseList: ({ leases }) => show({ head: ['LEASE'], rows: rowsOf(leases, ({ ID }) => [hex16(ID)]) }),
+    leaseKeepAlive: showTtl,
+  };
+}
+
+function timeToLive(
+  { ID, TTL, grantedTTL, keys }: LeaseTimeToLiveResponse,
+  withKeys: boolean,
+  isHex: boolean,
+): Listing {
+  const isExpired = grantedTTL === 0n && TTL === -1n;
+  const times = isExpired ? ['', 'expired'] : [`${grantedTTL}s`, `${TTL}s`];
+  const attached = withKeys ? [keys.map((key) => keyText(key, isHex)).join('\n')] : [];
+  return {
+    head: ['LEASE', 'GRANTED TTL', 'REMAINING TTL', ...(withKeys ? ['KEYS'] : [])],
+    rows: [[hex16(ID), ...times, ...attached]],
+    texts: ['KEYS'],
   };
 }

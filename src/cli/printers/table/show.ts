@@ -1,4 +1,4 @@
-import type { PrinterOptions } from '../printer.ts';
+import type { PrinterOptions } from '../options.ts';
 import { printTo } from '../sink.ts';
 import { draw, type Listing } from './draw.ts';
 

@@ -1,4 +1,4 @@
-import type { Format } from '../../printers/printer.ts';
+import type { Format } from '../printers/printer.ts';
 
 const batchLength = 1000;
 

@@ -1,0 +1,28 @@
+/** The options of a format's printer. */
+export interface PrinterOptions {
+  readonly out: Writer;
+  /** stderr. `simple` prints unhealthy endpoints there. */
+  readonly err: Writer;
+  /** Whether `--hex` is set. */
+  readonly hex: boolean;
+  /** Whether `fields` prints the lines of etcdctl 3.4 and 3.5. */
+  readonly isOldLayout?: boolean;
+  /** Also without what 3.4 added. */
+  readonly isLayout33?: boolean;
+  /** The maximum width of a table, if the output is a terminal. */
+  readonly columns: number | undefined;
+  /** Colours for healthy and unhealthy states. If undefined, the output is plain text. */
+  readonly paint?: { readonly out: Paint; readonly err: Paint };
+}
+
+/** Colours a text as a good, a doubtful or a bad state. */
+export interface Paint {
+  good(text: string): string;
+  doubtful(text: string): string;
+  bad(text: string): string;
+}
+
+/** The output of a printer. The printer does not modify a chunk after passing it to `write`. */
+export interface Writer {
+  write(chunk: string | Uint8Array): void;
+}
