@@ -50,7 +50,7 @@ export async function eachDifference(
 ): Promise<boolean> {
   const { store } = reading;
   const past = target.snapshot ?? clusterPast(reading);
-  if (target.kind === 'undo') return eachUndone(store, past, range, target.revisions, visit);
+  if (target.kind === 'undo') return eachUndone(reading, past, range, target.revisions, visit);
   // Revision 1 is the empty store, and etcd reads revision 0 as the current one. A snapshot checks its own.
   if (past.isLive) requireRevision(target.revision, 1n, past);
   let hasKeys = false;
@@ -103,15 +103,18 @@ async function readTraces(past: Past, range: KeyRange, revisions: Revisions): Pr
 }
 
 async function eachUndone(
-  store: Store,
+  reading: Reading,
   past: Past,
   range: KeyRange,
   revisions: Revisions,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
+  const { store } = reading;
   const [first, last] = spanOf(revisions);
   for (const revision of [first, last]) requireRevision(revision, 2n, past);
   const traces = await readTraces(past, range, revisions);
+  const isLaterKnown = past.isLive || (await markLaterWrites(reading, past, range, traces));
+  let unconfirmed = 0;
   let hasKeys = false;
   const states = [store.pagesAt(range, store.revision), past.pagesAt(range, first - 1n), undoneKeys(traces)];
   await joinByKey(states, (key, [current, initial]) => {
@@ -127,10 +130,38 @@ async function eachUndone(
     if (trace?.run === undefined) return;
     const { before, after } = trace.run;
     const wanted = before === INITIAL ? initial : before;
-    if (!isSame(current, wanted) && !isSame(after, wanted))
-      visit({ key, current, wanted, isModified: trace.isModified || !isLatest });
+    if (isSame(current, wanted) || isSame(after, wanted)) return;
+    const isModified = trace.isModified || !isLatest;
+    if (!isLaterKnown && !isModified && current === undefined) unconfirmed++;
+    visit({ key, current, wanted, isModified });
   });
+  if (unconfirmed > 0) {
+    reading.onWarning?.(
+      `the cluster's history after the snapshot is compacted, so keys that are created again may have been written and deleted since: ${unconfirmed}`,
+    );
+  }
   return hasKeys;
+}
+
+/**
+ * A key that is missing both in a snapshot and now may have been created and deleted again in between. Only the
+ * cluster's history shows that. Returns whether it reaches back to the snapshot.
+ */
+async function markLaterWrites(
+  reading: Reading,
+  snapshot: Past,
+  range: KeyRange,
+  traces: ReadonlyMap<string, Trace>,
+): Promise<boolean> {
+  const isDeleted = ({ latest, isModified }: Trace): boolean => latest === undefined && !isModified;
+  if (snapshot.revision >= reading.store.revision || ![...traces.values()].some(isDeleted)) return true;
+  const mark = ({ key }: Version): void => {
+    const trace = traces.get(nameOf(key));
+    if (trace && trace.latest === undefined) trace.isModified = true;
+  };
+  const cutAt = await readEvents(reading, range, snapshot.revision + 1n, mark);
+  if (cutAt !== undefined && cutAt < reading.store.revision) await readEvents(reading, range, cutAt, mark);
+  return cutAt === undefined;
 }
 
 /** Adds the keys to the join that were created and deleted in between, and so are in neither state. */
@@ -142,24 +173,34 @@ async function* undoneKeys(traces: ReadonlyMap<string, Trace>): Pages {
 const compacted = (revision: bigint): OperationError =>
   new OperationError('compacted', `revision ${revision} has been compacted: nothing was changed`);
 
-const clusterPast = ({ store, signal, onWarning }: Reading): Past => ({
+const clusterPast = (reading: Reading): Past => ({
   isLive: true,
-  revision: store.revision,
+  revision: reading.store.revision,
   async *pagesAt(range, revision) {
     try {
-      yield* store.pagesAt(range, revision);
+      yield* reading.store.pagesAt(range, revision);
     } catch (error) {
       throw isCompacted(error) ? compacted(revision) : error;
     }
   },
   async events(range, from, visit) {
-    try {
-      const cutAt = await replay(store, range, from, signal, (type, kv) => visit(kv, type === Event_EventType.DELETE));
-      if (cutAt !== undefined) throw compacted(from - 1n);
-    } catch (error) {
-      // The comparison with the current keys finds every missing event but these.
-      if (!(error instanceof OperationError) || error.reason !== 'stalled') throw error;
-      onWarning?.('the end of the history is not confirmed: a key that was created and deleted again may go unnoticed');
-    }
+    if ((await readEvents(reading, range, from, visit)) !== undefined) throw compacted(from - 1n);
   },
 });
+
+/** Visits the cluster's changes from a revision on. Returns the compacted revision if some of them are compacted. */
+async function readEvents(
+  { store, signal, onWarning }: Reading,
+  range: KeyRange,
+  from: bigint,
+  visit: Parameters<Past['events']>[2],
+): Promise<bigint | undefined> {
+  try {
+    return await replay(store, range, from, signal, (type, kv) => visit(kv, type === Event_EventType.DELETE));
+  } catch (error) {
+    // The comparison with the current keys finds every missing event but these.
+    if (!(error instanceof OperationError) || error.reason !== 'stalled') throw error;
+    onWarning?.('the end of the history is not confirmed: a key that was created and deleted again may go unnoticed');
+    return undefined;
+  }
+}

@@ -45,9 +45,24 @@ export function explainRefusal(error: unknown, options: Options): unknown {
   ]);
 }
 
+/** The revision whose keys a rollback reads; 0 for the latest of a snapshot. */
+const neededRevision = ({ undoRev, toRev }: Options): bigint => (undoRev.length > 0 ? spanOf(undoRev)[0] - 1n : toRev);
+
+/** Refuses a snapshot whose history is compacted beyond that revision. */
+export function requireHistory(options: Options, compacted: bigint): void {
+  const revision = neededRevision(options);
+  if (revision === 0n || revision >= compacted) return;
+  const oldest = rollbackCommand(options, { toRev: compacted });
+  throw failure(`revision ${revision} has been compacted in ${printable(options.from)}: nothing was changed`, [
+    `cause: its history begins at revision ${compacted}`,
+    ...backupHints(options),
+    ...(options.toRev > 0n ? [`hint: or take the oldest revision that it has: ${oldest}`] : []),
+  ]);
+}
+
 function backupHints(options: Options): string[] {
   const range = options.args.length > 0 ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
-  const revision = options.undoRev.length > 0 ? spanOf(options.undoRev)[0] - 1n : options.toRev;
+  const revision = neededRevision(options);
   const fromBackup = rollbackCommand(options, { ...range, undoRev: [], toRev: 0n, from: 'BACKUP' });
   return [
     `hint: a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,

@@ -5,15 +5,17 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { withKeys } from '../snapshot/key-space.ts';
 import { isStored } from '../snapshot/source.ts';
+import { requireHistory } from './advice.ts';
 import type { Options } from './options.ts';
 
 /** Verifies the snapshot of `--from`, and lets `work` read its history. */
 export async function withSnapshotPast<T>(
   context: Context,
-  { from, skipHashCheck }: Options,
+  options: Options,
   signal: AbortSignal,
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
+  const { from, skipHashCheck } = options;
   const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
     '../../../offline/snapshot/index.ts'
   );
@@ -38,9 +40,11 @@ export async function withSnapshotPast<T>(
         ],
       });
     }
+    const bounds = revisionBounds(database, 0n);
+    requireHistory(options, bounds.compacted);
     return work({
       isLive: false,
-      revision: revisionBounds(database, 0n).revision,
+      revision: bounds.revision,
       async *pagesAt(range, revision) {
         for await (const live of liveKeys(database, { range, revision, signal })) yield [live.read()];
       },

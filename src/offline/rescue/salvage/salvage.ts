@@ -2,8 +2,8 @@ import { dirname, join } from 'node:path';
 import { etcdutl, FileError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
-import { refusePackedFile } from '../../snapshot/index.ts';
-import { otherBaseHint, restoreStep, walCommand } from '../advice.ts';
+import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
+import { otherBaseHint, restoreStep, salvageCommand, walCommand } from '../advice.ts';
 import { isIntact, readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { formerMembers, readV2Store } from '../log/v2-store.ts';
@@ -125,6 +125,15 @@ function compact({ work: { records } }: Job, { history, buckets, holes, revision
   return compacted === 0n ? history : compactHistory(records, history, buckets, compacted);
 }
 
+/** For a result that leaves entries out, such as a backup that is older than the log: restoring it would lose them. */
+function allEntriesStep({ work, options }: Job): string[] {
+  if (options.allEntries || options.toRevision !== undefined) return [];
+  const stem = options.output.replace(/\.db$/, '');
+  const output = unusedPath(work.files, `${stem}-all`, '.db');
+  const command = salvageCommand({ ...options, allEntries: true, output });
+  return [`the result lacks the last entries of the log; to apply them too, and restore that instead: ${command}`];
+}
+
 function* assess(job: Job, result: Candidate, source: Remains | undefined, paths: SourcePaths): Steps<Salvaged> {
   const { buckets, database } = result;
   const live = job.work.records.live(result.history);
@@ -167,6 +176,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   }
   const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];
   const nextSteps = [
+    ...(doubts.some(({ kind }) => kind === 'entries') && result.index < job.log.lastIndex ? allEntriesStep(job) : []),
     ...(doubted && job.log.exists ? [`to see the entries for a key: ${walCommand(job.options, doubted)}`] : []),
     restoreStep(job.work.files, job.options, paths, buckets.members, job.log.owner?.memberId),
   ];

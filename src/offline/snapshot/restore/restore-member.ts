@@ -1,7 +1,9 @@
 import { resolve } from 'node:path';
 import { type FileLock, NOT_LOCKED } from '../../../base/file-lock.ts';
-import { type FileSystem, formatSize, nodeFiles, quote } from '../../../base/index.ts';
+import { etcdctl, type FileSystem, formatSize, nodeFiles, quote } from '../../../base/index.ts';
 import { compareText } from '../../../base/peer-urls.ts';
+import { AlarmMember } from '../../../protocol/wire/disk.ts';
+import { AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, dataDirPaths, type MemberRecord } from '../../../storage/schema/index.ts';
 import { SEGMENT_BYTES } from '../../../storage/wal/index.ts';
@@ -85,6 +87,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       const { voters, learners, mayHaveFormer } = chooseMembers(copy, peers, name);
       const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
       const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
+      warnings.push(...alarmWarnings(copy));
       return { name, membership, learners, mayHaveFormer, bumpRevision };
     };
     const { identity, revision } = await buildDataDir(staging, options, identify, lockDirectory);
@@ -109,6 +112,19 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
   } finally {
     for (const lock of locks) lock?.release();
   }
+}
+
+/** A snapshot has the alarms of its cluster, and a restore keeps them. */
+function alarmWarnings(database: Database): string[] {
+  const cursor = database.bucket('alarm')?.cursor();
+  const alarms = new Set<number>();
+  for (let isValid = cursor?.first(); cursor && isValid; isValid = cursor.next())
+    alarms.add(AlarmMember.decode(cursor.key).alarm);
+  const warning = (name: string, fix: string): string[] => [
+    `the snapshot has a ${name} alarm, so the restored cluster is unhealthy and rejects writes; when it runs, ${fix}`,
+  ];
+  if (alarms.has(AlarmType.CORRUPT)) return warning('CORRUPT', `check its data, then: ${etcdctl`alarm disarm`}`);
+  return alarms.has(AlarmType.NOSPACE) ? warning('NOSPACE', `free space: ${etcdctl`alarm resolve`}`) : [];
 }
 
 /** @param mustAgree whether other hosts compute the amount from their own old members */

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
+import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
@@ -88,6 +89,31 @@ describe('etcdutl', () => {
     expect(await etcdutl(...args, `--output=${root}/joined.db`)).toMatchObject({
       code: 6,
       out: expect.stringContaining('keys: 2,'),
+    });
+  });
+
+  it('salvage first advises --all-entries if the backup is older than the log', async () => {
+    const log = new Log().add(put('a')).commit();
+    const backup = join(root, 'too-old.db');
+    writeFileSync(backup, await log.database());
+    const directory = await dataDir(log);
+    rmSync(join(directory, 'member'), { recursive: true });
+    log.add(put('lost')).commit().cut();
+    mkdirSync(join(directory, 'member/wal'), { recursive: true });
+    writeFileSync(join(directory, 'member/wal', segmentFileName(1n, 4n)), log.add(put('b')).commit().bytes());
+    const { out } = await etcdutl('salvage', directory, `--base=${backup}`, `--output=${root}/old.db`);
+    expect(out).toContain('keys: 1,');
+    const again = await etcdutl(...printedArguments(printedCommands(out)[0] ?? ''));
+    expect(again).toMatchObject({ code: 7, out: expect.stringContaining('keys: 2,') });
+    expect(printedCommands(again.out)).toEqual([expect.stringContaining(`restore ${root}/old-all.db`)]);
+  });
+
+  it('inspect calls a damaged role unsafe, because its users would lose their permissions', async () => {
+    const directory = await dataDir(new Log().add({ auth_role_add: { name: 'app' } }).commit());
+    updateFile(join(directory, 'member/snap/db'), (top) => top.bucket('authRoles')?.put('app', Uint8Array.of(0xff)));
+    expect(await etcdutl('inspect', directory)).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/may fail, or start with wrong data.*invalid or missing buckets: authRoles/s),
     });
   });
 

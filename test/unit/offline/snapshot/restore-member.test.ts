@@ -71,6 +71,15 @@ describe('a member restored by its name', () => {
     expect(stored.toSorted()).toEqual(['https://10.0.0.1:2380', 'https://10.0.0.2:2380', 'https://10.0.0.3:2380']);
   });
 
+  it.each([
+    ['\x08\x01\x10\x01', /has a NOSPACE alarm.*: etcdctl alarm resolve$/],
+    ['\x08\x01\x10\x02', /has a CORRUPT alarm.*: etcdctl alarm disarm$/],
+  ])('comes with a warning if the snapshot has an alarm: %#', async (alarm, warning) => {
+    expect((await onHost('m1')).warnings).toEqual([]);
+    files.put(SNAPSHOT, snapshotOf(MEMBERS, { alarm: { [alarm]: '' } }));
+    expect((await onHost('m1')).warnings).toEqual([expect.stringMatching(warning)]);
+  });
+
   it('is of one cluster with the others, if all that they must share is the same', async () => {
     const { clusterId } = await onHost('m1');
     expect((await onHost('m2')).clusterId).toBe(clusterId);
