@@ -31,14 +31,15 @@ function quotaOf(text: string): number | undefined {
 function report(result: Compacted): Report {
   const { dataDir, dryRun, revision, keys, disarmedAlarms, isAboveQuota } = result;
   const [before, after] = [formatSize(result.sizeBefore), formatSize(result.sizeAfter)];
-  const alarm = disarmedAlarms === 0 ? 'none' : dryRun ? 'to be disarmed' : 'disarmed';
+  const toBe = dryRun ? 'to be ' : '';
+  const alarm = disarmedAlarms === 0 ? 'none' : `${toBe}disarmed`;
   const condition = isAboveQuota === false ? '' : `, with a --quota-backend-bytes above ${after}`;
   return {
     lines: () => [
       `${printable(dataDir)}: ${dryRun ? 'can be compacted' : 'compacted'} at revision ${revision}, from ${before} to ${after}`,
-      `kept: ${keys} keys, ${result.leases} leases, ${result.users} users`,
-      `history: ${result.removedRecords} old versions of keys`.concat(dryRun ? ' to be removed' : ' removed'),
-      `log: ${result.appliedEntries} entries that the database lacked`.concat(dryRun ? ' to be applied' : ' applied'),
+      `keys: ${keys}, leases: ${result.leases}, users: ${result.users}`,
+      `old versions of keys ${toBe}removed: ${result.removedRecords}`,
+      `entries ${toBe}applied from the log: ${result.appliedEntries}`,
       `NOSPACE alarm: ${alarm}`,
       dryRun ? 'nothing was done (--dry-run)' : `next: start etcd${condition}`,
     ],
