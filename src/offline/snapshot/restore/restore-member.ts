@@ -117,14 +117,14 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
 /** A snapshot has the alarms of its cluster, and a restore keeps them. */
 function alarmWarnings(database: Database): string[] {
   const cursor = database.bucket('alarm')?.cursor();
+  if (!cursor) return [];
   const alarms = new Set<number>();
-  for (let isValid = cursor?.first(); cursor && isValid; isValid = cursor.next())
-    alarms.add(AlarmMember.decode(cursor.key).alarm);
-  const warning = (name: string, fix: string): string[] => [
-    `the snapshot has a ${name} alarm, so the restored cluster is unhealthy and rejects writes; when it runs, ${fix}`,
-  ];
-  if (alarms.has(AlarmType.CORRUPT)) return warning('CORRUPT', `check its data, then: ${etcdctl`alarm disarm`}`);
-  return alarms.has(AlarmType.NOSPACE) ? warning('NOSPACE', `free space: ${etcdctl`alarm resolve`}`) : [];
+  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) alarms.add(AlarmMember.decode(cursor.key).alarm);
+  const effect = 'alarm, so the restored cluster is unhealthy and rejects writes; when it runs';
+  if (alarms.has(AlarmType.CORRUPT))
+    return [`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
+  if (!alarms.has(AlarmType.NOSPACE)) return [];
+  return [`the snapshot has a NOSPACE ${effect}, free space: ${etcdctl`alarm resolve`}`];
 }
 
 /** @param mustAgree whether other hosts compute the amount from their own old members */
