@@ -47,7 +47,7 @@ export function forClipboard(value: ExportedValue): ExportedValue {
  * @param typed a path from the user, which no shell has expanded
  */
 export function saveValue(files: FileSystem, typed: string, bytes: Uint8Array): string {
-  const path = resolve(typed.replace(/^~(?=[/\\])/, () => homedir()));
+  const path = typed.replace(/^~(?=[/\\])/, () => homedir());
   try {
     const file = files.open(path, 'create');
     try {
@@ -59,7 +59,7 @@ export function saveValue(files: FileSystem, typed: string, bytes: Uint8Array): 
       throw error;
     }
     file.close();
-    return path;
+    return resolve(path);
   } catch (error) {
     if (!(error instanceof FileError && error.code === 'EEXIST')) throw error;
     throw new Error(`${path} exists. Press S and type another name.`, { cause: error });

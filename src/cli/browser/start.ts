@@ -1,17 +1,18 @@
 import { wantsColor } from '../io/colors.ts';
+import { prefixFlag } from '../shared/arguments.ts';
 import { keyBytes } from '../shared/ranges.ts';
 import { readEncryptionConfig } from '../shared/values/encryption-config.ts';
 import { valueFlags } from '../shared/values/flags.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
-import { bool, int64, string } from '../flags/index.ts';
+import { int64, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import type { Source } from './source.ts';
 
 /** The flags of `browse` and `snapshot browse`. */
 export const browserFlags = {
   delimiter: string('/', 'separator between the levels of a name'),
-  prefix: bool(false, 'has no effect: the argument is always a prefix'),
+  ...prefixFlag,
   rev: int64(0n, 'browse the keys as of this revision, including those deleted since'),
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;

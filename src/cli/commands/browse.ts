@@ -5,6 +5,7 @@ import { clusterSource } from '../browser/cluster-source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../browser/start.ts';
 import { defineCommand } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
+import { prefixArgument } from '../shared/arguments.ts';
 import { keyBytes } from '../shared/ranges.ts';
 
 /** Reports a compacted or future revision before the screen is taken over. The browser handles limited users itself. */
@@ -29,7 +30,7 @@ Press ? for the keys, and q to quit.`,
   mutatesCluster: false,
   options(flags, { args }) {
     if (args.length > 1) throw badArgs('browse takes at most one argument, a prefix');
-    return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, prefix: args[0] ?? '' };
+    return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, prefix: prefixArgument('browse', flags, args) };
   },
   async run(context, options) {
     requireTerminal(context.io);

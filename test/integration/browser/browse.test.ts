@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
+import { runPrinted } from '../../support/printed-commands.ts';
 import { run } from '../../support/run.ts';
 import { Screen } from '../../support/screen.ts';
 import { subject } from '../../support/subject.ts';
@@ -136,7 +137,11 @@ describe.each([
       const screen = open([...browse, '/app/', `--rev=${past}`]);
       expect(await screen.shows(`PAST r${past}`)).toMatch(/> config\n {2}db\/ +\(deleted\) +2\n/);
       expect(await screen.type(ENTER, '\nearlier')).toContain(`--rev=${past} /app/config`);
-      await screen.type(`${LEFT}s`, /> db\/ .* 41 B/);
+      const sizes = await screen.type(`${LEFT}s`, /> db\/ .* 41 B/);
+      // The command may be wrapped, also at a space.
+      const rows = /^\$ ([^]*)\n\/ search/m.exec(sizes)![1]!.split('\n');
+      const du = rows.map((row, at) => row.padEnd(at === 0 ? 77 : 79)).join('');
+      expect((await runPrinted(du)).out).toContain('41 B');
       const refusal = (revision: bigint) => open([...browse, `--rev=${revision}`]).shows('exit code 1.');
       expect(await refusal(past - 1n)).toMatch(new RegExp(`has been compacted\n.*revisions? ${past}`));
       expect(await refusal(past + 3n)).toMatch(new RegExp(`future revision\n.* ${past + 2n}`));

@@ -6,6 +6,7 @@ import { browserFlags, requireTerminal, startBrowser } from '../../browser/start
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
+import { prefixArgument } from '../../shared/arguments.ts';
 import { keyBytes } from '../../shared/ranges.ts';
 import { withKeys } from './key-space.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -41,11 +42,16 @@ Press ? for the keys, and q to quit.`,
   flags: { ...browserFlags, ...lockFlags },
   offline: true,
   options(flags, { args }) {
-    const [path, prefix = ''] = args;
+    const [path, ...rest] = args;
     if (path === undefined || args.length > 2)
       throw badArgs('snapshot browse needs a filename as argument and an optional prefix');
     if (path === '-') throw badArgs('snapshot browse reads the keyboard from stdin: pass the snapshot as <(command)');
-    return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, path, prefix };
+    return {
+      ...flags,
+      rev: flags.rev > 0n ? flags.rev : 0n,
+      path,
+      prefix: prefixArgument('snapshot browse', flags, rest),
+    };
   },
   async run(context, options) {
     requireTerminal(context.io);

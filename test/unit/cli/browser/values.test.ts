@@ -90,6 +90,7 @@ describe('saveValue', () => {
     symlinkSync(join(directory, 'target'), join(directory, 'link'));
     for (const name of ['a', 'link'])
       expect(() => saveValue(nodeFiles, join(directory, name), Buffer.from('second'))).toThrow('exists. Press S');
+    expect(() => saveValue(nodeFiles, join(directory, 'missing/'), Buffer.from('second'))).toThrow('missing/');
     expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['first', 0o600]);
     expect(readdirSync(directory).sort()).toEqual(['a', 'link']);
   });
