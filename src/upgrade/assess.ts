@@ -151,7 +151,7 @@ function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] 
     if (needed !== '' && stored === undefined)
       add(isOnHost ? 'skipped' : 'unknown', `not checked without its data directory: ${needed}`, onItsHost);
     if (isRunning && v2Api === undefined && (step.rules['v2-api'] ?? step.rules['v2-off-by-default']) !== undefined)
-      add('skipped', 'not checked: its v2 API, as it does not answer HTTP here');
+      add('skipped', 'not checked: its v2 API, which needs HTTP at an address of its own');
     const definitionFix = isRunning ? onItsHost : 'give --definition with its manifest, unit or configuration file';
     if (definition === undefined) add('skipped', 'not checked without its definition: removed settings', definitionFix);
     for (const gap of definition?.gaps ?? [])

@@ -7,10 +7,9 @@ export function removedSettings(step: Step, { settings, configFile }: Definition
     const { kind, flag, value, file } = setting;
     const rule = step.removed.find((each) => each.flag === flag && (each.value ?? value) === value);
     if (rule === undefined) return [];
-    // Values of flags and variables are parsed in any case. Of the keys, only the logger is checked.
+    if (kind !== 'flag' && (value === '' || (kind === 'variable' && configFile !== undefined))) return [];
+    // Of the values in a configuration file, etcd checks only that of the logger.
     const isRefused = kind === 'flag' || (rule.value !== undefined && (kind === 'variable' || flag === 'logger'));
-    const isUnused = (kind === 'variable' && configFile !== undefined) || value === '';
-    if (isUnused && !isRefused) return [];
     const what = rule.value === undefined ? setting.name : written(setting, flag, rule.value);
     const effect = isRefused ? 'does not start with' : 'ignores';
     return [

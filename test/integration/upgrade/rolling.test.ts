@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { updateFile } from '../../../src/storage/bbolt/index.ts';
 import { decodeMemberRecord, encodeMemberRecord } from '../../../src/storage/schema/index.ts';
+import { STEPS } from '../../../src/upgrade/rules.ts';
 import { type EtcdRelease, findRelease, SERIES } from '../../support/binaries.ts';
 import { runOffline } from '../../support/cli.ts';
 import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
@@ -156,7 +157,12 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     expect(await checkV2Store(m1)).toBe('Error: detected custom content in v2store');
     const refusal = await (e36 ? cluster.crash(m1, e36) : cluster.crash(m1, e35, ['--v2-deprecation=write-only']));
     expect(refusal).toContain('detected disallowed custom content in v2store');
-    if (e36) await cluster.roll([m1], e36, flagIn(fix, 'v2-deprecation'));
+    if (e36) {
+      await cluster.roll([m1], e36, flagIn(fix, 'v2-deprecation'));
+      // That is why no member may serve the v2 API.
+      await cluster.http(m2, '/health');
+      await eventually(() => expect(m1.process?.alive).toBe(false));
+    }
 
     await cluster.roll([m1], e35, ['--enable-v2']);
     const deleted = await runPrinted(/curl .*/.exec(fix)?.[0] ?? '');
@@ -223,6 +229,15 @@ describe.skipIf(!e35)('wrong members in the database of 3.5', TIMEOUT, () => {
     await cluster.serves(m1);
     expect((await cluster.inspect(m1, '3.6')).summary).toBe('0');
 
+    if (e36) {
+      put(ids[0]?.split(',')[0] ?? '', { isLearner: true });
+      expect((await cluster.inspect(m1, '3.6')).summary).toBe('0, warn stale-learners');
+      await cluster.roll([m1], e36);
+      await cluster.roll(cluster.members, e35);
+      await cluster.serves(m1);
+      await m1.process?.stop();
+    }
+
     put('abc', { id: 0xabcn, name: 'former', peerUrls: ['http://127.0.0.1:1'] });
     expect((await cluster.inspect(m1, '3.6')).summary).toBe('1, fail former-members');
     if (e36) {
@@ -236,3 +251,18 @@ describe.skipIf(!e35)('wrong members in the database of 3.5', TIMEOUT, () => {
     expect(await cluster.must('member list')).not.toContain('former');
   });
 });
+
+describe.each(STEPS.map((step, at) => [step.to, step.removed, releases[at + 1]] as const))(
+  'etcd %s',
+  (_, removed, release) => {
+    it.skipIf(!release)('lacks the flags that the rules call removed, and has their replacements', TIMEOUT, () => {
+      const run = (flag: string) => spawnSync(release?.etcd ?? '', [`--${flag}`, '--version'], { encoding: 'utf8' });
+      const has = (flag: string): boolean => !run(`${flag}=1`).stderr.includes('not defined');
+      expect(removed.filter(({ flag, value }) => has(flag) !== (value !== undefined))).toEqual([]);
+      expect(
+        removed.flatMap(({ use, also }) => [use?.[0] ?? [], also ?? []].flat()).filter((flag) => !has(flag)),
+      ).toEqual([]);
+      expect(removed.filter(({ gate }) => gate && run(`feature-gates=${gate}=true`).status !== 0)).toEqual([]);
+    });
+  },
+);

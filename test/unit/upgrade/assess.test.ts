@@ -181,6 +181,12 @@ describe('a removed setting', () => {
   });
 });
 
+it('a variable is no obstacle beside a configuration file, with which etcd ignores it', () => {
+  const settings = [{ kind: 'variable', name: 'ETCD_LOGGER', flag: 'logger', value: 'capnslog' } as const];
+  const definition = { settings, configFile: 'etcd.yml', gaps: [] };
+  expect(summary(assess('3.5', [member('3.4.38', { definition })]))).toBe('safe');
+});
+
 describe('v2 keys', () => {
   const paths = ["/1/it's $(a) b?"];
   const stored = { ...clean, v2Paths: { inSnapshot: paths, afterLog: paths } };

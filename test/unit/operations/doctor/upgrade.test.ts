@@ -1,0 +1,64 @@
+import { describe, expect, it } from 'vitest';
+import { checkUpgrade, type UpgradeRequest } from '../../../../src/operations/doctor/index.ts';
+import type { StoredState } from '../../../../src/upgrade/index.ts';
+import { finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { doctor } from './run-doctor.ts';
+
+const VERSION = { '/version': '{"etcdserver":"3.5.30","etcdcluster":"3.5.0"}' };
+
+async function check(cluster: SimulatedCluster, pages: Record<string, string>, request: Partial<UpgradeRequest> = {}) {
+  const { access, inspector } = cluster.dependencies();
+  const page = async (_url: string, path: string) => ({ status: path in pages ? 200 : 404, text: pages[path] ?? '' });
+  const { report, upgrade } = await finish(
+    checkUpgrade(
+      { access, inspector: { ...inspector, page } },
+      { checks: ['quota'] },
+      { target: '3.6', local: undefined, flagsOf: () => undefined, ...request },
+    ),
+  );
+  return { isOk: report.isOk, ...upgrade, texts: upgrade.obstacles.map(({ text }) => text).join('\n') };
+}
+
+describe('checkUpgrade', () => {
+  it('passes a healthy cluster that has reached the target', async () => {
+    expect(await check(new SimulatedCluster(), VERSION, { target: '3.5' })).toMatchObject({
+      isOk: true,
+      verdict: 'done',
+    });
+  });
+
+  it('fails while a member is down, also if that check was left out', async () => {
+    const result = await check(new SimulatedCluster().set({ state: 'down' }, 3), VERSION, { target: '3.5' });
+    expect(result).toMatchObject({ isOk: false, verdict: 'unsafe' });
+    expect(result.texts).toMatch(/must be healthy first: m3: does not answer.*\n.*its release is unknown/);
+  });
+
+  it('does not take a port without /version for one whose v2 API is off', async () => {
+    const { access, inspector } = new SimulatedCluster().dependencies();
+    const samples = [{ name: 'etcd_cluster_version', labels: new Map([['cluster_version', '3.5']]), value: 1 }];
+    const metrics = async (url: string, timeoutMs: number) => [
+      ...(await inspector.metrics(url, timeoutMs)),
+      ...samples,
+    ];
+    const request = { target: '3.6', local: undefined, flagsOf: () => undefined };
+    const { upgrade } = await finish(checkUpgrade({ access, inspector: { ...inspector, metrics } }, {}, request));
+    expect(upgrade.from).toBe('3.5');
+    expect(upgrade.obstacles.map(({ text }) => text).join()).toContain('not checked: its v2 API');
+  });
+
+  it('does not count the data directory of another cluster for a member', async () => {
+    const stored = { memberId: 1n, clusterId: 12345n } as StoredState;
+    const local = { name: 'm1', definition: { settings: [], gaps: [] }, stored };
+    const result = await check(new SimulatedCluster(), VERSION, { local });
+    expect(result).toMatchObject({ isOk: false, verdict: 'unknown' });
+    expect(result.texts).toContain('its data directory is not that of a member that answers');
+  });
+});
+
+it('doctor warns of a release with data faults, and stays ok if it is strict', async () => {
+  const cluster = new SimulatedCluster(1).set({ status: { version: '3.5.1' } }, 1);
+  expect((await doctor(cluster, { checks: ['versions'], isStrict: true })).slice(0, 2)).toEqual([
+    'ok',
+    'warn release-data-fault m1: etcd 3.5.1 has 5 known data faults, such as: a killed member can lose committed writes',
+  ]);
+});
