@@ -24,6 +24,7 @@ interface Traffic {
   /** Link heartbeats are counted for the ID 0. */
   readonly received: ReadonlyMap<bigint, number>;
   readonly sent: ReadonlyMap<bigint, number>;
+  readonly failed: ReadonlyMap<bigint, number>;
 }
 
 /**
@@ -67,7 +68,7 @@ export async function observePeers(
   return verdicts;
 }
 
-const growth = (history: readonly Traffic[], counter: 'received' | 'sent', id: bigint): number =>
+const growth = (history: readonly Traffic[], counter: 'received' | 'sent' | 'failed', id: bigint): number =>
   (history.at(-1)?.[counter].get(id) ?? 0) - (history[0]?.[counter].get(id) ?? 0);
 
 /**
@@ -76,7 +77,9 @@ const growth = (history: readonly Traffic[], counter: 'received' | 'sent', id: b
  */
 function judgeFollower(id: bigint, history: readonly Traffic[], elapsedMs: number): boolean | undefined {
   const sent = growth(history, 'sent', id);
-  if (sent <= 0) return history.at(-1)?.active.get(id) === 1;
+  const isActive = history.at(-1)?.active.get(id) === 1;
+  // etcd counts up to two more heartbeats for a peer that has just died. They would give a wrong size below.
+  if (sent <= 0 || growth(history, 'failed', id) > 0) return isActive;
   // The size of a heartbeat depends on the release. What was sent to this peer consists of nothing else.
   const step = history.map((_, at) => growth(history.slice(0, at + 1), 'sent', id)).reduce(greatestCommonDivisor);
   const periods = elapsedMs / LINK_HEARTBEAT_MS;
@@ -94,8 +97,7 @@ const greatestCommonDivisor = (a: number, b: number): number => (b === 0 ? a : g
 export function peersIn(samples: readonly Sample[]): { readonly ids: readonly bigint[]; readonly isCurrent: boolean } {
   const known = [...byPeer(samples, 'known_peers', 'Remote')].filter(([, value]) => value === 1);
   if (known.length > 0) return { ids: known.map(([id]) => id), isCurrent: true };
-  const { active, sent } = trafficOf(samples);
-  const failed = byPeer(samples, 'peer_sent_failures_total', 'To');
+  const { active, sent, failed } = trafficOf(samples);
   const probed = byPeer(samples, 'peer_round_trip_time_seconds_count', 'To');
   return { ids: [...new Set([active, sent, failed, probed].flatMap((each) => [...each.keys()]))], isCurrent: false };
 }
@@ -104,6 +106,7 @@ const trafficOf = (samples: readonly Sample[]): Traffic => ({
   active: byPeer(samples, 'active_peers', 'Remote'),
   received: byPeer(samples, 'peer_received_bytes_total', 'From'),
   sent: byPeer(samples, 'peer_sent_bytes_total', 'To'),
+  failed: byPeer(samples, 'peer_sent_failures_total', 'To'),
 });
 
 const byPeer = (samples: readonly Sample[], metric: string, label: string): Map<bigint, number> =>

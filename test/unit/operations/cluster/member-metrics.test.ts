@@ -65,7 +65,7 @@ describe('findMetrics', () => {
 });
 
 describe('observePeers at a follower', () => {
-  type State = 'up' | 'frozen' | 'killed';
+  type State = 'up' | 'frozen' | 'killed' | 'just killed';
 
   /** The witness is 1, its leader 2. As in etcd, a frozen peer stays active, and its streams accept writes. */
   function observe(states: readonly State[], size: number, phaseMs: number) {
@@ -80,9 +80,14 @@ describe('observePeers at a follower', () => {
         of(1),
         `etcd_network_peer_received_bytes_total{From="0"} ${heard}`,
         `etcd_network_peer_received_bytes_total{From="2"} ${states[0] === 'up' ? nowMs : 0}`,
-        ...states.map(
-          (state, at) => `etcd_network_peer_sent_bytes_total{To="${at + 2}"} ${state === 'killed' ? 0 : beats(at)}`,
-        ),
+        ...states.flatMap((state, at) => {
+          const accepted = { up: Infinity, frozen: Infinity, killed: 0, 'just killed': 4 * size }[state];
+          const hasFailed = state === 'just killed' && beats(at) > accepted;
+          return [
+            `etcd_network_peer_sent_bytes_total{To="${at + 2}"} ${Math.min(beats(at), accepted)}`,
+            `etcd_network_peer_sent_failures_total{To="${at + 2}"} ${hasFailed ? 2 : 0}`,
+          ];
+        }),
       ].join('\n');
     });
     const ids = states.map((_, at) => BigInt(at + 2));
@@ -101,6 +106,10 @@ describe('observePeers at a follower', () => {
     ],
     [
       ['up', 'killed'],
+      [true, false],
+    ],
+    [
+      ['up', 'just killed'],
       [true, false],
     ],
     [
