@@ -8,10 +8,11 @@ export const hasEtcdVariables = (text: string): boolean =>
 
 /**
  * Parses `NAME=value` lines as systemd's `EnvironmentFile=` does, which expands nothing and has no comments behind a
- * value. `export` is accepted, because init scripts read the same files with a shell.
+ * value.
+ * @param acceptsExport init scripts read the same files with a shell; systemd ignores lines with `export`
  * @throws TextError if a quote is not closed
  */
-export function parseEnvironmentFile(text: string, file: string): Variables {
+export function parseEnvironmentFile(text: string, file: string, acceptsExport = true): Variables {
   const env: Variables = new Map();
   const lines = text.split('\n').values();
   for (const line of lines) {
@@ -26,7 +27,7 @@ export function parseEnvironmentFile(text: string, file: string): Variables {
       raw += `\n${next.value}`;
       value = unquoted(raw);
     }
-    env.set(name, { value, file });
+    if (acceptsExport || !/^\s*export\s+\w/.test(start)) env.set(name, { value, file });
   }
   return env;
 }

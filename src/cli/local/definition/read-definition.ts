@@ -1,10 +1,10 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { TextError } from '../../../base/index.ts';
 import { below, readLines } from '../node-root.ts';
 import { definitionOf, definitionOfConfig, type MemberDefinition } from './definition.ts';
 import { hasEtcdVariables, parseEnvironmentFile } from './environment-file.ts';
 import { podLaunch } from './static-pod.ts';
-import { unitLaunch, wordsOf } from './systemd-unit.ts';
+import { unitFolders, unitLaunch, wordsOf } from './systemd-unit.ts';
 import { parseMapping } from './yaml.ts';
 
 /** A configuration file has at least one of these keys. */
@@ -19,7 +19,12 @@ const configKey = /^(name|data-dir|(listen|advertise|initial|experimental|enable
 export function readDefinition(file: string, root = ''): MemberDefinition {
   const text = readLines(file);
   const pathOf = (path: string): string => below(root, path);
-  if (/^\[Service\]/m.test(text)) return definitionOf(unitLaunch(file, basename(file), [dirname(file)], root));
+  if (/^\[Service\]/m.test(text)) {
+    // `systemctl edit` puts the drop-in files of a package's unit into another folder.
+    const folders = unitFolders.map(pathOf);
+    const isInstalled = folders.includes(resolve(dirname(file)));
+    return definitionOf(unitLaunch(file, basename(file), isInstalled ? folders : [dirname(file)], root));
+  }
   const isYaml = /^(\s*\{|["']?[a-z][\w-]*["']?:(\s|$))/m.test(text);
   if (!isYaml && hasEtcdVariables(text)) {
     const env = parseEnvironmentFile(text, file);

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { basename, posix } from 'node:path';
 import { splitAssignment } from '../../contexts/shell/builtins.ts';
-import { unknown } from '../../contexts/shell/unknown.ts';
+import { unknown, unknownIn } from '../../contexts/shell/unknown.ts';
 import { below, exists, namesIn, readLines } from '../node-root.ts';
 import { findEtcd } from './command-line.ts';
 import type { Launch, Variables } from './definition.ts';
@@ -33,10 +33,15 @@ export function unitLaunch(file: string, name: string, dropInFolders: readonly s
       if (value !== undefined) env.set(variable, { value, file: directive.file });
     }
   }
-  for (const { value } of directives.get('EnvironmentFile') ?? []) {
-    const path = below(root, value.replace(/^-/, ''));
-    if (value.startsWith('-') && !exists(path)) continue;
-    for (const variable of parseEnvironmentFile(readLines(path), path)) env.set(...variable);
+  const gaps: string[] = [];
+  for (const { value, file: unit } of directives.get('EnvironmentFile') ?? []) {
+    const pattern = value.replace(/^-/, '');
+    const isKnown = unknownIn(pattern) === undefined;
+    if (!isKnown) gaps.push(`${unit} has an environment file whose name is known only when etcd starts`);
+    for (const path of isKnown ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
+      if (value.startsWith('-') && !exists(path)) continue;
+      for (const variable of parseEnvironmentFile(readLines(path), path, false)) env.set(...variable);
+    }
   }
 
   const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
@@ -47,14 +52,37 @@ export function unitLaunch(file: string, name: string, dropInFolders: readonly s
     for (const part of parts) argFiles.set(part, (whole ?? start).file);
     return parts;
   });
+  for (const word of (directives.get('UnsetEnvironment') ?? []).flatMap(({ value }) => wordsOf(value))) {
+    const [variable, value] = splitAssignment(word);
+    if (value === undefined || value === env.get(variable)?.value) env.delete(variable);
+  }
   const call = findEtcd(words, env, start.file);
   return {
     source: file,
-    ...(call ?? { args: [], env, gaps: [`${start.file} starts etcd through another program`] }),
+    ...(call ?? { args: [], env }),
+    gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
     argFiles,
     cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
     pathOf: (path) => below(root, path),
   };
+}
+
+/** Expands `*`, `?` and `[a-z]` as glob(3) does. A path without them is returned even if it does not exist. */
+function pathsMatching(pattern: string, root: string): string[] {
+  let paths = ['/'];
+  for (const part of pattern.split('/')) {
+    const source = part.replaceAll(/\[([!^]?)((?:\w-\w|\w)+)\]|\*+|\W/g, (match, not?: string, set?: string) => {
+      if (set !== undefined) return `[${not ? '^' : ''}${set}]`;
+      return match === '?' ? '.' : match.startsWith('*') ? '.*' : `\\${match}`;
+    });
+    const isMatch = (name: string): boolean =>
+      name.startsWith('.') === part.startsWith('.') && new RegExp(`^${source}$`).test(name);
+    paths = paths.flatMap((folder) => {
+      const names = /[*?[]/.test(part) ? namesIn(below(root, folder)).filter(isMatch) : [part];
+      return names.map((name) => posix.join(folder, name));
+    });
+  }
+  return paths;
 }
 
 function dropIns(name: string, folders: readonly string[]): string[] {
@@ -95,6 +123,7 @@ function withSpecifiers(text: string, name: string): string {
     N: stem,
     p: stem,
     H: hostname(),
+    l: hostname().replace(/\..*/, ''),
     S: '/var/lib',
     E: '/etc',
   };

@@ -102,6 +102,38 @@ ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\"${'$'}{ETCD_N
     expect(definition.dataDir).toBe(root.at('/var/lib/etcd/m1.etcd'));
   });
 
+  it('reads the environment files that a pattern matches, in the order of their names', () => {
+    const { definition } = read(
+      '[Service]\nEnvironmentFile=-/etc/e?cd/*.en[u-v]\nEnvironmentFile=-/absent/*\nExecStart=/usr/bin/etcd',
+      {
+        '/etc/etcd/b.env': 'ETCD_A=b',
+        '/etc/etcd/a.env': 'ETCD_A=a\nETCD_B=a',
+        '/etc/etcd/.c.env': 'ETCD_C=c',
+        '/etc/etcd/d.env.bak': 'ETCD_D=d',
+      },
+    );
+    expect(written(definition)).toEqual(['ETCD_A=b', 'ETCD_B=a']);
+  });
+
+  it('leaves out the variables that it unsets, and lines with export', () => {
+    const { definition } = read(
+      '[Service]\nUnsetEnvironment=ETCD_A ETCD_B=1 ETCD_C=2\nEnvironmentFile=/env\nExecStart=/usr/bin/etcd',
+      { '/env': 'ETCD_A=1\nETCD_B=1\nETCD_C=1\nexport ETCD_D=1\n' },
+    );
+    expect(written(definition)).toEqual(['ETCD_C=1']);
+  });
+
+  it('whose environment file has an unknown name has a gap', () => {
+    const { definition } = read('[Service]\nEnvironmentFile=-/etc/%m.env\nExecStart=/usr/bin/etcd');
+    expect(definition.gaps).toEqual([expect.stringContaining('an environment file whose name')]);
+  });
+
+  it('of a package has the drop-in files of /etc', () => {
+    const root = new NodeRoot({ '/etc/systemd/system/etcd.service.d/a.conf': '[Service]\nEnvironment=ETCD_A=1' });
+    const file = root.put('/lib/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/etcd');
+    expect(written(readDefinition(file, root.path))).toEqual(['ETCD_A=1']);
+  });
+
   it('that starts another program has a gap', () => {
     expect(read('[Service]\nExecStart=/opt/start.sh\n').definition.gaps).toHaveLength(1);
   });
