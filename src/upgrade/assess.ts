@@ -1,5 +1,6 @@
 import { etcdctl, etcdctlAt } from '../base/index.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
+import { invalidSettings } from './invalid-settings.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
 import { advisedRelease, compareReleases, dataFaultsOf, newest, seriesOf } from './releases.ts';
 import { type Step, STEPS } from './rules.ts';
@@ -124,6 +125,7 @@ function stepObstacles(step: Step, facts: UpgradeFacts, target: string): Obstacl
       ...leastPatch(step, member),
       ...memberObstacles(step, member, target),
       ...(member.definition === undefined ? [] : removedSettings(step, member.definition)),
+      ...(member.definition === undefined ? [] : invalidSettings(step, member.definition)),
     ].map((obstacle) => ({ ...obstacle, member: member.name })),
   );
   return [...authObstacles(step, facts), ...own];

@@ -8,6 +8,8 @@ export interface Setting {
   /** The flag that it stands for, without dashes. */
   readonly flag: string;
   readonly value: string | undefined;
+  /** Of a key whose value is no text or number. */
+  readonly form?: 'list' | 'null';
   /** Undefined for the command line of a running member. */
   readonly file?: string;
 }
@@ -16,6 +18,8 @@ export interface Definition {
   readonly settings: readonly Setting[];
   /** With it, etcd ignores variables. */
   readonly configFile?: string | undefined;
+  /** The names of the variables that are set and empty. They are no settings. */
+  readonly emptyVariables?: readonly string[];
   /** Why there may be more settings than these. */
   readonly gaps: readonly string[];
 }
@@ -84,6 +88,7 @@ export interface Obstacle {
     | 'target-data-fault'
     | 'least-patch'
     | 'removed-setting'
+    | 'invalid-setting'
     | 'not-checked';
   readonly member?: string;
   readonly text: string;

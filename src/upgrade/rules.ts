@@ -34,6 +34,10 @@ export interface RemovedFlag {
   readonly value?: string;
   /** The flag that replaces it, and its value if that changes. Without it and `gate`, nothing does. */
   readonly use?: readonly [flag: string, value?: string];
+  /** The key that replaces it in a configuration file, if that is not named like the flag. */
+  readonly key?: string;
+  /** Whether the new key takes a list. */
+  readonly isList?: true;
   /** A flag that the old one implied. */
   readonly also?: string;
   /** The entry of `--feature-gates` that replaces it. */
@@ -53,6 +57,9 @@ export type RuleName =
   | 'former-members'
   | 'stale-learners';
 
+/** The checks of settings that a release adds. */
+export type SettingCheck = 'shadowed-variable' | 'empty-host' | 'log-output-text' | 'empty-compaction-mode';
+
 export interface Step {
   readonly from: string;
   readonly to: string;
@@ -62,6 +69,8 @@ export interface Step {
   readonly rules: { readonly [Name in RuleName]?: string };
   readonly removed: readonly RemovedFlag[];
   readonly removedSource: string;
+  /** The source of each check that applies. */
+  readonly checks?: { readonly [Name in SettingCheck]?: string };
 }
 
 const gone = (...flags: string[]): RemovedFlag[] => flags.map((flag) => ({ flag }));
@@ -74,6 +83,11 @@ export const STEPS: readonly Step[] = [
     to: '3.4',
     guide: guide('3.4'),
     rules: { 'v2-off-by-default': guide('3.4') },
+    checks: {
+      'shadowed-variable': file('v3.4.45', 'pkg/flags/flag.go'),
+      'empty-host': file('v3.4.45', 'embed/config.go'),
+      'log-output-text': file('v3.4.45', 'embed/config.go'),
+    },
     removedSource: file('v3.4.45', 'etcdmain/config.go'),
     removed: [
       { flag: 'ca-file', use: ['trusted-ca-file'], also: 'client-cert-auth', isEssential: true },
@@ -88,7 +102,7 @@ export const STEPS: readonly Step[] = [
     removedSource: file('v3.5.33', 'server/etcdmain/config.go'),
     removed: [
       { flag: 'debug', use: ['log-level', 'debug'] },
-      { flag: 'log-output', use: ['log-outputs'] },
+      { flag: 'log-output', use: ['log-outputs'], isList: true },
       { flag: 'logger', value: 'capnslog', use: ['logger', 'zap'] },
       ...stable('backend-bbolt-freelist-type'),
       ...gone('log-package-levels', 'next-cluster-version-compatible'),
@@ -108,6 +122,7 @@ export const STEPS: readonly Step[] = [
       'former-members': pull(20995),
       'stale-learners': pull(20797),
     },
+    checks: { 'empty-compaction-mode': file('v3.6.14', 'server/embed/config.go') },
     removedSource: file('v3.6.14', 'server/etcdmain/config.go'),
     removed: [
       ...gone('enable-v2', 'experimental-enable-v2v3', 'proxy', 'proxy-failure-wait', 'proxy-refresh-interval'),
@@ -130,8 +145,14 @@ export const STEPS: readonly Step[] = [
       ...stable('compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time', 'memory-mlock'),
       ...stable('enable-distributed-tracing', 'distributed-tracing-address', 'distributed-tracing-instance-id'),
       ...stable('distributed-tracing-sampling-rate', 'distributed-tracing-service-name'),
-      ...stable('peer-skip-client-san-verification', 'snapshot-catchup-entries', 'watch-progress-notify-interval'),
+      ...stable('snapshot-catchup-entries', 'watch-progress-notify-interval'),
       ...stable('warning-apply-duration', 'warning-unary-request-duration'),
+      {
+        flag: 'experimental-peer-skip-client-san-verification',
+        use: ['peer-skip-client-san-verification'],
+        key: 'peer-transport-security.skip-client-san-verification',
+        isEssential: true,
+      },
       // Its key in a configuration file.
       { flag: 'experimental-snapshot-catch-up-entries', use: ['snapshot-catchup-entries'] },
       { flag: 'experimental-compact-hash-check-enabled', gate: 'CompactHashCheck' },

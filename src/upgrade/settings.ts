@@ -14,7 +14,7 @@ export function removedSettings(step: Step, { settings, configFile }: Definition
     const effect = isRefused ? 'does not start with' : 'ignores';
     return [
       {
-        level: isRefused || rule.isEssential ? 'fail' : 'warn',
+        level: isRefused || (rule.isEssential && !isFalse(value ?? '')) ? 'fail' : 'warn',
         code: 'removed-setting',
         text: `etcd ${step.to} ${effect} ${what}${file === undefined ? '' : `, which is in ${file}`}`,
         fix: `for ${step.to}, ${change(setting, rule, what)}`,
@@ -24,7 +24,7 @@ export function removedSettings(step: Step, { settings, configFile }: Definition
   });
 }
 
-function change(setting: Setting, { use, also, gate }: RemovedFlag, what: string): string {
+function change(setting: Setting, { use, also, gate, key, isList }: RemovedFlag, what: string): string {
   const { kind, value = 'VALUE' } = setting;
   if (gate !== undefined) {
     const entry = `${gate}=${value}`;
@@ -34,25 +34,32 @@ function change(setting: Setting, { use, also, gate }: RemovedFlag, what: string
       : `remove ${what}, and add ${entry} to the list in ${nameOf(setting, 'feature-gates')}`;
   }
   if (use === undefined || value === '' || (use[1] !== undefined && isFalse(value))) return `remove ${what}`;
+  if (kind === 'key' && (key !== undefined || isList))
+    return `replace ${what} with ${key ?? use[0]}: ${isList ? `[${value}]` : value}`;
   const added = also === undefined ? '' : ` and ${written(setting, also, 'true')}`;
   return `replace ${what} with ${written(setting, use[0], use[1] ?? value)}${added}`;
 }
 
 const isFalse = (value: string): boolean => /^(0|f|false)$/i.test(value);
 
+export const variableOf = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
+
 /** The name of a flag in the form of a setting. */
 function nameOf({ kind, name }: Setting, flag: string): string {
   if (kind === 'flag') return `--${flag}`;
-  if (kind === 'variable') return `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
+  if (kind === 'variable') return variableOf(flag);
   return name.includes('.') ? name.replace(/[^.]*$/, flag.replace(/^peer-/, '')) : flag;
 }
 
 const written = (setting: Setting, flag: string, value: string): string =>
   `${nameOf(setting, flag)}${setting.kind === 'key' ? ': ' : '='}${value}`;
 
-/** The value in effect. A flag wins over a variable, and a configuration file over both. */
-export function valueIn(definition: Definition | undefined, flag: string): string | undefined {
+export const valueIn = (definition: Definition | undefined, flag: string): string | undefined =>
+  settingIn(definition, flag)?.value;
+
+/** The setting in effect. A flag wins over a variable, and a configuration file over both. */
+export function settingIn(definition: Definition | undefined, flag: string): Setting | undefined {
   const last = (kind: Setting['kind']): Setting | undefined =>
     definition?.settings.findLast((each) => each.kind === kind && each.flag === flag);
-  return (definition?.configFile === undefined ? (last('flag') ?? last('variable')) : last('key'))?.value;
+  return definition?.configFile === undefined ? (last('flag') ?? last('variable')) : last('key');
 }

@@ -13,6 +13,8 @@ export interface MemberSetting {
   readonly flag: string;
   /** Undefined if it is known only when the member starts. It may be a secret. */
   readonly value: string | undefined;
+  /** Of a key whose value is no text or number. */
+  readonly form?: 'list' | 'null';
   readonly file: string;
 }
 
@@ -30,6 +32,8 @@ export interface MemberDefinition {
   readonly walDir: string | undefined;
   /** All variables, also those of etcdctl. They may hold secrets. */
   readonly env: ReadonlyMap<string, string>;
+  /** The names of those that are set and empty. They are not in `env` or `settings`. */
+  readonly emptyVariables: readonly string[];
   /** Translates a path as the member sees it. */
   pathOf(path: string): string;
 }
@@ -100,6 +104,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     dataDir: directory('data-dir', name.value && `${name.value}.etcd`),
     walDir: directory('wal-dir'),
     env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),
+    emptyVariables: [...env].flatMap(([variable, { value }]) => (value === '' ? variable : [])),
     pathOf,
   };
 }
@@ -131,8 +136,9 @@ const sectionPrefixes = new Map([
 
 function keySettings(config: Mapping, file: string): MemberSetting[] {
   const setting = (name: string, flag: string, value: unknown): MemberSetting => {
-    const text = Array.isArray(value) ? listOf(value).map(textOf).join(',') : textOf(value);
-    return { kind: 'key', name, flag, value: text, file };
+    const key = { kind: 'key', name, flag, file } as const;
+    if (Array.isArray(value)) return { ...key, value: listOf(value).map(textOf).join(','), form: 'list' };
+    return { ...key, value: textOf(value), ...(value === null && { form: 'null' }) };
   };
   return Object.entries(config).flatMap(([key, value]) => {
     if (!isMapping(value)) return setting(key, key, value);

@@ -1,0 +1,63 @@
+/** Settings that a release still has, but no longer starts with. */
+import type { Definition, Obstacle, Setting } from './facts.ts';
+import type { SettingCheck, Step } from './rules.ts';
+import { settingIn, variableOf } from './settings.ts';
+
+interface Invalid {
+  readonly setting: Setting;
+  /** Completes "does not start with". */
+  readonly what: string;
+  readonly fix: string;
+}
+
+/** An empty variable counts too. The fix keeps the variable, because a unit may compute the flag from it. */
+function shadowedVariables({ settings, emptyVariables = [], configFile }: Definition): Invalid[] {
+  if (configFile !== undefined) return [];
+  const flags = new Map(settings.filter(({ kind }) => kind === 'flag').map((setting) => [setting.flag, setting]));
+  return [...flags].flatMap(([flag, setting]) => {
+    const variable = variableOf(flag);
+    if (!emptyVariables.includes(variable) && !settings.some(({ name }) => name === variable)) return [];
+    const fix = `give ${variable} the value of ${setting.name}, and remove that flag`;
+    return { setting, what: `both ${variable} and ${setting.name}`, fix };
+  });
+}
+
+const emptyHosts = (definition: Definition): Invalid[] =>
+  ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => {
+    const setting = settingIn(definition, flag);
+    if (setting === undefined || !/(^|,)\s*https?:\/\/:/.test(setting.value ?? '')) return [];
+    return { setting, what: `a URL without a host in ${setting.name}`, fix: "add the member's address to it" };
+  });
+
+function logOutputText(definition: Definition): Invalid[] {
+  const setting = settingIn(definition, 'log-output');
+  if (setting?.kind !== 'key' || setting.form !== undefined) return [];
+  const fix = `replace it with log-outputs: [${setting.value || 'default'}]`;
+  return [{ setting, what: 'a log-output that is not a list', fix }];
+}
+
+function emptyCompactionMode(definition: Definition): Invalid[] {
+  const setting = settingIn(definition, 'auto-compaction-mode');
+  if (setting?.value !== '' || setting.form === 'null') return [];
+  return [{ setting, what: `an empty ${setting.name}`, fix: 'remove it' }];
+}
+
+const CHECKS: readonly (readonly [SettingCheck, (definition: Definition) => Invalid[]])[] = [
+  ['shadowed-variable', shadowedVariables],
+  ['empty-host', emptyHosts],
+  ['log-output-text', logOutputText],
+  ['empty-compaction-mode', emptyCompactionMode],
+];
+
+export const invalidSettings = ({ to, checks }: Step, definition: Definition): Obstacle[] =>
+  CHECKS.flatMap(([name, find]) => {
+    const source = checks?.[name];
+    if (source === undefined) return [];
+    return find(definition).map(({ setting: { file }, what, fix }) => ({
+      level: 'fail',
+      code: 'invalid-setting',
+      text: `etcd ${to} does not start with ${what}${file === undefined ? '' : `, which is in ${file}`}`,
+      fix: `for ${to}, ${fix}`,
+      source,
+    }));
+  });

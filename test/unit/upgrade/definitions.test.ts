@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest';
+import { readDefinition } from '../../../src/cli/local/definition/read-definition.ts';
+import { assessUpgrade } from '../../../src/upgrade/index.ts';
+import { STEPS } from '../../../src/upgrade/rules.ts';
+import { NodeRoot } from '../../support/node-root.ts';
+
+/** The level and fix of each obstacle that a definition has for the step to a release. */
+function obstaclesOf(target: string, text: string): string[] {
+  const root = new NodeRoot({ '/config': 'name: m1' });
+  const members = [{ name: 'm1', definition: readDefinition(root.put('/etcd.service', text), root.path) }];
+  const clusterVersion = STEPS.find(({ to }) => to === target)?.from ?? '';
+  const { obstacles } = assessUpgrade(
+    { clusterVersion, isAuthEnabled: false, size: 1, members, obstacles: [] },
+    target,
+  );
+  return obstacles.filter(({ code }) => code.endsWith('-setting')).map(({ level, fix }) => `${level} ${fix}`);
+}
+
+const unit = (variables: string, flags: string): string =>
+  `[Service]\nEnvironment=${variables}\nExecStart=/usr/bin/etcd ${flags}`;
+
+const SHADOWED = 'give ETCD_NAME the value of --name, and remove that flag';
+const NO_HOST = "add the member's address to it";
+const SKIP = 'experimental-peer-skip-client-san-verification';
+
+describe('a definition', () => {
+  it.each([
+    ['3.4', unit('ETCD_NAME=a', '--name=a --name=b'), SHADOWED],
+    ['3.4', unit('ETCD_NAME=', '--name=a'), SHADOWED],
+    ['3.4', unit('ETCD_NAME=%m', '--name=a'), SHADOWED],
+    ['3.4', '[Service]\nEnvironment=ETCD_NAME=a\nExecStart=/bin/bash -c "/usr/bin/etcd --name=$ETCD_NAME"', SHADOWED],
+    ['3.4', unit('', '--advertise-client-urls=http://a:2379,http://:4001'), NO_HOST],
+    ['3.4', 'initial-advertise-peer-urls: https://:2380', NO_HOST],
+    ['3.4', 'log-output: default', 'replace it with log-outputs: [default]'],
+    ['3.6', 'name: a\nauto-compaction-mode: ""', 'remove it'],
+    ['3.6', unit('', '--auto-compaction-mode='), 'remove it'],
+    ['3.7', `${SKIP}: true`, `replace ${SKIP} with peer-transport-security.skip-client-san-verification: true`],
+  ])('fails the step to %s: %j', (target, text, fix) => {
+    expect(obstaclesOf(target, text)).toEqual([`fail for ${target}, ${fix}`]);
+  });
+
+  it.each([
+    ['3.4', unit('ETCD_NAME=a', '--data-dir=/a')],
+    ['3.4', unit('ETCD_NAME=a', '--name=a --config-file=/config')],
+    ['3.4', unit('', '--listen-client-urls=http://:2379 --advertise-client-urls=http://[::1]:2379')],
+    ['3.4', unit('', '--log-output=default')],
+    ['3.4', 'log-output:'],
+    ['3.6', 'name: a\nauto-compaction-mode:'],
+    ['3.6', unit('ETCD_AUTO_COMPACTION_MODE=', '')],
+  ])('passes the step to %s: %j', (target, text) => {
+    expect(obstaclesOf(target, text)).toEqual([]);
+  });
+
+  it('gets a list for log-outputs, as etcd does not start with a text', () => {
+    expect(obstaclesOf('3.5', 'log-output: [stderr]')).toEqual([
+      'warn for 3.5, replace log-output with log-outputs: [stderr]',
+    ]);
+  });
+});
