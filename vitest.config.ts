@@ -19,6 +19,18 @@ const isolatedUnits = readdirSync(new URL('test/unit', import.meta.url), { recur
   .map((name) => `test/unit/${name}`)
   .filter((path) => NEEDS_OWN_PROCESS.test(readFileSync(new URL(path, import.meta.url), 'utf8')));
 
+/** They run twice: on our server in `integration`, and on real etcd in `system`. */
+const SCENARIOS = 'test/integration/common/scenarios/*.test.ts';
+
+/** The other integration tests of `npm test`: they take seconds, and need nothing but the Node build. */
+const QUICK = [
+  'test/integration/embed/*.test.ts',
+  'test/integration/contexts/clusters.test.ts',
+  'test/integration/examples/{node-test,test-clusters,use-cluster,vitest}.test.ts',
+  'test/integration/process/{manifest,probes,slow-requests}.test.ts',
+  'test/integration/{code-cache,sandbox,twins}.test.ts',
+];
+
 const sourceOf = (module: string): string => new URL(`src/${module}/index.ts`, import.meta.url).pathname;
 
 const project = (name: string, include: string[], exclude: string[] = []) => ({
@@ -34,6 +46,7 @@ const project = (name: string, include: string[], exclude: string[] = []) => ({
     pool: 'forks' as const,
     // The cells of the matrix mostly wait for elections and timeouts.
     ...(name === 'matrix' && { maxConcurrency: 6 }),
+    env: { SCENARIO_SERVERS: name === 'system' ? 'real' : 'own' },
     isolate: !SHARES_MODULES.includes(name),
   },
 });
@@ -43,12 +56,9 @@ export default defineConfig({
     projects: [
       ...OTHERS.map((name) => project(name, [`test/${name}/**/*.test.ts`], isolatedUnits)),
       project('unit-isolated', isolatedUnits),
+      project('integration', [SCENARIOS, ...QUICK]),
       // And whatever lies outside of these folders: no test is left out.
-      project(
-        'integration',
-        ['test/**/*.test.ts'],
-        OTHERS.map((name) => `test/${name}/**`),
-      ),
+      project('system', ['test/**/*.test.ts'], [...OTHERS.map((name) => `test/${name}/**`), ...QUICK]),
     ],
     globalSetup: ['test/support/global-setup.ts'],
     // Most suites wait for servers and children more than they compute.

@@ -1,8 +1,9 @@
-/** Runs scenarios on every backend there is: real etcd, and the one that lives in this process. */
+/** Runs scenarios on the server in this process, or on each real etcd: the project of vitest decides. */
 import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { type ClientConfig, openClient } from '../../../../src/client/index.ts';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';
 import { findReleases, type Series } from '../../../support/binaries.ts';
+import { describeReleases } from '../../../support/describe-etcd.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
 import { embeddedBackend } from './embedded.ts';
 import { Kit } from './kit.ts';
@@ -78,10 +79,6 @@ export class Scene {
   }
 }
 
-function backends(): Backend[] {
-  return [embeddedBackend, ...findReleases().map(realBackend)];
-}
-
 /** Scenarios that share a cluster: each keeps to keys of its own, and counts revisions from where it begins. */
 export function describeTogether(name: string, spec: ClusterSpec, body: (scene: Scene) => void): void {
   onEveryBackend(name, (scene) => {
@@ -101,5 +98,7 @@ export function describeAlone(name: string, body: (scene: Scene) => void): void 
 }
 
 function onEveryBackend(name: string, body: (scene: Scene) => void): void {
-  for (const backend of backends()) describe(`${name} on ${backend.name}`, () => body(new Scene(backend)));
+  if (process.env.SCENARIO_SERVERS === 'real')
+    describeReleases(findReleases(), `${name} on etcd`, (release) => body(new Scene(realBackend(release))));
+  else describe(`${name} on ${embeddedBackend.name}`, () => body(new Scene(embeddedBackend)));
 }
