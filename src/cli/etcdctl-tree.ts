@@ -126,11 +126,6 @@ const utility = inGroup('utility', [
     summary: 'Print a completion script for a shell',
     load: async () => (await import('./commands/completion/completion.ts')).completionCommand('etcdctl'),
   },
-  {
-    name: 'help',
-    summary: 'Show help for a command',
-    load: async () => (await import('./commands/help/help.ts')).helpCommand(etcdctlTree),
-  },
   parent('context', 'Manage contexts: names for clusters, with endpoints and certificates', [
     leaf('add', 'Add a context, or replace one', () => import('./commands/context/add.ts')),
     leaf('ls', 'List the contexts', () => import('./commands/context/ls.ts')),
@@ -138,6 +133,11 @@ const utility = inGroup('utility', [
     leaf('show', 'Show the settings of a context', () => import('./commands/context/show.ts')),
     leaf('use', 'Make a context the current one', () => import('./commands/context/use.ts')),
   ]),
+  {
+    name: 'help',
+    summary: 'Show help for a command',
+    load: async () => (await import('./commands/help/help.ts')).helpCommand(etcdctlTree),
+  },
   leaf(
     'make-mirror',
     'Copy keys to another cluster and keep the copy up to date',
