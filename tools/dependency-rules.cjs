@@ -119,7 +119,7 @@ const packagesOf = {
   diff: ['cli'],
   yauzl: ['snapshot'],
   'modern-tar': ['snapshot'],
-  fzstd: ['snapshot'],
+  zstddec: ['snapshot'],
   bcryptjs: ['auth'],
   jose: ['auth'],
   '@peculiar/x509': ['pki'],

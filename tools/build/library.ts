@@ -19,7 +19,8 @@ export async function buildLibrary(dist: string): Promise<void> {
   const options = { ...READABLE, outdir, inject: ['./tools/build/real-timers.ts'] };
   const jose = replace(/^jose$/, 'require-jose.cts');
   const tar = replace(/^modern-tar$/, 'require-modern-tar.cts');
-  await bundle({ ...options, ...COMMON_JS, ...AS_SCRIPT, plugins: [jose, tar], entryPoints: ENTRY_POINTS });
+  const zstd = replace(/^zstddec\/stream$/, 'require-zstddec.cts');
+  await bundle({ ...options, ...COMMON_JS, ...AS_SCRIPT, plugins: [jose, tar, zstd], entryPoints: ENTRY_POINTS });
   const staticBuiltins = replace(/\/builtins\.ts$/, 'static-builtins.ts');
   await bundle({ ...options, ...FOR_BUNDLERS, plugins: [staticBuiltins], entryPoints: CLIENTS });
   writeDeclarations(

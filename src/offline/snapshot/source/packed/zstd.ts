@@ -1,88 +1,74 @@
-/** Decompresses zstd (RFC 8878). fzstd decodes all that it is given at once, so it gets one block at a time. */
-import { Decompress } from 'fzstd';
+/** Decompresses a stream of zstd with zstddec, which takes only input that needs no waiting. */
+import { ZSTDDecoder } from 'zstddec/stream';
+import { peek } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 
+/** Input is copied to the decoder's memory in parts of this size. */
+const PART_BYTES = 16 * 1024;
 const FRAME_MAGIC = 0xfd2fb528;
-/** The last four bits can have any value. */
-const SKIPPABLE_MAGIC = 0x184d2a5;
-const MAX_BLOCK_BYTES = 128 * 1024;
-/** The memory that a frame may ask for. The program zstd has the same limit. */
+const FRAME_HEADER_BYTES = 13;
+/** The memory that the decoder lets a frame ask for. */
 const MAX_WINDOW_BYTES = 128 * 1024 * 1024;
-const RUN_BLOCK = 1;
 
 export async function* decompressZstd(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
-  const reader = new ByteReader(input);
+  const decoder = new ZSTDDecoder();
+  await decoder.init();
+  const parts = partsOf(input);
+  const waiting: Uint8Array[] = [];
+  /** The steps without output since the decoder took a part. */
+  let idleSteps = 0;
+  const steps = decoder.decodeStreaming(
+    (function* () {
+      for (let part = waiting.shift(); part; part = waiting.shift()) {
+        idleSteps = 0;
+        yield part;
+      }
+    })(),
+  );
+  /** Takes at most one part. After an error, which it does not report, the decoder repeats a step for ever. */
+  const step = (): Uint8Array | undefined => {
+    const { done, value } = steps.next();
+    if (done === true) return undefined;
+    if (value.length === 0 && ++idleSteps > PART_BYTES) throw new Error('invalid zstd data');
+    return value;
+  };
   try {
-    while (await reader.has(1)) {
-      const magic = await reader.take(4);
-      if (magic.readUInt32LE() === FRAME_MAGIC) yield* frame(reader, magic);
-      else if (magic.readUInt32LE() >>> 4 === SKIPPABLE_MAGIC) await skipFrame(reader);
-      else throw new Error('invalid zstd frame');
+    for (;;) {
+      const next = waiting.length === 0 ? await parts.next() : undefined;
+      if (next?.value) waiting.push(next.value);
+      const output = step();
+      if (output === undefined) return;
+      if (output.length > 0) yield output;
     }
   } finally {
-    await reader.close();
-  }
-}
-
-async function skipFrame(reader: ByteReader): Promise<void> {
-  for (let left = (await reader.take(4)).readUInt32LE(); left > 0; left -= MAX_BLOCK_BYTES)
-    await reader.take(Math.min(left, MAX_BLOCK_BYTES));
-}
-
-async function* frame(reader: ByteReader, magic: Buffer): AsyncGenerator<Uint8Array, undefined> {
-  const flags = (await reader.take(1)).readUInt8();
-  const isOneSegment = (flags & 0x20) !== 0;
-  const window = await reader.take(isOneSegment ? 0 : 1);
-  const dictionary = await reader.take((1 << (flags & 3)) >> 1);
-  const size = await reader.take(flags >> 6 === 0 ? Number(isOneSegment) : 1 << (flags >> 6));
-  const windowBytes = isOneSegment
-    ? size.reduceRight((sum, byte) => sum * 256 + byte, 0)
-    : 2 ** (10 + (window.readUInt8() >> 3));
-  if (windowBytes > MAX_WINDOW_BYTES || dictionary.some((byte) => byte !== 0)) {
-    throw new SnapshotError('packed', 'zstd with a dictionary, or a window of more than 128 MiB, is not supported', {
-      hint: 'unpack it first with zstd -d, and the option --long or -D that it was packed with',
-    });
-  }
-  const output: Uint8Array[] = [];
-  const decoder = new Decompress((block) => output.push(block));
-  let header = [magic, Buffer.of(flags), window, dictionary, size];
-  for (let isLast = false; !isLast; header = []) {
-    const blockHeader = await reader.take(3);
-    const fields = blockHeader.readUIntLE(0, 3);
-    if (fields >> 3 > MAX_BLOCK_BYTES) throw new Error('invalid zstd block');
-    isLast = (fields & 1) === 1;
-    const checksumBytes = isLast ? flags & 4 : 0;
-    const block = await reader.take((((fields >> 1) & 3) === RUN_BLOCK ? 1 : fields >> 3) + checksumBytes);
-    decoder.push(Buffer.concat([...header, blockHeader, block]), isLast);
-    yield* output.splice(0);
-  }
-}
-
-class ByteReader {
-  readonly #chunks: AsyncIterator<Uint8Array, unknown>;
-  #rest: Buffer = Buffer.alloc(0);
-
-  constructor(chunks: AsyncIterable<Uint8Array>) {
-    this.#chunks = chunks[Symbol.asyncIterator]();
-  }
-
-  async has(length: number): Promise<boolean> {
-    while (this.#rest.length < length) {
-      const next = await this.#chunks.next();
-      if (next.done === true) return false;
-      this.#rest = Buffer.concat([this.#rest, next.value]);
+    waiting.length = 0;
+    try {
+      // The decoder frees its memory only at the end of its input.
+      while (step());
+    } catch {
+      // The rest was not needed, or its error has been thrown.
     }
-    return true;
+    await parts.return(undefined);
   }
+}
 
-  async take(length: number): Promise<Buffer> {
-    if (!(await this.has(length))) throw new Error('unexpected end of file');
-    const bytes = this.#rest.subarray(0, length);
-    this.#rest = this.#rest.subarray(length);
-    return bytes;
+async function* partsOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+  const { head, chunks } = await peek(input, FRAME_HEADER_BYTES);
+  for await (const chunk of chunks) {
+    if (chunk === head) checkFirstFrame(head);
+    for (let at = 0; at < chunk.length; at += PART_BYTES) yield chunk.subarray(at, at + PART_BYTES);
   }
+}
 
-  async close(): Promise<void> {
-    await this.#chunks.return?.();
-  }
+/** Names the causes for which a sound file would look damaged (RFC 8878, section 3.1.1.1). */
+function checkFirstFrame(head: Buffer): void {
+  if (head.length < FRAME_HEADER_BYTES || head.readUInt32LE() !== FRAME_MAGIC) return;
+  const flags = head.readUInt8(4);
+  // A frame of one segment has no window but its content, whose size follows.
+  const sizeBytes = Math.min(1 << (flags >> 6), 6);
+  const windowBytes = flags & 0x20 ? head.readUIntLE(5, sizeBytes) : 2 ** (10 + (head.readUInt8(5) >> 3));
+  if ((flags & 3) === 0 && windowBytes <= MAX_WINDOW_BYTES) return;
+  throw new SnapshotError('packed', 'zstd with a dictionary, or a window of more than 128 MiB, is not supported', {
+    hint: 'unpack it first with zstd -d, and the option --long or -D that it was packed with',
+  });
 }
