@@ -13,7 +13,7 @@ import { hasReason } from './reasons.ts';
 import { LeaseStream, StreamPool, WatchStream } from './shared-streams/index.ts';
 import { StreamRetryPolicy } from './stream-retry-policy.ts';
 import type { StreamSource } from './stream-source.ts';
-import { Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
+import { CreationQueue, Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
 
 /** With this metadata, the server cancels the stream when its member loses the leader. */
 const NEEDS_LEADER = { hasleader: 'true' };
@@ -45,6 +45,7 @@ export class LastingStreams {
   readonly #settings: StreamSettings;
   readonly #watches: Opener<SingleWatchStream>;
   readonly #leases: Opener<KeepAliveStream>;
+  readonly #creations = new CreationQueue();
   readonly #watchers = new Set<Watcher>();
   #nextVersionRequest = Deadline.after(0);
 
@@ -80,7 +81,7 @@ export class LastingStreams {
   async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
     const read = async (request: Init<RangeRequest>) =>
       this.#caller.unary((await import('../protocol/wire/services/kv.ts')).kv.range, request, options);
-    const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser };
+    const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser, creations: this.#creations };
     const watcher = new Watcher(spec, source, options);
     this.#watchers.add(watcher);
     const updates = watcher.updates();

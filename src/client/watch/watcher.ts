@@ -5,6 +5,7 @@ import { ClientError } from '../errors.ts';
 import { hasReason } from '../reasons.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
+import type { CreationQueue } from './creation-queue.ts';
 import { History } from './history.ts';
 import { Position } from './position.ts';
 import { ended, isProgress, updateOf } from './update.ts';
@@ -41,6 +42,7 @@ export interface WatchSource extends StreamSource<WatchStream> {
   readonly warn?: ((text: string) => void) | undefined;
   /** Whether the client can request a new token. */
   readonly hasUser?: boolean;
+  readonly creations?: CreationQueue;
 }
 
 /** One watch, which opens a new stream whenever one ends. */
@@ -74,7 +76,8 @@ export class Watcher {
     const { signal } = this.#options;
     try {
       for (;;) {
-        const failure = yield* this.#oneStream();
+        const endTurn = this.#source.creations && (await this.#source.creations.acquire(this.#options));
+        const failure = yield* this.#oneStream(endTurn);
         if (failure === 'canceled') return;
         await this.#source.recovery.after(failure, this.#options);
       }
@@ -90,8 +93,11 @@ export class Watcher {
    * Reads one stream to its end. Returns the error that ended it, 'canceled', or undefined if the server ended it
    * without an error.
    */
-  async *#oneStream(): AsyncGenerator<WatchUpdate, GrpcError | 'canceled' | undefined, undefined> {
-    const stream = await this.#source.open(this.#options);
+  async *#oneStream(endTurn: (() => void) | undefined): AsyncGenerator<WatchUpdate, GrpcError | 'canceled' | undefined, undefined> {
+    const stream = await this.#source.open(this.#options).catch((error: unknown) => {
+      endTurn?.();
+      throw error;
+    });
     const fragments = new Fragments();
     this.#position.resume();
     send(stream, this.#createRequest());
@@ -100,6 +106,7 @@ export class Watcher {
     );
     try {
       for await (const part of stream) {
+        endTurn?.();
         const response = fragments.push(part);
         if (response === undefined) continue;
         if (response.created) {
@@ -120,6 +127,7 @@ export class Watcher {
       if (error instanceof GrpcError) return error;
       throw error;
     } finally {
+      endTurn?.();
       responded?.();
       stream.cancel();
       if (this.#live !== undefined) this.#options.onConnection?.(false);

@@ -182,6 +182,7 @@ it.each([
   [`(printf '\\377\\376'; yes | tr -d '\\n') | etcdctl import -`, 'the first line is larger than 1 MiB'],
   ['yes | etcdutl snapshot status -', 'does not start with a valid meta page'],
   ['etcdutl snapshot restore /dev/zero --data-dir=restored', 'does not start with a valid meta page'],
+  ['gzip </dev/zero | etcdutl snapshot status -', 'does not start with a valid meta page'],
   ['cat s.db /dev/zero | etcdutl snapshot status -', 'the stream, whose database has'],
 ])('%s ends with an error', async (line, message) => {
   expect(await capped(line)).toEqual({ code: expect.toBeOneOf([1, 3]), text: expect.stringContaining(message) });
@@ -191,6 +192,24 @@ it('the output of kubectl is refused if it is endless', async () => {
   writeFileSync(join(place.path, 'kubectl'), '#!/bin/sh\nexec cat /dev/zero\n', { mode: 0o755 });
   const { code, text } = await capped('unset ETCDCTL_ENDPOINTS; etcdctl --kube-pod=kube-system/etcd get k');
   expect({ isOk: code === 0, text }).toEqual({ isOk: false, text: expect.stringContaining('larger than 64 MiB') });
+});
+
+it.each([
+  [64 * MIB, 'did not print valid JSON'],
+  [64 * MIB + 1, 'larger than 64 MiB'],
+])('an output of kubectl of %i bytes: %s', async (bytes, message) => {
+  writeFileSync(join(place.path, 'kubectl'), `#!/bin/sh\nexec head -c ${bytes} /dev/zero\n`, { mode: 0o755 });
+  const { text } = await capped('unset ETCDCTL_ENDPOINTS; etcdctl --kube-pod=kube-system/etcd get k');
+  expect(text).toContain(message);
+});
+
+it.each(['INT', 'TERM', 'HUP', 'QUIT'])('the temporary file of a packed snapshot is private, and removed on SIG%s', async (name) => {
+  // The pipe stays open. In the foreground, because a shell lets background jobs ignore SIGINT and SIGQUIT.
+  const { text } = await capped(`ulimit -c 0; mkdir ${name}
+    (gzip -c s.db; head -c 200000 /dev/zero | gzip; until [ -s ${name}/*/db ]; do sleep 0.05; done
+      stat -c %a ${name}/* ${name}/*/db >&2; kill -${name} $(cat pid); while kill -0 $(cat pid) 2>/dev/null; do sleep 0.05; done) |
+    TMPDIR=$PWD/${name} sh -c 'echo $$ >pid; exec etcdutl snapshot status -'; echo "left: $(ls ${name})."`);
+  expect(text).toMatch(/^left: \.\n700\n600\n/);
 });
 
 it('a snapshot on stdin is read if only its second meta page is valid', async () => {

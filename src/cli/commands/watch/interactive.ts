@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inputLimits } from '../../../base/index.ts';
+import { inputLimits, systemClock } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';
@@ -13,8 +13,9 @@ import { follow } from './follow.ts';
 import { InvalidRange, watchFlags, type WatchOrder, watchOrder } from './request.ts';
 
 const MAX_WATCHES = 10_000;
-const PROGRESS_BATCH = 100;
-const PROGRESS_PAUSE_MS = 100;
+const MS_PER_PROGRESS_REQUEST = 1;
+/** The time that requests may be ahead of that rate. */
+const PROGRESS_BURST_MS = 100;
 
 /**
  * Reads `watch …` and `progress` lines. Watches run in parallel while further lines are read. Like
@@ -23,7 +24,7 @@ const PROGRESS_PAUSE_MS = 100;
 export function watchInteractively(context: Context, watch: WatchApi, printer: UpdatePrinter): Promise<never> {
   const lines = new LineReader(context.io.stdin, inputLimits.watchLine);
   let watches = 0;
-  let progressLines = 0;
+  const requestProgress = progressRequester(context, watch);
   let hasFailed = false;
   return new Promise((_, reject) => {
     const fail = (error: unknown): void => {
@@ -35,10 +36,9 @@ export function watchInteractively(context: Context, watch: WatchApi, printer: U
         const line = await lines.next();
         if (hasFailed) return;
         if (line === undefined) throw invalidInput('error reading watch request line: EOF');
-        const order = readLine(context, watch, line);
-        // Progress requests are not awaited, so endless input would queue them faster than they are sent.
-        if (line.includes('progress') && ++progressLines % PROGRESS_BATCH === 0) await sleep(PROGRESS_PAUSE_MS);
-        if (order === undefined) continue;
+        const order = readLine(context, line);
+        if (order === 'progress') await requestProgress(watches);
+        if (order === 'progress' || order === undefined) continue;
         if (++watches > MAX_WATCHES) throw invalidInput(`the input has more than ${MAX_WATCHES} watch requests`);
         // A watch that the server cancelled does not end the session.
         follow(context, watch, order, printer).catch(fail);
@@ -48,16 +48,27 @@ export function watchInteractively(context: Context, watch: WatchApi, printer: U
   });
 }
 
-function readLine(context: Context, watch: WatchApi, line: string): WatchOrder | undefined {
+/** Requests are not awaited, so endless input would queue them faster than they are sent. Each watch sends its own. */
+function progressRequester(context: Context, watch: WatchApi): (watches: number) => Promise<void> {
+  let nextMs: number | undefined;
+  return async (watches) => {
+    if (nextMs === undefined) void warnWithoutProgress(context);
+    const nowMs = systemClock.nowMs();
+    const dueMs = Math.max(nextMs ?? nowMs, nowMs);
+    nextMs = dueMs + Math.max(1, watches) * MS_PER_PROGRESS_REQUEST;
+    if (dueMs - nowMs > PROGRESS_BURST_MS) await sleep(dueMs - nowMs);
+    watch.requestProgress();
+  };
+}
+
+function readLine(context: Context, line: string): WatchOrder | 'progress' | undefined {
   const words = splitShellArgs(line);
   switch (words[0]) {
     case undefined:
       context.note(`Invalid command: ${line} (watch and progress supported)`);
       return undefined;
     case 'progress':
-      watch.requestProgress();
-      void warnWithoutProgress(context);
-      return undefined;
+      return 'progress';
     case 'watch':
       return readWatch(context, line, words.slice(1));
     default:

@@ -146,6 +146,23 @@ describe('watch -i', () => {
     expect(await session('watch k --bogus\n')).toMatchObject({ code: 128, err: 'Error: unknown flag: --bogus\n' });
   });
 
+  it('takes 10,000 watches, and refuses one more', async () => {
+    const sessionOf = (count: number) =>
+      session('watch a\n'.repeat(count), fakeClient({ watch: { watch: Array.from({ length: count }, () => stream([])) } }));
+    expect((await sessionOf(10_000)).err).toBe('Error: error reading watch request line: EOF\n');
+    expect((await sessionOf(10_001)).err).toBe('Error: the input has more than 10000 watch requests\n');
+  });
+
+  it('slows progress requests to 1,000 a second, counting one for each watch, and drops none', async () => {
+    const client = fakeClient({ watch: { watch: Array.from({ length: 50 }, () => stream([])) } });
+    const startMs = performance.now();
+    await session('watch a\n'.repeat(50) + 'progress\n'.repeat(9), client);
+    // A lower bound, which load cannot break: the last line is due after 400 ms, and may be 100 ms early.
+    expect(performance.now() - startMs).toBeGreaterThan(290);
+    expect(client.calls.filter(({ method }) => method === 'watch.requestProgress')).toHaveLength(9);
+    expect(client.calls.filter(({ method }) => method === 'maintenance.status')).toHaveLength(1);
+  });
+
   it('gives each line its own flags and asks for progress', async () => {
     const client = fakeClient({ watch: { watch: [stream([canceled as never]), stream([])] } });
     const io = fakeIo({ stdin: 'watch a --prefix --rev 3\nwatch b\nprogress\n' });

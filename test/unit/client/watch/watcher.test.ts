@@ -1,7 +1,8 @@
+import { setMaxListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import type { WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
-import { Watcher, type WatchOptions } from '../../../../src/client/watch/index.ts';
+import { CreationQueue, Watcher, type WatchOptions } from '../../../../src/client/watch/index.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { CUT, event, FakeWatchServer, header, type Script } from '../support/watch-server.ts';
 
@@ -291,5 +292,32 @@ describe('the end', () => {
   it('is an exception when something is wrong with the program', async () => {
     const server = new FakeWatchServer(say(created(), new TypeError('a bug')));
     await expect(run(server)).rejects.toThrow('a bug');
+  });
+});
+
+describe('many watches', () => {
+  it('are created 100 at a time, also if some fail or are aborted while they wait', async () => {
+    const server = new FakeWatchServer(...Array.from({ length: 250 }, () => say(created(), canceled())));
+    let [opening, mostOpening, opened] = [0, 0, 0];
+    const source = {
+      ...server.source,
+      creations: new CreationQueue(),
+      async open(options: WatchOptions) {
+        mostOpening = Math.max(mostOpening, ++opening);
+        await new Promise(setImmediate);
+        opening--;
+        if (++opened <= 100) throw new GrpcError(StatusCode.Canceled, 'closed');
+        return server.source.open(options);
+      },
+    };
+    const controller = new AbortController();
+    setMaxListeners(0, controller.signal);
+    const firsts = Array.from({ length: 450 }, (_, index) => {
+      const options = { yieldCreated: true, ...(index >= 100 && index < 200 && { signal: controller.signal }) };
+      return new Watcher({ key }, source, options).updates().next().catch(() => undefined);
+    });
+    controller.abort();
+    await Promise.all(firsts);
+    expect({ mostOpening, created: server.creates.length }).toEqual({ mostOpening: 100, created: 250 });
   });
 });

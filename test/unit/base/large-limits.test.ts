@@ -1,0 +1,59 @@
+/** The limits of docs/limits.md that are too large for test/integration/limits, at their boundaries. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type InputLimit, inputLimits, limited } from '../../../src/base/index.ts';
+import { firstKeys } from '../../../src/embed/data/first-keys.ts';
+import { checkedSnapshotStream } from '../../../src/offline/snapshot/index.ts';
+import { checkedExport } from '../../../src/operations/transfer/index.ts';
+import { zipOf } from '../../support/archives.ts';
+import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
+
+const [MIB, GIB] = [2 ** 20, 2 ** 30];
+const database = databaseOf(someHistory());
+
+/** `start`, and then the same chunk again and again, up to `bytes` in all. */
+async function* streamOf(bytes: number, start: Uint8Array = Buffer.of(), chunk = Buffer.alloc(16 * MIB)) {
+  yield start;
+  for (let left = bytes - start.length; left > 0; left -= chunk.length) yield chunk.subarray(0, left);
+}
+
+async function sizeOf(chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  let bytes = 0;
+  for await (const chunk of chunks) bytes += chunk.length;
+  return bytes;
+}
+
+function lower(limit: InputLimit, maxBytes: number): void {
+  const before = limit.maxBytes;
+  onTestFinished(() => void Reflect.set(limit, 'maxBytes', before));
+  Reflect.set(limit, 'maxBytes', maxBytes);
+}
+
+describe('at the real size', () => {
+  it.each([
+    ['an export', 64 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.export)],
+    ['an archive', 64 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.unpacked)],
+    ['the snapshot of a test cluster', 2 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.testSnapshot)],
+    ['a snapshot stream', 2 * database.length + 256 * MIB, (bytes: number) => checkedSnapshotStream(streamOf(bytes, database))],
+  ])('the count of %s ends after %i bytes', async (_, maxBytes, read) => {
+    expect(await sizeOf(read(maxBytes))).toBe(maxBytes);
+    for (const bytes of [maxBytes + 1, Infinity]) await expect(sizeOf(read(bytes))).rejects.toThrow('is larger than');
+  });
+});
+
+describe('with a lowered limit', () => {
+  it('an export is read up to it', async () => {
+    lower(inputLimits.export, MIB);
+    const [header, line] = [Buffer.from('{"etcdctl":1}\n'), Buffer.from(`${'{"key":"a","value":""}'.padEnd(999)}\n`)];
+    const read = (bytes: number) => sizeOf(checkedExport(streamOf(bytes, header, line), 0));
+    expect(await read(MIB)).toBe(MIB);
+    for (const bytes of [MIB + 1, Infinity]) await expect(read(bytes)).rejects.toThrow('the export is larger than 1 MiB');
+  });
+
+  it('the snapshot of a test cluster is read up to it, by its unpacked size', async () => {
+    const snapshot = withDigest(database);
+    lower(inputLimits.testSnapshot, snapshot.length);
+    for (const data of [snapshot, zipOf({ snapshot })]) expect(await firstKeys(data)).toHaveLength(3);
+    for (const data of [Buffer.concat([snapshot, Buffer.of(0)]), zipOf({ s: withDigest(Buffer.concat([database, database])) })])
+      await expect(firstKeys(data)).rejects.toThrow('the snapshot is larger than');
+  });
+});
