@@ -5,7 +5,7 @@
  * partial result.
  */
 export { BboltError, type Database, openDatabase } from '../../storage/bbolt/index.ts';
-export type { Progress, SnapshotSource } from './restore/copy-snapshot.ts';
+export type { Progress } from './restore/copy-snapshot.ts';
 export { defragment, type DefragmentOptions } from './defragment.ts';
 export { type DatabaseSource, openSource, type SourceOptions } from './source/database-source.ts';
 export { diffKeys, type KeyChange } from './read/diff-keys.ts';
@@ -32,7 +32,7 @@ export { refusePackedFile } from './source/packed/refusal.ts';
 export { type Content, contentsOf, type UnpackOptions } from './source/packed/contents.ts';
 export { DIGEST_BYTES } from './source/digest.ts';
 export { spool } from './source/spool.ts';
-export { checkedSnapshotStream } from './source/stream.ts';
+export { checkedSnapshotStream, type SnapshotSource } from './source/stream.ts';
 export { formatOf, formatOfFile } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
 export { readMembers } from './restore/snapshot-members.ts';

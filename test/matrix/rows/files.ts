@@ -99,6 +99,10 @@ export const fileRows: Rows = {
     const saved = await eventually(() => world.must(`etcdctl snapshot save --dir=${folder}`));
     return { args: folder, goal: ({ out }) => expect(out).toContain(saved.out) };
   }),
+  'etcdutl snapshot verify --max-age=1h': onFiles(async ({ world, folder }) => {
+    const saved = await eventually(() => world.must(`etcdctl snapshot save --dir=${folder}`));
+    return { args: folder, goal: ({ out }) => expect(out).toContain(`sound, ${saved.out}`) };
+  }),
   'etcdutl snapshot restore --as=m1 --replace': onFiles(async ({ world, keys, dataDir, folder }) => {
     await world.store.put({ '/other/restored': 'x' });
     const restored = await world.store.keys();

@@ -70,7 +70,7 @@ const NO_SPACE = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
  */
 export async function compact(dependencies: CompactDependencies, options: CompactOptions): Promise<Compacted> {
   const { files, signal } = dependencies;
-  await refusePackedFile(files, options.dataDir);
+  refusePackedFile(files, options.dataDir);
   const { dataDir } = findDataDir(files, options.dataDir, options.walDir);
   const paths = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
   const lock = await dependencies.lock(paths.database, options.lockTimeoutMs, signal);

@@ -6,7 +6,8 @@ import type { Membership } from '../membership.ts';
 import { checkPages } from '../verify/integrity.ts';
 import { writeInitialLog } from './bootstrap-log.ts';
 import { addMembers, bumpRevision, latestRevision, setConsistentIndex, trimMembers } from './bootstrap-state.ts';
-import { copySnapshot, type Progress, type SnapshotSource } from './copy-snapshot.ts';
+import { copySnapshot, type Progress } from './copy-snapshot.ts';
+import type { SnapshotSource } from '../source/stream.ts';
 import type { Staging } from './staging.ts';
 
 /** The options that every restore has. */

@@ -10,12 +10,10 @@ import {
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOfFile } from '../source/packed/formats.ts';
+import type { SnapshotSource } from '../source/stream.ts';
 import { snapshotChunks } from '../source/packed/snapshot.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
-
-/** A snapshot: the path of a file, or a stream of its bytes. */
-export type SnapshotSource = string | AsyncIterable<Uint8Array>;
 
 export interface Progress {
   readonly doneBytes: number;

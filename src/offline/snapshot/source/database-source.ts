@@ -1,6 +1,6 @@
 import { FileError, type FileSystem, nodeFiles } from '../../../base/index.ts';
 import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
-import type { SnapshotSource } from '../restore/copy-snapshot.ts';
+import type { SnapshotSource } from './stream.ts';
 import { existingDataDir } from '../../../storage/schema/index.ts';
 import { hasDigest } from './digest.ts';
 import { formatOfFile } from './packed/formats.ts';

@@ -4,6 +4,9 @@ import { SnapshotError } from '../errors.ts';
 import { formatOf } from './packed/formats.ts';
 import { refusalOfStream } from './packed/refusal.ts';
 
+/** A snapshot: the path of a file, or a stream of its bytes. */
+export type SnapshotSource = string | AsyncIterable<Uint8Array>;
+
 /** Where a meta page can start: the first page, or the second one with each page size that systems have. */
 const META_POSITIONS = [0, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536];
 export const META_BYTES = 65 * 1024;

@@ -10,10 +10,9 @@ import {
   peek,
 } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
-import type { SnapshotSource } from '../../restore/copy-snapshot.ts';
 import { untilAborted } from '../../until-aborted.ts';
 import { spool } from '../spool.ts';
-import { META_BYTES, statedSize } from '../stream.ts';
+import { type SnapshotSource, META_BYTES, statedSize } from '../stream.ts';
 import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip } from './archives.ts';
 import { formatOf, startsLikeDatabase } from './formats.ts';
 

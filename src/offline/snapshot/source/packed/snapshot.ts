@@ -2,10 +2,9 @@
 import { dirname, join } from 'node:path';
 import { etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
-import type { SnapshotSource } from '../../restore/copy-snapshot.ts';
 import { hasDigest } from '../digest.ts';
 import { type Spool, spool } from '../spool.ts';
-import { checkedSnapshotStream } from '../stream.ts';
+import { type SnapshotSource, checkedSnapshotStream } from '../stream.ts';
 import { unusedPath } from '../unused-path.ts';
 import { type Content, contentsOf, type UnpackOptions } from './contents.ts';
 import { formatOf, formatOfFile } from './formats.ts';
