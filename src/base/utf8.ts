@@ -19,7 +19,9 @@ export function utf8DecodeStrict(bytes: Uint8Array): string | undefined {
     if (text?.includes('\ufffd') === false) return text;
     strictDecoder ??= new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
     return strictDecoder.decode(bytes);
-  } catch {
+  } catch (error) {
+    // Lack of memory says nothing about the bytes.
+    if (Reflect.get(Object(error), 'name') !== 'TypeError') throw error;
     return undefined;
   }
 }

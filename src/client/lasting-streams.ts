@@ -81,7 +81,13 @@ export class LastingStreams {
   async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
     const read = async (request: Init<RangeRequest>) =>
       this.#caller.unary((await import('../protocol/wire/services/kv.ts')).kv.range, request, options);
-    const source = { ...this.#source(this.#watches), read, warn: this.#settings.warn, hasUser: this.#caller.hasUser, creations: this.#creations };
+    const source = {
+      ...this.#source(this.#watches),
+      read,
+      warn: this.#settings.warn,
+      hasUser: this.#caller.hasUser,
+      creations: this.#creations,
+    };
     const watcher = new Watcher(spec, source, options);
     this.#watchers.add(watcher);
     const updates = watcher.updates();

@@ -93,7 +93,9 @@ export class Watcher {
    * Reads one stream to its end. Returns the error that ended it, 'canceled', or undefined if the server ended it
    * without an error.
    */
-  async *#oneStream(endTurn: (() => void) | undefined): AsyncGenerator<WatchUpdate, GrpcError | 'canceled' | undefined, undefined> {
+  async *#oneStream(
+    endTurn: (() => void) | undefined,
+  ): AsyncGenerator<WatchUpdate, GrpcError | 'canceled' | undefined, undefined> {
     const stream = await this.#source.open(this.#options).catch((error: unknown) => {
       endTurn?.();
       throw error;

@@ -10,8 +10,10 @@ import { root } from '../certificates/parts.ts';
 import { Place } from '../needs/place.ts';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
+/** The standalone file reserves far more than it uses, and that counts. */
+const DATA_MIB = process.env['ETCDCTL_UNDER_TEST'] ? 1500 : 900;
 /** Of the data segment, and of files. `Place` limits the time. */
-const CAPS = `ulimit -d ${900 * KIB}; ulimit -f ${600 * KIB}`;
+const CAPS = `ulimit -d ${DATA_MIB * KIB}; ulimit -f ${600 * KIB}`;
 
 const place = new Place();
 let cluster: Cluster;
@@ -203,14 +205,17 @@ it.each([
   expect(text).toContain(message);
 });
 
-it.each(['INT', 'TERM', 'HUP', 'QUIT'])('the temporary file of a packed snapshot is private, and removed on SIG%s', async (name) => {
-  // The pipe stays open. In the foreground, because a shell lets background jobs ignore SIGINT and SIGQUIT.
-  const { text } = await capped(`ulimit -c 0; mkdir ${name}
-    (gzip -c s.db; head -c 200000 /dev/zero | gzip; until [ -s ${name}/*/db ]; do sleep 0.05; done
+it.each(['INT', 'TERM', 'HUP', 'QUIT'])(
+  'the temporary file of a packed snapshot is private, and removed on SIG%s',
+  async (name) => {
+    // The pipe stays open. In the foreground, because a shell lets background jobs ignore SIGINT and SIGQUIT.
+    const { text } = await capped(`ulimit -c 0; mkdir ${name}
+    (gzip -c s.db; head -c 200000 /dev/urandom | gzip; until [ -s ${name}/*/db ]; do sleep 0.05; done
       stat -c %a ${name}/* ${name}/*/db >&2; kill -${name} $(cat pid); while kill -0 $(cat pid) 2>/dev/null; do sleep 0.05; done) |
     TMPDIR=$PWD/${name} sh -c 'echo $$ >pid; exec etcdutl snapshot status -'; echo "left: $(ls ${name})."`);
-  expect(text).toMatch(/^left: \.\n700\n600\n/);
-});
+    expect(text).toMatch(/^left: \.\n700\n600\n/);
+  },
+);
 
 it('a snapshot on stdin is read if only its second meta page is valid', async () => {
   const database = readFileSync(join(place.path, 's.db')).subarray(0, -32);

@@ -33,7 +33,11 @@ describe('at the real size', () => {
     ['an export', 64 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.export)],
     ['an archive', 64 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.unpacked)],
     ['the snapshot of a test cluster', 2 * GIB, (bytes: number) => limited(streamOf(bytes), inputLimits.testSnapshot)],
-    ['a snapshot stream', 2 * database.length + 256 * MIB, (bytes: number) => checkedSnapshotStream(streamOf(bytes, database))],
+    [
+      'a snapshot stream',
+      2 * database.length + 256 * MIB,
+      (bytes: number) => checkedSnapshotStream(streamOf(bytes, database)),
+    ],
   ])('the count of %s ends after %i bytes', async (_, maxBytes, read) => {
     expect(await sizeOf(read(maxBytes))).toBe(maxBytes);
     for (const bytes of [maxBytes + 1, Infinity]) await expect(sizeOf(read(bytes))).rejects.toThrow('is larger than');
@@ -46,14 +50,18 @@ describe('with a lowered limit', () => {
     const [header, line] = [Buffer.from('{"etcdctl":1}\n'), Buffer.from(`${'{"key":"a","value":""}'.padEnd(999)}\n`)];
     const read = (bytes: number) => sizeOf(checkedExport(streamOf(bytes, header, line), 0));
     expect(await read(MIB)).toBe(MIB);
-    for (const bytes of [MIB + 1, Infinity]) await expect(read(bytes)).rejects.toThrow('the export is larger than 1 MiB');
+    for (const bytes of [MIB + 1, Infinity])
+      await expect(read(bytes)).rejects.toThrow('the export is larger than 1 MiB');
   });
 
   it('the snapshot of a test cluster is read up to it, by its unpacked size', async () => {
     const snapshot = withDigest(database);
     lower(inputLimits.testSnapshot, snapshot.length);
     for (const data of [snapshot, zipOf({ snapshot })]) expect(await firstKeys(data)).toHaveLength(3);
-    for (const data of [Buffer.concat([snapshot, Buffer.of(0)]), zipOf({ s: withDigest(Buffer.concat([database, database])) })])
+    for (const data of [
+      Buffer.concat([snapshot, Buffer.of(0)]),
+      zipOf({ s: withDigest(Buffer.concat([database, database])) }),
+    ])
       await expect(firstKeys(data)).rejects.toThrow('the snapshot is larger than');
   });
 });

@@ -148,7 +148,10 @@ describe('watch -i', () => {
 
   it('takes 10,000 watches, and refuses one more', async () => {
     const sessionOf = (count: number) =>
-      session('watch a\n'.repeat(count), fakeClient({ watch: { watch: Array.from({ length: count }, () => stream([])) } }));
+      session(
+        'watch a\n'.repeat(count),
+        fakeClient({ watch: { watch: Array.from({ length: count }, () => stream([])) } }),
+      );
     expect((await sessionOf(10_000)).err).toBe('Error: error reading watch request line: EOF\n');
     expect((await sessionOf(10_001)).err).toBe('Error: the input has more than 10000 watch requests\n');
   });

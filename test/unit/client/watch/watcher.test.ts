@@ -314,7 +314,10 @@ describe('many watches', () => {
     setMaxListeners(0, controller.signal);
     const firsts = Array.from({ length: 450 }, (_, index) => {
       const options = { yieldCreated: true, ...(index >= 100 && index < 200 && { signal: controller.signal }) };
-      return new Watcher({ key }, source, options).updates().next().catch(() => undefined);
+      return new Watcher({ key }, source, options)
+        .updates()
+        .next()
+        .catch(() => undefined);
     });
     controller.abort();
     await Promise.all(firsts);

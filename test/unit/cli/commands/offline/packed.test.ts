@@ -166,7 +166,11 @@ describe('a packed snapshot', () => {
     ['age inside gzip', () => gzip(begins('age-encryption.org/v1\n')), /the content of .* is encrypted with age/],
     ['a zstd window of 256 MiB', () => Buffer.from('28b52ffd009021000000000000', 'hex'), /window of more than 128 MiB/],
     ['a zstd block of 2 MiB', () => Buffer.from('28b52ffd0050fbffff00', 'hex'), /invalid zstd data/],
-    ['a wrong checksum in zstd', () => Buffer.concat([zstdOf(snapshot).fill(4, 4, 5), Buffer.alloc(4)]), /invalid zstd data/],
+    [
+      'a wrong checksum in zstd',
+      () => Buffer.concat([zstdOf(snapshot).fill(4, 4, 5), Buffer.alloc(4)]),
+      /invalid zstd data/,
+    ],
     ['megabytes of zeros', () => gzip(Buffer.alloc(4_000_000)), /does not start with a valid meta page/],
     ['five layers', () => [1, 2, 3, 4, 5].reduce(gzip, snapshot), /is packed with gzip/],
   ])('is refused with the cause for %s', async (_, bytes, message) => {
