@@ -7,7 +7,8 @@ import { SnapshotError } from '../../errors.ts';
 
 export interface ArchivedFile {
   readonly name: string;
-  readonly size: number;
+  /** Undefined if it is known only at the end. */
+  readonly size: number | undefined;
   /** Undefined if the archive has no time, or one without a zone. */
   readonly modifiedMs: number | undefined;
   /** Must be read to its end before the next file. */
@@ -32,9 +33,16 @@ export async function* inflate(
   inflater: zlib.Gunzip | zlib.InflateRaw,
 ): AsyncGenerator<Buffer, undefined> {
   const source = Readable.from(input, { objectMode: false }).on('error', (error) => inflater.destroy(error));
+  // zlib drops the output of a step that fails, so the end, where a cut shows, gets a step of its own.
+  source.on('end', () => inflater.write(Buffer.alloc(0), () => inflater.end()));
   try {
-    const output: AsyncIterable<Buffer> = source.pipe(inflater);
+    const output: AsyncIterable<Buffer> = source.pipe(inflater, { end: false });
     yield* output;
+  } catch (error) {
+    // The iterator leaves out what was buffered before the error.
+    const rest: unknown = inflater.read();
+    if (rest instanceof Buffer) yield rest;
+    throw error;
   } finally {
     source.destroy();
   }
@@ -55,7 +63,7 @@ export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenera
     yield { name: header.name, size: header.size, modifiedMs: header.mtime?.getTime(), chunks: body };
 }
 
-const ZipMethod = { STORED: 0, DEFLATED: 8 } as const;
+export const ZipMethod = { STORED: 0, DEFLATED: 8 } as const;
 /** The extra fields with a time in UTC: Unix and NTFS. */
 const TIME_FIELDS = [0x5455, 0x000a];
 

@@ -14,6 +14,7 @@ import { untilAborted } from '../../until-aborted.ts';
 import { spool } from '../spool.ts';
 import { type SnapshotSource, META_BYTES, statedSize } from '../stream.ts';
 import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip } from './archives.ts';
+import { filesInCutZip } from './cut-zip.ts';
 import { formatOf, startsLikeDatabase } from './formats.ts';
 
 export interface UnpackOptions {
@@ -24,6 +25,8 @@ export interface UnpackOptions {
   /** Of all that one step of unpacking yields, added up over the files. Tests lower both limits. */
   readonly limit?: InputLimit;
   readonly maxFiles?: number;
+  /** If given, damage is no error: it is reported here, and ends the bytes or the list of files that it is in. */
+  readonly onDamage?: (error: SnapshotError) => void;
 }
 
 /** A file that is not packed any further, or in a format that is not opened here. */
@@ -129,7 +132,9 @@ class Unpacker {
     try {
       const file = files.open(stored.path, 'read');
       try {
+        const before = this.#files;
         yield* this.#each(archive, filesInZip(file), depth);
+        if (this.#options.onDamage && this.#files === before) yield* this.#each(archive, filesInCutZip(file), depth);
       } finally {
         file.close();
       }
@@ -169,7 +174,9 @@ class Unpacker {
       signal?.throwIfAborted();
       const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
       if (isKnown || cause === this.#sourceError) throw cause;
-      throw new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
+      const error = new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
+      if (!this.#options.onDamage) throw error;
+      this.#options.onDamage(error);
     }
   }
 }

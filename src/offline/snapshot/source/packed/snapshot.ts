@@ -11,6 +11,7 @@ import { formatOf, formatOfFile } from './formats.ts';
 import { operand, refusalOfFile } from './refusal.ts';
 
 const MAX_LISTED = 5;
+const NO_SNAPSHOT = 'no snapshot';
 
 type Names = Content['names'];
 
@@ -63,7 +64,7 @@ function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Nam
   const sorted = found.toSorted((a, b) => (entryName(a) < entryName(b) ? -1 : 1));
   const [name] = sorted.at(-1) ?? [];
   if (name === undefined)
-    return error('no snapshot', `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
+    return error(NO_SNAPSHOT, `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
   const output = unusedPath(files, 'snapshot', '.db');
   if (isMemberDatabase(name)) {
     const directory = unusedPath(files, 'extracted', '');
@@ -98,7 +99,7 @@ export async function withUnpacked<T>(
   try {
     for (const path of new Set(paths)) {
       if (formatOfFile(files, path)?.reader)
-        spools.set(path, await spool(files, untilDamage(snapshotChunks(path, options)), temporaryDirectory));
+        spools.set(path, await spool(files, untilDamage(path, options), temporaryDirectory));
     }
     if (spools.size === 0) return await work(files);
     return await work({
@@ -111,14 +112,22 @@ export async function withUnpacked<T>(
   }
 }
 
-async function* untilDamage(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+async function* untilDamage(path: string, options: UnpackOptions): AsyncGenerator<Uint8Array, undefined> {
+  const damage: SnapshotError[] = [];
   let isEmpty = true;
   try {
-    for await (const chunk of chunks) {
-      isEmpty = false;
+    for await (const chunk of snapshotChunks(path, { ...options, onDamage: (error) => damage.push(error) })) {
+      isEmpty &&= chunk.length === 0;
       yield chunk;
     }
   } catch (error) {
-    if (isEmpty || !(error instanceof SnapshotError && error.fault === 'archive')) throw error;
+    // The snapshot may have been in the part that is lost.
+    const isMissing = error instanceof SnapshotError && error.message.endsWith(NO_SNAPSHOT);
+    if (!isMissing || damage.length === 0) throw error;
+  }
+  if (isEmpty && damage[0]) {
+    throw new SnapshotError('archive', `${path}: ${damage[0].message}`, {
+      hint: 'no part of a snapshot can be unpacked from it: use another copy',
+    });
   }
 }

@@ -1,0 +1,44 @@
+import { randomBytes } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { tarOf, zipOf, zstdOf } from '../../../../support/archives.ts';
+import { runOffline } from '../../../../support/cli.ts';
+import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+
+const scratch = useScratch();
+const database = Buffer.from(databaseOf(someHistory()));
+const small = Buffer.from(withDigest(database));
+const large = Buffer.from(withDigest(Buffer.concat([database, randomBytes(256 * 1024)])));
+const utl = (...args: string[]) => runOffline('etcdutl', args, { env: { TMPDIR: scratch.directory } });
+const state = { 'cluster.rkestate': '{}' };
+
+describe('salvage of a cut archive, by the command in the hint', () => {
+  it.each([
+    ['gzip without its trailer', 0, () => gzipSync(small).subarray(0, -4)],
+    ['a large gzip without its trailer', 0, () => gzipSync(large).subarray(0, -4)],
+    ['tar.gz without its trailer', 0, () => tarOf({ s: small }, '-z').subarray(0, -4)],
+    ['zip without the end of its list', 0, () => zipOf({ ...state, s: small }).subarray(0, -30)],
+    ['zip as Go writes it', 0, () => zipOf({ ...state, s: large }, { descriptors: true }).subarray(0, -30)],
+    ['zip64', 0, () => zipOf({ ...state, s: small }, { zip64: true }).subarray(0, -30)],
+    ['zip that ends within the snapshot', 6, () => zipOf({ s: large }, { descriptors: true }).subarray(0, -5000)],
+    ['zstd that ends within the snapshot', 6, () => zstdOf(large).subarray(0, -5000)],
+  ])('recovers the keys from %s, with exit code %d', async (name, code, bytes) => {
+    const refused = await utl('snapshot', 'verify', scratch.put(name, bytes()));
+    expect(refused.code).toBe(1);
+    const output = scratch.path(`${name}.db`);
+    const args = printedArguments(printedCommands(refused.err)[0] ?? '');
+    expect(await utl(...args.map((word) => word.replace('salvaged.db', output)))).toMatchObject({ code });
+    expect((await utl('snapshot', 'get', output, 'a/1')).out).toBe('a/1\nuno\n');
+  });
+
+  it.each([
+    ['gzip', () => gzipSync(small).subarray(0, 12)],
+    ['zip', () => zipOf({ ...state, s: small }).subarray(0, 60)],
+    ['encrypted zip', () => zipOf({ s: small }, { flags: 1 }).subarray(0, -30)],
+  ])('does not advise another salvage if nothing is left (%s)', async (name, bytes) => {
+    const { code, err } = await utl('salvage', scratch.put(name, bytes()), `--output=${scratch.path('none.db')}`);
+    expect(code).toBe(1);
+    expect(err).toMatch(/cut short or damaged: .*\n {2}hint: no part of a snapshot .*: use another copy\n$/);
+  });
+});
