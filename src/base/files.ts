@@ -53,6 +53,8 @@ export interface FileInfo {
   readonly size: number;
   /** Only the permission bits, such as 0o600. */
   readonly mode: number;
+  /** The owner; 0 on Windows. */
+  readonly uid?: number;
 }
 
 export interface FileSystem {

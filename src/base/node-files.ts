@@ -184,7 +184,7 @@ export const nodeFiles: FileSystem = {
 
   stat(path) {
     const stats = attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }));
-    return stats && { kind: kindOf(stats), size: stats.size, mode: stats.mode & 0o777 };
+    return stats && { kind: kindOf(stats), size: stats.size, mode: stats.mode & 0o777, uid: stats.uid };
   },
 
   list(directory) {

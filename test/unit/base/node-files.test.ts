@@ -231,7 +231,12 @@ describe('directories', () => {
   it('show their content', () => {
     writeFileSync(join(dir, 'f'), 'four', { mode: 0o640 });
     nodeFiles.chmod(join(dir, 'f'), 0o604);
-    expect(nodeFiles.stat(join(dir, 'f'))).toEqual({ kind: 'file', size: 4, mode: 0o604 });
+    expect(nodeFiles.stat(join(dir, 'f'))).toEqual({
+      kind: 'file',
+      size: 4,
+      mode: 0o604,
+      uid: process.getuid?.() ?? 0,
+    });
     expect(nodeFiles.stat(dir)?.kind).toBe('directory');
     symlinkSync('/dev/null', join(dir, 'null'));
     expect(nodeFiles.stat(join(dir, 'null'))?.kind).toBe('other');

@@ -52,6 +52,7 @@ const finding = (part: Finding['part'], severity: Finding['severity'], message: 
 export function* findProblems(subject: Subject): Steps<Finding[]> {
   const { log, paths, database } = subject;
   const findings = database ? yield* checkDatabase(subject, database) : [];
+  findings.push(...checkOwners(subject));
   if (!log.exists) {
     const message = `there is no log in ${paths.walDir}, so etcd would start as a new member; if the log is elsewhere, give --wal-dir`;
     return [...findings, finding('log', 'unsafe', message)];
@@ -67,6 +68,23 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
     findings.push(finding('log', error.fault === 'snapshot-missing' ? 'unsafe' : 'fatal', error.message));
   }
   return findings;
+}
+
+/** A copy, restore or defragmentation by root leaves files that an etcd under its own user cannot open. */
+function checkOwners({ work: { files }, paths }: Subject): Finding[] {
+  const owner = files.stat(paths.dataDir)?.uid;
+  if (!owner) return [];
+  const segments = files.stat(paths.walDir)?.kind === 'directory' ? files.list(paths.walDir) : [];
+  const foreign = [
+    paths.database,
+    ...segments.filter((name) => name.endsWith('.wal')).map((name) => join(paths.walDir, name)),
+  ].find((path) => {
+    const info = files.stat(path);
+    return info !== undefined && info.uid !== owner && (info.mode & 0o022) === 0;
+  });
+  if (foreign === undefined) return [];
+  const message = `user ${owner} owns the data directory, but cannot write ${foreign}: unless etcd runs as root, give the files to its user with chown -R`;
+  return [finding(foreign === paths.database ? 'database' : 'log', 'notice', message)];
 }
 
 function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Finding[]> {

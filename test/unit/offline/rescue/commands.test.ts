@@ -1,4 +1,5 @@
 import {
+  chownSync,
   copyFileSync,
   mkdirSync,
   mkdtempSync,
@@ -52,6 +53,18 @@ describe('etcdutl', () => {
       committed: false,
       request: { name: 'root', hashedPassword: '***' },
     });
+  });
+
+  it('inspect names a file that the owner of the directory cannot write', async ({ skip }) => {
+    skip(process.getuid?.() !== 0, 'only root can give a directory away');
+    const directory = await dataDir(new Log().add(put('a')).commit());
+    chownSync(directory, 4242, 4242);
+    for (const path of [join(directory, 'member/snap/db'), segmentOf(directory)]) {
+      const { code, out } = await etcdutl('inspect', directory);
+      expect([code, out]).toEqual([0, expect.stringContaining(`cannot write ${path}: unless etcd runs as root`)]);
+      chownSync(path, 4242, 4242);
+    }
+    expect((await etcdutl('inspect', directory)).out).not.toContain('notice');
   });
 
   it('inspect and wal fail for a damaged log; inspect first advises to replace the member', async () => {

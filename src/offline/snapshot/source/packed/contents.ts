@@ -174,7 +174,9 @@ class Unpacker {
       signal?.throwIfAborted();
       const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
       if (isKnown || cause === this.#sourceError) throw cause;
-      const error = new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
+      const error = new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, {
+        cause,
+      });
       if (!this.#options.onDamage) throw error;
       this.#options.onDamage(error);
     }

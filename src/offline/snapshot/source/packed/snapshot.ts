@@ -63,8 +63,7 @@ function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Nam
   // Names of backups have their time, so the last one is the newest.
   const sorted = found.toSorted((a, b) => (entryName(a) < entryName(b) ? -1 : 1));
   const [name] = sorted.at(-1) ?? [];
-  if (name === undefined)
-    return error(NO_SNAPSHOT, `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
+  if (name === undefined) return error(NO_SNAPSHOT, `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
   const output = unusedPath(files, 'snapshot', '.db');
   if (isMemberDatabase(name)) {
     const directory = unusedPath(files, 'extracted', '');
