@@ -4,7 +4,8 @@ import { loadEtcd3 } from './client/load-etcd3.ts';
 import { launch } from './launch.ts';
 import { type ClusterOptions, StartError } from './options.ts';
 
-type Hook = (work: (context?: TestContext) => Promise<void>, timeoutMs?: number) => unknown;
+/** node:test declares options where the other runners take the time limit. It ignores a number, and has no limit. */
+type Hook = (work: (context?: object) => Promise<void>, timeoutMs?: number & { readonly timeout?: never }) => unknown;
 
 /** What vitest (`task`) and node:test (`passed`) tell a hook of the test that has ended. */
 interface TestContext {
@@ -24,8 +25,8 @@ const HOOK_TIMEOUT_MS = 60_000;
 
 /**
  * Starts a cluster for the tests of a file or of a `describe` block, and stops it after them. Each test begins with all
- * members running and connected, and with the keys of the option `data` alone. When a test fails, prints what the
- * members logged last.
+ * members running and connected, and with the keys of the option `data` alone. Clients stay open, so a test must
+ * end what it has started with them. When a test fails, prints what the members logged last.
  * @param hooks those of the runner; default: the global ones of jest, and of vitest with `globals: true`
  * @returns a function that returns the cluster, for use in tests and hooks
  */
@@ -36,7 +37,8 @@ export function useCluster(options: ClusterOptions = {}, hooks: TestHooks = glob
     cluster = await launch(options, { openEtcd3 });
   }, HOOK_TIMEOUT_MS);
   // With a default value the function has no parameters for jest, which would otherwise wait for a callback.
-  hooks.afterEach(async ({ task, passed } = {}) => {
+  hooks.afterEach(async (context = {}) => {
+    const { task, passed }: TestContext = context;
     if (task?.result?.state === 'fail' || passed === false || hasFailedInJest()) {
       // oxlint-disable-next-line no-console -- the runner shows it beside the test
       console.error(cluster?.latestLog);
