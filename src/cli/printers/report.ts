@@ -94,13 +94,6 @@ export function linesOf({ head, rows }: Listing, view: View): string[] {
   );
 }
 
-/** The report of a list. Its JSON is `{"<name>": [{…}, …]}`. */
-export const listReport = <Row>(name: string, columns: readonly Column<Row>[], rows: readonly Row[]): Report => ({
-  lines: (view) => linesOf(tableOf(columns, rows, view), view),
-  shape: () => new Struct([[name, rows.map((row) => rowShape(columns, row))]]),
-  table: (view) => tableOf(columns, rows, view),
-});
-
 /** The report of a part of a list of any length. Its JSON is an object on a line of its own for each row. */
 export const streamReport = <Row>(
   columns: readonly Column<Row>[],
@@ -114,14 +107,6 @@ export const streamReport = <Row>(
       writeFields(page, columns, row);
       page.end();
     }),
-});
-
-/** The report of one result, with a text of its own. Its JSON is one object. */
-export const recordReport = <Row>(columns: readonly Column<Row>[], row: Row, lines: Report['lines']): Report => ({
-  lines,
-  shape: () => rowShape(columns, row),
-  table: (view) => tableOf(columns, [row], view),
-  fields: (page) => writeFields(page, columns, row),
 });
 
 /** Values by their names in YAML, such as `compacted_revision`. */

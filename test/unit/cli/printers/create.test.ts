@@ -6,7 +6,7 @@ import {
   openFormat,
   type PrinterMethod,
 } from '../../../../src/cli/printers/index.ts';
-import { recordReport } from '../../../../src/cli/printers/report.ts';
+import { streamReport } from '../../../../src/cli/printers/report.ts';
 import { PutResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 
 const nowhere = { write: () => undefined };
@@ -106,7 +106,7 @@ const health = (printer: Awaited<ReturnType<typeof createPrinter>>): void =>
 describe('createPrinter', () => {
   it.each<[PrinterMethod[], Format, string]>([
     [['report'], 'fields', 'refused'],
-    [['report', 'fields'], 'fields', '"TookMs" : 3\n'],
+    [['report', 'fields'], 'fields', '"TookMs" : 3\n\n'],
     [['report', 'fields'], 'protobuf', 'refused'],
     [['line', 'report'], 'fields', 'done\n'],
     [['line', 'report'], 'protobuf', 'done\n'],
@@ -114,7 +114,7 @@ describe('createPrinter', () => {
   ])('a command that prints %j gets with -w %s: %j', async (wanted, format, expected) => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
     const printer = await createPrinter(io, { format, hex: false }, wanted).catch(() => undefined);
-    printer?.report(recordReport([{ name: 'tookMs', value: (took) => took }], 3, () => ['done']));
+    printer?.report({ ...streamReport([{ name: 'tookMs', value: (took) => took }], [3], []), lines: () => ['done'] });
     expect(printer === undefined ? 'refused' : io.stdout.text).toBe(expected);
   });
 
