@@ -34,5 +34,5 @@ export { DIGEST_BYTES } from './source/digest.ts';
 export { spool } from './source/spool.ts';
 export { checkedSnapshotStream, type SnapshotSource } from './source/stream.ts';
 export { formatOf, formatOfFile } from './source/packed/formats.ts';
-export { entryName, isMemberDatabase, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
+export { entryName, isMemberDatabase, seriesOf, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
 export { readMembers } from './restore/snapshot-members.ts';

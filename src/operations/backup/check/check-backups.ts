@@ -2,11 +2,11 @@
 import { basename, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, formatDuration } from '../../../base/index.ts';
-import { isMemberDatabase } from '../../../offline/snapshot/index.ts';
+import { isMemberDatabase, seriesOf } from '../../../offline/snapshot/index.ts';
 import { localDisk } from '../disk.ts';
 import { type BackupState, type Examined, type ExamineOptions, examine } from './examine.ts';
 import { type Found, findFiles } from './find.ts';
-import { seriesOf, timeInName, withoutPacking } from './names.ts';
+import { timeInName, withoutPacking } from './names.ts';
 
 export interface CheckOptions extends ExamineOptions {
   readonly clock: Pick<Clock, 'wallMs'>;

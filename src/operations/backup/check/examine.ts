@@ -15,6 +15,7 @@ import {
   isOtherDatabase,
   openSource,
   revisionBounds,
+  seriesOf,
   SnapshotError,
   type SourceOptions,
   spool,
@@ -58,18 +59,25 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
   try {
     const isPacked = formatOfFile(options.files, path)?.reader !== undefined;
     const databases: Examined[] = [];
-    const suspects: Examined[] = [];
+    const others: (Examined & { readonly entry: string })[] = [];
     for await (const content of contentsOf(path, options)) {
       const entry = entryName(content.names) || undefined;
       const where = { entry, modifiedMs: content.modifiedMs };
       if (content.isDatabase) databases.push({ ...(await verify(isPacked ? content : path, path, options)), ...where });
       else if (entry === undefined) return [describeOther(basename(path), content.head, isPacked)];
-      else if (namesSnapshot(basename(entry)) && !/(^|\/)(\.[^/.]|member\/snap\/.*\.snap$)/.test(entry))
-        suspects.push({ ...describeOther(basename(entry), content.head, true), ...where });
+      else if (!/(^|\/)(\.[^/.]|member\/snap\/.*\.snap$)/.test(entry))
+        others.push({ ...describeOther(basename(entry), content.head, true), ...where, entry });
     }
-    const results = [databases, suspects].map((list) => list.filter(({ state }) => state !== 'ignored'));
+    const found = databases.filter(({ state }) => state !== 'ignored');
+    const series = new Set(found.map(({ entry = '' }) => seriesOf(entry)));
+    // Beside a snapshot, a file counts only if the same job has made it: an archive of a node has other .db files.
+    const isExpected = (entry: string): boolean =>
+      found.length > 0 ? series.has(seriesOf(entry)) : namesSnapshot(basename(entry));
+    const failed = others
+      .filter(({ entry, state }) => state !== 'ignored' && isExpected(entry))
+      .map((each): Examined => (each.state === 'other' && found.length > 0 ? { ...each, state: 'damaged' } : each));
     const none: Examined = databases[0] ?? { state: 'other', detail: 'an archive without a snapshot' };
-    return results.find((list) => list.length > 0) ?? [none];
+    return found.length + failed.length > 0 ? [...found, ...failed] : [none];
   } catch (error) {
     options.signal?.throwIfAborted();
     return [failure(error)];

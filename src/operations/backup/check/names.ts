@@ -19,9 +19,6 @@ export function namesSnapshot(name: string): boolean {
 
 export const namesPackedFile = (name: string): boolean => /\.(gz|tgz|zip|zst|age)$/i.test(name) && !TEXT.test(name);
 
-/** Equal for the files of one job, whose names differ only in their numbers. */
-export const seriesOf = (name: string): string => name.replaceAll(/\d+/g, '0');
-
 /** Equal for a file and its compressed or encrypted copy. */
 export const withoutPacking = (path: string): string => path.replace(PACKED_EXTENSIONS, '');
 

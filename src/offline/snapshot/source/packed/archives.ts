@@ -59,8 +59,18 @@ export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenera
   };
   // The reader gets the error.
   write().catch((error: unknown) => writer.abort(error).catch(() => undefined));
-  for await (const { header, body } of readable)
-    yield { name: header.name, size: header.size, modifiedMs: header.mtime?.getTime(), chunks: body };
+  for await (const { header, body } of readable) {
+    const { name, size, mtime, type, pax = {} } = header;
+    // The decoder does not put the holes back, so the database would look damaged.
+    if (/(^|[./])db$/.test(name) && Object.keys(pax).some((key) => key.startsWith('GNU.sparse.'))) {
+      throw new SnapshotError('packed', `${printable(pax['GNU.sparse.name'] ?? name)} in the tar archive is sparse`, {
+        hint: 'extract the snapshot first, with tar',
+      });
+    }
+    // A link would look like an empty backup.
+    if (type === 'link' || type === 'symlink') await body.cancel();
+    else yield { name, size, modifiedMs: mtime?.getTime(), chunks: body };
+  }
 }
 
 export const ZipMethod = { STORED: 0, DEFLATED: 8 } as const;

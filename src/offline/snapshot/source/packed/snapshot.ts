@@ -4,7 +4,7 @@ import { etcdutl, type FileSystem, printable, shellWord } from '../../../../base
 import { SnapshotError } from '../../errors.ts';
 import { hasDigest } from '../digest.ts';
 import { type Spool, spool } from '../spool.ts';
-import { type SnapshotSource, checkedSnapshotStream } from '../stream.ts';
+import { checkedSnapshotStream, type SnapshotSource, statedSize } from '../stream.ts';
 import { unusedPath } from '../unused-path.ts';
 import { type Content, contentsOf, type UnpackOptions } from './contents.ts';
 import { formatOf, formatOfFile } from './formats.ts';
@@ -17,6 +17,9 @@ type Names = Content['names'];
 
 /** The name of a file in an archive, for messages. */
 export const entryName = (names: Names): string => names.join('/');
+
+/** Equal for the files of one job, whose names differ only in their numbers. */
+export const seriesOf = (name: string): string => name.replaceAll(/\d+/g, '0');
 
 export const isMemberDatabase = (name: string): boolean => /(^|[/\\])snap[/\\]db$/.test(name);
 
@@ -34,6 +37,7 @@ export async function* snapshotChunks(
   if (typeof source === 'string' && format && !format.reader) throw refusalOfFile(options.files, source, format);
   const snapshots: Names[] = [];
   const others: Names[] = [];
+  const rest: { readonly names: Names; readonly isCut: boolean }[] = [];
   for await (const { names, size, head, isDatabase, chunks } of contentsOf(source, options)) {
     const inner = format && names.length === 0 ? formatOf(head) : undefined;
     if (inner) {
@@ -41,9 +45,16 @@ export async function* snapshotChunks(
         hint: `unpack it first with ${format?.command}, and then with ${inner.command}`,
       });
     }
-    if (names.length > 0 && !isDatabase) continue;
-    if (size !== undefined && !hasDigest(size)) others.push(names);
-    else if (snapshots.push(names) === 1) yield* checkedSnapshotStream(chunks);
+    if (names.length > 0 && (!isDatabase || (size !== undefined && !hasDigest(size)))) {
+      if (isDatabase) others.push(names);
+      rest.push({ names, isCut: isDatabase && (size ?? 0) < statedSize(head) });
+    } else if (snapshots.push(names) === 1) yield* checkedSnapshotStream(chunks);
+  }
+  // A backup that has failed may be the one that is meant, so an older one is not taken in its place.
+  const series = new Set(snapshots.map((names) => seriesOf(entryName(names))));
+  for (const { names, isCut } of snapshots.length > 0 ? rest : []) {
+    const name = entryName(names);
+    if (!isMemberDatabase(name) && (isCut || series.has(seriesOf(name)))) snapshots.push(names);
   }
   if (snapshots.length === 1) return;
   const found = snapshots.length > 0 ? snapshots : others;

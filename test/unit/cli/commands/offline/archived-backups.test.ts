@@ -1,0 +1,42 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { tarOf } from '../../../../support/archives.ts';
+import { runOffline } from '../../../../support/cli.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+
+const scratch = useScratch();
+const snapshot = Buffer.from(withDigest(databaseOf(someHistory())));
+
+const run = (...argv: string[]) => runOffline('etcdutl', ['snapshot', ...argv], { env: { TMPDIR: scratch.directory } });
+
+describe('an archive of backups', () => {
+  it.each([
+    ['empty', 'etcd-2.db', Buffer.alloc(0)],
+    ['without its meta pages', 'etcd-2.db', Buffer.from(snapshot).fill(0, 0, 2048)],
+    ['cut', 'after-upgrade', snapshot.subarray(0, 3000)],
+  ])('fails, and gives no older snapshot, if one is %s', async (kind, name, content) => {
+    const archive = scratch.put(`${kind}.tar`, tarOf({ 'etcd-1.db': snapshot, [name]: content }));
+    expect(await run('verify', archive)).toMatchObject({ code: 1, err: 'Error: 1 of 2 backups damaged\n' });
+    const { err } = await run('restore', archive, `--data-dir=${join(scratch.directory, 'new')}`);
+    expect(err).toContain('has 2 snapshots');
+  });
+
+  it('may have links and other .db files', async () => {
+    const folder = mkdtempSync(join(scratch.directory, 'node-'));
+    writeFileSync(join(folder, 'etcd-1.db'), snapshot);
+    writeFileSync(join(folder, 'aliases.db'), 'text');
+    symlinkSync('etcd-1.db', join(folder, 'etcd-2.db'));
+    const archive = scratch.put('node.tar', execFileSync('tar', ['-cf', '-', '-C', folder, '.']));
+    expect((await run('verify', archive)).out).toMatch(/^sound/);
+    expect((await run('verify', archive, '--max-age=1h')).out).toContain('ok: 1 of 1 backups sound');
+  });
+
+  it('is not called damaged for a sparse file in the pax format', async () => {
+    const bytes = tarOf({ 'etcd.db': snapshot }, '--format=pax', '--pax-option=GNU.sparse.hole:=1');
+    expect((await run('verify', scratch.put('sparse.tar', bytes))).err).toContain(
+      'etcd.db in the tar archive is sparse',
+    );
+  });
+});
