@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { tarOf } from '../../../../support/archives.ts';
@@ -18,6 +18,8 @@ describe('an archive of backups', () => {
     ['cut', 'after-upgrade', snapshot.subarray(0, 3000)],
   ])('fails, and gives no older snapshot, if one is %s', async (kind, name, content) => {
     const archive = scratch.put(`${kind}.tar`, tarOf({ 'etcd-1.db': snapshot, [name]: content }));
+    // A file that was just changed is waited for.
+    utimesSync(archive, 0, 0);
     expect(await run('verify', archive)).toMatchObject({ code: 1, err: 'Error: 1 of 2 backups damaged\n' });
     const { err } = await run('restore', archive, `--data-dir=${join(scratch.directory, 'new')}`);
     expect(err).toContain('has 2 snapshots');
