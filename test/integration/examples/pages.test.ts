@@ -6,9 +6,9 @@ import { checkPage } from './pages/check.ts';
 import { outsideSandbox } from './pages/command-lines.ts';
 import { isShown } from './pages/shown-output.ts';
 
-const pages = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)]
-  .filter((path) => path.endsWith('.md'))
-  .filter((path) => /```console|<!-- not run/.test(readFileSync(path, 'utf8')));
+const pages = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter((path) =>
+  path.endsWith('.md'),
+);
 
 it.concurrent.for(pages)('%s has examples that work as shown', { timeout: 180_000 }, async (path, context) => {
   context.expect((await checkPage(readFileSync(path, 'utf8'))).join('\n\n')).toBe('');
