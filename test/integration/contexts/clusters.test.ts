@@ -8,6 +8,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../src/cli/main.ts';
@@ -95,13 +96,15 @@ class Cluster {
     if (!(socket instanceof TLSSocket)) throw new Error('no TLS');
     const { subject } = socket.getPeerCertificate();
     const serverName = Reflect.get(socket, 'servername');
-    this.visits.push({
+    const visit = {
       certificate: subject === undefined ? undefined : String(subject.CN),
       serverName: String(serverName),
       user: name,
       password,
       token: headers['token'] === undefined ? '' : String(headers['token']),
-    });
+    };
+    // A read that has no answer in time is sent again.
+    if (!isDeepStrictEqual(visit, this.visits.at(-1))) this.visits.push(visit);
     const message = isLogin
       ? AuthenticateResponse.encode(AuthenticateResponse.fromPartial({ token: `token of ${this.name}` })).finish()
       : RangeResponse.encode(RangeResponse.fromPartial({})).finish();

@@ -280,6 +280,11 @@ export function etcdutlTrials(names: Names): Readonly<Record<string, Trial>> {
       yaml: { verdict: 'exact' },
       row: ['exact', `${file}.salvaged`, digits, digits, 'off', ''],
     },
+    compact: {
+      line: `compact ${restored} --dry-run`,
+      yaml: { dryRun: true },
+      row: [restored, digits, digits, some, some, 'none', 'true'],
+    },
     hashkv: { line: `hashkv ${file}`, yaml: { hash: number }, row: [digits, digits, any] },
   };
 }
@@ -290,6 +295,7 @@ export const others: Readonly<Record<string, string>> = {
   'snapshot browse': 'is interactive',
   'check datascale': 'loads the cluster; its figures are tested in test/unit/cli/commands/check',
   'check perf': 'loads the cluster for a minute; its figures are tested in test/unit/cli/commands/check',
+  'check v2store': 'prints the sentence of etcdutl 3.5',
   completion: 'prints a script for a shell',
   defrag: 'etcdutl only logs what it did',
   export: 'writes the format that import reads',
