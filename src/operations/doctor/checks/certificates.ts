@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { basename } from 'node:path';
 import type { ServedCertificate } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { FileCertificate } from '../../cluster/index.ts';
@@ -12,6 +13,10 @@ import type { Check } from './check.ts';
 const DAY_MS = 24 * 60 * 60 * 1000;
 /** kubeadm's certificates live for a year. A month has a maintenance window in it. */
 const daysLeft = { warn: 30, fail: 7 };
+const KUBEADM_FILES = new Map([
+  ['server.crt', 'etcd-server'],
+  ['peer.crt', 'etcd-peer'],
+]);
 
 /** The certificates of this client and of all members: those for clients and those for other members. */
 export const checkCertificates: Check = async (facts) => {
@@ -109,7 +114,8 @@ function fileFindings({ flag, path, certificate }: FileCertificate, { now }: Fac
     const fix = 'issue a new authority, and all certificates anew';
     return validityFindings(certificate, `the authority in ${path}`, fix, now, { path });
   }
-  const part = /healthcheck/.test(path) ? 'etcd-healthcheck-client' : 'apiserver-etcd-client';
+  // Many aliases use a member's certificate as the client's. Only the file's name tells its two apart.
+  const part = KUBEADM_FILES.get(basename(path));
   return validityFindings(certificate, `your client certificate ${path}`, renewal(certificate, part), now, { path });
 }
 
@@ -139,6 +145,18 @@ const timeText = (time: Date): string => time.toISOString().replace('.000Z', 'Z'
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : `${days} ${days === 1 ? 'day' : 'days'}`);
 
-/** kubeadm names the authority of etcd `etcd-ca`. */
-const renewal = ({ issuer }: X509Certificate, part: string): string =>
-  /^CN=etcd-ca$/m.test(issuer) ? `kubeadm certs renew ${part}` : 'issue a new one for the same names';
+/** kubeadm, k0s and many who follow Kubernetes' guide name the authority `etcd-ca`, so the subject decides. */
+function renewal(certificate: X509Certificate, memberPart: string | undefined): string {
+  const byHand = 'issue a new one for the same names';
+  // Node.js has no subject for a certificate whose subject is empty.
+  const subject = (certificate.subject as string | undefined) ?? '';
+  if (certificate.issuer !== 'CN=etcd-ca') return byHand;
+  if (/^O=(etcd-server|etcd-peer|apiserver-etcd-client)$/m.test(subject))
+    return `${byHand}; k0s does that when it is restarted`;
+  const clientPart = /^CN=kube-(etcd-healthcheck-client|apiserver-etcd-client)$/m.exec(subject)?.[1];
+  // The whole subject of a member is the name of its node, which is also among its hosts.
+  const node = /^CN=(.+)$/.exec(subject)?.[1];
+  const isOfNode = certificate.subjectAltName?.split(', ').includes(`DNS:${node}`);
+  const part = clientPart ?? (isOfNode ? memberPart : undefined);
+  return part === undefined ? byHand : `kubeadm certs renew ${part}`;
+}

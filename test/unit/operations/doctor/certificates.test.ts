@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { FileCertificate } from '../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../src/operations/doctor/facts.ts';
 import { examine } from '../../../../src/operations/doctor/registry.ts';
-import { type Authority, issueAuthority, type Validity } from '../../../../src/server/pki/index.ts';
+import { type Authority, issueAuthority, type Subject, type Validity } from '../../../../src/server/pki/index.ts';
 import { down, factsOf, now, up } from './facts.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
@@ -17,8 +17,8 @@ beforeAll(async () => {
   kubeadm = await issueAuthority('etcd-ca', days(-400, 4000));
 });
 
-const issue = async (validity: Validity, authority = kubeadm): Promise<X509Certificate> => {
-  const subject = { commonName: 'm', hosts: ['m1.example', '10.0.0.1'], usages: ['server'] } as const;
+const issue = async (validity: Validity, authority = kubeadm, names: Partial<Subject> = {}): Promise<X509Certificate> => {
+  const subject: Subject = { commonName: 'm1.example', hosts: ['m1.example', '10.0.0.1'], usages: ['server'], ...names };
   return new X509Certificate((await authority.issue(subject, validity)).cert);
 };
 
@@ -93,6 +93,17 @@ describe('the certificate of a member', () => {
     ]);
   });
 
+  it.each<[Partial<Subject>, string]>([
+    [{ commonName: 'etcd-server', organizations: ['etcd-server'] }, '; k0s does that when it is restarted'],
+    [{ commonName: '10.0.0.1', organizations: ['etcd-peer'] }, '; k0s does that when it is restarted'],
+    [{ commonName: 'kube-etcd' }, ''],
+    [{ organizations: ['example'] }, ''],
+  ])('of %j is not renewed by kubeadm, although its authority is etcd-ca', async (names, more) => {
+    expect(await servedFinding(await issue(days(-1, 1), kubeadm, names))).toMatchObject([
+      { fix: `on its host: issue a new one for the same names${more}` },
+    ]);
+  });
+
   it('is skipped at a peer URL that cannot be reached', async () => {
     const served = { host: '10.0.0.1', certificate: await issue(days(-1, 300.5)) };
     const certificate: Facts['certificate'] = async (_, use) =>
@@ -127,7 +138,7 @@ describe('the certificate of a member', () => {
 });
 
 it('the files of this client are examined, too', async () => {
-  const certificate = await issue(days(-1, 19.5));
+  const certificate = await issue(days(-1, 19.5), kubeadm, { commonName: 'kube-etcd-healthcheck-client' });
   const files: FileCertificate[] = [
     { flag: '--cert', path: 'pki/healthcheck-client.crt', certificate },
     { flag: '--cacert', path: 'pki/ca.crt', certificate },
@@ -139,4 +150,16 @@ it('the files of this client are examined, too', async () => {
     },
     { text: 'the authority in pki/ca.crt expires in 19 days', fix: 'issue a new authority, and all certificates anew' },
   ]);
+});
+
+it.each([
+  ['etcd/server.crt', 'm1.example', 'kubeadm certs renew etcd-server'],
+  ['etcd/peer.crt', 'm1.example', 'kubeadm certs renew etcd-peer'],
+  ['copy.crt', 'kube-etcd-healthcheck-client', 'kubeadm certs renew etcd-healthcheck-client'],
+  ['copy.crt', 'kube-apiserver-etcd-client', 'kubeadm certs renew apiserver-etcd-client'],
+  ['backup.crt', 'backup', 'issue a new one for the same names'],
+])('the client certificate %s of %s gets the command that renews it', async (path, commonName, fix) => {
+  const certificate = await issue(days(-1, 1), kubeadm, { commonName });
+  const files = async (): Promise<FileCertificate[]> => [{ flag: '--cert', path, certificate }];
+  expect(await checkCertificates(factsOf([up(1)], { files }))).toMatchObject([{ fix }]);
 });
