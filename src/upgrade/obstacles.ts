@@ -16,7 +16,7 @@ const listOf = (items: readonly string[]): string =>
 
 /** With this flag, etcd takes a snapshot as soon as it has replayed its log. */
 const snapshotFix = ({ from }: Step): string =>
-  `start it once with etcd ${from} and --snapshot-count=1 until it is healthy, then remove that flag`;
+  `start it once with etcd ${from} and --snapshot-count=1 until it is healthy, then undo that change`;
 
 const repairFix = `restart each member with etcd ${REPAIRS_MEMBERS} or a later 3.5, which repairs this`;
 

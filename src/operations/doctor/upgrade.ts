@@ -1,6 +1,7 @@
 /** Reads from a running cluster what an upgrade depends on. It never asks for /health, which can write to the log. */
 import { type JsonValue, messageOf, parseJson } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
+import { DowngradeRequest_DowngradeAction } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import {
   assessUpgrade,
@@ -140,7 +141,26 @@ async function readClusterVersion(
       ?.labels.get('cluster_version');
   const versions = (await Promise.all(members.map(read))).filter(isText).filter((text) => /^\d+\.\d+/.test(text));
   const [lowest] = versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return lowest ?? { error: 'no member reports it in /version or /metrics' };
+  const error = "no member reports it; give --metrics-urls with a member's --listen-metrics-urls";
+  return lowest ?? (await askClusterVersion(deps, members)) ?? { error };
+}
+
+/** Without HTTP, only the validation of a downgrade tells it. That changes nothing, and passes for one target alone. */
+async function askClusterVersion(
+  { access }: DoctorDependencies,
+  members: readonly MemberMetrics[],
+): Promise<string | undefined> {
+  const state = members.find((member) => supports(member.state.status.version, 'downgrade'))?.state;
+  if (state === undefined) return undefined;
+  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
+  const [major, minor] = state.status.version.split('.');
+  // The cluster version is that of the member, or the one before it during an upgrade.
+  for (const below of [1, 2]) {
+    const request = { action: DowngradeRequest_DowngradeAction.VALIDATE, version: `${major}.${Number(minor) - below}` };
+    const answer = await state.client.unary(maintenance.downgrade, request, access.freshBounds()).catch(requestFailure);
+    if (!(answer instanceof ClientError) && answer.version !== '') return answer.version;
+  }
+  return undefined;
 }
 
 /** 3.4 has no AuthStatus. A login without a name fails in either case, and its error tells which. */

@@ -67,6 +67,10 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const checked = await cluster.doctor('3.5');
     expect(checked.summary).toContain('1, fail cluster-version');
     expect(checked.fix('cluster-version')).toContain('first upgrade m2, m3 to 3.4');
+    await eventually(async () => {
+      const { out } = await cluster.etcdctl('doctor --skip=disk,network --upgrade-to=3.5');
+      expect(out).toMatch(/\nthe step to 3\.4 is not finished\n$/);
+    });
     const [command = ''] = printedCommands(checked.fix('cluster-version'));
     expect((await runPrinted(`${command} --skip=disk,network`)).out).toContain('no obstacle to the step to 3.4');
     await cluster.roll([m2, m3], e34);

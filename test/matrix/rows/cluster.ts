@@ -3,7 +3,9 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { Row, Rows } from '../row.ts';
+import type { Server } from '../servers.ts';
 import type { Condition } from '../states.ts';
+import { eventually } from '../store.ts';
 import type { World } from '../world.ts';
 
 /** A command whose exit code 0 claims that the cluster lacks none of `claims`. */
@@ -46,6 +48,34 @@ const defragmentation = (expected: number): Row => ({
   },
 });
 
+const seriesOf = (version: string): string => version.split('.', 2).join('.');
+
+async function versionsAt({ gatewayUrl }: Server): Promise<{ server: string; cluster: string }> {
+  const answer = await fetch(`${gatewayUrl}/version`);
+  const { etcdserver, etcdcluster } = (await answer.json()) as { etcdserver: string; etcdcluster: string };
+  return { server: seriesOf(etcdserver), cluster: seriesOf(etcdcluster) };
+}
+
+/**
+ * The target is the newest release in use, or 3.4 for 3.3, because later steps need a node's files. A new or restored
+ * cluster, and a learner that replays the log, report the cluster version 3.0 for some seconds, which is no success.
+ */
+function upgradeCheck(): Row {
+  const row = verdict(['quorum', 'members', 'space'], ['root', 'agreement', 'addresses', 'history', 'voters']);
+  return {
+    ...row,
+    async prepare(world) {
+      let releases: string[] = [];
+      await eventually(async () => {
+        const versions = await Promise.all(world.members.map(versionsAt));
+        releases = versions.map(({ server }) => server).sort();
+        return versions.every(({ cluster }) => cluster === releases[0]);
+      });
+      return { ...(await row.prepare(world)), args: `--upgrade-to=${[...releases, '3.4'].sort().at(-1)}` };
+    },
+  };
+}
+
 const memberNamed = async ({ store }: World, name: string) =>
   (await store.members()).find((member) => member.name === name);
 
@@ -62,6 +92,8 @@ export const clusterRows: Rows = {
     ['quorum', 'members', 'agreement'],
     ['root', 'voters', 'addresses'],
   ),
+  // With --upgrade-to, the checks of health count although --only leaves them out.
+  'etcdctl doctor --only=transport': upgradeCheck(),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
   'etcdctl endpoint health --cluster --wait=TIMEOUT': {
     ...verdict(['quorum', 'members', 'space'], ['root', 'voters', 'addresses']),

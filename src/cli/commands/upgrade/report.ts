@@ -60,14 +60,16 @@ function stepLines(upgrade: UpgradeReport, { paint }: View): string[] {
   ]);
 }
 
-function verdictLine({ verdict, from, to, steps: [next, following] }: UpgradeReport): string {
+function verdictLine({ verdict, from, to, obstacles, steps: [next, following] }: UpgradeReport): string {
   const step = next === undefined ? `the upgrade to ${to}` : `the step to ${next.to}`;
   const again = next && following ? `; finish it on all members, and check again before ${following.to}` : '';
+  // Amid a step, "not safe" would read as advice to go back.
+  const isUnderWay = obstacles.every(({ level, code }) => level !== 'fail' || code === 'cluster-version');
   return {
     safe: `${step} is safe${again}`,
     partial: `no obstacle to ${step} was found, but not everything was checked${again}`,
     done: `the cluster version is already ${from}: no step is left`,
-    unsafe: `${step} is not safe`,
+    unsafe: `${step} is not ${isUnderWay ? 'finished' : 'safe'}`,
     unknown: `it is unknown whether ${step} is safe`,
   }[verdict];
 }

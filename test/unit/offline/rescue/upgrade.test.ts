@@ -101,7 +101,7 @@ describe('--upgrade-to', () => {
               give --definition with its manifest, unit or configuration file
       then: 3.6 to 3.7
         FAIL  DIR: etcd 3.7 crashes on the v2 requests that 3.5 and older wrote to its log when they started
-              start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then remove that flag
+              start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then undo that change
       no obstacle to the step to 3.6 was found, but not everything was checked; finish it on all members, and check again before 3.7
       "
     `);

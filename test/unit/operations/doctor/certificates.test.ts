@@ -17,8 +17,17 @@ beforeAll(async () => {
   kubeadm = await issueAuthority('etcd-ca', days(-400, 4000));
 });
 
-const issue = async (validity: Validity, authority = kubeadm, names: Partial<Subject> = {}): Promise<X509Certificate> => {
-  const subject: Subject = { commonName: 'm1.example', hosts: ['m1.example', '10.0.0.1'], usages: ['server'], ...names };
+const issue = async (
+  validity: Validity,
+  authority = kubeadm,
+  names: Partial<Subject> = {},
+): Promise<X509Certificate> => {
+  const subject: Subject = {
+    commonName: 'm1.example',
+    hosts: ['m1.example', '10.0.0.1'],
+    usages: ['server'],
+    ...names,
+  };
   return new X509Certificate((await authority.issue(subject, validity)).cert);
 };
 
