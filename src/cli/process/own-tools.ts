@@ -47,6 +47,7 @@ export async function childExitWithTools(
   let directory: string | undefined;
   try {
     directory = mkdtempSync(resolve(tmpdir(), 'etcdctl-tools-'));
+    if (directory.includes(delimiter)) throw new Error(`${dirname(directory)} has "${delimiter}" in its name`);
     for (const tool of missing) {
       if (!IS_WINDOWS) provide(tool, directory);
       else {

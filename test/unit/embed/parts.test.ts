@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../src/base/index.ts';
+import { variableName } from '../../../src/cli/settings/environment.ts';
+import { connectionSpecs, localSpecs } from '../../../src/cli/settings/globals.ts';
 import { EmbeddedClock } from '../../../src/embed/cluster-clock.ts';
 import { MemberClock } from '../../../src/embed/member-clock.ts';
 import { type ClusterOptions, StartError } from '../../../src/embed/index.ts';
@@ -210,9 +212,9 @@ describe('variables', () => {
     });
     expect(variables['ETCDCTL_ENDPOINTS']).toBe('127.0.0.1:1,127.0.0.1:2');
     const rest = Object.entries(variables).filter(([, value]) => value !== undefined);
-    expect(Object.fromEntries(rest)).toEqual({ ETCDCTL_ENDPOINTS: expect.any(String), ETCDCTL_CONTEXT: '' });
+    expect(Object.fromEntries(rest)).toEqual({ ETCDCTL_ENDPOINTS: expect.any(String), ETCDCTL_API: '3', ETCDCTL_CONTEXT: '' });
     expect(Object.keys(variables)).toEqual(
-      expect.arrayContaining(['ETCDCTL_CERT', 'ETCDCTL_KEY', 'ETCDCTL_CACERT', 'ETCDCTL_USER', 'ETCDCTL_PASSWORD']),
+      expect.arrayContaining(Object.keys({ ...connectionSpecs, ...localSpecs }).map(variableName)),
     );
   });
 
