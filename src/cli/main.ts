@@ -52,7 +52,7 @@ export async function main(
     exitCode = await runSelected({ io, notices, openClient }, command, parsed);
   });
   try {
-    if (argv[0]?.startsWith('__complete') === true && argv.length > 1)
+    if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
       return await answerCompletion(io, tool, argv, openClient);
     await program.parseAsync(argv, { from: 'user' });
     if (exitCode !== ExitCode.Success) notices.release();

@@ -67,8 +67,8 @@ function commonOptions(config: ClientConfig): ChannelOptions {
     });
   }
   return {
-    maxSendBytes: send || DEFAULT_MAX_REQUEST_BYTES,
-    maxReceiveBytes: receive || DEFAULT_MAX_RECEIVE_BYTES,
+    maxSendBytes: send > 0 ? send : DEFAULT_MAX_REQUEST_BYTES,
+    maxReceiveBytes: receive > 0 ? receive : DEFAULT_MAX_RECEIVE_BYTES,
     ...(config.keepAliveTimeMs > 0 && {
       keepAliveTimeMs: Math.max(config.keepAliveTimeMs, SHORTEST_KEEP_ALIVE_MS),
       keepAliveTimeoutMs: config.keepAliveTimeoutMs,

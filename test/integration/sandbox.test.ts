@@ -56,10 +56,10 @@ describe('the command of a sandbox', () => {
   const temporary = mkdtempSync(join(tmpdir(), "sandbox's $tmp "));
   afterAll(() => [installed, temporary].forEach((directory) => rmSync(directory, { recursive: true })));
 
-  async function inSandbox(words: readonly string[], TMPDIR = temporary): Promise<object> {
+  async function inSandbox(words: readonly string[], TMPDIR = temporary, env = {}): Promise<object> {
     const { exitCode, stdout, stderr } = await runProcess({
       argv: [process.execPath, 'bin/etcdctl.js', 'sandbox', ...words],
-      env: { PATH: installed, TMPDIR },
+      env: { PATH: installed, TMPDIR, ...env },
     });
     expect(readdirSync(temporary)).toEqual([]);
     return { exitCode, out: stdout.toString(), err: stderr.toString() };
@@ -75,6 +75,26 @@ describe('the command of a sandbox', () => {
 
   it('may be etcdctl itself', async () => {
     expect(await inSandbox(['--', 'etcdctl', 'put', 'k', 'v'])).toMatchObject({ exitCode: 0, out: 'OK\n' });
+  });
+
+  it('reaches the sandbox although variables name a pod', async () => {
+    const env = { ETCDCTL_KUBE_POD: 'kube-system/etcd-prod', ETCDCTL_KUBE_CONTEXT: 'prod' };
+    expect(await inSandbox(['--', 'etcdctl', 'put', 'k', 'v'], temporary, env)).toMatchObject({
+      exitCode: 0,
+      out: 'OK\n',
+    });
+  });
+
+  it('has the default limits if they are negative, as in Go', async () => {
+    const words = ['--', 'etcdctl', 'put', 'k', 'v', '--max-request-bytes=-1', '--max-recv-bytes=-1'];
+    expect(await inSandbox(words)).toMatchObject({ exitCode: 0, out: 'OK\n' });
+  });
+
+  it('runs with a warning if PATH cannot hold the temporary directory', async () => {
+    expect(await inSandbox(['--', '/bin/sh', '-c', 'exit 7'], mkdtempSync(join(installed, 'a:b')))).toMatchObject({
+      exitCode: 7,
+      err: expect.stringContaining('has ":" in its name'),
+    });
   });
 
   it('runs with a warning if there is no temporary directory for the tools', async () => {

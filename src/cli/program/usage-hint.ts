@@ -41,6 +41,8 @@ function unknownCommand(
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
   if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
+  if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
+    return new CliError(ExitCode.Error, message, { details: ['hint: put the command before --'], cause });
   const suggestions = didYouMean(suggestCommands(path, cause.typed));
   return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${parent} --help' for usage.`, { cause });
 }

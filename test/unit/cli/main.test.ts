@@ -162,6 +162,8 @@ describe('finding a command', () => {
       'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tls\n\tlock\n\nRun \'etcdctl --help\' for usage.\n',
     ],
     [['lease', 'bogus'], 'unknown command "bogus" for "etcdctl lease"\nRun \'etcdctl lease --help\' for usage.\n'],
+    [['--', 'get', 'a'], 'unknown command "get" for "etcdctl"\n  hint: put the command before --\n'],
+    [['__completed', 'get'], 'unknown command "__completed" for "etcdctl"\nRun \'etcdctl --help\' for usage.\n'],
     [['help', 'bogus'], "unknown help topic: bogus\nRun 'etcdctl --help' for usage.\n"],
   ])('%j is unknown', async (argv, message) => {
     expect(await runCli(argv, undefined)).toMatchObject({ code: 1, out: '', err: `Error: ${message}` });

@@ -212,7 +212,11 @@ describe('variables', () => {
     });
     expect(variables['ETCDCTL_ENDPOINTS']).toBe('127.0.0.1:1,127.0.0.1:2');
     const rest = Object.entries(variables).filter(([, value]) => value !== undefined);
-    expect(Object.fromEntries(rest)).toEqual({ ETCDCTL_ENDPOINTS: expect.any(String), ETCDCTL_API: '3', ETCDCTL_CONTEXT: '' });
+    expect(Object.fromEntries(rest)).toEqual({
+      ETCDCTL_ENDPOINTS: expect.any(String),
+      ETCDCTL_API: '3',
+      ETCDCTL_CONTEXT: '',
+    });
     expect(Object.keys(variables)).toEqual(
       expect.arrayContaining(Object.keys({ ...connectionSpecs, ...localSpecs }).map(variableName)),
     );
