@@ -24,8 +24,15 @@ export function withUsageHint(
   const hints = v2HintsFor(command, [], argv);
   const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
-  const details = hints.length === 0 && nearest ? [`did you mean --${nearest}?`] : hints;
+  const details = hints.length > 0 ? hints : nearest ? [`did you mean --${nearest}?`] : dashesHint(error, command);
   return new CliError(ExitCode.Error, error.message, { details, showUsage: true, cause: error });
+}
+
+/** Words that are arguments, but are read as flags unless `--` comes first. */
+function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): string[] {
+  if (fault === 'unknown-shorthand' && /\d/.test(flag)) return ['hint: write -- before an argument that begins with -'];
+  const runsCommand = /command.*arg1/.test(definition?.usage ?? '');
+  return runsCommand ? ['hint: if the flag is for the command to run, write -- before that command'] : [];
 }
 
 function unknownCommand(

@@ -88,6 +88,10 @@ async function saveToFile(context: Context, path: string, signal: AbortSignal): 
     const { part, version } = await fetchCurrent(context, await pickSource(context, signal), createPart, signal);
     try {
       await part.commit();
+    } catch (error) {
+      if (nodeFiles.stat(path)?.kind !== 'directory') throw error;
+      const details = ['hint: name a file, or use --dir to save to a new file in this directory'];
+      throw new CliError(ExitCode.Interrupted, messageOf(error), { details, cause: error });
     } finally {
       await part.discard();
     }

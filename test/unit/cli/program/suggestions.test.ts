@@ -58,6 +58,15 @@ describe('an unknown flag', () => {
     expect({ code, hint: err.split('\n')[1] }).toEqual({ code: 1, hint: `  did you mean --${flag}?` });
   });
 
+  it.each([
+    ['etcdctl put k -5', '  hint: write -- before an argument that begins with -'],
+    ['etcdctl sandbox etcdctl get k --prefix', expect.stringContaining('write -- before that command')],
+    ['etcdctl lock name ls -l', expect.stringContaining('write -- before that command')],
+    ['etcdctl get k --bogus', 'Usage:'],
+  ])('%s mentions -- only if that helps', async (line, second) => {
+    expect((await run(line)).err.split('\n')[1]).toEqual(second);
+  });
+
   it.each(['etcdctl get k --bogus', 'etcdctl put k -xyz'])('%s gets no match that is far', async (line) => {
     expect((await run(line)).err).not.toContain('did you mean');
   });

@@ -87,6 +87,7 @@ describe('snapshot save to a file', () => {
     const { code, err } = await save(taken, whole);
     expect(code).toBe(5);
     expect(err).toContain(`Error: could not rename ${taken}.part to ${taken} (rename ${taken}.part ${taken}: `);
+    expect(err).toContain('hint: name a file, or use --dir');
     expect(readdirSync(dir)).toEqual(['taken']);
   });
 
