@@ -18,9 +18,7 @@ export function canFollow(older: Database, newer: Database): boolean {
   const before = revisionBounds(older, 0n);
   const after = revisionBounds(newer, 0n);
   const revisions = after.revision - before.revision;
-  if (revisions < 0n || after.compacted < before.compacted || raftTerm(newer) < raftTerm(older)) return false;
-  // Every revision takes a log entry. A restore keeps the revision but starts a new log.
-  if (consistentIndex(newer) - consistentIndex(older) < revisions) return false;
+  if (revisions < 0n || after.compacted < before.compacted || !canLogFollow(older, newer, revisions)) return false;
   // A member that is still compacting has records that another member has removed.
   const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
   return sharesRecords(
@@ -29,6 +27,16 @@ export function canFollow(older: Database, newer: Database): boolean {
     before.revision,
     (record) => record.main <= before.compacted && (record.isTombstone || isCompacting),
   );
+}
+
+/** A restore keeps the revision but starts a new log. */
+function canLogFollow(older: Database, newer: Database, revisions: bigint): boolean {
+  // In a mixed cluster, a member before 3.5 stores no term, and not the index of entries that change no key.
+  const isOlderRelease = raftTerm(newer) === 0n && raftTerm(older) > 0n;
+  if (isOlderRelease && revisions === 0n) return true;
+  if (!isOlderRelease && raftTerm(newer) < raftTerm(older)) return false;
+  // Every revision takes a log entry.
+  return consistentIndex(newer) - consistentIndex(older) >= revisions;
 }
 
 /**

@@ -13,6 +13,7 @@ it.each([
   ['a compaction of all shared records', 'a=1', 'a=1 a=2 compact'],
   ['a compacted deletion', 'a=1 b=1 b=2', 'a=1 b=1 b=2 -b compact'],
   ['a compaction that is still running', 'a=1 a=2 compact', 'a=1 a=2 compact=0'],
+  ['a write, from a member that stores no term', 'a=1', snapshotAfter('a=1 a=2', { term: 0 })],
   ['its first key', '', 'a=1'],
   ['the expiry of all keys', 'a=1=7', 'a=1=7 -a compact'],
 ])('rotates after %s', async (_what, before, after) => {
@@ -25,6 +26,7 @@ it.each([
 it.each([
   ['a lower revision', 'a=1 b=1', snapshotAfter('a=1')],
   ['a new log', 'a=1', snapshotAfter('a=1 b=1 c=1', { otherEntries: 9 })],
+  ['a new log and no term', 'a=1', snapshotAfter('a=1 b=1 c=1', { otherEntries: 9, term: 0 })],
   ['a lower term', 'a=1', snapshotAfter('a=1', { term: 1 })],
   ['an earlier compaction', 'a=1 compact', snapshotAfter('a=1')],
   ['another record at the same revision', 'a=1 b=1', snapshotAfter('a=1 b=2 c=1')],
@@ -41,6 +43,12 @@ it.each([
     `backups of another history are kept (${old.path}): the cluster was restored or emptied, or shares its ID with another. Move or delete them when you no longer need them`,
   ]);
   expect((await bench.save(after, 1)).removed).toEqual([first.path]);
+});
+
+it('rotates in an idle cluster whose members of 3.4 and 3.5 take turns', async () => {
+  const of34 = snapshotAfter('a=1', { otherEntries: 5, term: 0 });
+  for (const snapshot of ['a=1', of34, 'a=1', of34]) expect((await bench.save(snapshot, 2)).warnings).toEqual([]);
+  expect(bench.names()).toEqual(['r2', 'r2']);
 });
 
 it('remembers another history after a compaction has removed the evidence', async () => {
