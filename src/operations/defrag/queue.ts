@@ -91,7 +91,7 @@ const waitingMember = ({ ID, name, clientURLs }: Member): Waiting => ({ id: ID, 
 export function endpointQueue(deps: DefragDependencies, endpoints: readonly string[]): Queue {
   const waiting = [...endpoints];
   const warn = (text: string): void => deps.onProgress({ kind: 'notice', text: `Warning: ${text}` });
-  const askNext = async () => {
+  const askFirst = async () => {
     const [endpoint = ''] = waiting;
     const startMs = performance.now();
     try {
@@ -109,6 +109,15 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
       throw new MemberFailure({ id: 0n, name: '', endpoint, result: 'failed', tookMs }, error);
     }
   };
+  const postponed = new Set<string>();
+  /** Learners come last: their refusal ends the run, and must not keep the voters from their turn. */
+  const askNext = async (): ReturnType<typeof askFirst> => {
+    const answer = await askFirst();
+    if (!answer.status.isLearner || waiting.length === 1 || postponed.has(answer.endpoint)) return answer;
+    postponed.add(answer.endpoint);
+    waiting.push(...waiting.splice(0, 1));
+    return askNext();
+  };
   /** The answer from before the lock, if there was none to wait for. */
   let asked: Awaited<ReturnType<typeof askNext>> | undefined;
   return {
@@ -119,7 +128,8 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
     async lock() {
       const answer = await askNext();
       const { directory, status } = answer;
-      asked = votersOf(directory).length === 1 ? answer : undefined;
+      // The quorum does not depend on a learner.
+      asked = status.isLearner || votersOf(directory).length === 1 ? answer : undefined;
       if (asked !== undefined) return undefined;
       // The short timeout keeps a dead member from delaying the run. A cluster that is only slow gets the full one.
       let lock = await acquireLock(deps, directory, MIN_REQUEST_MS);

@@ -180,6 +180,15 @@ describe('defragment with endpoints', () => {
     ]);
   });
 
+  it('takes a learner last, so that its refusal does not stop the voters', async () => {
+    const cluster = new SimulatedCluster(4).set({ isLearner: true }, 4);
+    expect(await defrag(cluster, { endpoints: ['c4', 'c2', 'c3'] })).toEqual([
+      'defragment m2, defragment m3',
+      'not ok, m2 done, m3 done, c4 failed, 0 left',
+      'etcdserver: rpc not supported for learner',
+    ]);
+  });
+
   it('needs no lock for a single member', async () => {
     const cluster = new SimulatedCluster(1).set({ before: { leaseGrant: denied } });
     expect(await defrag(cluster, { endpoints: ['c1'], movesLeader: true })).toEqual([
