@@ -25,6 +25,7 @@ const RANGE = '/etcdserverpb.KV/Range';
 const ROUND_WAIT_MS = 25;
 /** Limits the retries after auth errors: users or roles may change again before each next attempt. */
 const MAX_AUTH_RETRIES = 5;
+const TRIES_PER_SIMPLE_TOKEN = 6;
 /** A response is overdue after a quarter of the time that it may take, within these limits. */
 const MIN_OVERDUE_MS = 50;
 const MAX_OVERDUE_MS = 1000;
@@ -183,8 +184,11 @@ export class Caller {
     if (!token.isRenewable)
       return token.value === '' && hasReason(error.details, 'old-auth-revision') && renewals < MAX_AUTH_RETRIES;
     const isStale = isStaleToken(error.details) || hasReason(error.details, 'no-user');
-    if (!isStale || renewals >= MAX_AUTH_RETRIES) return false;
-    if (token.value === rejected) await token.renew(bounds);
+    // Members of 3.4 and 3.5 reject each other's simple tokens. Behind a balancer that takes them in turn, each login
+    // could reach the same member again, so a new token is first tried on the next ones.
+    const tries = token.hasLogIndex && hasReason(error.details, 'invalid-token') ? TRIES_PER_SIMPLE_TOKEN : 1;
+    if (!isStale || renewals >= MAX_AUTH_RETRIES * tries) return false;
+    if (token.value === rejected && renewals % tries === 0) await token.renew(bounds);
     return true;
   }
 

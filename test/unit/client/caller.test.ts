@@ -213,6 +213,19 @@ describe('a stale token', () => {
     expect(authenticate).toHaveBeenCalledTimes(5);
   });
 
+  it.each([
+    [6, 'fine', 1],
+    [7, 'fine', 2],
+    [31, stale, 5],
+  ])('is tried on the next members of a balancer before another login: %i rejections', async (times, end, logins) => {
+    const { caller, authenticate, token } = setUp({ servers: [failsTimes(times, stale)], who: alice });
+    await caller.ready({});
+    token.value = 'old.1';
+    authenticate.mockResolvedValue({ header: undefined, token: 'new.2' });
+    expect(await caller.unary(put, '', {}).catch((error: unknown) => error)).toBe(end);
+    expect(authenticate).toHaveBeenCalledTimes(logins);
+  });
+
   it('is not sent with Authenticate', async () => {
     const { caller, token, servers } = setUp({ servers: ['up'], who: alice });
     await token.renew({});
