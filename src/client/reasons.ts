@@ -49,7 +49,8 @@ const TEXTS = {
   /** Users or roles changed while the request was being sent. The server did not process it. */
   'old-auth-revision': /auth store is old$/,
   'no-user': /user name is empty$/,
-  'user-not-found': /user name not found$/,
+  /** The second text is that of the Maintenance service in 3.3 and 3.4. */
+  'user-not-found': /user name not found$|auth: user not found$/,
   'user-without-password': /password was given for no password user$/,
   'wrong-password': /(etcdserver|auth): authentication failed/,
   'auth-disabled': /authentication is not enabled$/,

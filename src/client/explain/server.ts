@@ -137,6 +137,9 @@ function explainRevision(reason: ServerReason, { revision, compactRevision, rpc 
 /** Whether key permissions can allow an RPC. All other RPCs that need a permission require the role root. */
 const asksForKeys = (rpc: string): boolean => /^\/etcdserverpb\.(KV|Watch|Lease)\//.test(rpc) && rpc !== COMPACT_RPC;
 
+/** Whether an RPC is about an existing user, so that "user name not found" may mean that one and not the caller. */
+const namesUser = (rpc: string): boolean => /\.Auth\/User(?!Add$|List$)/.test(rpc);
+
 const USER_FLAG = '--user NAME[:PASSWORD] (ETCDCTL_USER)';
 
 function explainAccess(
@@ -157,8 +160,7 @@ function explainAccess(
         hint: `give ${USER_FLAG}, or a client certificate whose CN is a user`,
       };
     case 'user-not-found':
-      // Requests about users get this message for the user that they name.
-      if (named !== undefined || !tls?.certFile || rpc === undefined || rpc.includes('.Auth/')) return undefined;
+      if (named !== undefined || !tls?.certFile || rpc === undefined || namesUser(rpc)) return undefined;
       return {
         cause: `the CN in ${tls.certFile} is not a user of etcd`,
         hint: `give ${USER_FLAG}, or another certificate`,

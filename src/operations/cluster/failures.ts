@@ -7,7 +7,7 @@ export const lacksQuorum = ({ message }: ClientError): boolean =>
 
 /** Whether the server is running but refuses this user. */
 export const isDenied = ({ message }: ClientError): boolean =>
-  hasReason(message, 'permission-denied', 'no-user', 'wrong-password', 'invalid-token');
+  hasReason(message, 'permission-denied', 'no-user', 'user-not-found', 'wrong-password', 'invalid-token');
 
 /** Returns the failure of a request or a login as a value. Invalid settings and all other errors are thrown again. */
 export function requestFailure(error: unknown): ClientError {

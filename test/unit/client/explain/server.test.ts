@@ -25,6 +25,13 @@ describe('an answer of the server', () => {
       { tls: files, rpc: '/etcdserverpb.Maintenance/Snapshot' },
       /the CN in cli.crt is not a user/,
     ],
+    [
+      'auth: user not found',
+      { tls: files, rpc: '/etcdserverpb.Maintenance/Snapshot' },
+      /the CN in cli.crt is not a user/,
+    ],
+    ['user name not found', { tls: files, rpc: '/etcdserverpb.Auth/AuthDisable' }, /the CN in cli.crt is not a user/],
+    ['user name not found', { tls: files, rpc: '/etcdserverpb.Auth/UserList' }, /the CN in cli.crt is not a user/],
     ['user name not found', { tls: files, rpc: '/etcdserverpb.Auth/UserGet' }, /^(?![^]*CN)/],
     [
       'user name is empty',

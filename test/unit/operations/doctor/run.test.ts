@@ -144,6 +144,15 @@ describe('runDoctor', () => {
     ]);
   });
 
+  it('does not report members as down that refuse a certificate whose CN is not a user', async () => {
+    const status = () => new ClientError('rpc', 'etcdserver: user name not found');
+    expect(await doctor(new SimulatedCluster(1).set({ before: { status } }), { checks: ['members'] })).toEqual([
+      'not ok',
+      'unknown permission-denied m1: not checked: etcdserver: user name not found',
+      'run this as a user with the role root',
+    ]);
+  });
+
   it('finds a lost quorum', async () => {
     const cluster = new SimulatedCluster().set({ state: 'down' }).set({ state: 'cut off' }, 1);
     expect(await doctor(cluster, { checks: ['leader', 'lag', 'alarms'] })).toEqual([
