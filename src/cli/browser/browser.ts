@@ -25,6 +25,7 @@ const ALIASES: Readonly<Record<string, string>> = {
 export interface BrowserOptions {
   readonly prefix: Uint8Array;
   readonly encryption: EncryptionConfig | undefined;
+  readonly encryptionConfig: string | undefined;
   readonly hasColor: boolean;
   readonly signal: AbortSignal;
 }
@@ -38,6 +39,7 @@ class Browser implements Host {
   readonly source: Source;
   readonly activity: Activity | undefined;
   readonly encryption: EncryptionConfig | undefined;
+  readonly encryptionConfig: string | undefined;
   readonly sizes: Sizes;
   showsSizes = false;
   readonly #terminal: Terminal;
@@ -53,9 +55,10 @@ class Browser implements Host {
   #connectionError: string | undefined;
   #frame: NodeJS.Timeout | undefined;
 
-  constructor(source: Source, { prefix, encryption, hasColor }: BrowserOptions) {
+  constructor(source: Source, { prefix, encryption, encryptionConfig, hasColor }: BrowserOptions) {
     this.source = source;
     this.encryption = encryption;
+    this.encryptionConfig = encryptionConfig;
     const watched = source.past ? undefined : source.cluster;
     this.activity = watched && new Activity(watched, (change) => this.#markStale(change));
     this.sizes = new Sizes(idOf(source.delimiter));

@@ -1,8 +1,9 @@
 import { etcdctl, etcdutl, utf8Decode } from '../../base/index.ts';
-import type { Source } from './source.ts';
+import type { Host } from './view.ts';
 
 /** The commands that print what a screen shows, for a cluster and for a file. */
-export function commandsOn({ file, past, delimiter: bytes }: Source, key: Uint8Array) {
+export function commandsOn({ source, encryptionConfig }: Host, key: Uint8Array) {
+  const { file, past, delimiter: bytes } = source;
   const text = utf8Decode(bytes);
   const delimiter = text === '/' ? undefined : text;
   const rev = past?.revision;
@@ -11,15 +12,15 @@ export function commandsOn({ file, past, delimiter: bytes }: Source, key: Uint8A
       ls: etcdctl`ls ${{ delimiter, rev }} ${key}`,
       du: etcdctl`du ${{ delimiter, rev }} ${key}`,
       all: etcdctl`ls -r ${{ rev }} ${key}`,
-      get: etcdctl`get --decode ${{ rev }} ${key}`,
-      history: etcdctl`history --diff ${key}`,
+      get: etcdctl`get --decode ${{ rev, encryptionConfig }} ${key}`,
+      history: etcdctl`history --diff ${{ encryptionConfig }} ${key}`,
     };
   }
   return {
     ls: etcdutl`snapshot ls ${file} ${{ delimiter, rev }} ${key}`,
     du: etcdutl`snapshot du ${file} ${{ delimiter, rev }} ${key}`,
     all: etcdutl`snapshot ls ${file} -r ${{ rev }} ${key}`,
-    get: etcdutl`snapshot get ${file} --decode ${{ rev }} ${key}`,
-    history: etcdutl`snapshot history ${file} --diff ${key}`,
+    get: etcdutl`snapshot get ${file} --decode ${{ rev, encryptionConfig }} ${key}`,
+    history: etcdutl`snapshot history ${file} --diff ${{ encryptionConfig }} ${key}`,
   };
 }

@@ -37,6 +37,7 @@ export async function startBrowser(
   await browse(source, {
     prefix: keyBytes(options.prefix),
     encryption,
+    encryptionConfig: encryption && options.encryptionConfig,
     hasColor: wantsColor(io.stdout, io.env),
     signal,
   });

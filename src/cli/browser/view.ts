@@ -14,6 +14,8 @@ export interface Host {
   /** Undefined for a snapshot and for the past. */
   readonly activity: Activity | undefined;
   readonly encryption: EncryptionConfig | undefined;
+  /** The path that `encryption` was read from. */
+  readonly encryptionConfig: string | undefined;
   readonly sizes: Sizes;
   /** Whether levels are shown with sizes. */
   showsSizes: boolean;

@@ -104,6 +104,15 @@ describe.each([
     await screen.type(`S${file}${ENTER}`, /Not saved: .*exists/);
   });
 
+  it('names the encryption configuration in the commands of a value and its history', async () => {
+    const config = temporaryFile('keys.yaml');
+    writeFileSync(config, 'kind: EncryptionConfiguration\nresources: [{providers: [{identity: {}}]}]\n');
+    const screen = (await setUp()).open(['browse', '/app/', `--encryption-config=${config}`]);
+    await screen.shows('> config');
+    expect(await screen.type(ENTER, '$ etcdctl get')).toContain('get --decode --encryption-config=/');
+    expect(await screen.type('H', '$ etcdctl history')).toContain('history --diff --encryption-config=/');
+  });
+
   it('hides managedFields until asked', async () => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { managedFields: [{ manager: 'kubelet' }], name: 'a' } };
     const screen = (await setUp({ data: { pod } })).open(['browse']);

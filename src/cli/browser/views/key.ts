@@ -76,7 +76,7 @@ export class ValueView extends KeyView {
   }
 
   command(): string {
-    return commandsOn(this.host.source, this.key).get;
+    return commandsOn(this.host, this.key).get;
   }
 
   override onKey(key: string): void {
@@ -159,7 +159,7 @@ export class HistoryView extends KeyView {
   }
 
   command(): string {
-    return commandsOn(this.host.source, this.key).history;
+    return commandsOn(this.host, this.key).history;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {

@@ -53,7 +53,7 @@ export class LevelView extends View {
   }
 
   command(): string {
-    const { all, du, ls } = commandsOn(this.host.source, this.prefix);
+    const { all, du, ls } = commandsOn(this.host, this.prefix);
     if (this.#search) return `${all} | grep -iFe ${shellWord(this.#search)}`;
     return this.#showsSizes ? du : ls;
   }

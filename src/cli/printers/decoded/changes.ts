@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { DecodedValue, Decoder } from '../../../kubernetes/index.ts';
 import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
@@ -36,12 +37,16 @@ export const changedLines = ({ before, after }: KeyChange, decode: Decoder): str
     : diffLines(valueLines(before.read(), decode), valueLines(after.read(), decode));
 
 /** The lines of a value to compare with another state of it. */
-export const valueLines = (kv: KeyValue | undefined, decode: Decoder): string[] =>
-  kv === undefined
-    ? []
-    : decodedText(withoutBookkeeping(decode(kv)))
-        .split('\n')
-        .slice(0, -1);
+export function valueLines(kv: KeyValue | undefined, decode: Decoder): string[] {
+  if (kv === undefined) return [];
+  const decoded = decode(kv);
+  const lines = decodedText(withoutBookkeeping(decoded)).split('\n').slice(0, -1);
+  if (decoded.type !== 'encrypted') return lines;
+  // The text names only the provider and its key, so two different values would seem equal.
+  const digest = createHash('sha256').update(kv.value).digest('hex').slice(0, 8);
+  const needsFlag = decoded.reason === undefined && decoded.value.provider !== 'kms';
+  return [...lines, `# encrypted data, SHA-256 ${digest}${needsFlag ? ': --encryption-config reads it' : ''}`];
+}
 
 /** Managed fields change with every write, and say nothing that the object does not. */
 function withoutBookkeeping(decoded: DecodedValue): DecodedValue {

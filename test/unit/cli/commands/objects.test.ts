@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { valueLines } from '../../../../src/cli/printers/decoded/changes.ts';
+import { decoderFor } from '../../../../src/kubernetes/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
@@ -107,6 +109,17 @@ ${damaged.toString('base64')}
       expect(open.out).toMatch(/^\/registry\/secrets\/default\/db\napiVersion: v1\nkind: Secret\n/);
     },
   );
+
+  it('shows a change between two encrypted values that it cannot read', async () => {
+    const linesOf = async (data: string): Promise<string[]> => {
+      const stored = kv('/registry/secrets/default/db', utf8(`k8s:enc:aescbc:v1:key1:${data}`));
+      const secret = { ...stored, create_revision: 1n, version: 1n, lease: 0n };
+      return valueLines(secret, await decoderFor([secret], undefined));
+    };
+    expect(await linesOf('a')).toEqual(await linesOf('a'));
+    expect(await linesOf('a')).not.toEqual(await linesOf('b'));
+    expect((await linesOf('a')).at(-1)).toMatch(/^# encrypted data, SHA-256 \w{8}: --encryption-config reads it$/);
+  });
 
   it.each(encrypted)('put refuses it with a line break, by the key or the current value: $name', async (value) => {
     const key = '/registry/secrets/default/db';
