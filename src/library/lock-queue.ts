@@ -9,6 +9,7 @@ import {
   untilAnswered,
 } from '../client/concurrency/index.ts';
 import { type CallBounds, pause, within } from '../client/index.ts';
+import { GrpcError } from '../protocol/grpc/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, type Rules, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
@@ -56,6 +57,8 @@ export async function acquire<Result>(
       await pause(RETRY_MS, bounds);
     }
   } catch (error) {
+    if (error instanceof GrpcError && bounds.deadline.hasPassed && !stop.signal.aborted)
+      throw new EtcdError('timeout', error.details, ['the lock or leadership was not acquired in time']);
     throw toEtcdError(asRefusal(error), stop.signal);
   } finally {
     stop.abort();

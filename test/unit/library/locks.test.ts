@@ -128,6 +128,13 @@ describe('a leader that is replaced', () => {
   });
 });
 
+it('a wait that times out in the queue says what it waited for', async () => {
+  await using _held = await etcd.lock('taken');
+  // On a busy machine, an attempt can time out before it is in the queue.
+  const attempt = (): Promise<unknown> => etcd.lead('taken', async () => 'led', { timeoutMs: 200 }).catch(String);
+  await expect.poll(attempt, { timeout: 10_000 }).toMatch(/; the lock or leadership was not acquired in time$/);
+});
+
 describe('with the option etcd3', () => {
   it('a lock waits for a holder of etcd3, then excludes both kinds', async () => {
     const old = await cluster.client().lock('both').acquire();
