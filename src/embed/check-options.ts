@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { SERIES } from './emulation.ts';
 import { type ClusterOptions, StartError } from './options.ts';
 
@@ -9,6 +9,10 @@ interface Rule {
 }
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
+
+/** Not a Map, URL or Promise, which would count as empty. By its tag, because jest's tests have their own `Object`. */
+const isRecord = (value: unknown): boolean =>
+  ['[object Object]', '[object Module]'].includes(Object.prototype.toString.call(value));
 
 const oneOf = (...values: readonly unknown[]): Rule => ({
   takes: values.map((value) => (typeof value === 'string' ? `'${value}'` : String(value))).join(' or '),
@@ -50,8 +54,7 @@ const rules: Readonly<Record<keyof ClusterOptions, Rule>> = {
   dataDir: text,
   data: {
     takes: 'an object of keys and values, the path of a YAML, JSON or snapshot file, or the bytes of a snapshot',
-    allows: (value) =>
-      typeof value === 'string' ? value !== '' : typeof value === 'object' && value !== null && !Array.isArray(value),
+    allows: (value) => (typeof value === 'string' ? value !== '' : types.isUint8Array(value) || isRecord(value)),
   },
   tls: {
     takes: 'true, false or { ca, cert, key, client: false | { cert, key } }, each PEM or a path',

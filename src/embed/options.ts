@@ -37,7 +37,8 @@ export interface CommonOptions {
   readonly tls?: boolean | TlsOptions;
   /**
    * Keys to begin with: an object, the path of a YAML or JSON file that has one, or a snapshot (a path, or bytes).
-   * Values that are no text are stored as JSON. Of a snapshot, only the latest values of its keys are used.
+   * Values that are no text are stored as JSON. Of a snapshot, only the latest values of its keys are used,
+   * without their leases, and without the queues of locks and elections.
    */
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>>;
   /** Enables authentication as `root`. `true` generates a password (`Cluster.credentials`). Default: false. */

@@ -73,7 +73,37 @@ describe('a cluster begins with the keys', () => {
     expect(await begun(fileOf(JSON.stringify(data, undefined, '\t')), { size: 3 })).toEqual(data);
   });
 
+  it('of a snapshot, without its holders of locks and leaders, which would never go', async () => {
+    await using source = await startCluster({ listen: false, data: { 'plain/0': 'kept' } });
+    const before = await source.connect();
+    await before.put('workers/7', 'up', { ttlSeconds: 600 });
+    await before.lock('migration', { etcd3: true });
+    await source.client().election('old').campaign('host').wait();
+    const data = await before.lead('scheduler', () => source.snapshot(), { etcd3: true });
+
+    await using cluster = await startCluster({ listen: false, data });
+    expect(await cluster.dump()).toStrictEqual({ 'plain/0': 'kept', 'workers/7': 'up' });
+    const etcd = await cluster.connect();
+    expect(await etcd.lead('scheduler', async () => 'led', { etcd3: true })).toBe('led');
+    expect(await etcd.tryLock('migration', { etcd3: true })).toBeDefined();
+  });
+
+  it('of text that begins like a packed file', async () => {
+    expect(await begun(fileOf('BZh1: x'))).toStrictEqual({ BZh1: 'x' });
+  });
+
   it.each([
+    ['a Map', new Map([['a', '1']])],
+    ['a URL', new URL('file:///keys.yaml')],
+    ['a Promise', Promise.resolve({ a: '1' })],
+    ['an ArrayBuffer', new ArrayBuffer(8)],
+  ])('unless they are given as %s, which has no properties', async (_, data) => {
+    // @ts-expect-error -- what a program without types may give
+    await expect(begun(data)).rejects.toThrow('data is an object of keys and values');
+  });
+
+  it.each([
+    ['xz', Buffer.from('fd377a585a000004', 'hex'), /: it is packed with xz$/],
     ['an empty file', '', /^data: cannot read ".*data": it is empty$/],
     ['a text', 'hello', /no mapping of keys to values/],
     ['a key twice', 'a: 1\na: 2', /duplicated mapping key/],
