@@ -24,17 +24,23 @@ export const withoutPacking = (path: string): string => path.replace(PACKED_EXTE
 
 const DATE = String.raw`(?<year>20\d\d)(?<separator>[-_./\\]?)(?<month>0[1-9]|1[0-2])\k<separator>(?<day>0[1-9]|[12]\d|3[01])`;
 const TIME = String.raw`(?<hour>[01]\d|2[0-3])[-_:.h]?(?<minute>[0-5]\d)(?:[-_:.]?(?<second>[0-5]\d)(?:[._]\d{1,9}(?=[Z+])|\.\d{1,9})?)?`;
-const ZONE = String.raw`(?<zone>Z|\+[01]\d:?[0-5]\d|-[01]\d:[0-5]\d)`;
+const ZONE = String.raw`(?<zone>Z|\+[01]\d:?[0-5]\d|-[01]\d:[0-5]\d|(?<=T[\d:.]+)-[01]\d(?:00|30|45))`;
 /** Not after a letter, as the revision in the names of `snapshot save --dir` is. */
 const UNIX_TIME = String.raw`(?<![a-zA-Z])(?<unix>1[4-9]\d{8})(?:\d{3}){0,3}`;
 const TIMES = new RegExp(String.raw`(?<!\d)(?:${DATE}(?:[-T_ ./\\]?${TIME}${ZONE}?)?|${UNIX_TIME})(?!\d)`, 'g');
+
+/** k0s writes its local time, and always a Z after it. */
+const K0S = /k0s_backup_[\d-]+T[\d_]+Z/;
+
+/** Bitnami writes UTC, without a zone. */
+const BITNAMI = /(^|[/\\])db-\d{4}-\d\d-\d\d_\d\d-\d\d([./\\]|$)/;
 
 /** How long after the time in its name a backup may have been written. */
 const WRITING_MS = 15 * 60_000;
 
 /**
  * The last time in a name, in milliseconds since 1970; for a date alone, the end of that day. A time without a zone is
- * local, unless the file was written at that time in UTC, as by a job in a container.
+ * local, unless the file was written at that time in UTC, as by a job in a container. For Bitnami it is the reverse.
  */
 export function timeInName(name: string, modifiedMs = Number.NaN): number | undefined {
   const found = [...name.matchAll(TIMES)].at(-1)?.groups;
@@ -42,8 +48,11 @@ export function timeInName(name: string, modifiedMs = Number.NaN): number | unde
   const { unix, year, month, day, hour, minute, second = '00', zone } = found;
   if (unix !== undefined) return Number(unix) * 1000;
   const text = `${year}-${month}-${day}T${hour === undefined ? '23:59:59' : `${hour}:${minute}:${second}`}`;
-  if (zone !== undefined) return Date.parse(text + zone.replace(/(\d\d):?(\d\d)/, '$1:$2'));
-  const utcMs = Date.parse(`${text}Z`);
-  const isUtc = modifiedMs < utcMs + WRITING_MS && (hour === undefined || modifiedMs >= utcMs);
-  return isUtc ? utcMs : Date.parse(text);
+  if (zone !== undefined && !K0S.test(name)) return Date.parse(text + zone.replace(/(\d\d):?(\d\d)/, '$1:$2'));
+  const [localMs, utcMs] = [Date.parse(text), Date.parse(`${text}Z`)];
+  const [usualMs, otherMs] = BITNAMI.test(name) ? [utcMs, localMs] : [localMs, utcMs];
+  // k0s names the archive after it has saved the snapshot.
+  const earliestMs = K0S.test(name) ? otherMs - WRITING_MS : otherMs;
+  const isOther = modifiedMs < otherMs + WRITING_MS && (hour === undefined || modifiedMs >= earliestMs);
+  return isOther ? otherMs : usualMs;
 }

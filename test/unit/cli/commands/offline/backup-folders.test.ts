@@ -62,7 +62,7 @@ const LAYOUTS: Readonly<Record<string, (time: Date) => Members>> = {
     ),
   }),
   k0s: (time) => ({
-    [`k0s_backup_${time.toISOString().replaceAll(/[:.]/g, '_')}.tar.gz`]: tarOf(
+    [`k0s_backup_${local(time, 'Y-M-DTh_m_s_000Z')}.tar.gz`]: tarOf(
       { 'k0s.yaml': 'a: 1', 'etcd-snapshot.db': snapshot, 'pki/ca.crt': randomBytes(2000) },
       '-z',
     ),
@@ -77,7 +77,7 @@ const LAYOUTS: Readonly<Record<string, (time: Date) => Members>> = {
     [`main/${rfc3339(time)}-000001/_etcd_backup.meta`]: '{}',
     'main/control/etcd-cluster-created': 'x',
   }),
-  Bitnami: (time) => ({ [`db-${local(time, 'Y-M-D_h-m')}`]: snapshot }),
+  Bitnami: (time) => ({ [`db-${rfc3339(time).slice(0, 16).replace('T', '_').replace(':', '-')}`]: snapshot }),
   'a script': (time) => ({
     [`prod.${local(time, 'YMDhm')}`]: snapshot,
     [`prod.${local(time, 'YMDhm')}.sha256`]: 'abc',
