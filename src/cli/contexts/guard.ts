@@ -62,14 +62,17 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
   const causes = [...(settings.local ? ['local', 'localMember', 'localRoot'] : []), ...accessFlags]
     .filter((flag) => given.has(flag) || io.env[variableName(flag)])
     .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
+  // --local prefers loopback, and a context has the URL that the same member advertises.
+  const advertised = given.has('endpoints') ? [] : (settings.local?.advertisedUrls ?? []);
+  const isMember = foreignEndpoints(selected, advertised).length < advertised.length;
   // The flag --local says which cluster is meant, but not whether that is the protected one.
-  if (!settings.local || !given.has('local')) {
+  if (!isMember && (!settings.local || !given.has('local'))) {
     const cause = causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`;
     warnOfRedirect(context, selected, cause);
   }
   const { endpoints } = settings.client;
   const mayBeSamePod = selected.isProtected && settings.route?.hasPod(selected.connection.kubePod ?? '') === true;
-  if (!isScripted && (mayBeSamePod || protects(selected, endpoints)))
+  if (!isScripted && (mayBeSamePod || protects(selected, [...endpoints, ...advertised])))
     await announceChange(context, selected, endpoints);
 }
 

@@ -24,14 +24,19 @@ interface Applied extends SettingsSource {
 export function applyLocal(
   io: Io,
   notices: Notices,
-  { flags, set }: SettingsSource,
+  { flags: merged, set }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Applied {
   const other = (['context', 'discoverySrv', ...kubeFlags] as const).find((flag) => typed.get(flag));
   if (other !== undefined) throw badArgs(`--local and --${flagName(other)} exclude each other`);
 
   // Variables that come with another cluster's endpoints belong to that cluster. A node has no user of its own.
-  const isForeign = targetFlags.some((flag) => set.has(flag) && !typed.has(flag));
+  const isForeign = targetFlags.some((flag) => {
+    const named = io.env[variableName(flag)];
+    return Boolean(named) && named !== String(typed.get(flag));
+  });
+  // The merged value of --user can have the password of the variable.
+  const flags = isForeign && typed.has('user') ? { ...merged, user: String(typed.get('user')) } : merged;
   const kept: readonly string[] = localFlagsOf(typed).length > 0 ? [...secretFlags, 'metricsUrls'] : connectionFlags;
   const own = connectionFlags.filter((flag) => typed.has(flag) || (set.has(flag) && !isForeign && kept.includes(flag)));
   const unused = connectionFlags.filter((flag) => set.has(flag) && !own.includes(flag)).map(variableName);

@@ -10,7 +10,7 @@ import type { Distribution } from './distributions.ts';
 import type { Candidate } from './find/candidate.ts';
 import { candidatesOf, choose, nameOf, type Search } from './find/choose.ts';
 import { isDenied, readBytes, readLines, statOf } from './node-root.ts';
-import { clientUrl, metricsUrls } from './urls.ts';
+import { advertisedUrls, clientUrl, metricsUrls } from './urls.ts';
 import { usualConnection } from './usual-files.ts';
 
 /** The etcd member of this node. */
@@ -20,6 +20,7 @@ export interface LocalMember {
   readonly definition: MemberDefinition | undefined;
   /** It may have a password. */
   readonly connection: Connection;
+  readonly advertisedUrls: readonly string[];
   readonly peerCaFile: string | undefined;
   /** One line that says where the settings are from. */
   readonly summary: string;
@@ -55,6 +56,7 @@ export function findLocalMember(io: Pick<Io, 'env' | 'userId'>, search: Search, 
       distribution,
       definition,
       connection,
+      advertisedUrls: definition === undefined ? [] : advertisedUrls(definition),
       peerCaFile: definition && fileOf(definition, 'peer-trusted-ca-file'),
       summary: printable(`Local member: ${nameOf(candidate)}, ${originOf(candidate)}${also}`),
       warnings: warnings.map(printable),

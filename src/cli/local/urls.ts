@@ -63,6 +63,10 @@ export function clientUrl(vantage: Vantage): string {
   );
 }
 
+/** Returns the URLs that the member list has for the member. */
+export const advertisedUrls = (definition: MemberDefinition): string[] =>
+  addressesIn(urlsOf(definition, 'advertise-client-urls')).map(format);
+
 /** Returns a URL of each listener that serves metrics, other than the one for gRPC. */
 export function metricsUrls(vantage: Vantage): string[] {
   const { definition } = vantage;

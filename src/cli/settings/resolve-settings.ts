@@ -56,10 +56,13 @@ export async function resolveSettings(
 /** The variable yields to everything that names a cluster, so that a node's certificates reach no other one. */
 function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typed: ReadonlyMap<string, unknown>) {
   if (localFlagsOf(typed).length > 0) return true;
-  if (!flags.local) return false;
+  const isInvalid = Boolean(io.env['ETCDCTL_LOCAL']) && !set.has('local');
+  if (!flags.local && !isInvalid) return false;
   const isNamed =
     io.isKubectlPlugin === true || Boolean(typed.get('context')) || targetFlags.some((flag) => set.has(flag));
-  if (isNamed) notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
+  // Ignoring it would send the command to the current context.
+  if (isInvalid && !isNamed) throw badArgs('invalid ETCDCTL_LOCAL: set it to true or false');
+  if (isNamed && !isInvalid) notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
   return !isNamed;
 }
 

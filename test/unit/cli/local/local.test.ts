@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { type Built, nodeLayouts, ROOT_PASSWORD } from '../../../support/node-layouts.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
-import { connect, home, type Layout, node, PKI, ports } from './node.ts';
+import { connect, edit, home, type Layout, MANIFEST, node, PKI, ports } from './node.ts';
 
 describe.each(Object.keys(nodeLayouts) as Layout[])('on %s', (layout) => {
   it('--local and context add take the same connection', async () => {
@@ -55,6 +55,28 @@ describe('flags, variables and contexts beside --local', () => {
     const { config, err } = await connect(root, '--local', { ...env, ETCDCTL_ENDPOINTS: '127.0.0.9:1' });
     expect(config?.user?.name).toBe('root');
     expect(err).toContain('--local was given, which leaves out ETCDCTL_ENDPOINTS, ETCDCTL_USER');
+  });
+
+  it.each(['--user=me', '--endpoints=127.0.0.1:12379'])('sends no password of other endpoints beside %s', async (flag) => {
+    const env = { ETCDCTL_USER: 'me:pw', ETCDCTL_ENDPOINTS: '127.0.0.9:1' };
+    const { config } = await connect(await node('debian'), `--local ${flag}`, env);
+    expect(config?.user?.password).not.toBe('pw');
+  });
+
+  it('refuses an invalid ETCDCTL_LOCAL, unless the cluster is named', async () => {
+    const [root, env] = [await node('debian'), { ETCDCTL_LOCAL: 'yes' }];
+    expect(await connect(root, '', env)).toMatchObject({ code: 128, config: undefined });
+    expect((await connect(root, '--endpoints=127.0.0.9:1', env)).endpoint).toBe('127.0.0.9:1');
+  });
+
+  it('finds its member in a protected context by the advertised URL', async () => {
+    const [root, user] = [await node('kubeadm'), home()];
+    edit(root, MANIFEST, /advertise-client-urls=[^\s"']+/g, 'advertise-client-urls=https://127.0.0.9:1');
+    user.write('prod', { endpoints: ['127.0.0.9:1'], protected: true });
+    user.use('prod');
+    const { err } = await connect(root, '', { ...user.env, ETCDCTL_LOCAL: '1' });
+    expect(err).toContain('the context prod is protected');
+    expect(err).not.toContain('not in the context');
   });
 
   it('needs no certificate of the node beside --cert', async () => {
