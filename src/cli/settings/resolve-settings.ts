@@ -62,7 +62,8 @@ function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typ
     io.isKubectlPlugin === true || Boolean(typed.get('context')) || targetFlags.some((flag) => set.has(flag));
   // Ignoring it would send the command to the current context.
   if (isInvalid && !isNamed) throw badArgs('invalid ETCDCTL_LOCAL: set it to true or false');
-  if (isNamed && !isInvalid) notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
+  if (isNamed && !isInvalid)
+    notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
   return !isNamed;
 }
 

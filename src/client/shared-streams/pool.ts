@@ -29,6 +29,7 @@ export class StreamPool<Req, Res> {
     const over = boundsError(bounds);
     if (over !== undefined) throw over;
     const { token } = this.#caller;
+    if (this.#current?.stream.isRetired) this.retire();
     if (this.#current?.node !== node || this.#current.token !== token || this.#current.stream.size === 0) {
       this.#streams = this.#streams.filter(({ size }) => size > 0).sort((a, b) => b.size - a.size);
       for (const smallest of this.#streams.splice(MAX_OLD_STREAMS)) smallest.end();

@@ -19,6 +19,11 @@ export abstract class SharedStream<Req, Res> {
     return this.#substreams.size;
   }
 
+  /** Whether the server no longer reads the stream, so that it serves only the substreams that it has. */
+  get isRetired(): boolean {
+    return false;
+  }
+
   add(signal: AbortSignal | undefined): Substream<Req, Res> {
     const substream = new Substream(this, signal);
     this.#substreams.add(substream);

@@ -1,6 +1,8 @@
 import type { Init, KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../protocol/wire/index.ts';
+import { hasReason } from '../reasons.ts';
 import type { DuplexStream } from '../stream-source.ts';
 import { isUnfinished } from '../watch/gaps.ts';
+import { UnsentWatchError } from '../watch/watcher.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Substream } from './substream.ts';
 import { type IsProgressOrdered, WatchProgress } from './watch-progress.ts';
@@ -25,6 +27,7 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   #lastId = 0n;
   /** etcd uses our IDs and responds in order. Its gRPC proxy does neither, and before 3.5 a progress request crashes it. */
   #isMember = false;
+  #isRetired = false;
   readonly #progress: WatchProgress<Watch>;
 
   constructor(
@@ -33,6 +36,10 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
   ) {
     super(open);
     this.#progress = new WatchProgress(isProgressOrdered, () => this.write({ progress_request: {} }));
+  }
+
+  override get isRetired(): boolean {
+    return this.#isRetired;
   }
 
   send(from: Watch, request: Init<WatchRequest>): void {
@@ -84,11 +91,17 @@ export class WatchStream extends SharedStream<Init<WatchRequest>, WatchResponse>
     }
     if (watch.hasEnded) this.remove(watch);
     else watch.push(response);
+    // etcd 3.3.15, which ignores our IDs, reads no further request after it has denied a watch.
+    this.#isRetired ||= !this.#isMember && hasReason(response.cancel_reason, 'permission-denied');
     this.#sendCreates();
   }
 
   #sendCreates(): void {
     for (const [watch, request] of this.#unsent) {
+      if (this.#isRetired) {
+        watch.end(new UnsentWatchError());
+        continue;
+      }
       if (this.#creating.length >= (this.#isMember ? MAX_CREATES_IN_FLIGHT : 1)) return;
       this.#unsent.delete(watch);
       this.#lastId += 1n;

@@ -33,6 +33,13 @@ function join(head: WatchResponse, tail: WatchResponse): WatchResponse {
 /** The watch ID of responses to a progress request, which apply to all watches of the stream. */
 const ALL_WATCHES = -1n;
 
+/** A shared stream has not sent the request to create a watch. Nothing has failed, so the watch retries at once. */
+export class UnsentWatchError extends GrpcError {
+  constructor() {
+    super(StatusCode.Aborted, 'the stream takes no more watches');
+  }
+}
+
 /** A stream of the Watch RPC. */
 export type WatchStream = DuplexStream<Init<WatchRequest>, WatchResponse>;
 
@@ -79,7 +86,7 @@ export class Watcher {
         const endTurn = this.#source.creations && (await this.#source.creations.acquire(this.#options));
         const failure = yield* this.#oneStream(endTurn);
         if (failure === 'canceled') return;
-        await this.#source.recovery.after(failure, this.#options);
+        if (!(failure instanceof UnsentWatchError)) await this.#source.recovery.after(failure, this.#options);
       }
     } catch (error) {
       if (signal?.aborted) return;

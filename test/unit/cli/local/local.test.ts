@@ -57,11 +57,14 @@ describe('flags, variables and contexts beside --local', () => {
     expect(err).toContain('--local was given, which leaves out ETCDCTL_ENDPOINTS, ETCDCTL_USER');
   });
 
-  it.each(['--user=me', '--endpoints=127.0.0.1:12379'])('sends no password of other endpoints beside %s', async (flag) => {
-    const env = { ETCDCTL_USER: 'me:pw', ETCDCTL_ENDPOINTS: '127.0.0.9:1' };
-    const { config } = await connect(await node('debian'), `--local ${flag}`, env);
-    expect(config?.user?.password).not.toBe('pw');
-  });
+  it.each(['--user=me', '--endpoints=127.0.0.1:12379'])(
+    'sends no password of other endpoints beside %s',
+    async (flag) => {
+      const env = { ETCDCTL_USER: 'me:pw', ETCDCTL_ENDPOINTS: '127.0.0.9:1' };
+      const { config } = await connect(await node('debian'), `--local ${flag}`, env);
+      expect(config?.user?.password).not.toBe('pw');
+    },
+  );
 
   it('refuses an invalid ETCDCTL_LOCAL, unless the cluster is named', async () => {
     const [root, env] = [await node('debian'), { ETCDCTL_LOCAL: 'yes' }];
