@@ -38,7 +38,7 @@ export interface CommonOptions {
   /**
    * Keys to begin with: an object, the path of a YAML or JSON file that has one, or a snapshot (a path, or bytes).
    * Values that are no text are stored as JSON. Of a snapshot, only the latest values of its keys are used,
-   * without their leases, and without the queues of locks and elections.
+   * without their leases: a lock or election in it stays held until its keys are deleted.
    */
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>>;
   /** Enables authentication as `root`. `true` generates a password (`Cluster.credentials`). Default: false. */

@@ -17,10 +17,6 @@ import { MemoryFiles } from '../files/memory-files.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
 
-interface LeasedKey extends KeyAndValue {
-  readonly lease: bigint;
-}
-
 /** A database begins with the number of its first page, which is 0, in 8 bytes. No text does. */
 const PAGE_NUMBER_BYTES = 8;
 /** Enough to recognize an archive. */
@@ -66,35 +62,12 @@ async function keysOfSnapshot(input: AsyncIterable<Uint8Array>): Promise<readonl
   file.close();
   const database = openDatabase('/db', files);
   try {
-    const entries: LeasedKey[] = [];
-    for await (const found of liveKeys(database)) {
-      const { value, lease } = found.read();
-      entries.push({ key: found.key, value, lease });
-    }
-    return withoutQueues(entries);
+    const entries: KeyAndValue[] = [];
+    for await (const found of liveKeys(database)) entries.push({ key: found.key, value: found.read().value });
+    return entries;
   } finally {
     database.close();
   }
-}
-
-const nameOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
-
-/**
- * Leaves out the holders and waiters of locks and elections. Keys are stored without their leases, so these would
- * never give up their places. Their names end with the ID of their lease, in decimal for an election of etcd3.
- */
-function withoutQueues(entries: readonly LeasedKey[]): readonly KeyAndValue[] {
-  const places = new Set<string>();
-  for (const { key, lease } of entries) {
-    if (lease === 0n) continue;
-    const name = nameOf(key);
-    const queue = name.slice(0, name.lastIndexOf('/') + 1);
-    const isOfEtcd3 = name === `${queue}${lease}` && queue.includes('election/');
-    if (!isOfEtcd3 && name !== `${queue}${lease.toString(16)}`) continue;
-    // With the option `etcd3`, the holder of a lock also has the key with the lock's name.
-    places.add(`${lease} ${name}`).add(`${lease} ${queue.slice(0, -1)}`);
-  }
-  return entries.filter(({ key, lease }) => lease === 0n || !places.has(`${lease} ${nameOf(key)}`));
 }
 
 async function keysOfText(input: AsyncIterable<Uint8Array>): Promise<readonly KeyAndValue[]> {

@@ -73,19 +73,15 @@ describe('a cluster begins with the keys', () => {
     expect(await begun(fileOf(JSON.stringify(data, undefined, '\t')), { size: 3 })).toEqual(data);
   });
 
-  it('of a snapshot, without its holders of locks and leaders, which would never go', async () => {
-    await using source = await startCluster({ listen: false, data: { 'plain/0': 'kept' } });
-    const before = await source.connect();
-    await before.put('workers/7', 'up', { ttlSeconds: 600 });
-    await before.lock('migration', { etcd3: true });
-    await source.client().election('old').campaign('host').wait();
-    const data = await before.lead('scheduler', () => source.snapshot(), { etcd3: true });
-
-    await using cluster = await startCluster({ listen: false, data });
-    expect(await cluster.dump()).toStrictEqual({ 'plain/0': 'kept', 'workers/7': 'up' });
-    const etcd = await cluster.connect();
-    expect(await etcd.lead('scheduler', async () => 'led', { etcd3: true })).toBe('led');
-    expect(await etcd.tryLock('migration', { etcd3: true })).toBeDefined();
+  it('of a snapshot, also those named after their lease', async () => {
+    await using source = await startCluster({ listen: false });
+    const etcd = await source.connect();
+    const [data, keys] = await etcd.lead(
+      'scheduler',
+      async () => [await source.snapshot(), await source.dump()] as const,
+    );
+    expect(Object.keys(keys)).toEqual([expect.stringMatching(/^scheduler\/[\da-f]+$/)]);
+    expect(await begun(data)).toStrictEqual(keys);
   });
 
   it('of text that begins like a packed file', async () => {
