@@ -61,6 +61,8 @@ export interface FileSystem {
   open(path: string, mode: OpenMode): File;
   /** Returns undefined if the path does not exist; throws any other error. */
   stat(path: string): FileInfo | undefined;
+  /** Returns where a symbolic link leads, even if nothing is there; undefined if the path is no link. */
+  linkTarget?(path: string): string | undefined;
   /** Names in a directory, sorted bytewise. */
   list(directory: string): string[];
   /**

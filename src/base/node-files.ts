@@ -187,6 +187,14 @@ export const nodeFiles: FileSystem = {
     return stats && { kind: kindOf(stats), size: stats.size, mode: stats.mode & 0o777, uid: stats.uid };
   },
 
+  linkTarget(path) {
+    const isLink = attempt('lstat', path, () => fs.lstatSync(path, { throwIfNoEntry: false }))?.isSymbolicLink();
+    if (!isLink) return undefined;
+    return attempt('readlink', path, () =>
+      fs.existsSync(path) ? fs.realpathSync.native(path) : fs.readlinkSync(path),
+    );
+  },
+
   list(directory) {
     const names = attempt('open', directory, () => fs.readdirSync(directory));
     return names.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));

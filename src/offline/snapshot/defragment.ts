@@ -29,7 +29,7 @@ export async function defragment(options: DefragmentOptions): Promise<void> {
   const startMs = performance.now();
   try {
     log({ level: 'info', message: 'defragmenting', fields: { path, ...sizeFields(pagesSize(files, path)) } });
-    const { before, after } = await defragmentFile(path, { signal }, files);
+    const { before, after } = await defragmentFile(files.linkTarget?.(path) ?? path, { signal }, files);
     const took = formatMs(performance.now() - startMs);
     const fields = { path, 'current-db-size-bytes-diff': after - before, ...sizeFields(after), took };
     log({ level: 'info', message: 'finished defragmenting directory', fields });

@@ -23,7 +23,7 @@ export function faultyFiles(fault: Fault): FileSystem {
   const faulty = (file: File): File => new FaultyFile(file, fault);
   return new Proxy(nodeFiles, {
     get(target, name: keyof FileSystem) {
-      if (name !== 'open') return target[name].bind(target);
+      if (name !== 'open') return target[name]?.bind(target);
       return (path: string, mode: OpenMode) => {
         const file = target.open(path, mode);
         return where.test(path) ? faulty(file) : file;

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { type FileLock, NOT_LOCKED } from '../../../base/file-lock.ts';
 import { discardTree, FileError, formatSize } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
@@ -72,7 +73,9 @@ export async function compact(dependencies: CompactDependencies, options: Compac
   const { files, signal } = dependencies;
   refusePackedFile(files, options.dataDir);
   const { dataDir } = findDataDir(files, options.dataDir, options.walDir);
-  const paths = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
+  const given = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
+  // Replacing a link would move the database to another disk, and leave the full one behind.
+  const paths = { ...given, database: files.linkTarget?.(given.database) ?? given.database };
   const lock = await dependencies.lock(paths.database, options.lockTimeoutMs, signal);
   const work = new Workspace(dependencies);
   try {
@@ -82,7 +85,7 @@ export async function compact(dependencies: CompactDependencies, options: Compac
       ];
       throw new OperationError('not-locked', NOT_LOCKED, { details });
     }
-    const plan = await work.run(planCompaction(work, paths));
+    const plan = await work.run(planCompaction(work, given));
     const result = describe(dependencies, work, paths, plan, options);
     if (!options.dryRun) await apply(dependencies, work, paths, plan, lock);
     return lock.held || options.dryRun ? result : { ...result, warnings: [NOT_LOCKED, ...result.warnings] };
@@ -125,8 +128,8 @@ async function apply(
   }
 }
 
-const spaceNeeded = ({ snapDir }: DataDirPaths, { size }: Plan): string =>
-  `the new database needs ${formatSize(size)} in ${snapDir}, beside the old one`;
+const spaceNeeded = ({ database }: DataDirPaths, { size }: Plan): string =>
+  `the new database needs ${formatSize(size)} in ${dirname(database)}, beside the old one`;
 
 function describe(
   { files, freeBytes }: CompactDependencies,
@@ -140,7 +143,7 @@ function describe(
   old.close();
   const warnings = quotaWarnings(plan, Math.max(old.size, plan.historyBytes), quotaBytes);
   // A real run tries instead, because root may also use the blocks that a file system reserves.
-  const free = dryRun ? freeBytes(paths.snapDir) : size;
+  const free = dryRun ? freeBytes(dirname(paths.database)) : size;
   if (free < size) warnings.push(`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);
   return {
     dataDir: paths.dataDir,

@@ -52,7 +52,7 @@ const finding = (part: Finding['part'], severity: Finding['severity'], message: 
 export function* findProblems(subject: Subject): Steps<Finding[]> {
   const { log, paths, database } = subject;
   const findings = database ? yield* checkDatabase(subject, database) : [];
-  findings.push(...checkOwners(subject));
+  findings.push(...checkLinks(subject), ...checkOwners(subject));
   if (!log.exists) {
     const message = `there is no log in ${paths.walDir}, so etcd would start as a new member; if the log is elsewhere, give --wal-dir`;
     return [...findings, finding('log', 'unsafe', message)];
@@ -199,6 +199,16 @@ function findStartAfterDamage(
     );
     return start;
   }
+}
+
+/** After a power failure, the disk behind a link may not be mounted yet. Its data then needs no recovery. */
+function checkLinks({ work: { files }, paths }: Subject): Finding[] {
+  return [paths.snapDir, paths.database, paths.walDir].flatMap((path) => {
+    const target = files.stat(path) ? undefined : files.linkTarget?.(path);
+    if (target === undefined) return [];
+    const message = `${path} is a symbolic link to ${target}, which does not exist: first check that its disk is mounted`;
+    return finding(path === paths.walDir ? 'log' : 'database', 'unsafe', message);
+  });
 }
 
 function checkLog({ work, paths, log }: Subject, start: SnapshotMark): Finding[] {

@@ -51,6 +51,15 @@ export function checkDirectories(files: FileSystem, dataDir: string, walDir: str
     : [];
 }
 
+/** Names the symbolic links that are moved aside with the old member, so that the new files are not where they lead. */
+export function linkWarnings(files: FileSystem, { memberDir, snapDir, database, walDir }: DataDirPaths): string[] {
+  return [memberDir, snapDir, database, walDir].flatMap((path) => {
+    const target = files.linkTarget?.(resolve(path));
+    if (target === undefined) return [];
+    return `${quote(path)} is no longer a symbolic link: ${quote(target)} has the old data, and etcd must not use it`;
+  });
+}
+
 export interface OldRevision {
   readonly revision: bigint;
   /** The member was restored and has applied nothing since, so no client has seen its revision. */

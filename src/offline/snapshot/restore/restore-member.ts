@@ -15,6 +15,7 @@ import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
 import { type Machine, thisMachine } from './machine.ts';
 import {
   checkDirectories,
+  linkWarnings,
   movedRevision,
   type OldRevision,
   REVISION_STEP,
@@ -77,7 +78,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     locks.push(lock);
   };
   try {
-    const warnings = checkDirectories(files, dataDir, walDir);
+    const warnings = [...checkDirectories(files, dataDir, walDir), ...linkWarnings(files, staging.target)];
     if (locks[0]?.held === false) warnings.push(NOT_LOCKED);
     checkRoom(files, options, dataDir, machine);
     const owner = machine.ownerOf(dataDir);

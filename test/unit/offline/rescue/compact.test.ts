@@ -5,8 +5,11 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  readlinkSync,
+  renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -277,6 +280,32 @@ describe('etcdutl', () => {
     expect(await inspect(directory)).not.toContain('NOSPACE');
     const three = await inspect(await dataDir(new Log({ members: 3n }).add(alarm(AlarmType.NOSPACE)).commit()));
     expect(printedCommands(three)).toEqual([expect.stringMatching(/^etcdctl .*alarm resolve/)]);
+  });
+
+  describe.skipIf(process.platform === 'win32')('with a symbolic link', () => {
+    function link(directory: string, name: string): [string, string] {
+      const [path, target] = [join(directory, name), join(mkdtempSync(join(root, 'disk')), 'real')];
+      renameSync(path, target);
+      symlinkSync(target, path);
+      return [path, target];
+    }
+
+    it.each(['compact ', 'defrag --data-dir='])('%sreplaces the database behind it', async (command) => {
+      const directory = await dataDir(fullLog());
+      const [path, target] = link(directory, 'member/snap/db');
+      const { ino } = statSync(target);
+      expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
+      expect(readlinkSync(path)).toBe(target);
+      expect(statSync(target).ino).not.toBe(ino);
+    });
+
+    it.each(['member/snap/db', 'member/wal'])('inspect names the missing target of %s', async (name) => {
+      const directory = await dataDir(fullLog());
+      const [, target] = link(directory, name);
+      rmSync(target, { recursive: true });
+      const out = expect.stringContaining(`symbolic link to ${target}, which does not exist`);
+      expect(await runOffline('etcdutl', ['inspect', directory])).toMatchObject({ code: 1, out });
+    });
   });
 
   it.each(['compact ', 'defrag --data-dir='])(

@@ -1,3 +1,5 @@
+import { renameSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
@@ -37,6 +39,19 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
       expect.stringContaining(`the old data is in ${dataDir}.old-`),
     ]);
   });
+
+  it.skipIf(process.platform === 'win32').each(['member', 'member/wal', 'member/snap/db'])(
+    'warns that the symbolic link %s is gone',
+    async (name) => {
+      const dataDir = scratch.path(`${tool}-link-${name.length}`);
+      await restore(file, '--as=m', '--data-dir', dataDir);
+      renameSync(join(dataDir, name), `${dataDir}.real`);
+      symlinkSync(`${dataDir}.real`, join(dataDir, name));
+      const run = await restore(file, '--as=m', '--data-dir', dataDir, '--replace');
+      expect(run.code).toBe(0);
+      expect(run.err).toContain(`${name}" is no longer a symbolic link`);
+    },
+  );
 
   it('says that members on one host cannot share the data directory', async () => {
     const run = await restore(
