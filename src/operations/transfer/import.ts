@@ -50,7 +50,14 @@ export async function planImport(
   options: ImportOptions,
 ): Promise<ImportPlan> {
   const entries = (): Iterable<Entry> => renamed(readExport(input), options);
-  const total = countUniqueKeys(entries);
+  // Noted during the first pass, so that an export without locks is not read once more.
+  let hasLocks = false as boolean;
+  const total = countUniqueKeys(function* () {
+    for (const entry of entries()) {
+      hasLocks ||= looksLikeLock(entry);
+      yield entry;
+    }
+  });
   if (total === 0 && options.fromPrefix.length > 0) {
     throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
   }
@@ -63,7 +70,7 @@ export async function planImport(
     (done) => onProgress('comparing', done, total),
   );
   const report = reportOf(findings, options);
-  function* changes(): Generator<GuardedChange, undefined> {
+  function* changes(): Generator<GuardedChange & Entry, undefined> {
     let at = 0;
     for (const entry of entries()) {
       const finding = findings[at++];
@@ -71,7 +78,33 @@ export async function planImport(
       if (isWritten) yield { ...entry, modRevision: finding.modRevision, lease: finding.lease };
     }
   }
-  return { report, refusal: refusalOf(report, options), client, changes };
+  const refusal = refusalOf(report, options);
+  const warning = refusal === undefined && hasLocks ? lockWarning(changes()) : undefined;
+  if (warning !== undefined) onWarning(warning);
+  return { report, refusal, client, changes };
+}
+
+/**
+ * Locks and elections name their keys after a lease ID, in hex or decimal. An export has no IDs, so other keys can look
+ * the same, and none is left out.
+ */
+const looksLikeLock = ({ key, ttl }: Entry): boolean =>
+  ttl !== undefined && /\/([\da-f]{14,16}|\d{17,19})$/.test(Buffer.from(key).toString('latin1'));
+
+function lockWarning(changes: Iterable<GuardedChange & Entry>): string | undefined {
+  let longest: Entry | undefined;
+  let count = 0;
+  for (const change of changes) {
+    // A key that keeps its lease still has its owner.
+    if (change.lease !== undefined || !looksLikeLock(change)) continue;
+    count++;
+    if ((change.ttl ?? 0n) > (longest?.ttl ?? 0n)) longest = change;
+  }
+  if (longest === undefined) return undefined;
+  return (
+    `keys that seem to belong to locks or elections: ${count}, such as ${quote(longest.key)}. ` +
+    `Imported, they have no owner and block other clients for up to ${longest.ttl} s, unless you delete them`
+  );
 }
 
 /** Writes the keys of a plan. @throws OperationError `exists`, `conflict`, `history-changed` */

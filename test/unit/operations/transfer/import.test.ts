@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { applyImport, type ImportOptions, planImport } from '../../../../src/operations/transfer/index.ts';
 import { bytes, denied, KeyStore, refusalOf } from '../../../support/key-store.ts';
 
@@ -53,6 +53,23 @@ describe('import', () => {
       ['writing', 0, total],
       ['writing', total, total],
     ]);
+  });
+
+  it('warns of the keys of locks that it writes without an owner', async () => {
+    const store = new KeyStore();
+    store.put({ 'held/694d77aa9e38260f': 'old' }, store.grant(900n));
+    const file = fileOf(
+      { key: 'election/7587862072907194895', value: 'me', ttl: 60 },
+      { key: 'held/694d77aa9e38260f', value: '', ttl: 900 },
+      { key: 'lock/694d77aa9e382611', value: '', ttl: 600 },
+      { key: 'node/1', value: '', ttl: 700 },
+      { key: 'permanent/694d77aa9e382613', value: '' },
+    );
+    const warnings: string[] = [];
+    const dependencies = { ...store.reading(), onWarning: vi.fn((text: string) => void warnings.push(text)) };
+    expect(await importInto(store, file, replace, dependencies)).toEqual([4, 1, 0, 0]);
+    expect(await importInto(store, file, replace, dependencies)).toEqual([0, 0, 5, 0]);
+    expect(warnings).toEqual([expect.stringMatching(/elections: 2, such as "lock\/694d77aa9e382611".* up to 600 s/)]);
   });
 
   it('refuses existing keys, and with --resume those that differ', async () => {
