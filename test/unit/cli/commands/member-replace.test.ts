@@ -47,7 +47,7 @@ const steps = [
   },
   {
     step: 'wait until m3 has started and caught up, then promote it',
-    command: /^etcdctl member promote \w+ --wait=10m$/,
+    command: /^etcdctl member promote (d4|http:\/\/new:2380) --wait=10m$/,
   },
 ];
 const withResults = (...results: string[]) =>

@@ -34,7 +34,7 @@ describe('replaceMember', () => {
     expect(await replace(cluster, 1, { name: 'a b', peerURLs: ['p4', 'p5'], isDryRun: true })).toEqual([
       'no change',
       "planned: etcdctl member add 'a b' --learner --peer-urls=p4,p5",
-      "planned: etcdctl member promote 'a b' --wait=10m",
+      'planned: etcdctl member promote p4 --wait=10m',
       'planned: etcdctl move-leader m2',
       'planned: etcdctl member remove 1',
     ]);
@@ -77,7 +77,7 @@ describe('replaceMember', () => {
     expect(await replace(cluster, 3)).toEqual([
       'remove m3 at m1',
       'failed: etcdctl member add m3 --learner --peer-urls=p4',
-      'not_started: etcdctl member promote m3 --wait=10m',
+      'not_started: etcdctl member promote p4 --wait=10m',
       'etcdserver: unhealthy cluster',
     ]);
   });
