@@ -139,14 +139,15 @@ function explainNames(endpoint: Endpoint, failure: TransportFailure, { tls }: Si
 
 /**
  * The connection was closed without a TLS alert, so the cause is uncertain: plaintext servers do this, and some TLS
- * servers do it when they reject a client certificate.
+ * servers do it when they reject a client certificate. So does a tunnel or balancer whose server is down.
  */
 function explainClosedConnection({ tls }: Situation): Explanation {
   const cause = 'the server hung up during the TLS handshake: it probably speaks plaintext';
-  if (tls === undefined || tls.certFile === '') return { cause, hint: PLAINTEXT };
+  const relayed = 'behind a tunnel or balancer, check that etcd is running';
+  if (tls === undefined || tls.certFile === '') return { cause, hint: `${PLAINTEXT}; ${relayed}` };
   return {
     cause: `${cause}, or it rejected the client certificate ${tls.certFile}`,
-    hint: `${PLAINTEXT}; or check ${CLIENT_PAIR}`,
+    hint: `${PLAINTEXT}; or check ${CLIENT_PAIR}; ${relayed}`,
   };
 }
 
