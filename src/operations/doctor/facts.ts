@@ -127,13 +127,17 @@ async function endpointProblem(
   const common = { level: 'fail', fix: 'correct --endpoints' } as const;
   if (status instanceof ClientError) {
     const text = `the endpoint ${endpoint} does not answer: ${status.summary()}`;
-    return isDenied(status) ? [] : [{ ...common, code: 'endpoint-unreachable', text }];
+    // A member has no client URL until it has started, so its endpoint looks like a wrong one.
+    const mayBeNew = members.some(({ clientURLs }) => clientURLs.length === 0);
+    const fix = mayBeNew ? `start the new member if this is its address, or ${common.fix}` : common.fix;
+    return isDenied(status) ? [] : [{ ...common, code: 'endpoint-unreachable', text, fix }];
   }
   const { cluster_id = 0n, member_id } = status.header ?? {};
   if (cluster_id === clusterId && (!isListed || members.some(({ ID }) => ID === member_id))) return [];
-  return [
-    { ...common, code: 'endpoint-not-a-member', text: `the endpoint ${endpoint} is not a member of this cluster` },
-  ];
+  const text = `the endpoint ${endpoint} is not a member of this cluster`;
+  // A restore changes the cluster's ID, so a member that was left out answers with the old one.
+  const fix = cluster_id === clusterId ? common.fix : `${common.fix}, or check that a restore has left out no member`;
+  return [{ ...common, code: 'endpoint-not-a-member', text, fix }];
 }
 
 /** The voting members that answer. */

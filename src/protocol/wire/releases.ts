@@ -25,6 +25,8 @@ const SINCE = {
   statusErrors: ['3.4.0'],
   /** Older servers ignore `linearizable`, and return their own list of members even without a quorum. */
   linearizableMemberList: ['3.5.0'],
+  /** A kubeadm that installs it has `kubeadm certs`. Older ones came with kubeadm before 1.20 too, which has `alpha certs`. */
+  kubeadmCerts: ['3.5.0'],
   authStatus: ['3.5.0'],
   downgrade: ['3.5.0'],
   /** Status has `dbSizeQuota`, `storageVersion` and `downgradeInfo`. Before 3.6.6, the default quota is sent as 0. */

@@ -3,7 +3,8 @@ import { isIP } from 'node:net';
 import { basename } from 'node:path';
 import type { ServedCertificate } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import type { FileCertificate } from '../../cluster/index.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
+import { type FileCertificate, isAnswering } from '../../cluster/index.ts';
 import { type Answer, answerOf, type Facts } from '../facts.ts';
 import { measured, memberName, notChecked, type Observation } from '../finding.ts';
 import type { KnownMember } from '../reach.ts';
@@ -27,13 +28,15 @@ export const checkCertificates: Check = async (facts) => {
         ...member.clientURLs.map((url) => read(facts, member, { use: 'client', url, isAdvertised: true })),
         ...member.peerURLs.map((url) => read(facts, member, { use: 'peer', url, isAdvertised: true })),
       ];
-      const state = (await facts.states()).find((each) => each.member.ID === member.ID);
+      const states = await facts.states();
+      const state = states.find((each) => each.member.ID === member.ID);
       return state === undefined
         ? []
-        : memberFindings(state, await ownAnswers(facts, state, await Promise.all(advertised)), facts);
+        : memberFindings(state, await ownAnswers(facts, state, await Promise.all(advertised)), facts, renewalFor(states));
     }),
   );
-  return [...served.flat(), ...(await facts.files()).flatMap((file) => fileFindings(file, facts))];
+  const renew = renewalFor(await facts.states());
+  return [...served.flat(), ...(await facts.files()).flatMap((file) => fileFindings(file, facts, renew))];
 };
 
 interface Source {
@@ -63,10 +66,10 @@ async function ownAnswers(
   return [await read(facts, member, { use: 'client', url: endpoint, isAdvertised: false }), ...peers];
 }
 
-function memberFindings(state: KnownMember, answers: readonly Reading[], facts: Facts): Observation[] {
+function memberFindings(state: KnownMember, answers: readonly Reading[], facts: Facts, renew: Renewal): Observation[] {
   const { member, problem, endpoint } = state;
   const name = memberName(member);
-  const served = answers.flatMap((each) => (each.value === undefined ? [] : servedFindings(each, each.value, facts)));
+  const served = answers.flatMap((each) => (each.value === undefined ? [] : servedFindings(each, each.value, facts, renew)));
   const found = served.map((each) => ({ ...each, member: name }));
   const unread = answers.filter(({ error }) => error !== undefined);
   if (problem === 'unreachable' || problem === 'not-started')
@@ -94,9 +97,10 @@ function servedFindings(
   { use, url, isAdvertised }: Source,
   { host, certificate }: ServedCertificate,
   { now }: Facts,
+  renew: Renewal,
 ): Observation[] {
   const what = use === 'client' ? 'its server certificate' : 'its peer certificate';
-  const fix = `on its host: ${renewal(certificate, use === 'client' ? 'etcd-server' : 'etcd-peer')}`;
+  const fix = `on its host: ${renew(certificate, use === 'client' ? 'etcd-server' : 'etcd-peer')}`;
   const findings = validityFindings(certificate, isAdvertised ? what : `the certificate at ${url}`, fix, now, { url });
   if (!isAdvertised || isFor(certificate, host)) return findings;
   const text = `${what} is not for ${host}, which ${url} names; it is for ${certificate.subjectAltName ?? 'no name'}`;
@@ -109,14 +113,14 @@ function servedFindings(
 const isFor = (certificate: X509Certificate, host: string): boolean =>
   (isIP(host) === 0 ? certificate.checkHost(host, { subject: 'never' }) : certificate.checkIP(host)) !== undefined;
 
-function fileFindings({ flag, path, certificate }: FileCertificate, { now }: Facts): Observation[] {
+function fileFindings({ flag, path, certificate }: FileCertificate, { now }: Facts, renew: Renewal): Observation[] {
   if (flag === '--cacert') {
     const fix = 'issue a new authority, and all certificates anew';
     return validityFindings(certificate, `the authority in ${path}`, fix, now, { path });
   }
   // Many aliases use a member's certificate as the client's. Only the file's name tells its two apart.
   const part = KUBEADM_FILES.get(basename(path));
-  return validityFindings(certificate, `your client certificate ${path}`, renewal(certificate, part), now, { path });
+  return validityFindings(certificate, `your client certificate ${path}`, renew(certificate, part), now, { path });
 }
 
 function validityFindings(
@@ -145,8 +149,16 @@ const timeText = (time: Date): string => time.toISOString().replace('.000Z', 'Z'
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : `${days} ${days === 1 ? 'day' : 'days'}`);
 
+/** Returns the fix for a certificate that expires. */
+type Renewal = (certificate: X509Certificate, memberPart: string | undefined) => string;
+
+function renewalFor(states: readonly KnownMember[]): Renewal {
+  const mayBeOld = states.filter(isAnswering).some(({ status }) => !supports(status.version, 'kubeadmCerts'));
+  return (certificate, memberPart) => renewal(certificate, memberPart, mayBeOld);
+}
+
 /** kubeadm, k0s and many who follow Kubernetes' guide name the authority `etcd-ca`, so the subject decides. */
-function renewal(certificate: X509Certificate, memberPart: string | undefined): string {
+function renewal(certificate: X509Certificate, memberPart: string | undefined, mayBeOldKubeadm: boolean): string {
   const byHand = 'issue a new one for the same names';
   // Node.js has no subject for a certificate whose subject is empty.
   const subject = (certificate.subject as string | undefined) ?? '';
@@ -158,5 +170,7 @@ function renewal(certificate: X509Certificate, memberPart: string | undefined): 
   const node = /^CN=(.+)$/.exec(subject)?.[1];
   const isOfNode = certificate.subjectAltName?.split(', ').includes(`DNS:${node}`);
   const part = clientPart ?? (isOfNode ? memberPart : undefined);
-  return part === undefined ? byHand : `kubeadm certs renew ${part}`;
+  if (part === undefined) return byHand;
+  const command = `certs renew ${part}`;
+  return mayBeOldKubeadm ? `kubeadm ${command}; before kubeadm 1.20: kubeadm alpha ${command}` : `kubeadm ${command}`;
 }

@@ -99,7 +99,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
       'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
-      'check its data directory and --advertise-client-urls; if its data is lost: etcdctl member replace 2 --peer-urls=p2',
+      'check its data directory and --advertise-client-urls, and that a restore has left out no member; if its data is lost: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
       'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
       'correct its --advertise-client-urls, or name each member in --endpoints',
@@ -119,6 +119,23 @@ describe('runDoctor', () => {
       'correct --endpoints',
       'fail endpoint-unreachable cluster: the endpoint c3 does not answer: context deadline exceeded: connection refused',
     ]);
+  });
+
+  it('names a restore for an endpoint with another cluster ID', async () => {
+    const cluster = new SimulatedCluster().with({ endpoints: ['c1', 'c3'] }).set({ clusterId: 8n }, 3);
+    cluster.members.length = 2;
+    expect(await doctor(cluster, { checks: ['members'] })).toContain(
+      'correct --endpoints, or check that a restore has left out no member',
+    );
+  });
+
+  it('does not only blame the endpoint of a member that has yet to start', async () => {
+    const cluster = new SimulatedCluster()
+      .with({ endpoints: ['c1', 'c3'] })
+      .set({ name: '', clientURLs: [], state: 'down' }, 3);
+    expect(await doctor(cluster, { checks: ['members'] })).toContain(
+      'start the new member if this is its address, or correct --endpoints',
+    );
   });
 
   it('points to the certificates', async () => {
