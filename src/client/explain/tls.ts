@@ -8,6 +8,7 @@ import type { Situation } from './situation.ts';
 
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const ANY_USAGE = '2.5.29.37.0';
+const EXPIRED = 'it has expired on';
 
 /**
  * Finds out why a server may reject a client certificate. The server's TLS alert does not tell: Go servers report a
@@ -19,7 +20,7 @@ export function certificateProblem(file: string, now: Date = new Date()): string
   if (certificate === undefined) return undefined;
   const { validFrom, validTo, keyUsage: usages } = certificate;
   if (new Date(validFrom) > now) return `it is not valid yet, but from ${day(validFrom)} on`;
-  if (new Date(validTo) < now) return `it has expired on ${day(validTo)}`;
+  if (new Date(validTo) < now) return `${EXPIRED} ${day(validTo)}`;
   // Node's `keyUsage` holds the extended key usages. A certificate without that extension allows all of them.
   const isForClients =
     usages === undefined || usages.length === 0 || usages.some((usage) => usage === CLIENT_AUTH || usage === ANY_USAGE);
@@ -170,18 +171,22 @@ function explainRequired({ tls }: Situation): Explanation {
   const problem = certificateProblem(tls.certFile);
   return {
     cause: `TLS: the server rejected the client certificate ${tls.certFile}${problem === undefined ? '' : `: ${problem}`}`,
-    hint: `check ${CLIENT_PAIR}`,
+    hint: rejectionHint(problem),
   };
 }
 
 function explainRejected(code: string, situation: Situation): Explanation {
   if (situation.tls === undefined || situation.tls.certFile === '') return explainRequired(situation);
   const { certFile } = situation.tls;
+  const problem = certificateProblem(certFile);
   return {
-    cause: `TLS: the server rejected the client certificate ${certFile}: ${certificateProblem(certFile) ?? reasonOf(code)}`,
-    hint: `check ${CLIENT_PAIR}`,
+    cause: `TLS: the server rejected the client certificate ${certFile}: ${problem ?? reasonOf(code)}`,
+    hint: rejectionHint(problem),
   };
 }
+
+const rejectionHint = (problem: string | undefined): string =>
+  `${problem?.startsWith(EXPIRED) ? 'renew the client certificate, or ' : ''}check ${CLIENT_PAIR}`;
 
 function reasonOf(alert: string): string {
   if (alert.includes('UNKNOWN_CA')) {

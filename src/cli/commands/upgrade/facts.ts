@@ -46,5 +46,16 @@ export function assessInspected(
     stored: readStoredState(nodeFiles, dataDir, walDir),
     definition: definitions[at],
   }));
-  return assessFiles(facts, [...damaged, notInFiles], target);
+  const foreign = members.flatMap((member, at) => foreignDefinition(member, definitions[at]));
+  return assessFiles(facts, [...damaged, ...foreign, notInFiles], target);
+}
+
+/** Only a warning, because etcd accepts a new name at any start. */
+function foreignDefinition({ dataDir, name }: Inspection, definition: MemberDefinition | undefined): Obstacle[] {
+  const defined = definition && valueOf(definition, 'name');
+  if (!name || !defined || defined === name) return [];
+  const text = `has the data of ${name}, but ${definition.source} defines ${defined}`;
+  return [
+    { level: 'warn', code: 'not-checked', member: dataDir, text, fix: "give --definition with this member's file" },
+  ];
 }

@@ -46,7 +46,7 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
     const result = await withProgress(io, (dependencies) =>
       inspectDataDirs(dependencies, targets, lockTimeoutMs(timeout)),
     );
-    const report = inspectionReport(result);
+    const report = inspectionReport(result, definitionFiles.length > 0);
     if (target === undefined) {
       print.report(report);
       return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;

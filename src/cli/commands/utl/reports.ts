@@ -15,7 +15,8 @@ const struct = (fields: Readonly<Record<string, Shape | undefined>>): Struct =>
 const ENTRY_HEAD = ['INDEX', 'TERM', 'COMMITTED', 'USER', 'KIND', 'REQUEST'];
 const STARTS = { yes: 'etcd will start', no: 'etcd will not start', unsafe: 'etcd may fail, or start with wrong data' };
 
-export const inspectionReport = ({ members, furthest }: Inspections): Report => ({
+/** @param hasDefinitions whether the flags are checked for an upgrade */
+export const inspectionReport = ({ members, furthest }: Inspections, hasDefinitions: boolean): Report => ({
   lines: () => [
     ...members.flatMap(inspectionLines),
     ...(members.length > 1
@@ -23,7 +24,7 @@ export const inspectionReport = ({ members, furthest }: Inspections): Report => 
           `furthest: ${furthest.map((path) => furthestText(path, members)).join(', ') || 'unknown, because the cluster IDs differ'}`,
         ]
       : []),
-    "not checked: etcd's flags, the other members, and values that the log does not have (pages have no checksums)",
+    `not checked: etcd's flags${hasDefinitions ? ' (except for the upgrade)' : ''}, the other members, and values that the log does not have (pages have no checksums)`,
   ],
   shape: () => struct({ members: members.map(inspectionShape), furthest }),
   table: () => ({

@@ -32,7 +32,12 @@ export const checkCertificates: Check = async (facts) => {
       const state = states.find((each) => each.member.ID === member.ID);
       return state === undefined
         ? []
-        : memberFindings(state, await ownAnswers(facts, state, await Promise.all(advertised)), facts, renewalFor(states));
+        : memberFindings(
+            state,
+            await ownAnswers(facts, state, await Promise.all(advertised)),
+            facts,
+            renewalFor(states),
+          );
     }),
   );
   const renew = renewalFor(await facts.states());
@@ -69,7 +74,9 @@ async function ownAnswers(
 function memberFindings(state: KnownMember, answers: readonly Reading[], facts: Facts, renew: Renewal): Observation[] {
   const { member, problem, endpoint } = state;
   const name = memberName(member);
-  const served = answers.flatMap((each) => (each.value === undefined ? [] : servedFindings(each, each.value, facts, renew)));
+  const served = answers.flatMap((each) =>
+    each.value === undefined ? [] : servedFindings(each, each.value, facts, renew),
+  );
   const found = served.map((each) => ({ ...each, member: name }));
   const unread = answers.filter(({ error }) => error !== undefined);
   if (problem === 'unreachable' || problem === 'not-started')

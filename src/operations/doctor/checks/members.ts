@@ -56,7 +56,11 @@ function voterFindings(state: KnownMember, { hasQuorum, isIndirect }: Situation)
   const replace = etcdctl`member replace ${id} --peer-urls=${member.peerURLs.join(',')}`;
   const orReplace = (first: string): string => (hasQuorum ? `${first}; if its data is lost: ${replace}` : first);
   if (problem === 'other-cluster' && !isIndirect)
-    return fail('wrong-cluster', text, orReplace('check its data directory and --advertise-client-urls, and that a restore has left out no member'));
+    return fail(
+      'wrong-cluster',
+      text,
+      orReplace('check its data directory and --advertise-client-urls, and that a restore has left out no member'),
+    );
   if (connection !== undefined) {
     const down = `${text}; ${connection.witness} has no connection to it${isIndirect ? '' : ' either'}`;
     return fail('member-down', down, orReplace('start etcd there'));

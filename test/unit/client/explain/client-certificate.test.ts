@@ -2,7 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readEndpoints } from '../../../../src/client/endpoints.ts';
+import { explainEndpoints } from '../../../../src/client/explain/index.ts';
 import { certificateProblem } from '../../../../src/client/explain/tls.ts';
+import { TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 import { type Authority, type CertificateRequest, issueAuthority } from '../../../support/pki.ts';
 
 let directory: string;
@@ -35,4 +38,15 @@ it('a file that is missing or has no certificate has no problem to report', asyn
   await writeFile(join(directory, 'empty'), '');
   expect(certificateProblem(join(directory, 'empty'))).toBeUndefined();
   expect(certificateProblem(join(directory, 'missing'))).toBeUndefined();
+});
+
+it('the hint for a rejected certificate that has expired is to renew it', async () => {
+  const certFile = join(directory, 'rejected');
+  await writeFile(certFile, (await authority.issue({ commonName: 'client', expired: true })).cert);
+  const failure = new TransportFailure('tls', 'ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'etcd:2379', 'alert', undefined);
+  const explanations = explainEndpoints({
+    tls: { certFile, keyFile: 'key', caFile: '', serverName: '', skipVerify: false },
+    endpoints: [{ endpoint: readEndpoints(['https://etcd:2379'], false)[0]!, failure, isConnected: false }],
+  });
+  expect(explanations).toMatchObject([{ hint: expect.stringMatching(/^renew the client certificate/) }]);
 });

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { assessInspected } from '../../../../src/cli/commands/upgrade/facts.ts';
+import type { Inspection } from '../../../../src/offline/rescue/index.ts';
 import { readStoredState } from '../../../../src/offline/rescue/index.ts';
 import { customPathsOf } from '../../../../src/server/member/offline.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
@@ -108,6 +110,24 @@ describe('--upgrade-to', () => {
     const definition = `--definition=${root.put('etcd.yml', 'name: m1\nlogger: zap\nenable-v2: true\n')}`;
     const table = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.6', definition, '-w', 'table']);
     expect(table.out).toMatch(/warn .* etcd 3\.6 ignores enable-v2/);
+  });
+
+  it('inspect says that it has checked the flags of a definition', async () => {
+    const { root, path } = await dataDir(logOf35());
+    const definition = `--definition=${root.put('etcd.yml', 'name: m1\nlogger: zap\n')}`;
+    const { out } = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.6', definition]);
+    expect(out).toContain("etcd's flags (except for the upgrade)");
+  });
+
+  it('inspect warns about the definition of another member', async () => {
+    const { root, path } = await dataDir(logOf35());
+    const file = root.put('etcd.yml', 'name: m1\nlogger: zap\n');
+    const warnings = (name: string): string[] =>
+      assessInspected([{ dataDir: path, name, starts: 'yes' } as Inspection], [file], '3.6')
+        .obstacles.filter(({ level }) => level === 'warn')
+        .map(({ text }) => text);
+    expect(warnings('m3')).toEqual([`has the data of m3, but ${file} defines m1`]);
+    expect(warnings('m1')).toEqual([]);
   });
 
   it.each([

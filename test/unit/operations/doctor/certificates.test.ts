@@ -173,12 +173,15 @@ it.each([
   expect(await checkCertificates(factsOf([up(1)], { files }))).toMatchObject([{ fix }]);
 });
 
-it.each(['3.3.15', '3.4.13'])('the fix for etcd %s also has the command of the kubeadm that installed it', async (version) => {
-  const certificate = await issue(days(-1, 1));
-  const facts = factsOf([up(1, { version })], {
-    certificate: async (_, use) => (use === 'peer' ? { host: '10.0.0.1', certificate } : undefined),
-    files: async () => [{ flag: '--cert', path: 'peer.crt', certificate }],
-  });
-  const fix = 'kubeadm certs renew etcd-peer; before kubeadm 1.20: kubeadm alpha certs renew etcd-peer';
-  expect(await checkCertificates(facts)).toMatchObject([{ fix: `on its host: ${fix}` }, { fix }]);
-});
+it.each(['3.3.15', '3.4.13'])(
+  'the fix for etcd %s also has the command of the kubeadm that installed it',
+  async (version) => {
+    const certificate = await issue(days(-1, 1));
+    const facts = factsOf([up(1, { version })], {
+      certificate: async (_, use) => (use === 'peer' ? { host: '10.0.0.1', certificate } : undefined),
+      files: async () => [{ flag: '--cert', path: 'peer.crt', certificate }],
+    });
+    const fix = 'kubeadm certs renew etcd-peer; before kubeadm 1.20: kubeadm alpha certs renew etcd-peer';
+    expect(await checkCertificates(facts)).toMatchObject([{ fix: `on its host: ${fix}` }, { fix }]);
+  },
+);
