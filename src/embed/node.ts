@@ -159,6 +159,7 @@ export class ClusterNode implements ClusterMember {
     } finally {
       this.#process = undefined;
     }
+    if (this.#clientUrl !== undefined) await letClientsSeeClose();
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
@@ -166,4 +167,13 @@ export class ClusterNode implements ClusterMember {
     this.#work = done.catch(() => undefined);
     return done;
   }
+}
+
+/**
+ * A client in this process learns of a closed connection only when the event loop polls its socket. Until then it would send
+ * a write there, and could not repeat it. Between two immediates there is always a poll.
+ */
+async function letClientsSeeClose(): Promise<void> {
+  await new Promise((resolve) => setImmediate(resolve));
+  await new Promise((resolve) => setImmediate(resolve));
 }
