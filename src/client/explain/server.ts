@@ -9,6 +9,8 @@ import { reasonIn, type ServerReason } from '../reasons.ts';
 export function explainServer(error: GrpcError, situation: Situation): Explanation | undefined {
   const reason = reasonIn(error.details);
   if (reason === undefined) return explainCode(error);
+  // Our own limit stops a request before it is sent.
+  if (reason === 'send-limit' && !error.unprocessed) return FOREIGN_SEND_LIMIT;
   return (
     clusterCauses()[reason] ??
     requestCauses()[reason] ??
@@ -111,6 +113,11 @@ const requestCauses = (): Causes => ({
     hint: '--max-recv-bytes (ETCDCTL_MAX_RECV_BYTES) raises it; get --limit makes smaller ones',
   },
 });
+
+const FOREIGN_SEND_LIMIT: Explanation = {
+  cause: 'the message is larger than the server, or a proxy before it, may send',
+  hint: 'for etcd grpc-proxy, --max-send-bytes raises the limit of requests (1.5 MiB unless set)',
+};
 
 const COMPACT_RPC = '/etcdserverpb.KV/Compact';
 

@@ -115,7 +115,7 @@ describe('an answer of the server', () => {
     [
       StatusCode.ResourceExhausted,
       'trying to send message larger than max (3 vs. 2)',
-      /limit of this client\nhint: --max-request-bytes \(ETCDCTL_MAX_REQUEST_BYTES\)/,
+      /a proxy before it, may send\nhint: for etcd grpc-proxy, --max-send-bytes/,
     ],
     [
       StatusCode.ResourceExhausted,
@@ -128,6 +128,13 @@ describe('an answer of the server', () => {
     [StatusCode.Unavailable, 'HTTP status 503', /a proxy or another server/],
   ])('%d %s', (code, details, expected) => {
     expect(explain(status(code, details))).toMatch(expected);
+  });
+
+  it('names the limit of this client for a request that was not sent', () => {
+    const details = 'trying to send message larger than max (3 vs. 2)';
+    expect(explain(new GrpcError(StatusCode.ResourceExhausted, details, { unprocessed: true }))).toMatch(
+      /limit of this client\nhint: --max-request-bytes \(ETCDCTL_MAX_REQUEST_BYTES\)/,
+    );
   });
 
   it('has numbers where the server was willing to give them', () => {
