@@ -38,6 +38,8 @@ export class EtcdError extends Error {
   }
 }
 
+// The bundler may rename the class, and Node prints that name.
+Object.defineProperty(EtcdError, 'name', { value: 'EtcdError' });
 Object.defineProperty(EtcdError.prototype, BRAND, { value: true });
 Object.defineProperty(EtcdError, Symbol.hasInstance, {
   value(this: unknown, value: unknown): boolean {
