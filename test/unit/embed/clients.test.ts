@@ -21,15 +21,18 @@ it.each([true, false])('clients meet with failures, delays and broken connection
   expect(await client.get('a').string()).toBe('2');
 });
 
-it.each([false, true])('a write directly after a restart is not sent on the closed connection, with tls: %s', async (tls) => {
-  await using cluster = await startCluster({ tls });
-  const etcd = await cluster.connect();
-  const member = await cluster.waitForLeader();
-  await etcd.put('a', '1');
-  await member.restart();
-  await etcd.put('a', '2');
-  await member.kill();
-  await member.restart();
-  await etcd.put('a', '3');
-  expect((await etcd.get('a'))?.version).toBe(3n);
-});
+it.each([false, true])(
+  'a write directly after a restart is not sent on the closed connection, with tls: %s',
+  async (tls) => {
+    await using cluster = await startCluster({ tls });
+    const etcd = await cluster.connect();
+    const member = await cluster.waitForLeader();
+    await etcd.put('a', '1');
+    await member.restart();
+    await etcd.put('a', '2');
+    await member.kill();
+    await member.restart();
+    await etcd.put('a', '3');
+    expect((await etcd.get('a'))?.version).toBe(3n);
+  },
+);
