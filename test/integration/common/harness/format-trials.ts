@@ -25,6 +25,8 @@ export interface Names {
 
 export interface Trial {
   readonly line: string;
+  /** A line of etcdutl that runs first. */
+  readonly setup?: string;
   readonly stdin?: string;
   /** A part of the last document. */
   readonly yaml: object;
@@ -281,9 +283,10 @@ export function etcdutlTrials(names: Names): Readonly<Record<string, Trial>> {
       row: ['exact', `${file}.salvaged`, digits, digits, 'off', ''],
     },
     compact: {
-      line: `compact ${restored} --dry-run`,
+      setup: `snapshot restore ${file} --data-dir ${restored}-alone`,
+      line: `compact ${restored}-alone --dry-run`,
       yaml: { dryRun: true },
-      row: [restored, digits, digits, some, some, 'none', 'true'],
+      row: [`${restored}-alone`, digits, digits, some, some, 'none', 'true'],
     },
     hashkv: { line: `hashkv ${file}`, yaml: { hash: number }, row: [digits, digits, any] },
   };

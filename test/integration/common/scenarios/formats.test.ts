@@ -96,6 +96,7 @@ describeTogether('formats', { members: 3 }, (scene) => {
       async (tool, name) => {
         const trial = (tool === 'etcdctl' ? etcdctlTrials : etcdutlTrials)({ ...names, tool })[name]!;
         if (trial.since !== undefined && !scene.since(trial.since)) return;
+        if (trial.setup !== undefined) await runOffline('etcdutl', trial.setup.split(' '));
         let result = await runTrial(tool, names, trial);
         // For its first seconds, a member is no healthy one to the others.
         await until(async () => {
