@@ -62,7 +62,7 @@ async function run(context: Context, directory: string): Promise<void> {
   const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
   const listed = new Set(list.map(({ path }) => basename(path)));
   if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
-    context.note(`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
+    context.inform(`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
   const damaged = list.filter(({ problem }) => problem !== '').length;
   if (damaged > 0) throw new CliError(ExitCode.Error, `${damaged} of ${list.length} snapshots damaged`);
 }

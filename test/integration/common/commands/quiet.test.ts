@@ -111,6 +111,8 @@ const ETCDUTL: Readonly<Record<string, string>> = {
   salvage: 'etcdutl salvage whole.db --output salvaged.db',
   inspect: 'etcdutl snapshot restore whole.db --data-dir whole 2>/dev/null; etcdutl inspect whole',
   wal: 'etcdutl wal whole',
+  'check v2store': 'etcdutl check v2store --data-dir whole',
+  compact: 'etcdutl compact whole',
   completion: 'etcdutl completion bash',
   help: 'etcdutl help hashkv',
   version: 'etcdutl version',

@@ -266,9 +266,10 @@ describe('snapshot verify of backups', () => {
       expect(await utl('verify', ...argv)).toMatchObject({ code: 128 });
   });
 
-  it('is suggested by snapshot list if there are other snapshots beside its own', async () => {
+  it('is suggested on a terminal by snapshot list if there are other snapshots beside its own', async () => {
     const folder = folderOf({ 'etcd-1-20250101T000000Z-r6.db': snapshot, 'cut.db': snapshot.subarray(0, 3000) });
-    const { code, err } = await utl('list', folder);
+    expect(await utl('list', folder)).toMatchObject({ code: 0, err: '' });
+    const { code, err } = await runOffline('etcdutl', ['snapshot', 'list', folder], { tty: true });
     expect(code).toBe(0);
     expect((await utl(...printedArguments(printedCommands(err)[0] ?? '').slice(1))).code).toBe(1);
   });
