@@ -5,7 +5,15 @@ const path = require('node:path');
 const { requireTable } = require('./code-cache.js');
 
 /** The packages that are ES modules only. Before 20.19 and 22.12, Node.js cannot `require` them. */
-const ES_MODULES = ['@noble/ciphers/salsa.js', 'ansi-escapes', 'chalk', 'log-update', 'modern-tar', 'unbash', 'zstddec/stream'];
+const ES_MODULES = [
+  '@noble/ciphers/salsa.js',
+  'ansi-escapes',
+  'chalk',
+  'log-update',
+  'modern-tar',
+  'unbash',
+  'zstddec/stream',
+];
 
 const dist = path.join(__dirname, '..', 'dist');
 const loaded = new Map();
