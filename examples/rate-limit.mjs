@@ -14,7 +14,8 @@ async function mayCall(etcd, user, { calls, seconds }) {
     const lease = await etcd.lease(seconds);
     await etcd.put(`calls/${user}/${lease.id}`, '', { lease });
     // Should the process end before, the lease does so by itself.
-    setTimeout(() => lease.revoke(), seconds * 1000).unref();
+    // revoke() rejects if the client was closed meanwhile. The lease then expires.
+    setTimeout(() => lease.revoke().catch(() => undefined), seconds * 1000).unref();
     return true;
   });
 }
