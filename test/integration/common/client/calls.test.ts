@@ -111,7 +111,9 @@ describeEtcd('three members', (release) => {
     const fresh = await clientOf([three.endpoints[0]!]);
     const putting = setInterval(() => void fresh.kv.put({ key }, soon(1500)).catch(() => undefined), 200);
     try {
-      expect((await next).value).toMatchObject({ canceled: false, events: [{ kv: { key: Buffer.from(key) } }] });
+      // Puts that waited for the leader may arrive in one response.
+      const { canceled, events } = (await next).value;
+      expect([canceled, events[0]]).toMatchObject([false, { kv: { key: Buffer.from(key) } }]);
     } finally {
       clearInterval(putting);
     }
