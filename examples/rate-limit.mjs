@@ -13,8 +13,7 @@ async function mayCall(etcd, user, { calls, seconds }) {
     if (taken >= BigInt(calls)) return false;
     const lease = await etcd.lease(seconds);
     await etcd.put(`calls/${user}/${lease.id}`, '', { lease });
-    // Should the process end before, the lease does so by itself.
-    // revoke() rejects if the client was closed meanwhile. The lease then expires.
+    // If the process ends or the client is closed before, the lease expires by itself.
     setTimeout(() => lease.revoke().catch(() => undefined), seconds * 1000).unref();
     return true;
   });
