@@ -27,55 +27,26 @@ function write(name: string, files: Readonly<Record<string, Readonly<Record<stri
 }
 
 const count = (...paths: string[]): ReturnType<typeof run> =>
-  run({ argv: [process.execPath, '.ci/results.mjs', 'count', ...paths] });
+  run({ argv: [process.execPath, '.ci/results.mjs', ...paths] });
 
 describe('the last lines of .ci/run', () => {
-  it('the last lines of .ci/run name the files that passed only when they were run again', async () => {
-    const path = write('node', {
-      'test/a.test.ts': { 'a one': false, 'a two': true, 'a three': false },
-      'test/b.test.ts': { 'b one': true },
-    });
-    write('node.again', { 'test/a.test.ts': { 'a one': true, 'a two': true, 'a three': true } });
-    const { exitCode, stdout } = await count(path);
-    expect(exitCode).toBe(0);
-    expect(stdout.toString().trimEnd().split('\n')).toEqual([
-      'flaky (node): test/a.test.ts: a one; a three',
-      'flaky files failed, and passed when run again by themselves: find out why',
-      '4 passed (2 only when run again), 0 failed, 0 skipped',
-    ]);
+  it('the CI summary adds up the tests of all steps', async () => {
+    const short = write('short', { 'test/a.test.ts': { 'a one': true, 'a two': true } });
+    const { exitCode, stdout } = await count(short, write('node', { 'test/b.test.ts': { 'b one': true } }));
+    expect([exitCode, stdout.toString()]).toEqual([0, '3 passed, 0 failed, 0 skipped\n']);
   });
 
-  it('a file that fails in its second run too is not called flaky', async () => {
-    const path = write('server', { 'test/a.test.ts': { 'a one': false, 'a two': true } });
-    write('server.again', { 'test/a.test.ts': { 'a one': false, 'a two': true } });
-    const { exitCode, stdout } = await count(path);
+  it('the CI summary names a failed test with its message, and fails the run', async () => {
+    const { exitCode, stdout } = await count(write('server', { 'test/a.test.ts': { 'a one': false, 'a two': true } }));
     expect(exitCode).toBe(1);
     expect(stdout.toString()).toBe(
       'failed (server): test/a.test.ts: a one\n  Error: wrong\n1 passed, 1 failed, 0 skipped\n',
     );
   });
 
-  it('the last lines of .ci/run name a test that failed and was not run again', async () => {
-    const { exitCode, stdout } = await count(write('compiled', { 'test/a.test.ts': { 'a one': false } }));
+  it('the CI summary counts a step without results as a failure', async () => {
+    const { exitCode, stdout } = await count(join(directory, 'missing'));
     expect(exitCode).toBe(1);
-    expect(stdout.toString()).toContain('failed (compiled): test/a.test.ts: a one\n  Error: wrong\n');
+    expect(stdout.toString()).toMatch(/^no results in .*\n0 passed, 1 failed, 0 skipped\n$/);
   });
-});
-
-describe('the files that .ci/run runs again', () => {
-  const again = async (...files: string[]): Promise<string> => {
-    const path = write('failed', Object.fromEntries(files.map((file) => [file, { one: false }])));
-    return (await run({ argv: [process.execPath, '.ci/results.mjs', 'failed', path] })).stdout.toString();
-  };
-
-  it('.ci/run runs only the failed files again', async () => {
-    expect(await again('test/parity/kv.test.ts')).toBe('test/parity/kv.test.ts\n');
-  });
-
-  it.each(['unit/a', 'matrix/reads', 'slow/storage/wal/crash', 'slow/sim/life', 'integration/lock-process'])(
-    '.ci/run runs no file again if %s failed',
-    async (name) => {
-      expect(await again('test/parity/kv.test.ts', `test/${name}.test.ts`)).toBe('');
-    },
-  );
 });
