@@ -133,6 +133,28 @@ export interface Obstacle {
   readonly source?: string;
 }
 
+/** A setting that the target release of an upgrade step refuses or ignores. */
+export interface SettingProblem {
+  readonly level: 'fail' | 'warn';
+  readonly code: 'removed-setting' | 'invalid-setting';
+  /** Whether the release does not start with the setting. Otherwise it ignores the setting. */
+  readonly isRefused: boolean;
+  readonly setting: Setting;
+  /** The words that follow "does not start with" or "ignores" in the message. */
+  readonly what: string;
+  /** The instruction that corrects the setting. */
+  readonly change: string;
+  readonly source: string;
+}
+
+/** A setting in the member's manifest, unit or configuration file that keeps newer etcd releases from starting. */
+export interface RefusedSetting {
+  /** The first minor release that refuses the setting, such as `3.6`. */
+  readonly since: string;
+  readonly text: string;
+  readonly fix: string;
+}
+
 export interface UpgradeStep {
   readonly from: string;
   readonly to: string;

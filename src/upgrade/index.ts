@@ -9,6 +9,7 @@ export type {
   DefinitionAdvice,
   MemberFacts,
   Obstacle,
+  RefusedSetting,
   Setting,
   StoredState,
   Unread,
@@ -17,3 +18,4 @@ export type {
   V2Api,
 } from './facts.ts';
 export { advisedRelease, dataFaultsOf, parseTarget, TARGETS } from './releases.ts';
+export { refusedSettings } from './setting-obstacles.ts';

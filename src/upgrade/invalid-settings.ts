@@ -1,14 +1,9 @@
 /** Finds settings that a release still supports, but whose values or combination would stop it from starting. */
-import type { Definition, DefinitionAdvice, Obstacle, Setting } from './facts.ts';
+import type { Definition, SettingProblem } from './facts.ts';
 import type { SettingCheck, Step } from './rules.ts';
-import { withAdvice, settingIn, variableOf } from './settings.ts';
+import { settingIn, variableOf } from './settings.ts';
 
-interface Invalid {
-  readonly setting: Setting;
-  /** The words that follow "does not start with" in the message. */
-  readonly what: string;
-  readonly fix: string;
-}
+type Invalid = Pick<SettingProblem, 'setting' | 'what' | 'change'>;
 
 /**
  * Finds settings given both as a flag and as a variable, even an empty variable. The fix keeps the variable, because a
@@ -20,8 +15,8 @@ function shadowedVariables({ settings, emptyVariables = [], configFile }: Defini
   return [...flags].flatMap(([flag, setting]) => {
     const variable = variableOf(flag);
     if (!emptyVariables.includes(variable) && !settings.some(({ name }) => name === variable)) return [];
-    const fix = `give ${variable} the value of ${setting.name}, and remove that flag`;
-    return { setting, what: `both ${variable} and ${setting.name}`, fix };
+    const change = `give ${variable} the value of ${setting.name}, and remove that flag`;
+    return { setting, what: `both ${variable} and ${setting.name}`, change };
   });
 }
 
@@ -29,20 +24,20 @@ const emptyHosts = (definition: Definition): Invalid[] =>
   ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => {
     const setting = settingIn(definition, flag);
     if (setting === undefined || !/(^|,)\s*https?:\/\/:/.test(setting.value ?? '')) return [];
-    return { setting, what: `a URL without a host in ${setting.name}`, fix: "add the member's address to it" };
+    return { setting, what: `a URL without a host in ${setting.name}`, change: "add the member's address to it" };
   });
 
 function logOutputText(definition: Definition): Invalid[] {
   const setting = settingIn(definition, 'log-output');
   if (setting?.kind !== 'key' || setting.form !== undefined) return [];
-  const fix = `replace it with log-outputs: [${setting.value || 'default'}]`;
-  return [{ setting, what: 'a log-output that is not a list', fix }];
+  const change = `replace it with log-outputs: [${setting.value || 'default'}]`;
+  return [{ setting, what: 'a log-output that is not a list', change }];
 }
 
 function emptyCompactionMode(definition: Definition): Invalid[] {
   const setting = settingIn(definition, 'auto-compaction-mode');
   if (setting?.value !== '' || setting.form === 'null') return [];
-  return [{ setting, what: `an empty ${setting.name}`, fix: 'remove it' }];
+  return [{ setting, what: `an empty ${setting.name}`, change: 'remove it' }];
 }
 
 const CHECKS: readonly (readonly [SettingCheck, (definition: Definition) => Invalid[]])[] = [
@@ -52,15 +47,15 @@ const CHECKS: readonly (readonly [SettingCheck, (definition: Definition) => Inva
   ['empty-compaction-mode', emptyCompactionMode],
 ];
 
-export const invalidSettings = ({ to, checks }: Step, definition: Definition, advice?: DefinitionAdvice): Obstacle[] =>
+export const invalidSettings = ({ checks }: Step, definition: Definition): SettingProblem[] =>
   CHECKS.flatMap(([name, find]) => {
     const source = checks?.[name];
     if (source === undefined) return [];
-    return find(definition).map(({ setting: { kind, file }, what, fix }) => ({
+    return find(definition).map((invalid) => ({
+      ...invalid,
       level: 'fail',
       code: 'invalid-setting',
-      text: `etcd ${to} does not start with ${what}${file === undefined ? '' : `, which is in ${file}`}`,
-      fix: withAdvice(`for ${to}, ${fix}`, advice?.origin(kind)),
+      isRefused: true,
       source,
     }));
   });

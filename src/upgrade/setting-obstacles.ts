@@ -1,8 +1,32 @@
 /** Checks both the settings for a member's next start and the settings of its running process. */
-import type { Definition, MemberFacts, Obstacle } from './facts.ts';
+import type { Definition, DefinitionAdvice, MemberFacts, Obstacle, RefusedSetting, SettingProblem } from './facts.ts';
 import { invalidSettings } from './invalid-settings.ts';
-import type { Step } from './rules.ts';
-import { removedSettings } from './settings.ts';
+import { type Step, STEPS } from './rules.ts';
+import { removedSettings, withAdvice } from './settings.ts';
+
+const problemsOf = (step: Step, definition: Definition): SettingProblem[] => [
+  ...removedSettings(step, definition),
+  ...invalidSettings(step, definition),
+];
+
+function textOf({ to }: Step, { isRefused, what, setting: { file } }: SettingProblem): string {
+  const effect = isRefused ? 'does not start with' : 'ignores';
+  return `etcd ${to} ${effect} ${what}${file === undefined ? '' : `, which is in ${file}`}`;
+}
+
+const fixOf = ({ change, setting }: SettingProblem, advice: DefinitionAdvice | undefined): string =>
+  withAdvice(change, advice?.origin(setting.kind));
+
+/**
+ * Finds the settings that keep any newer etcd release from starting. `doctor` looks for them in a stopped member, which
+ * may have been upgraded without a check by `--upgrade-to`.
+ */
+export const refusedSettings = (definition: Definition, advice: DefinitionAdvice): RefusedSetting[] =>
+  STEPS.flatMap((step) =>
+    problemsOf(step, definition)
+      .filter(({ isRefused }) => isRefused)
+      .map((problem) => ({ since: step.to, text: textOf(step, problem), fix: fixOf(problem, advice) })),
+  );
 
 /**
  * Removes the file names from settings, so that obstacles found in the manifest or unit can be compared by their texts
@@ -14,10 +38,14 @@ const withoutFiles = (definition: Definition): Definition => ({
 });
 
 export function settingObstacles(step: Step, { definition, running, advice }: MemberFacts): Obstacle[] {
-  const check = (view: Definition): Obstacle[] => [
-    ...removedSettings(step, view, advice),
-    ...invalidSettings(step, view, advice),
-  ];
+  const check = (view: Definition): Obstacle[] =>
+    problemsOf(step, view).map((problem) => ({
+      level: problem.level,
+      code: problem.code,
+      text: textOf(step, problem),
+      fix: `for ${step.to}, ${fixOf(problem, advice)}`,
+      source: problem.source,
+    }));
   if (definition === undefined) return [];
   if (running === undefined) return check(definition);
 

@@ -1,27 +1,24 @@
-import type { Definition, DefinitionAdvice, Obstacle, Setting } from './facts.ts';
+import type { Definition, Setting, SettingProblem } from './facts.ts';
 import type { RemovedFlag, Step } from './rules.ts';
 
 /** etcd refuses to start with an unknown flag or an invalid value. It ignores unknown variables and keys. */
-export function removedSettings(
-  step: Step,
-  { settings, configFile }: Definition,
-  advice?: DefinitionAdvice,
-): Obstacle[] {
-  return settings.flatMap((setting): Obstacle[] => {
-    const { kind, flag, value, file } = setting;
+export function removedSettings(step: Step, { settings, configFile }: Definition): SettingProblem[] {
+  return settings.flatMap((setting): SettingProblem[] => {
+    const { kind, flag, value } = setting;
     const rule = step.removed.find((each) => each.flag === flag && (each.value ?? value) === value);
     if (rule === undefined) return [];
     if (kind !== 'flag' && (value === '' || (kind === 'variable' && configFile !== undefined))) return [];
     // In a configuration file, etcd validates only the value of `logger`.
     const isRefused = kind === 'flag' || (rule.value !== undefined && (kind === 'variable' || flag === 'logger'));
     const what = rule.value === undefined ? setting.name : written(setting, flag, rule.value);
-    const effect = isRefused ? 'does not start with' : 'ignores';
     return [
       {
         level: isRefused || (rule.isEssential && !isFalse(value ?? '')) ? 'fail' : 'warn',
         code: 'removed-setting',
-        text: `etcd ${step.to} ${effect} ${what}${file === undefined ? '' : `, which is in ${file}`}`,
-        fix: withAdvice(`for ${step.to}, ${change(setting, rule, what)}`, advice?.origin(kind)),
+        isRefused,
+        setting,
+        what,
+        change: change(setting, rule, what),
         source: step.removedSource,
       },
     ];

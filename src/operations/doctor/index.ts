@@ -14,7 +14,6 @@ export type {
   NodeAdvice,
   NodeNetwork,
   PairFiles,
-  RefusedSetting,
   SpaceUser,
   UnreadData,
   Volume,

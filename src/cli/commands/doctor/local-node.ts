@@ -15,6 +15,7 @@ import {
   type PairFiles,
 } from '../../../operations/doctor/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
+import { refusedSettings } from '../../../upgrade/index.ts';
 import { serverCertificate } from '../../connection/local/certificates.ts';
 import { type MemberDefinition, settingOf, valueOf } from '../../connection/local/definition/definition.ts';
 import { clientNames } from '../../connection/local/distributions.ts';
@@ -29,7 +30,6 @@ import { invalidSettings } from './invalid-settings.ts';
 import { nodeNetwork } from './network.ts';
 import { nodeAdvice } from './node-advice.ts';
 import { proxyVariable } from './proxy-variable.ts';
-import { refusedSettings } from './refused-settings.ts';
 
 /**
  * The timeout is short, because an outdated address in `--initial-cluster` may never answer and would delay the report.

@@ -4,6 +4,7 @@
  */
 import type { Reception } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
+import type { RefusedSetting } from '../../../upgrade/index.ts';
 
 /**
  * The settings of an etcd process, or the settings in its manifest, unit or configuration file. Paths are translated so
@@ -150,14 +151,6 @@ export interface NodeAdvice {
 
 /** A path that the member's user cannot access, with the command that fixes it. */
 export interface AccessProblem {
-  readonly text: string;
-  readonly fix: string;
-}
-
-/** A setting in the member's manifest, unit or configuration file that keeps newer etcd releases from starting. */
-export interface RefusedSetting {
-  /** The first minor release that refuses the setting, such as `3.6`. */
-  readonly since: string;
   readonly text: string;
   readonly fix: string;
 }

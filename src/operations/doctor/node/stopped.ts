@@ -4,10 +4,9 @@
  * data directory can start.
  */
 import { etcdutl } from '../../../base/index.ts';
-import { TARGETS } from '../../../upgrade/index.ts';
+import { type RefusedSetting, TARGETS } from '../../../upgrade/index.ts';
 import type { Finding } from '../report.ts';
 import { inTurn, rejoinFix } from './joining.ts';
-import type { RefusedSetting } from './local-node.ts';
 import { hasQuorum, type Situation } from './situation.ts';
 
 export const stoppedFindings = (situation: Situation): Finding[] =>

@@ -1,6 +1,6 @@
 /** Members that look healthy or merely stopped, although they cannot serve their clients. */
 import { describe, expect, it } from 'vitest';
-import { refusedSettings } from '../../../../src/cli/commands/doctor/refused-settings.ts';
+import { refusedSettings } from '../../../../src/upgrade/index.ts';
 import { adviceFor } from '../../../../src/cli/connection/local/advice.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import type { PeerAnswer } from '../../../../src/client/inspect/index.ts';
