@@ -125,10 +125,13 @@ export class Deframer {
     return end;
   }
 
-  /** Enlarges the buffer, at most to the message's length. */
+  /**
+   * Enlarges the buffer. The sizes are counted down from the message's length, so that the last buffer to be discarded is
+   * small.
+   */
   #makeRoom(neededBytes: number): void {
-    const wholeBytes = this.#messageBytes + this.#missingBytes;
-    const roomBytes = Math.min(wholeBytes, Math.max(neededBytes, GROWTH * this.#message.byteLength, TRUSTED_BYTES));
+    let roomBytes = this.#messageBytes + this.#missingBytes;
+    while (roomBytes > Math.max(TRUSTED_BYTES, GROWTH * neededBytes)) roomBytes = Math.ceil(roomBytes / GROWTH);
     const before = this.#message;
     this.#message = Buffer.allocUnsafe(roomBytes);
     if (this.#messageBytes > 0) this.#message.set(before.subarray(0, this.#messageBytes));

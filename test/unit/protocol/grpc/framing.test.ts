@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Deframer, encodeFrame, FRAME_HEADER_BYTES } from '../../../../src/protocol/grpc/framing.ts';
+import { Deframer, encodeFrame, FRAME_HEADER_BYTES, framePrefix } from '../../../../src/protocol/grpc/framing.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 
 const NO_LIMIT = 2 ** 31 - 1;
@@ -106,6 +106,19 @@ describe('limits', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1_000_000);
     expect(messages).toEqual([]);
     expect(deframer.isBetweenMessages).toBe(false);
+  });
+
+  it('the deframer discards only small buffers while a large message arrives, and allocates little in advance', () => {
+    const length = 20_000_000;
+    const chunk = new Uint8Array(16_000);
+    const { messages, deframer } = deframe([framePrefix(length)]);
+    const sizes = new Set<number>();
+    for (let received = chunk.length; received < length; received += chunk.length) {
+      deframer.push(chunk, (message) => messages.push(message));
+      sizes.add(deframer.heldBytes);
+      expect(deframer.heldBytes).toBeLessThanOrEqual(Math.max(256 * 1024, 8 * received));
+    }
+    expect([...sizes].slice(-2)).toEqual([length / 8, length]);
   });
 });
 
