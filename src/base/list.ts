@@ -41,20 +41,35 @@ export class List<Item> implements Iterable<Item> {
   }
 
   /** Sorts in ascending order. Items with equal ranks keep their order. */
-  sortedBy(rankOf: ((item: Item) => string) | ((item: Item) => bigint)): List<Item> {
+  sortedByText(rankOf: (item: Item) => string): List<Item> {
     if (this.#isSortedBy(rankOf)) return this;
-    const ranks = Array.from({ length: this.length }, (_, index) => rankOf(this.#item(index)));
-    const order = ranks.map((_, index) => index);
-    order.sort((a, b) => compare(ranks[a] ?? '', ranks[b] ?? ''));
+    const ranks = Array.from(this, rankOf);
+    return this.#sorted((a, b) => compare(ranks[a] ?? '', ranks[b] ?? ''));
+  }
+
+  /** Like `sortedByText`, for ranks that are signed 64-bit integers. */
+  sortedByInt64(rankOf: (item: Item) => bigint): List<Item> {
+    if (this.#isSortedBy(rankOf)) return this;
+    // The ranks are stored as bytes and compared in halves, because a million bigints would take about 100 MB.
+    const ranks = new DataView(new ArrayBuffer(8 * this.length));
+    for (let index = 0; index < this.length; index++) ranks.setBigInt64(8 * index, rankOf(this.#item(index)));
+    return this.#sorted(
+      (a, b) =>
+        ranks.getInt32(8 * a) - ranks.getInt32(8 * b) || ranks.getUint32(8 * a + 4) - ranks.getUint32(8 * b + 4),
+    );
+  }
+
+  #sorted(compareAt: (first: number, second: number) => number): List<Item> {
+    const order = new Uint32Array(this.length).map((_, index) => index).toSorted(compareAt);
     return new List(
       this.#read,
-      Uint32Array.from(order).map((index) => this.#position(index)),
+      order.map((index) => this.#position(index)),
     );
   }
 
   /**
-   * Whether the list is already sorted, as lists of keys usually are. In that case, `sortedBy` need not hold the sort
-   * keys of all items in memory.
+   * Whether the list is already sorted, as lists of keys usually are. In that case, the ranks of all items need not be
+   * held in memory.
    */
   #isSortedBy(rankOf: (item: Item) => string | bigint): boolean {
     let previous: string | bigint | undefined;
@@ -75,4 +90,4 @@ export class List<Item> implements Iterable<Item> {
   }
 }
 
-const compare = (a: string | bigint, b: string | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -32,10 +32,32 @@ export interface KeyHistory {
 
 const revisionOf = ({ kv }: Event): bigint => kv?.mod_revision ?? 0n;
 
+/** The latest version of each key. Only the keys stay in memory, and the versions are in the spool. */
+class LatestVersions {
+  readonly #indexes = new Map<string, number>();
+  readonly #puts: SpooledList<Event>;
+
+  constructor(spool: Spool) {
+    this.#puts = new SpooledList(eventPacking, spool);
+  }
+
+  /** Records a change, and returns the version that the change replaces. */
+  replace(type: Event['type'], kv: KeyValue): KeyValue | undefined {
+    const name = nameOf(kv);
+    const index = this.#indexes.get(name);
+    if (type === DELETE) this.#indexes.delete(name);
+    else {
+      this.#indexes.set(name, this.#puts.length);
+      this.#puts.push({ type, kv, prev_kv: undefined });
+    }
+    return index === undefined ? undefined : this.#puts.items().at(index)?.kv;
+  }
+}
+
 /** Collects the newest events. The events of each key have to be added in order. */
 export class Collector {
   readonly #limit: number;
-  readonly #previous: Map<string, KeyValue | undefined> | undefined;
+  readonly #latest: LatestVersions | undefined;
   /** Events that are certain to be in the result. */
   readonly #kept: SpooledList<Event>;
   /** With a limit, the events that may still be among the newest. */
@@ -46,15 +68,13 @@ export class Collector {
 
   constructor({ limit, withPrevious, spool = memorySpool() }: HistoryOptions) {
     this.#limit = limit;
-    this.#previous = withPrevious ? new Map() : undefined;
+    this.#latest = withPrevious ? new LatestVersions(spool) : undefined;
     this.#kept = new SpooledList(eventPacking, spool);
   }
 
   add(type: Event['type'], kv: KeyValue): void {
     if (kv.mod_revision !== this.#inRevision[0]?.kv?.mod_revision) this.#endRevision();
-    const event = { type, kv, prev_kv: this.#previous?.get(nameOf(kv)) };
-    this.#previous?.set(nameOf(kv), type === DELETE ? undefined : kv);
-    this.#inRevision.push(event);
+    this.#inRevision.push({ type, kv, prev_kv: this.#latest?.replace(type, kv) });
     this.#count++;
   }
 
@@ -62,7 +82,7 @@ export class Collector {
     this.#endRevision();
     for (const event of this.#newestPending()) this.#kept.push(event);
     this.#pending = [];
-    const events = this.#kept.items().sortedBy((event) => -revisionOf(event));
+    const events = this.#kept.items().sortedByInt64((event) => -revisionOf(event));
     return { events, omitted: this.#count - events.length };
   }
 

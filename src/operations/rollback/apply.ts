@@ -232,7 +232,7 @@ class Run {
 
 async function concurrentKeys({ store, options, changes }: RollbackPlan, revision: bigint): Promise<Uint8Array[]> {
   const { range } = options;
-  const planned = changes.sortedBy(({ key }) => nameOf(key));
+  const planned = changes.sortedByText(({ key }) => nameOf(key));
   const keys: Uint8Array[] = [];
   const states = [store.pagesAt(range, store.revision), store.pagesAt(range, revision)] as const;
   await joinByKey(states, planned, (key, before, after, change) => {

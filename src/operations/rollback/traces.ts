@@ -57,7 +57,7 @@ export class Traces implements Iterable<Trace> {
 
   *[Symbol.iterator](): Generator<Trace, undefined> {
     let trace: Trace | undefined;
-    for (const write of this.#writes.items().sortedBy(({ key }) => nameOf(key))) {
+    for (const write of this.#writes.items().sortedByText(({ key }) => nameOf(key))) {
       if (trace !== undefined && !equalBytes(trace.key, write.key)) {
         yield trace;
         trace = undefined;

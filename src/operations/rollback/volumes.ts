@@ -63,7 +63,7 @@ export async function protectVolumes(
   }
   const phaseOf = ({ key }: Change): bigint => phases.get(nameOf(key)) ?? PHASE.other;
   // Namespaces and owners are usually older than the objects that depend on them.
-  const ordered = changes.sortedBy((change) => (phaseOf(change) << 64n) + change.createRevision);
+  const ordered = changes.sortedByInt64(({ createRevision }) => createRevision).sortedByInt64(phaseOf);
   const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';
   return { ordered, warnings: changes.length > 1 ? [...risks, advice] : risks };
 }

@@ -21,7 +21,7 @@ const item = fc
   .tuple(
     fc.constantFrom(undefined, 0, 1, 7000, 8000, 70_000),
     fc.constantFrom('a', 'b', 'c'),
-    fc.constantFrom(-(2n ** 63n), 0n, 1n, 2n ** 63n - 1n),
+    fc.constantFrom(-(2n ** 63n), -(2n ** 31n), -1n, 0n, 1n, 2n ** 31n, 2n ** 32n, 2n ** 63n - 1n),
   )
   .map(([length, letter, rank]): Item => ({ text: length === undefined ? undefined : letter.repeat(length), rank }));
 
@@ -43,7 +43,7 @@ it('two spooled lists that share one temporary file can be read, sorted and slic
       expect(Array.from(list)).toEqual(items);
       expect([list.at(-1), list.at(items.length)]).toEqual([undefined, undefined]);
       const view = list
-        .sortedBy(({ rank }) => rank)
+        .sortedByInt64(({ rank }) => rank)
         .filter(isKept)
         .slice(2, 30);
       expect(Array.from(view.map(({ text }) => text))).toEqual(
