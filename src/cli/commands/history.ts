@@ -2,7 +2,7 @@ import { type KeyRange, prefixRange, printable, utf8Encode } from '../../base/in
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
 import { Spool } from '../../base/spool.ts';
-import { ClientError, type WatchUpdate } from '../../client/index.ts';
+import { ClientError } from '../../client/index.ts';
 import { type Decoder, isKubernetes } from '../../kubernetes/index.ts';
 import type { HistoryOptions } from '../../operations/history/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
@@ -10,6 +10,7 @@ import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { valueLines } from '../printers/decoded/changes.ts';
 import { diffLines } from '../printers/decoded/line-diff.ts';
 import { decodedText } from '../printers/decoded/text.ts';
+import type { PrintedUpdate } from '../printers/index.ts';
 import { keyText, valueText } from '../printers/stored.ts';
 import { eventTypeName, hex16 } from '../printers/text.ts';
 import type { Context } from '../program/context.ts';
@@ -66,23 +67,23 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   const decode = isDecoded
     ? await decoderOf(isSimple ? 'decoded' : values.form, pairsOf(events), encryption)
     : undefined;
-  const update = (): WatchUpdate => ({
+  const update: PrintedUpdate = {
     header,
-    events: [...events],
+    events,
     compactRevision,
     created: false,
     canceled: false,
     cancelReason: '',
     isProgressNotify: false,
-  });
+  };
   const style = { decode, isDiff: withPrevious, isHex: settings.hex };
   if (isSimple)
     printLines(
       print,
       events.map((event) => versionText(event, style)),
     );
-  else if (decode) print.decodedWatch(update(), decode, { isImplicit: values.form === 'auto' });
-  else print.watch(update());
+  else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
+  else print.watch(update);
   for (const warning of warnings) context.note(`Warning: ${warning}`);
   if (isOnlyPrefix) context.note(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
   else if (events.length === 0) context.inform('no versions found');

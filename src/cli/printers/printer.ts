@@ -6,7 +6,11 @@ import type { KeyChange, KvHash, SnapshotStatus } from '../../offline/snapshot/i
 import type * as pb from '../../protocol/wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
+import type { Sequence } from './sequence.ts';
 import type { StatusColumn } from './status-columns.ts';
+
+/** An update of a watch. `history` prints a whole history as one update, whose events it reads from a temporary file. */
+export type PrintedUpdate = Omit<WatchUpdate, 'events'> & { readonly events: Sequence<pb.Event> };
 
 /**
  * Has one method per response that Go's tools print. A format implements the methods that it supports. Other responses
@@ -17,10 +21,10 @@ export interface Printer {
   put(response: pb.PutResponse): void;
   del(response: pb.DeleteRangeResponse): void;
   txn(response: pb.TxnResponse): void;
-  watch(update: WatchUpdate): void;
+  watch(update: PrintedUpdate): void;
   /** Like `get` and `watch`, but with decoded values. */
   decodedGet(response: pb.RangeResponse, decode: Decoder, options?: GetPrintOptions & DecodedOptions): void;
-  decodedWatch(update: WatchUpdate, decode: Decoder, options?: DecodedOptions): void;
+  decodedWatch(update: PrintedUpdate, decode: Decoder, options?: DecodedOptions): void;
   /** Prints the changed lines of each value, for a terminal. */
   decodedChanges(update: WatchUpdate, decode: Decoder, now: Date): void;
   /** `snapshot diff` with the lines of each value that changed. */

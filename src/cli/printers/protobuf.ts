@@ -5,7 +5,8 @@
 import * as codecs from '../../protocol/wire/codecs.ts';
 import type * as pb from '../../protocol/wire/index.ts';
 import type { PrinterOptions } from './options.ts';
-import type { Printer } from './printer.ts';
+import type { PrintedUpdate, Printer } from './printer.ts';
+import { batchesOf } from './sequence.ts';
 import { watchHeader } from './watch-header.ts';
 
 interface Codec<Message> {
@@ -39,7 +40,11 @@ export function protobufPrinter({ out }: PrinterOptions): Supported {
     put: (response) => write(codecs.PutResponse, response),
     del: (response) => write(codecs.DeleteRangeResponse, response),
     txn: (response) => write(codecs.TxnResponse, response),
-    watch: (update) => write(codecs.WatchResponse, watchResponse(update)),
+    watch: (update) => {
+      // Concatenated protobuf messages are read as one message. The events are its last field, so the bytes are the same.
+      write(codecs.WatchResponse, watchResponse(update));
+      for (const events of batchesOf(update.events)) write(codecs.WatchResponse, { ...EMPTY_WATCH_RESPONSE, events });
+    },
     leaseGrant: header,
     leaseTimeToLive: header,
     leaseList: header,
@@ -72,16 +77,27 @@ export function protobufPrinter({ out }: PrinterOptions): Supported {
   };
 }
 
-/** Like etcdctl, leaves out the watch ID and the cancel reason, and always includes a header. */
-function watchResponse(update: Parameters<Printer['watch']>[0]): pb.WatchResponse {
+const EMPTY_WATCH_RESPONSE: pb.WatchResponse = {
+  header: undefined,
+  watch_id: 0n,
+  created: false,
+  canceled: false,
+  compact_revision: 0n,
+  cancel_reason: '',
+  fragment: false,
+  events: [],
+};
+
+/**
+ * Returns a response without its events. Like etcdctl, leaves out the watch ID and the cancel reason, and always includes
+ * a header.
+ */
+function watchResponse(update: PrintedUpdate): pb.WatchResponse {
   return {
+    ...EMPTY_WATCH_RESPONSE,
     header: watchHeader(update) ?? { cluster_id: 0n, member_id: 0n, revision: 0n, raft_term: 0n },
-    watch_id: 0n,
     created: update.created,
     canceled: update.canceled,
     compact_revision: update.compactRevision,
-    cancel_reason: '',
-    fragment: false,
-    events: [...update.events],
   };
 }

@@ -8,6 +8,7 @@ import { utf8DecodeStrict } from '../../base/index.ts';
 import { decodedYamlPrinter } from './decoded/index.ts';
 import type { PrinterOptions } from './options.ts';
 import type { Printer } from './printer.ts';
+import { batchesOf, isSequence } from './sequence.ts';
 import { isZero, type Shape, shapePrinter, Struct } from './shapes/index.ts';
 import { printTo, type Sink } from './sink.ts';
 import { statusRows } from './status-columns.ts';
@@ -51,8 +52,6 @@ export function yamlPrinter(options: PrinterOptions): Partial<Printer> {
   };
 }
 
-const batchLength = 1000;
-
 /** Writes field by field and splits long lists into batches, so that no string has to hold a million keys. */
 function writeDocument(sink: Sink, shape: Shape, isHex: boolean): void {
   const fields = fieldsOf(shape);
@@ -61,14 +60,12 @@ function writeDocument(sink: Sink, shape: Shape, isHex: boolean): void {
     return;
   }
   for (const [name, value] of fields) {
-    if (!Array.isArray(value) || value.length === 0) {
+    if (!isSequence(value) || value.length === 0) {
       sink.text(dump({ [name]: toPlain(value, isHex, name) }, dumpOptions));
       continue;
     }
     sink.text(`${name}:\n`);
-    for (let from = 0; from < value.length; from += batchLength) {
-      sink.text(dump(toPlain(value.slice(from, from + batchLength), isHex, name), dumpOptions));
-    }
+    for (const batch of batchesOf(value)) sink.text(dump(toPlain(batch, isHex, name), dumpOptions));
   }
 }
 

@@ -88,7 +88,7 @@ function listPrinter(
   };
 }
 
-function* mapped<From, To>(items: readonly From[], change: (item: From) => To): Iterable<To> {
+function* mapped<From, To>(items: Iterable<From>, change: (item: From) => To): Iterable<To> {
   for (const item of items) yield change(item);
 }
 

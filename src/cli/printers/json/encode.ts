@@ -1,4 +1,5 @@
 import { quoteJson } from '../../../base/index.ts';
+import { isSequence, type Sequence } from '../sequence.ts';
 import { isZero, type Shape, Struct } from '../shapes/index.ts';
 import type { Sink } from '../sink.ts';
 
@@ -24,12 +25,12 @@ function writeWith(sink: Sink, before: string, shape: Shape | undefined): void {
 
 function writeInner(sink: Sink, before: string, shape: object): void {
   sink.text(before);
-  if (Array.isArray(shape)) writeArray(sink, shape);
+  if (isSequence(shape)) writeArray(sink, shape);
   else if (shape instanceof Struct) writeFields(sink, shape.fields);
   else writeMessage(sink, shape);
 }
 
-function writeArray(sink: Sink, items: readonly Shape[]): void {
+function writeArray(sink: Sink, items: Sequence<Shape>): void {
   let separator = '[';
   for (const item of items) {
     writeWith(sink, separator, item);

@@ -4,7 +4,6 @@
  * on.
  */
 import { formatDuration } from '../../../base/index.ts';
-import type { WatchUpdate } from '../../../client/index.ts';
 import type {
   LeaseGrantResponse,
   LeaseKeepAliveResponse,
@@ -16,7 +15,7 @@ import type {
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
 import type { EndpointFailure, EndpointHashKv, EndpointHealth, EndpointStatus } from '../endpoints.ts';
-import type { Printer } from '../printer.ts';
+import type { PrintedUpdate, Printer } from '../printer.ts';
 import { hex } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';
 import { type Field, isZero, type Shape, Struct, structOf } from './struct.ts';
@@ -201,7 +200,7 @@ function answerShape(op: ResponseOp): Shape {
 }
 
 /** Leaves the cancel reason empty, because it is only reported on stderr. */
-function watchShape(update: WatchUpdate): Shape {
+function watchShape(update: PrintedUpdate): Shape {
   return new Struct([
     ['Header', watchHeader(update) ?? {}],
     ['Events', update.events.length === 0 ? null : update.events],

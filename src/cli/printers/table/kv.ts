@@ -1,4 +1,3 @@
-import type { WatchUpdate } from '../../../client/index.ts';
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -7,7 +6,7 @@ import type {
   ResponseHeader,
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
-import type { Printer } from '../printer.ts';
+import type { PrintedUpdate, Printer } from '../printer.ts';
 import { keyText, valueText } from '../stored.ts';
 import { eventTypeName, hex16 } from '../text.ts';
 import { rowsOf, type Show } from './show.ts';
@@ -75,10 +74,11 @@ const kvCells = (kv: KeyValue, { isHex, valueOf }: How): string[] => [
 ];
 
 /** A progress notification has a revision but no events. */
-export function showUpdate(show: Show, { events, header, isProgressNotify }: WatchUpdate, how: How): void {
+export function showUpdate(show: Show, { events, header, isProgressNotify }: PrintedUpdate, how: How): void {
   if (isProgressNotify) show({ head: ['PROGRESS REVISION'], rows: [[revisionOf(header)]] });
   if (events.length === 0) return;
-  const hasPrevious = events.some(({ prev_kv: before }) => before !== undefined);
+  let hasPrevious = false;
+  for (const { prev_kv: before } of events) hasPrevious ||= before !== undefined;
   show({
     head: ['EVENT', 'KEY', 'VALUE', ...details, ...(hasPrevious ? ['PREVIOUS VALUE'] : [])],
     rows: rowsOf(events, ({ type, kv, prev_kv: before }) => [

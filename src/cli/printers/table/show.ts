@@ -1,4 +1,5 @@
 import type { PrinterOptions } from '../options.ts';
+import type { Sequence } from '../sequence.ts';
 import { printTo } from '../sink.ts';
 import { draw, type Listing } from './draw.ts';
 
@@ -15,7 +16,7 @@ export function showTo({ out, columns }: Pick<PrinterOptions, 'out' | 'columns'>
 
 /** Creates the row of each item lazily, when it is read. */
 export const rowsOf = <Item>(
-  items: readonly Item[],
+  items: Sequence<Item>,
   row: (item: Item) => readonly string[],
 ): Iterable<readonly string[]> => ({
   *[Symbol.iterator]() {

@@ -1,5 +1,10 @@
+import { load } from 'js-yaml';
+import { describe, expect, it } from 'vitest';
+import { List } from '../../../../src/base/list.ts';
+import { formats } from '../../../../src/cli/printers/index.ts';
 import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
-import { bytes, describePrinting } from './render.ts';
+import { WatchResponse } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
+import { bytes, describePrinting, render } from './render.ts';
 import { fieldsHeader, foo, header, jsonFoo, jsonHeader, update } from './samples.ts';
 
 const put = Event.fromPartial({
@@ -83,3 +88,27 @@ CancelReason: ''
     protobuf: '0a002001',
   },
 ]);
+
+describe('an update whose events are created when they are read, as in `history`', () => {
+  const eventAt = (index: number): Event =>
+    Event.fromPartial({ kv: { ...foo, mod_revision: BigInt(index + 1) }, prev_kv: index === 2400 ? foo : undefined });
+  const list = new List(eventAt, 2500);
+  const whole = update({ events: [...list] });
+
+  it.each(formats)('%s prints a lazy list of events like an array', async (format) => {
+    const { out } = await render(format, (printer) => printer.watch({ ...whole, events: list }));
+    expect(out.equals((await render(format, (printer) => printer.watch(whole))).out)).toBe(true);
+  });
+
+  it('protobuf prints several batches of events as one message', async () => {
+    const { out } = await render('protobuf', (printer) => printer.watch({ ...whole, events: list }));
+    const message = WatchResponse.fromPartial({ header: whole.header, events: [...list] });
+    expect(out.equals(WatchResponse.encode(message).finish())).toBe(true);
+  });
+
+  it('yaml prints several batches of events as one list', async () => {
+    const { out } = await render('yaml', (printer) => printer.watch({ ...whole, events: list }));
+    const events = [...list].map((_, index) => ({ kv: { mod_revision: index + 1 } }));
+    expect(load(out.toString())).toMatchObject({ Events: events });
+  });
+});
