@@ -10,16 +10,24 @@ const COMMAND = /(?<=^|: )(?:sudo |env )?(?:etcdctl|etcdutl|kubectl|kubeadm|syst
 /** A word of a shell command. Quotes may contain spaces. */
 const SHELL_WORD = /(?:\$'(?:[^'\\]|\\.)*'|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|\S)+/g;
 
+/** A word of a sentence. A command in backticks counts as one word, because it could not be copied from two lines. */
+const PROSE_WORD = /(?:`[^`]*`|[^ ])+/g;
+
 /** Breaks a text at spaces only. A word that is too long, such as a URL or a flag, stays whole. */
 export const wrapWords = (text: string, width: number): string[] => fill(text.split(' '), width);
 
-/** Like `wrapWords`, but a command that does not fit is put on separate lines that are continued with backslashes. */
+/**
+ * Like `wrapWords`, but a command in backticks stays whole. A command at the end of the text that does not fit is put on
+ * separate lines that are continued with backslashes.
+ */
 export function wrapAdvice(text: string, width: number): string[] {
+  if (displayWidth(text) <= width) return [text];
   const at = text.search(COMMAND);
-  if (at < 0 || displayWidth(text) <= width) return wrapWords(text, width);
-  const prose = at === 0 ? [] : wrapWords(text.slice(0, at).trimEnd(), width);
-  return [...prose, ...wrapCommand(text.slice(at), width)];
+  if (at < 0) return wrapProse(text, width);
+  return [...wrapProse(text.slice(0, at), width), ...wrapCommand(text.slice(at), width)];
 }
+
+const wrapProse = (text: string, width: number): string[] => fill(text.match(PROSE_WORD) ?? [], width);
 
 /** Breaks a shell command between its words, and continues each line with a backslash. */
 export function wrapCommand(command: string, width: number): string[] {

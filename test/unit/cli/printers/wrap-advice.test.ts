@@ -15,6 +15,15 @@ it('wrapAdvice does not change advice that fits on one line', () => {
   expect(wrapAdvice('run: etcdctl defrag', 40)).toEqual(['run: etcdctl defrag']);
 });
 
+it('wrapAdvice does not break a line inside a command in backticks', () => {
+  expect(wrapAdvice('first run `etcdctl compaction --latest`, and then: etcdctl defrag', 24)).toEqual([
+    'first run',
+    '`etcdctl compaction --latest`,',
+    'and then:',
+    'etcdctl defrag',
+  ]);
+});
+
 it('a command that wrapAdvice splits over several lines gives the shell the same arguments', () => {
   const command = `etcdctl del '/a key: with spaces' --prefix --endpoints=10.0.0.1:2379 $'it\\'s a\\ttab'`;
   const [prose, ...lines] = wrapAdvice(`delete them: ${command}`, 24);
