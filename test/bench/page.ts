@@ -64,6 +64,7 @@ const ROWS: readonly Row[] = [
     goalIsCpu: true,
   },
   { ...MILLION, label: '`rollback`, 1M keys', contender: 'rollback' },
+  { ...MILLION, label: '`history --prefix`, 1M events', contender: 'history' },
   { ...MILLION, label: '`history --prefix`, 1M events', contender: 'history, on Node', isOnNode: true },
   { ...SALVAGE, label: '`salvage`, 2 GiB', contender: 'ours, salvage' },
   { ...SALVAGE, label: '`salvage`, 2 GiB and a log' },

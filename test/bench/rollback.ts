@@ -14,7 +14,8 @@ const DELETED_AT_ONCE = 20_000;
 
 interface Commands {
   readonly importing: Contender;
-  readonly history: Contender;
+  /** The standalone executable, and the build for Node.js. */
+  readonly history: readonly Contender[];
   /** Back to the state of the cluster at the time of this call. */
   readonly rollback: () => Contender;
 }
@@ -32,7 +33,7 @@ export async function rollbackBench(report: Report, release: EtcdRelease): Promi
   await withExport(release, 1_000_000, async ({ importing, history, rollback }) => {
     report.section('Memory for 1000000 keys', { goal: 'less than 250 MB' });
     report.note(`Values have ${VALUE_BYTES} bytes, and each revision has 128 keys.`);
-    const first = await inTurn([importing, history], 1, { warmUps: 0 });
+    const first = await inTurn([importing, ...history], 1, { warmUps: 0 });
     report.compare(new Map([...first, ...(await inTurn([rollback()], 1, { warmUps: 0 }))]));
   });
 }
@@ -61,9 +62,13 @@ async function withExport(
       prepare,
       quiet: true,
     });
+    const history = [...connection, 'history', '/k/', '--prefix'];
     await measure({
       importing: writer('import', file),
-      history: { ...nodeTool([...connection, 'history', '/k/', '--prefix']), name: 'history, on Node' },
+      history: [
+        { name: 'history', argv: [standalonePath('etcdctl'), ...history] },
+        { ...nodeTool(history), name: 'history, on Node' },
+      ],
       rollback: () =>
         writer(
           'rollback',
