@@ -42,8 +42,12 @@ export function protobufPrinter({ out }: PrinterOptions): Supported {
     txn: (response) => write(codecs.TxnResponse, response),
     watch: (update) => {
       // Concatenated protobuf messages are read as one message. The events are its last field, so the bytes are the same.
-      write(codecs.WatchResponse, watchResponse(update));
-      for (const events of batchesOf(update.events)) write(codecs.WatchResponse, { ...EMPTY_WATCH_RESPONSE, events });
+      let otherFields = watchResponse(update);
+      if (update.events.length === 0) write(codecs.WatchResponse, otherFields);
+      for (const events of batchesOf(update.events)) {
+        write(codecs.WatchResponse, { ...otherFields, events });
+        otherFields = EMPTY_WATCH_RESPONSE;
+      }
     },
     leaseGrant: header,
     leaseTimeToLive: header,

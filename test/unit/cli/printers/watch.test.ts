@@ -89,6 +89,11 @@ CancelReason: ''
   },
 ]);
 
+it('protobuf prints an ordinary watch response with one write, because responses have no separator', async () => {
+  const { writes } = await render('protobuf', (printer) => printer.watch(update({ events: [put, deletion] })));
+  expect(writes).toBe(1);
+});
+
 describe('an update whose events are created when they are read, as in `history`', () => {
   const eventAt = (index: number): Event =>
     Event.fromPartial({ kv: { ...foo, mod_revision: BigInt(index + 1) }, prev_kv: index === 2400 ? foo : undefined });
