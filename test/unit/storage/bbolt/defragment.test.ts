@@ -49,12 +49,11 @@ describe('a compacted copy of a file', () => {
 describe('runSteps', () => {
   it("runSteps returns the generator's result and lets other tasks run", async () => {
     let turns = 0;
-    let others = 0;
-    const timer = setInterval(() => others++, 1);
-    await expect(runSteps(busy(100), { onTurn: () => turns++ })).resolves.toBe('done');
-    clearInterval(timer);
+    let hasTimerFired = false;
+    setTimeout(() => (hasTimerFired = true), 1);
+    const steps = busyUntil(() => hasTimerFired);
+    await expect(runSteps(steps, { onTurn: () => turns++ })).resolves.toBe('done');
     expect(turns).toBeGreaterThan(0);
-    expect(others).toBeGreaterThan(0);
   });
 
   it("an aborted runSteps stops between steps and runs the generator's cleanup", async () => {
@@ -77,9 +76,10 @@ describe('runSteps', () => {
   });
 });
 
-function* busy(ms: number): Generator<void, string> {
-  for (const until = performance.now() + ms; performance.now() < until; ) yield;
-  return 'done';
+/** Gives up after 30 seconds, because the test's own timeout cannot fire while the event loop is blocked. */
+function* busyUntil(isDone: () => boolean): Generator<void, string> {
+  for (const until = performance.now() + 30_000; !isDone() && performance.now() < until; ) yield;
+  return isDone() ? 'done' : 'gave up';
 }
 
 function* failing(): Generator<void, never> {
