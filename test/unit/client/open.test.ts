@@ -49,11 +49,14 @@ describe('a client', () => {
     const server = await double({ range: () => ({ count: 3n }) });
     const connect = vi.spyOn(Socket.prototype, 'connect');
     cleanups.push(() => connect.mockRestore());
+    // Other test files share this process, and their requests may still be connecting.
+    const port = Number(server.endpoint.split(':').at(-1));
+    const attempts = () => connect.mock.calls.flat(2).filter((options) => Number(Object(options).port) === port);
     const client = await open([server.endpoint]);
     await new Promise(setImmediate);
-    expect(connect).not.toHaveBeenCalled();
+    expect(attempts()).toEqual([]);
     await client.kv.range({ key });
-    expect(connect).toHaveBeenCalledOnce();
+    expect(attempts()).toHaveLength(1);
   });
 
   it('a call is fast even if one endpoint is down', async () => {
