@@ -79,20 +79,21 @@ describe('Kubernetes’ access pattern', () => {
           }
         }
       });
-      const reflecting = reflectors.map((reflector) => reflector.run(isOver));
+      const reflecting = reflectors.map((reflector) => reflector.run());
       await Promise.all([...controllers.map((each) => each.run(isOver)), ...listing, ...compacting]);
 
       // The events' leases expire, and all watchers see the deletions.
       const api = new ApiServer(channelAt(0));
-      while ((await api.list('/registry/events/')).items.length > 0) await sleep(100);
+      await expect.poll(async () => (await api.list('/registry/events/')).items, { interval: 100 }).toEqual([]);
       const { revision } = await api.list('/registry/');
-      while (history.revision < revision) await sleep(20);
+      await expect.poll(() => history.revision).toBe(revision);
+      await expect.poll(() => reflectors.map((each) => each.revision)).toEqual(reflectors.map(() => revision));
       all.cancel();
-      for (const reflector of reflectors) while (reflector.revision < revision) await sleep(20);
+      for (const reflector of reflectors) reflector.stop();
+      await Promise.all([listening, ...reflecting]);
       const copies = reflectors.map(({ items }) => items.join());
       const hashes = await Promise.all(channels.map((channel) => channel.unary(maintenance.hashKV, { revision })));
       for (const channel of channels) channel.close();
-      await Promise.all([listening, ...reflecting]);
 
       const deeds = controllers.reduce(
         (sum, each) => {

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
-import type { Channel } from '../../../../src/protocol/grpc/index.ts';
+import { type Channel, GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { Event, WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import type { Random } from '../../../support/random.ts';
 import { type ApiServer, isCompacted, isUnavailable } from './apiserver.ts';
@@ -26,6 +25,8 @@ export class Reflector {
   readonly #copy = new Map<string, bigint>();
   /** The copy contains all changes up to this revision. */
   #revision = 0n;
+  #isStopped = false;
+  #cancelWatch: (() => void) | undefined;
 
   constructor(prefix: string, api: ApiServer, channel: Channel, random: Random) {
     this.#prefix = prefix;
@@ -42,12 +43,18 @@ export class Reflector {
     return [...this.#copy].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([key, mod]) => `${key}@${mod}`);
   }
 
-  async run(isOver: () => boolean): Promise<void> {
-    let isFresh = false;
-    while (!isOver()) {
-      if (!isFresh) await this.#list();
-      isFresh = await this.#watch(isOver);
+  /** Runs until `stop` is called, because the copy must still follow the changes that come after the last write. */
+  async run(): Promise<void> {
+    await this.#list();
+    while (!this.#isStopped) {
+      const canResume = await this.#watch();
+      if (!canResume) await this.#list();
     }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelWatch?.();
   }
 
   async #list(): Promise<void> {
@@ -73,39 +80,37 @@ export class Reflector {
    * Watches for a limited time, to simulate broken connections.
    * @returns whether the next watch can resume from the current revision
    */
-  async #watch(isOver: () => boolean): Promise<boolean> {
+  async #watch(): Promise<boolean> {
     const call = this.#channel.open(watch.watch);
-    const length = sleep(LEAST_WATCH_MS + this.#random.below(WATCH_VARIES_MS)).then(async () => {
-      // The last watch stays open until it has seen all events.
-      if (!isOver()) call.cancel();
-    });
+    this.#cancelWatch = () => call.cancel();
+    const timer = setTimeout(this.#cancelWatch, LEAST_WATCH_MS + this.#random.below(WATCH_VARIES_MS));
     this.resumptions += 1;
-    await call.write({
-      create_request: {
-        key: Buffer.from(this.#prefix),
-        range_end: Buffer.from(this.#prefix.replace(/\/$/, '0')),
-        start_revision: this.#revision + 1n,
-        progress_notify: true,
-        prev_kv: true,
-      },
-    });
-    let isFresh = true;
     try {
+      await call.write({
+        create_request: {
+          key: Buffer.from(this.#prefix),
+          range_end: Buffer.from(this.#prefix.replace(/\/$/, '0')),
+          start_revision: this.#revision + 1n,
+          progress_notify: true,
+          prev_kv: true,
+        },
+      });
       for await (const response of call) {
         if (response.canceled) {
           if (response.compact_revision <= this.#revision) {
             this.faults.push(`cancelled at ${this.#revision}: ${response.cancel_reason} ${response.compact_revision}`);
           }
-          isFresh = false;
-          break;
+          return false;
         }
         this.#take(response);
       }
-    } catch {
-      // This client canceled the watch itself.
+    } catch (error) {
+      const isOwnCancellation = error instanceof GrpcError && error.code === StatusCode.Canceled;
+      if (!isOwnCancellation && !isUnavailable(error)) throw error;
+    } finally {
+      clearTimeout(timer);
     }
-    await length;
-    return isFresh;
+    return true;
   }
 
   #take(response: WatchResponse): void {
