@@ -47,6 +47,8 @@ export class Store {
   readonly keysAt = new Map<string, Keys>();
   readonly #maxTxnOps: number;
   #user: GatewayUser | undefined;
+  /** The token for each member. A login for every call would slow down the logins of the commands under test. */
+  readonly #tokens = new Map<number, Promise<string>>();
 
   constructor(servers: Servers, maxTxnOps = 128) {
     this.servers = servers;
@@ -58,9 +60,27 @@ export class Store {
   }
 
   async callOnce<Answer extends object>(path: string, body: object = {}, member = 0): Promise<Answer> {
-    const gateway = new Gateway(new URL(this.servers.members[member]!.gatewayUrl).host);
     try {
-      if (this.#user) await gateway.login(this.#user);
+      return await this.#send<Answer>(member, path, body, await this.#tokenFor(member));
+    } catch (error) {
+      // The login may have failed, or the member may have lost its tokens in a restart.
+      this.#tokens.delete(member);
+      throw error;
+    }
+  }
+
+  #tokenFor(member: number): Promise<string> | undefined {
+    if (this.#user !== undefined && !this.#tokens.has(member)) {
+      const token = this.#send<{ token: string }>(member, 'auth/authenticate', this.#user).then((login) => login.token);
+      this.#tokens.set(member, token);
+    }
+    return this.#tokens.get(member);
+  }
+
+  async #send<Answer extends object>(member: number, path: string, body: object, token?: string): Promise<Answer> {
+    const gateway = new Gateway(new URL(this.servers.members[member]!.gatewayUrl).host);
+    gateway.token = token;
+    try {
       return await gateway.call<Answer>(path, body);
     } finally {
       gateway.close();

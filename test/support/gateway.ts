@@ -27,10 +27,11 @@ export interface Header {
 }
 
 export class Gateway {
+  /** The token that is sent with each call. */
+  token: string | undefined;
   readonly #url: string;
   readonly #agent: HttpAgent | HttpsAgent;
   #api = 'v3';
-  #token: string | undefined;
 
   /** `endpoint` is host:port. */
   constructor(endpoint: string, tls?: GatewayTls) {
@@ -57,14 +58,9 @@ export class Gateway {
     return answer;
   }
 
-  /** The token of the user who is logged in. */
-  get token(): string | undefined {
-    return this.#token;
-  }
-
   /** Sends further calls as this user. */
   async login(user: GatewayUser): Promise<void> {
-    this.#token = (await this.call<{ token: string }>('auth/authenticate', user)).token;
+    this.token = (await this.call<{ token: string }>('auth/authenticate', user)).token;
   }
 
   /** The value of a metric without labels. */
@@ -81,7 +77,7 @@ export class Gateway {
 
   #send(method: string, path: string, body = ''): Promise<{ status: number; text: string }> {
     const request = this.#url.startsWith('https') ? httpsRequest : httpRequest;
-    const headers = this.#token === undefined ? {} : { authorization: this.#token };
+    const headers = this.token === undefined ? {} : { authorization: this.token };
     return new Promise((resolve, reject) => {
       const sent = request(
         this.#url + path,
