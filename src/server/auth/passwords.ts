@@ -1,4 +1,4 @@
-import { compare, genSalt, genSaltSync, hash, hashSync } from 'bcryptjs';
+import { compare, compareSync, genSalt, genSaltSync, getRounds, hash, hashSync } from 'bcryptjs';
 import { utf8Decode, utf8Encode } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 
@@ -32,7 +32,11 @@ export async function hashPassword(password: string, cost: number): Promise<stri
  */
 export async function isPassword(password: string, stored: Uint8Array): Promise<boolean> {
   const hashed = utf8Decode(stored);
-  return HASH.test(hashed) && (await inTurn(async () => await compare(password, hashed)));
+  if (!HASH.test(hashed)) return false;
+  // The lowest cost is the default of embedded clusters, and takes about 2 ms. In the queue, each check would also wait
+  // for two turns of the event loop, so that a burst of logins to a busy server would take seconds.
+  if (getRounds(hashed) === MIN_COST) return compareSync(password, hashed);
+  return await inTurn(async () => await compare(password, hashed));
 }
 
 let last: Promise<unknown> = Promise.resolve();

@@ -52,6 +52,17 @@ describe('passwords', () => {
     expect(order).toEqual(['first', 'second', 'third true']);
   });
 
+  it('a password of the lowest cost is checked without waiting for other computations', async () => {
+    const cheap = Buffer.from(await hashPassword('secret', 4), 'base64');
+    const order: string[] = [];
+    await Promise.all([
+      hashPassword('x', 10).then(() => order.push('slow hash')),
+      isPassword('secret', cheap).then((is) => order.push(`right ${is}`)),
+      isPassword('other', cheap).then((is) => order.push(`wrong ${is}`)),
+    ]);
+    expect(order).toEqual(['right true', 'wrong false', 'slow hash']);
+  });
+
   it.each([
     [4, 4],
     [10, 10],
