@@ -43,7 +43,7 @@ const SYMPTOMS: readonly (readonly string[])[] = [
   ['member-down', 'member-unreachable', 'member-not-started', 'learner-not-started', 'learner-unreachable'],
   ['no-leader', 'member-cut-off', 'read-failed', 'leaders-differ', 'terms-differ', 'even-voters'],
   ['peers-unreachable', 'endpoint-unreachable', 'endpoint-not-a-member'],
-  ['member-without-leader', 'certificate-refused', 'no-answer', 'release-data-fault'],
+  ['member-without-leader', 'certificate-refused', 'no-answer', 'release-data-fault', 'gateway-off'],
 ];
 
 /**

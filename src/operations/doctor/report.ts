@@ -91,6 +91,7 @@ export type FindingCode =
   | 'peers-behind-proxy'
   | 'data-locked'
   | 'data-in-memory'
+  | 'gateway-off'
   | 'peers-unreachable'
   | 'data-not-writable'
   | 'data-unreadable'
@@ -219,8 +220,11 @@ export interface DoctorReport {
   readonly tookMs: number;
 }
 
-/** Whether a finding is only advice about the etcd release. Advice never fails a check, even with `--strict`. */
-export const isAdvice = ({ code }: Finding): boolean => code === 'release-data-fault';
+/**
+ * Whether a finding is only advice about the etcd release, which a healthy cluster can get too. Advice never fails a
+ * check, even with `--strict`.
+ */
+export const isAdvice = ({ code }: Finding): boolean => code === 'release-data-fault' || code === 'gateway-off';
 
 /** Whether a check has found nothing, and was not skipped as a whole. */
 export const hasPassed = ({ findings, skipped, measured }: CheckResult): boolean =>

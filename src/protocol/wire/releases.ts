@@ -26,6 +26,10 @@ const SINCE = {
    * `--client-cert-auth`.
    */
   authorityRequiresCertificates: ['3.4.0'],
+  /** Older servers lack `--enable-grpc-gateway`, and always serve the JSON gateway. */
+  gatewayFlag: ['3.4.0'],
+  /** The JSON gateway is on by default even if the settings come from a configuration file. */
+  gatewayWithConfigFile: ['3.5.0'],
   /** Older servers crash when they apply a role without a name. */
   roleNameCheck: ['3.4.0'],
   /**

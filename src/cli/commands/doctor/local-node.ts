@@ -99,6 +99,7 @@ function settingsOf(view: MemberDefinition, onPath: (path: string) => unknown): 
   const inEffect = view.settings.flatMap(({ flag }) => settingOf(view, flag) ?? []);
   return {
     source: view.source,
+    configFile: view.configFile,
     flags: new Map(inEffect.map(({ flag, value }) => [flag, value])),
     isComplete: view.gaps.length === 0,
     pathOf(path) {

@@ -3,6 +3,7 @@ import { supports } from '../../../protocol/wire/releases.ts';
 import { isAnswering } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
 import type { Observation } from '../finding.ts';
+import { hasGateway } from '../node/gateway.ts';
 import { currentSettings, type PeerUrls } from '../node/identity.ts';
 import type { LocalNode } from '../node/local-node.ts';
 import { addressOf, dialingPair, isOn } from '../node/settings.ts';
@@ -31,6 +32,7 @@ export async function checkLocalCertificates(
   const known = {
     peers,
     authorityRequiresCertificates: versions.every((version) => supports(version, 'authorityRequiresCertificates')),
+    hasGateway: hasGateway(node.settings, versions),
   };
   const context = { node, now: facts.now, renewal };
   // Skip a host of a certificate file if a certificate that is valid for that host was served there. A proxy in front

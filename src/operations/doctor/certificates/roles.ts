@@ -49,6 +49,7 @@ interface Circumstances {
    * `--client-cert-auth`.
    */
   readonly authorityRequiresCertificates: boolean;
+  readonly hasGateway: boolean;
   readonly peers: PeerUrls;
 }
 
@@ -88,12 +89,10 @@ function serverRoles({ apiServer }: LocalNode, settings: MemberSettings, known: 
   if (pair === undefined) return [];
   const servers = apiServer === undefined ? [] : ownServers(apiServer, settings);
   const caFile = servers.length > 0 ? apiServer?.caFile : undefined;
-  // etcd's JSON gateway connects to its own member as a client. In older releases, the gateway is off by default if a
-  // configuration file is used.
-  const hasGateway = !settings.flags.has('enable-grpc-gateway') || isOn(settings, 'enable-grpc-gateway');
+  // etcd's JSON gateway connects to its own member as a client.
   const gatewayPair = pairOf(settings, 'client-');
   const gatewayUses: Role['uses'] =
-    hasGateway && requiresCertificates(settings, '', known)
+    known.hasGateway && requiresCertificates(settings, '', known)
       ? [{ use: 'clientAuth', effect: { level: 'warn', text: 'its JSON gateway fails and logs "bad certificate"' } }]
       : [];
   const server: Role = {

@@ -10,6 +10,7 @@ import type { Finding } from '../report.ts';
 import { addressFindings, nameFindings } from './addresses.ts';
 import { lockFindings, memoryFindings, proxyFindings } from './environment.ts';
 import { spaceFindings } from './free-space.ts';
+import { gatewayFindings } from './gateway.ts';
 import { localName } from './identity.ts';
 import { membershipFindings } from './membership.ts';
 import { nextStartFindings } from './next-start.ts';
@@ -52,6 +53,7 @@ export const checkNode: Check = async (facts) => {
     ...proxyFindings(situation),
     ...volumes.flatMap((volume) => memoryFindings(situation, volume)),
     ...apiServerFindings(situation),
+    ...gatewayFindings(situation),
   ];
   const isExplained = causes.some(({ level }) => level === 'fail');
   const all = [...causes, ...(isExplained ? [] : symptoms(situation)), ...identity(situation)];

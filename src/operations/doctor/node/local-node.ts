@@ -13,6 +13,8 @@ import type { RefusedSetting } from '../../../upgrade/index.ts';
 export interface MemberSettings {
   /** The manifest, unit, environment file or configuration file, or `/proc/PID`. */
   readonly source: string;
+  /** The configuration file, if the settings come from such a file instead of from flags and variables. */
+  readonly configFile: string | undefined;
   /**
    * The values by flag name, without dashes. A value is undefined if it is known only when etcd starts. Values may be
    * secret.

@@ -113,6 +113,20 @@ describe('the certificate files of a node', () => {
     expect(await onNode(files, { version, flags: { 'peer-client-cert-auth': 'true' } })).toHaveLength(1);
   });
 
+  it.each([
+    ['3.4.23', undefined, {}, 1],
+    ['3.4.23', undefined, { 'enable-grpc-gateway': 'false' }, 0],
+    ['3.4.23', 'etcd.yaml', {}, 0],
+    ['3.4.23', 'etcd.yaml', { 'enable-grpc-gateway': 'true' }, 1],
+    ['3.5.30', 'etcd.yaml', {}, 1],
+  ])(
+    'the server certificate needs clientAuth only if the gateway is on (etcd %s, configuration file %s, %j)',
+    async (version, configFile, flags, warnings) => {
+      const node = { settings: { ...settingsOf({ ...tlsFlags, ...flags }), configFile } };
+      expect(await onNode(await pair('server', { usages: ['server'] }), { version, node })).toHaveLength(warnings);
+    },
+  );
+
   it('certificate files are not checked if the member does not use TLS', async () => {
     const flags = { 'listen-client-urls': 'http://10.0.0.1:2379', 'listen-peer-urls': 'http://10.0.0.1:2380' };
     expect(await onNode({ 'server.crt': undefined, 'peer.crt': undefined }, { flags })).toEqual([]);

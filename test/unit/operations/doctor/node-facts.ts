@@ -23,7 +23,7 @@ export function settingsOf(changes: Flags = {}): MemberSettings {
     ...changes,
   };
   const set = Object.entries(flags).filter(([, value]) => value !== undefined);
-  return { source: 'etcd.yaml', flags: new Map(set), isComplete: true, pathOf: (path) => path };
+  return { source: 'etcd.yaml', configFile: undefined, flags: new Map(set), isComplete: true, pathOf: (path) => path };
 }
 
 export const dataOf = (clusterId: bigint, changes: Partial<DataDirectory> = {}): DataDirectory => ({
