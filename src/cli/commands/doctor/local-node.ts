@@ -90,7 +90,8 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
       const loaded = { ...(pair && unlessUnreadable(() => load(pair))), ca: '', skipVerify: true };
       const tls = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: true, loaded };
       const answer = await askPeer(url, { ...reach, tls: /^(https|unixs):/.test(url) ? tls : undefined }, timeoutMs);
-      return answer.kind === 'etcd' ? answer : undefined;
+      if (answer.kind === 'etcd') return answer;
+      return answer.kind === 'locked' ? 'locked' : undefined;
     },
   };
 }

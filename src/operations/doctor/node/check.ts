@@ -120,9 +120,7 @@ function symptoms(situation: Situation): Finding[] {
     isAlone &&
     (isRunning || (stored?.kind === 'empty' && node.settings.flags.get('initial-cluster-state') === 'existing'))
   ) {
-    const text = `no other member answers at its peer URL: ${asked.join(', ')}`;
-    const fix = `start the other members, and make these URLs reachable; if their data is lost: ${etcdctl`help recovery`}`;
-    return [{ level: 'fail', code: 'peers-unreachable', text, fix }];
+    return [{ level: 'fail', code: 'peers-unreachable', ...describeSilentPeers(situation) }];
   }
   if (isRunning) return [];
   const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
@@ -133,6 +131,20 @@ function symptoms(situation: Situation): Finding[] {
   const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
   const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
   return [{ level: 'fail', code: 'member-stopped', text, fix: `${startFix(situation)}${inspect}` }];
+}
+
+/** Peers that listen are not down, so the advice must not lead to a recovery of the cluster. */
+function describeSilentPeers({ asked, locked }: Situation): Pick<Finding, 'text' | 'fix'> {
+  if (locked.length > 0) {
+    return {
+      text: `other members listen at ${locked.join(', ')}, but requests with this member's peer certificate fail there`,
+      fix: 'run doctor as root, and correct what the check "certificates" finds; if it finds nothing, the logs of the other members say why they reject the connection',
+    };
+  }
+  return {
+    text: `no other member answers at its peer URL: ${asked.join(', ')}`,
+    fix: `start the other members, and make these URLs reachable; if their data is lost: ${etcdctl`help recovery`}`,
+  };
 }
 
 const identity = ({ stored }: Situation): Observation[] =>

@@ -205,6 +205,9 @@ export interface LocalNode {
   /** Returns why the member's user cannot write its data. */
   writeProblem(): AccessProblem | undefined;
   tryCertificate(url: string, pair: PairFiles): Promise<Reception>;
-  /** Requests the member list from a peer URL, using the member's peer certificate. Returns undefined if that fails. */
-  askPeer(url: string): Promise<ClusterList | undefined>;
+  /**
+   * Requests the member list from a peer URL, using the member's peer certificate. Returns `locked` if a TLS server
+   * listens there but the request fails with that certificate, and undefined after any other failure.
+   */
+  askPeer(url: string): Promise<ClusterList | 'locked' | undefined>;
 }

@@ -30,6 +30,8 @@ export interface Situation {
   readonly isRunning: boolean;
   /** The peer URLs of other members that were asked. */
   readonly asked: readonly string[];
+  /** The URLs in `asked` at which a TLS server listens, but at which the member's peer certificate does not work. */
+  readonly locked: readonly string[];
   /** Undefined if no other member has answered, or none had to be asked. */
   readonly other: OtherCluster | undefined;
 }
@@ -55,7 +57,7 @@ export async function surveyNode(facts: Facts, node: LocalNode): Promise<Situati
   // If the member already shares a leader with other members, do not contact the peers in its --initial-cluster,
   // because that flag may be years old.
   const isSettled = own !== undefined && followsLeader(own) && known.length > 1;
-  const [{ asked, accounts }, isRunning] = await Promise.all([
+  const [{ asked, locked, accounts }, isRunning] = await Promise.all([
     askPeers(node, isSettled ? [] : named, ownUrls),
     own !== undefined || node.process !== undefined || answersAt(node, advertised, stored),
   ]);
@@ -63,7 +65,7 @@ export async function surveyNode(facts: Facts, node: LocalNode): Promise<Situati
   const given = own ? [] : answering.map(({ member }) => ({ url: member.peerURLs[0] ?? '', list: cluster }));
   const related = given.filter(({ list }) => rankOf(list, stored, advertised) > 0 || stored?.kind === 'empty');
   const other = chooseCluster([...accounts, ...related], stored, advertised);
-  return { node, now: facts.now, settings, stored, storedList, own, isRunning, asked, other };
+  return { node, now: facts.now, settings, stored, storedList, own, isRunning, asked, locked, other };
 }
 
 function isOwn(
@@ -85,23 +87,27 @@ const isStranger = (node: LocalNode, { clusterId }: ClusterList, stored: StoredD
   node.isStopped && stored?.kind === 'member' && stored.clusterId !== clusterId;
 
 const answersAt = async (node: LocalNode, urls: readonly string[], stored: StoredData | undefined): Promise<boolean> =>
-  (await Promise.all(urls.map((url) => node.askPeer(url)))).some((list) => list && !isStranger(node, list, stored));
+  (await Promise.all(urls.map((url) => node.askPeer(url)))).some(
+    (list) => typeof list === 'object' && !isStranger(node, list, stored),
+  );
 
 /** Asks the given peer URLs, and then any further peer URLs that appear in their answers. */
 async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: readonly string[]) {
   const asked = new Set<string>();
+  const locked: string[] = [];
   const round = async (wanted: readonly string[]): Promise<PeerReport[]> => {
     const fresh = [...new Set(wanted)].filter((url) => !asked.has(url) && !ownUrls.includes(url));
     for (const url of fresh) asked.add(url);
     const answers = await Promise.all(fresh.map(async (url) => ({ url, list: await node.askPeer(url) })));
-    return answers.flatMap(({ url, list }) => (list ? { url, list } : []));
+    locked.push(...answers.filter(({ list }) => list === 'locked').map(({ url }) => url));
+    return answers.flatMap(({ url, list }) => (typeof list === 'object' ? { url, list } : []));
   };
   const first = await round(urls);
   // Do not follow the peer URLs in a list that has a single member. Such a list may use localhost, which from here
   // would lead to this node instead of that member's host.
   const lists = first.map(({ list }) => list.members).filter((members) => members.length > 1);
   const second = await round(lists.flat().flatMap(({ peerURLs }) => peerURLs));
-  return { asked: [...asked], accounts: [...first, ...second] };
+  return { asked: [...asked], locked, accounts: [...first, ...second] };
 }
 
 /** How closely a cluster is related to this member; 0 if nothing relates them. */

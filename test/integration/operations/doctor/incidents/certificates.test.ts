@@ -2,13 +2,14 @@
  * Faults in certificates other than the caller's. etcd keeps connections open, so most faults break only new
  * connections.
  */
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { type Authority, issueAuthority, type Subject } from '../../../../../src/server/pki/index.ts';
 import { manifest } from '../../../../support/node-layouts.ts';
 import { describeIncidents } from './incident.ts';
 import { follow, MANIFESTS, onNode, put } from './on-node.ts';
-import { endpointsOf, type Flags, type Host, initialCluster, type Scene } from './scene.ts';
+import { endpointsOf, eventually, type Flags, type Host, initialCluster, type Scene } from './scene.ts';
 
 const DAY_MS = 86_400_000;
 const until = (days: number) => ({
@@ -157,6 +158,24 @@ describeIncidents("certificates other than the caller's", [
       return onNode(scene, scene.host(1));
     },
     cure: (scene) => issue(scene, 'm1/peer'),
+  },
+  {
+    cause: 'keys that do not belong to their certificates, without blaming the other members',
+    code: 'certificate-key-mismatch',
+    async build(scene) {
+      await secured(scene, 3);
+      const pki = join(scene.directory, 'pki');
+      for (const stem of ['server', 'peer']) copyFileSync(join(pki, 'admin.key'), join(pki, `m1/${stem}.key`));
+      return onNode(scene, scene.host(1));
+    },
+    async cure(scene) {
+      await eventually(async () => {
+        const { output } = await scene.doctor(...onNode(scene, scene.host(1)));
+        expect(output).toContain('other members listen at');
+        expect(output).not.toMatch(/no other member answers|help recovery/);
+      });
+      for (const stem of ['server', 'peer']) await issue(scene, `m1/${stem}`);
+    },
   },
   {
     cause: 'a renewed authority that the running member has not read',
