@@ -1,11 +1,12 @@
-import { etcdctl, formatSize } from '../../../base/index.ts';
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { formerMemberFix, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus, withMetrics } from '../../cluster/index.ts';
+import { formerMemberFix, isLockAlarm, LOCK_ALARM_NAME, type MemberStatus } from '../../cluster/index.ts';
 import type { Facts } from '../facts.ts';
 import { measured, memberName, notCheckedInReach } from '../finding.ts';
 import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
 import { fixForFullKeys } from './growth.ts';
+import { roomInLargestQuota } from './quotas.ts';
 
 type Alarm = NonNullable<MemberStatus['alarms']>[number];
 
@@ -38,12 +39,6 @@ export async function nospaceFix(facts: Facts): Promise<string> {
 }
 
 /**
- * Whether a database is far enough below its quota. A request raises NOSPACE if it would exceed the quota, so even the
- * largest requests must fit.
- */
-const hasRoom = (size: number, quota: number): boolean => size < 0.8 * quota && quota - size > 16_000_000;
-
-/**
  * Returns the fix for NOSPACE if no data has to be removed. That is the case if the databases are no longer full, or if
  * only some members have too small a quota.
  */
@@ -51,18 +46,12 @@ async function fixThatKeepsData(facts: Facts): Promise<string | undefined> {
   // Do not suggest `alarm disarm` if it would also remove a CORRUPT alarm, or the alarm that `defrag` uses as its lock.
   const alarms = (await facts.statusesWithAlarms()).flatMap((status) => status.alarms ?? []);
   if (alarms.some(({ id, alarm }) => alarm !== 'NOSPACE' || isLockAlarm(id))) return undefined;
-  const databases = (await facts.metrics()).flatMap(({ state: { member, status }, metrics }) => {
-    const quota = Number(withMetrics(status, metrics.samples ?? []).dbSizeQuota ?? 0n);
-    return quota > 0 ? { name: memberName(member), size: Number(status.dbSize), quota } : [];
-  });
-  if (facts.isBehindProxy || databases.length < facts.members.length) return undefined;
-  const largest = Math.max(...databases.map(({ quota }) => quota));
-  if (!databases.every(({ size }) => hasRoom(size, largest))) return undefined;
-  const full = databases.filter(({ size, quota }) => !hasRoom(size, quota));
+  const room = await roomInLargestQuota(facts);
+  if (room === undefined) return undefined;
   const disarm = etcdctl`alarm disarm`;
-  if (full.length === 0) return `every database has room again, but etcd keeps the alarm until you run: ${disarm}`;
-  const small = full.map(({ name, quota }) => `${name} (${formatSize(quota)})`).join(' and ');
-  return `the members' quotas differ: restart ${small} with --quota-backend-bytes=${largest}, which is the largest quota in the cluster. Then run: ${disarm}`;
+  return room.quotaFix === undefined
+    ? `every database has room again, but etcd keeps the alarm until you run: ${disarm}`
+    : `${room.quotaFix}. Then run: ${disarm}`;
 }
 
 async function findingOf({ id, alarm }: Alarm, facts: Facts): Promise<Finding> {

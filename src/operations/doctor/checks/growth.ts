@@ -18,6 +18,7 @@ import { lacksMetric, measured, notCheckedInReach, type Observation, withoutMetr
 import { sinceStart, unreadable } from '../metrics.ts';
 import type { Finding } from '../report.ts';
 import type { Check } from './check.ts';
+import { roomInLargestQuota } from './quotas.ts';
 
 /** Thresholds as shares of the quota. History that is never compacted is reported early, because it only ever grows. */
 const SHARES = { uncompacted: 0.25, history: 0.5, full: 0.8 };
@@ -42,7 +43,10 @@ export const checkGrowth: Check = async (facts) => {
   const isSmall = share < SHARES.uncompacted && inUse < UNCOMPACTED_BYTES;
   if (isSmall || (share < SHARES.history && isCompactedRegularly(samples, facts.now))) return [passed];
   try {
-    return [judge(database, await facts.probes.growth(state, samples), facts.now) ?? passed];
+    const finding = judge(database, await facts.probes.growth(state, samples), facts.now);
+    if (finding?.code !== 'keys-fill-quota') return [finding ?? passed];
+    const quotaFix = (await roomInLargestQuota(facts))?.quotaFix;
+    return [quotaFix === undefined ? finding : { ...finding, fix: quotaFix }];
   } catch (error) {
     return [unreadable(state, 'the history', error)];
   }

@@ -6,6 +6,7 @@ import { lacksMetric, levelOf, measured, memberName, type Observation, withoutMe
 import { nospaceFix } from './alarms.ts';
 import type { Check } from './check.ts';
 import { fixForFullKeys } from './growth.ts';
+import { roomInLargestQuota } from './quotas.ts';
 
 /** Thresholds as percentages of the quota. At 100%, writes stop. */
 const quotaLimits = { warn: 80, fail: 95 };
@@ -41,6 +42,8 @@ async function voterFix(facts: Facts, member: Member, quota: number): Promise<st
   const own = (await facts.metrics()).find(({ state }) => state.member.ID === member.ID);
   const inUse = own && withMetrics(own.state.status, own.metrics.samples ?? []).dbSizeInUse;
   if (inUse !== undefined && Number(inUse) < quota / 2) return defragFix();
+  const quotaFix = (await roomInLargestQuota(facts))?.quotaFix;
+  if (quotaFix !== undefined) return quotaFix;
   const commands = `\`${etcdctl`compaction --latest --physical`}\` and then \`${etcdctl`defrag --cluster`}\``;
   const effects = 'which remove all history and pause each member in turn';
   return (await fixForFullKeys(facts)) ?? `run ${commands}, ${effects}; or raise --quota-backend-bytes on the servers`;

@@ -196,6 +196,22 @@ describe('growth', () => {
     ['does not blame the keys for pages that a compaction has freed', database(1900n, { holds: 'freed-pages' }), 'ok'],
   ]);
 
+  it.each(['growth', 'quota'] as const)(
+    "the %s check suggests another member's larger quota instead of deleting keys",
+    async (check) => {
+      function fixWith(otherQuota: bigint) {
+        const full = database(1700n, { holds: 'keys' });
+        const states = [2000n, otherQuota].map((quota, at) =>
+          up(at + 1, { dbSize: 1700n * MB, dbSizeInUse: 1700n * MB, dbSizeQuota: quota * MB }),
+        );
+        const metrics = async () => states.map((state) => ({ state, metrics: { url: '', samples: [] } }));
+        return firstFix(check, factsOf(states, { metrics, probes: full.probes }));
+      }
+      expect(await fixWith(8000n)).toMatch(/restart m1 \(2.0 GB\) with --quota-backend-bytes=8000000000, /);
+      expect(await fixWith(2100n)).toMatch(/^delete keys/);
+    },
+  );
+
   it('the fix for a NOSPACE alarm begins with deleting keys if a compaction would not help', async () => {
     const full = (holds: Growth['holds']) => database(2000n, { holds }, [], { errors: ['memberID:1 alarm:NOSPACE'] });
     expect(await firstFix('alarms', full('keys'))).toMatch(/^delete keys.* Then .*: etcdctl alarm resolve$/);
