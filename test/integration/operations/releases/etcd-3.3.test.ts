@@ -11,6 +11,7 @@ import { base64 } from '../../../support/gateway.ts';
 import { QUOTA_BYTES, startKubeadmCluster } from './kubeadm-cluster.ts';
 
 const release = findRelease('3.3');
+const afterReplacement = [1, 2, 4];
 
 describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', { timeout: 120_000 }, () => {
   let cluster: Awaited<ReturnType<typeof startKubeadmCluster>>;
@@ -57,28 +58,8 @@ describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', {
     expect((await etcd.get('app/a', { revision }))?.value).toBe('1');
   });
 
-  it('on etcd 3.3, a NOSPACE alarm is shown with the sizes from the metrics, and alarm resolve clears it', async () => {
-    for (let size = 0; await put('big', 'v'.repeat(100_000)).then(Boolean, () => false); size += 100_000)
-      expect(size).toBeLessThan(20 * QUOTA_BYTES);
-    const status = await cluster.ours('endpoint status --columns=in-use,quota,errors');
-    expect(status.out).toMatch(/^([1-9][\d.]* .B, 2.0 MB, memberID:\d+ alarm:NOSPACE .*\n){3}$/);
-    const resolved = await cluster.ours('alarm resolve');
-    expect(resolved).toMatchObject({ code: 0, out: expect.stringContaining('of 2.0 MB used; writes work again') });
-    expect(resolved.out.match(/Finished defragmenting/g)).toHaveLength(3);
-    expect(await cluster.theirs('put after 1')).toMatchObject({ code: 0 });
-  });
-
-  it('on etcd 3.3, snapshot save removes no backup during a CORRUPT alarm', async () => {
-    await mkdir(join(cluster.directory, 'backups'));
-    expect(await cluster.ours('snapshot save --dir=backups --keep-last=1')).toMatchObject({ code: 0 });
-    const [good] = await readdir(join(cluster.directory, 'backups'));
-    await put('later', '1');
-    await cluster.gateways[0]!.call('maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'CORRUPT' });
-    expect((await cluster.ours('snapshot save --dir=backups --keep-last=1')).err).toContain('CORRUPT');
-    await cluster.theirs('alarm disarm');
-    expect(await readdir(join(cluster.directory, 'backups'))).toContain(good);
-  });
-
+  // This test must run before the quota is filled. A new member replays the whole Raft log, so it would fill its own
+  // database and raise the NOSPACE alarm again.
   it('on etcd 3.3, member replace adds the new member as a voter', async () => {
     const replacing = cluster.ours(`member replace m3 --name=m4 --peer-urls=${cluster.peerUrl(4)}`);
     const list = () => cluster.gateways[0]!.call<{ members: object[] }>('cluster/member/list');
@@ -87,6 +68,32 @@ describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', {
     cluster.start(4, [1, 2, 3, 4], 'existing');
     expect(await replacing).toMatchObject({ code: 0, err: expect.stringContaining('add m4 as a voting member') });
     await vi.waitFor(async () => expect(await names([1])).toEqual(['m1', 'm2', 'm4']), { timeout: 40_000 });
+  });
+
+  it('on etcd 3.3, a NOSPACE alarm is shown with the sizes from the metrics, and alarm resolve clears it', async () => {
+    for (let size = 0; await put('big', 'v'.repeat(100_000)).then(Boolean, () => false); size += 100_000)
+      expect(size).toBeLessThan(20 * QUOTA_BYTES);
+    const status = await cluster.ours('endpoint status --columns=in-use,quota,errors', {}, afterReplacement);
+    expect(status.out).toMatch(/^([1-9][\d.]* .B, 2.0 MB, memberID:\d+ alarm:NOSPACE .*\n){3}$/);
+    const resolved = await cluster.ours('alarm resolve', {}, afterReplacement);
+    expect(resolved).toMatchObject({ code: 0, out: expect.stringContaining('of 2.0 MB used; writes work again') });
+    expect(resolved.out.match(/Finished defragmenting/g)).toHaveLength(3);
+    expect(await cluster.theirs('put after 1', {}, afterReplacement)).toMatchObject({ code: 0 });
+  });
+
+  it('on etcd 3.3, snapshot save removes no backup during a CORRUPT alarm', async () => {
+    await mkdir(join(cluster.directory, 'backups'));
+    expect(await cluster.ours('snapshot save --dir=backups --keep-last=1', {}, afterReplacement)).toMatchObject({
+      code: 0,
+    });
+    const [good] = await readdir(join(cluster.directory, 'backups'));
+    await put('later', '1');
+    await cluster.gateways[0]!.call('maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'CORRUPT' });
+    expect((await cluster.ours('snapshot save --dir=backups --keep-last=1', {}, afterReplacement)).err).toContain(
+      'CORRUPT',
+    );
+    expect(await cluster.theirs('alarm disarm', {}, afterReplacement)).toMatchObject({ code: 0 });
+    expect(await readdir(join(cluster.directory, 'backups'))).toContain(good);
   });
 
   it('etcd 3.3 starts from a data directory that we have restored', async () => {

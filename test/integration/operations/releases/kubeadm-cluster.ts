@@ -14,6 +14,7 @@ import { run, type RunOptions } from '../../../support/run.ts';
 import { subject } from '../../../support/subject.ts';
 
 export const QUOTA_BYTES = 2_000_000;
+const HEALTHY_WITHIN_MS = 55_000;
 
 /** Starts m1 to m3. The ports of m4 are reserved. */
 export async function startKubeadmCluster(release: EtcdRelease) {
@@ -45,8 +46,9 @@ export async function startKubeadmCluster(release: EtcdRelease) {
     members.get(n)!.start();
   };
   const untilHealthy = async (n: number): Promise<void> => {
+    const endMs = performance.now() + HEALTHY_WITHIN_MS;
     while (!(await gateways[n - 1]!.health().catch(() => false))) {
-      if (!members.get(n)!.alive) throw new Error(members.get(n)!.logTail());
+      if (!members.get(n)!.alive || performance.now() > endMs) throw new Error(members.get(n)!.logTail());
       await sleep(50);
     }
   };
