@@ -15,6 +15,8 @@ export interface MemberSpec {
 const STOP_TIMEOUT_MS = 10_000;
 const LOG_TAIL_LINES = 40;
 
+const block = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -83,7 +85,11 @@ export class EtcdMember {
 
   /** Suspends the process. Its sockets stay open, but it answers nothing. */
   pause(): void {
+    if (!this.alive) return;
     this.#child?.kill('SIGSTOP');
+    // The other threads keep answering until the main thread gets a CPU and takes the signal.
+    const isRunning = () => /\) [RSD] /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8'));
+    for (let waitedMs = 0; waitedMs < STOP_TIMEOUT_MS && isRunning(); waitedMs += 1) block(1);
   }
 
   resume(): void {
