@@ -31,12 +31,15 @@ async function setUp(release: EtcdRelease, where: End['where']): Promise<Scene> 
 /** Applies one disruption after another to the running commands. A command that does not survive is restarted. */
 async function play(release: EtcdRelease, where: End['where'], report: Report): Promise<void> {
   const scene = await setUp(release, where);
-  let running: Running[] = [];
+  const running: Running[] = [];
   try {
     for (const command of longCommands) await command.prepare?.(scene);
-    running = longCommands.map((command) => new Running(command, scene));
-    const begun = await Promise.all(running.map((one) => one.outcome(BEGINNING)));
-    expect(begun).toEqual(running.map(() => GOES_ON));
+    // The commands start in turn. On a busy machine, dozens that start at once can exceed their command timeout.
+    for (const command of longCommands) {
+      const started = new Running(command, scene);
+      running.push(started);
+      expect(await started.outcome(BEGINNING), command.name).toBe(GOES_ON);
+    }
     for (const end of ends.filter((one) => one.where === where)) {
       const saving = save(scene, end.name);
       const mark = `after ${end.name}`;
@@ -71,6 +74,8 @@ beforeAll(async () => {
       play(release, where, (end, command, outcome) => outcomes.set(`${server}, ${end}: ${command}`, outcome)),
     ),
   );
+  // Every play has to stop its processes, even if another play has failed.
+  await Promise.allSettled(plays);
   await Promise.all(plays);
 }, 300_000);
 
