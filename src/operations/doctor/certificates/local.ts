@@ -27,8 +27,10 @@ export async function checkLocalCertificates(
   node: LocalNode,
   { peers, shown, renewal }: { readonly peers: PeerUrls; readonly shown: readonly Shown[]; readonly renewal: Renewal },
 ): Promise<LocalCertificates> {
-  const states = await facts.states();
-  const versions = states.filter(isAnswering).map(({ status }) => status.version);
+  const answering = (await facts.states()).filter(isAnswering);
+  const own = answering.filter(({ member }) => member.peerURLs.some((url) => peers.own.includes(url)));
+  // If the node's member does not answer, it may have the version of any other member.
+  const versions = (own.length > 0 ? own : answering).map(({ status }) => status.version);
   const known = {
     peers,
     authorityRequiresCertificates: versions.every((version) => supports(version, 'authorityRequiresCertificates')),

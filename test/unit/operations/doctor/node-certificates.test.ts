@@ -127,6 +127,19 @@ describe('the certificate files of a node', () => {
     },
   );
 
+  it.each([
+    ['3.5.30', '3.4.23', 1],
+    ['3.4.23', '3.5.30', 0],
+  ])(
+    "during an upgrade, the version of the node's member decides whether its gateway is on (%s beside %s)",
+    async (own, others, warnings) => {
+      const node = { settings: { ...settingsOf(tlsFlags), configFile: 'etcd.yaml' } };
+      const states = async () => [1, 2, 3].map((id) => up(id, { version: id === 1 ? own : others }));
+      const files = await pair('server', { usages: ['server'] });
+      expect(await onNode(files, { node, facts: { states } })).toHaveLength(warnings);
+    },
+  );
+
   it('certificate files are not checked if the member does not use TLS', async () => {
     const flags = { 'listen-client-urls': 'http://10.0.0.1:2379', 'listen-peer-urls': 'http://10.0.0.1:2380' };
     expect(await onNode({ 'server.crt': undefined, 'peer.crt': undefined }, { flags })).toEqual([]);
