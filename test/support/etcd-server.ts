@@ -17,6 +17,7 @@ import { EtcdMember } from './etcd-member.ts';
 import { makeCredentials, serverTlsFlags, type Credentials } from './etcd-credentials.ts';
 import { Gateway } from './gateway.ts';
 import { lastingPorts } from './ports.ts';
+import { until } from './until.ts';
 
 /** `tls` does not ask for a client certificate. `mtls` requires a client certificate. */
 export type Transport = 'plain' | 'tls' | 'mtls';
@@ -69,6 +70,7 @@ export class EtcdCluster {
     await Promise.all(this.members.map((_, index) => this.waitHealthy(index)));
     try {
       if (this.members.length > 1) await settleLeader(this.gateways);
+      await Promise.all(this.gateways.map(untilVersionAgreed));
       if (!this.options.releases) await Promise.all(this.gateways.map((gateway) => this.#storageReady(gateway)));
     } catch (error) {
       throw new Error(`etcd did not settle\n${this.logTails()}`, { cause: error });
@@ -78,10 +80,10 @@ export class EtcdCluster {
 
   async waitHealthy(index: number): Promise<void> {
     const member = this.members[index]!;
-    const until = Date.now() + HEALTH_TIMEOUT_MS;
+    const endMs = Date.now() + HEALTH_TIMEOUT_MS;
     while (!(await this.gateways[index]!.health().catch(() => false))) {
       if (!member.alive) throw new Error(`etcd ${member.name} ended while starting\n${member.logTail()}`);
-      if (Date.now() > until) throw new Error(`etcd ${member.name} is not healthy\n${member.logTail()}`);
+      if (Date.now() > endMs) throw new Error(`etcd ${member.name} is not healthy\n${member.logTail()}`);
       await sleep(20);
     }
   }
@@ -108,11 +110,11 @@ export class EtcdCluster {
    */
   async #storageReady(gateway: Gateway): Promise<void> {
     const { series } = this.options.release;
-    const until = Date.now() + STORAGE_TIMEOUT_MS;
+    const endMs = Date.now() + STORAGE_TIMEOUT_MS;
     for (;;) {
       const { storageVersion = `${series}.0` } = await gateway.call<{ storageVersion?: string }>('maintenance/status');
       if (storageVersion === `${series}.0`) return;
-      if (Date.now() > until) throw new Error(`the storage version stays ${storageVersion}`);
+      if (Date.now() > endMs) throw new Error(`the storage version stays ${storageVersion}`);
       await sleep(20);
     }
   }
@@ -162,6 +164,13 @@ export async function startCluster(options: ClusterOptions): Promise<EtcdCluster
     }
   }
 }
+
+/**
+ * Waits for the cluster version. A new cluster can be healthy for four seconds without a version, or with the
+ * provisional version 3.0. Until it has a version, no member can join, and its snapshots lack the version.
+ */
+export const untilVersionAgreed = (gateway: Gateway): Promise<void> =>
+  until(async () => !['not_decided', '3.0.0'].includes(await gateway.clusterVersion()));
 
 /** Go's client requires host:port, so the socket's file name has that form. */
 function peerUrl(index: number): string {

@@ -43,6 +43,12 @@ export class Gateway {
     return (await this.#send('GET', '/health')).status === 200;
   }
 
+  /** The version that the members have agreed on, or `not_decided`. */
+  async clusterVersion(): Promise<string> {
+    const { etcdcluster }: { etcdcluster: string } = JSON.parse((await this.#send('GET', '/version')).text);
+    return etcdcluster;
+  }
+
   /** Posts to /v3/<path> and returns the answer; throws with the server's message on failure. */
   async call<Answer extends object = object>(path: string, body: object = {}): Promise<Answer> {
     const api = this.#api;

@@ -77,8 +77,6 @@ describeReleases(RELEASES, 'etcdutl inspect on the files of etcd', (release) => 
     const member = cluster.members[0]!;
     const snapDir = join(member.dataDirectory, 'member/snap');
     const earlier = join(cluster.directory, 'earlier');
-    const version = async () => (await fetch(`http://${cluster.endpoints[0]}/version`)).text();
-    await expect.poll(version).toContain(`"etcdcluster":"${release.series}`);
     await cluster.gateway.call('kv/put', { key: base64('k'), value: base64('earlier') });
     await member.stop();
     expect((await inspect(member)).out).toContain(`etcd will start (checked for etcd ${release.series})\n`);

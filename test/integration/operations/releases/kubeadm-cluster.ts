@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdRelease } from '../../../support/binaries.ts';
 import { EtcdMember } from '../../../support/etcd-member.ts';
+import { untilVersionAgreed } from '../../../support/etcd-server.ts';
 import { Gateway } from '../../../support/gateway.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/ports.ts';
@@ -71,6 +72,7 @@ export async function startKubeadmCluster(release: EtcdRelease) {
     };
   for (const n of [1, 2, 3]) start(n);
   await Promise.all([1, 2, 3].map(untilHealthy));
+  await Promise.all(gateways.slice(0, 3).map(untilVersionAgreed));
   return {
     directory,
     members,

@@ -9,6 +9,7 @@ import { EtcdMember } from '../../../../support/etcd-member.ts';
 import { runPrinted } from '../../../../support/printed-commands.ts';
 import { run } from '../../../../support/run.ts';
 import { subject } from '../../../../support/subject.ts';
+import { until } from '../../../../support/until.ts';
 
 /** etcd's flags without their dashes. Undefined removes a flag. */
 export type Flags = Readonly<Record<string, string | undefined>>;
@@ -37,11 +38,11 @@ const WAIT_MS = 60_000;
 
 /** Repeats an attempt until it no longer throws, and throws its last error after a minute. */
 export async function eventually<Value>(attempt: () => Value | Promise<Value>): Promise<Value> {
-  for (const until = Date.now() + WAIT_MS; ; await sleep(250)) {
+  for (const endMs = Date.now() + WAIT_MS; ; await sleep(250)) {
     try {
       return await attempt();
     } catch (error) {
-      if (Date.now() > until) throw error;
+      if (Date.now() > endMs) throw error;
     }
   }
 }
@@ -129,9 +130,17 @@ export class Host {
     return eventually(() => this.#scene.go(`--endpoints=${this.clientUrl}`, ...args));
   }
 
-  /** Waits until the member serves a linearizable read. */
+  /** Waits until the member serves a linearizable read, and has the cluster version that a joining member needs. */
   async serves(): Promise<void> {
     await this.go('get', 'health');
+    // Without TLS, the peer port tells the version. Some incidents have made that port unreachable.
+    if (this.#scene.peerScheme !== 'http') return;
+    await until(async () => {
+      const answer = await fetch(`${this.peerUrl}/version`, { signal: AbortSignal.timeout(5000) }).catch(
+        () => undefined,
+      );
+      return answer === undefined || !(await answer.text()).includes('not_decided');
+    });
   }
 }
 
