@@ -23,6 +23,8 @@ function describeFailures(path, { testResults }) {
         [
           `failed (${basename(path)}): ${relative('.', name)}: ${fullName}`,
           ...stripVTControlCharacters(failureMessages.join('\n'))
+            // In its JSON report, vitest has this placeholder instead of the message of a timeout.
+            .replaceAll('STACK_TRACE_ERROR', 'the test or one of its hooks has timed out')
             .split('\n', MAX_MESSAGE_LINES)
             .map((line) => `  ${line.slice(0, MAX_LINE_LENGTH)}`),
         ].join('\n'),
