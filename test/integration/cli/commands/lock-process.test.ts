@@ -1,10 +1,15 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { run, type RunResult } from '../../../support/run.ts';
 import type { Step } from '../../../support/steps.ts';
 import { subject } from '../../../support/subject.ts';
+import { until } from '../../../support/until.ts';
+
+const WITH_PID_FILE = ['sh', '-c', 'echo $$ >pid; exec "$@"', 'sh'] as const;
 
 /** Runs the built etcdctl, because signals and child processes can only be tested in a separate process. */
 describeEtcd('lock as a process, on etcd', (release) => {
@@ -14,11 +19,22 @@ describeEtcd('lock as a process, on etcd', (release) => {
   });
   afterEach(() => cluster.stop());
 
+  const actions: Readonly<Record<string, () => Promise<void>>> = {
+    'the server dies': () => cluster.members[0]!.kill(),
+    'the command may finish': () => writeFile(join(cluster.directory, 'finish'), ''),
+    // The kernel merges a signal with a pending signal of the same kind.
+    'the signal is delivered': () => {
+      const pid = Number(readFileSync(join(cluster.directory, 'pid'), 'utf8'));
+      return until(() => /^ShdPnd:\s+0+$/m.test(readFileSync(`/proc/${pid}/status`, 'utf8')));
+    },
+  };
+
   const lock = (words: readonly string[], steps?: readonly Step[]): Promise<RunResult> =>
     run({
-      argv: [subject('etcdctl'), '--endpoints', cluster.endpoints.join(), 'lock', ...words],
+      argv: [...WITH_PID_FILE, subject('etcdctl'), '--endpoints', cluster.endpoints.join(), 'lock', ...words],
+      cwd: cluster.directory,
       env: { PATH: process.env.PATH },
-      ...(steps && { steps, shell: (word) => (word === 'the server dies' ? cluster.members[0]!.kill() : sleep(200)) }),
+      ...(steps && { steps, shell: (word) => actions[word]!() }),
     });
 
   it.each([
@@ -37,10 +53,18 @@ describeEtcd('lock as a process, on etcd', (release) => {
   });
 
   it('lock waits for its command to finish, however often it is interrupted', async () => {
-    const script = 'trap "" INT TERM; echo ready; read line < /dev/null; sleep 0.3; echo done; exit 3';
+    const script =
+      'trap "" INT TERM; echo ready; until [ -e finish ]; do sleep 0.01; done; sleep 0.3; echo done; exit 3';
     const result = await lock(
       ['n', '--', 'sh', '-c', script],
-      [{ waitFor: 'ready' }, { signal: 'SIGTERM' }, { signal: 'SIGTERM' }, { signal: 'SIGINT' }, { waitFor: 'done' }],
+      [
+        { waitFor: 'ready' },
+        { signal: 'SIGTERM' },
+        { signal: 'SIGTERM' },
+        { signal: 'SIGINT' },
+        { shell: 'the command may finish' },
+        { waitFor: 'done' },
+      ],
     );
     expect(result).toMatchObject({ exitCode: 3, stepFailure: undefined });
   });
@@ -53,13 +77,7 @@ describeEtcd('lock as a process, on etcd', (release) => {
     async (signal, exitCode) => {
       const result = await lock(
         ['n'],
-        [
-          { waitFor: 'n/' },
-          { shell: 'the server dies' },
-          { signal },
-          { shell: 'two signals at the same moment may be taken for one' },
-          { signal },
-        ],
+        [{ waitFor: 'n/' }, { shell: 'the server dies' }, { signal }, { shell: 'the signal is delivered' }, { signal }],
       );
       expect(result).toMatchObject({ exitCode, stepFailure: undefined, timedOut: false });
     },

@@ -15,6 +15,10 @@ import { subject } from '../../../support/subject.ts';
 import { unlistedExamples } from '../../../support/command-tree.ts';
 
 const stopped = (line: string): string => `timeout 2 ${line}; [ $? = 124 ]`;
+/** Stops a command after its first output, because a signal makes `lock` and `elect` fail while they still wait. */
+const released = (line: string): string =>
+  `{ : >held; ${line} >held & while [ ! -s held ] && kill -0 $!; do sleep 0.05; done
+  kill $! && wait $! && cat held; }`;
 const CONTEXTS = 'XDG_CONFIG_HOME=$PWD/config';
 const UNSTARTED = '$($E member list | grep unstarted | cut -d, -f1)';
 
@@ -64,8 +68,8 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   'snapshot list': 'etcdctl snapshot list .',
   'snapshot diff': 'etcdctl snapshot diff saved.db piped.db',
   'snapshot get': 'etcdctl snapshot get saved.db a',
-  elect: `${stopped('$E elect e value')} && ${stopped('$E elect -l e')}`,
-  lock: `${stopped('$E lock l')} && $E lock --ttl 0 l true`,
+  elect: `${released('$E elect e value')} && ${stopped('$E elect -l e')}`,
+  lock: `${released('$E lock l')} && $E lock --ttl 0 l true`,
   'make-mirror': stopped('$E make-mirror $EP --prefix a --dest-prefix copy/'),
   'role add': '$E role add r',
   'role grant-permission': '$E role grant-permission r read a b',
