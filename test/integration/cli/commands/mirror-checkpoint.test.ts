@@ -102,12 +102,18 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
       const [port] = await lastingPorts(1);
       const [from = '', to = ''] = clusters.map(({ endpoints }) => endpoints.join());
       const nowhere = `127.0.0.1:${port}`;
+      // The short timeout is meant for the unreachable cluster. The other cluster may need longer for its answer.
+      const patient: typeof openClient = async (config, deps) => {
+        const client = await openClient(config, deps);
+        if (config.endpoints.includes(nowhere)) return client;
+        return { ...client, kv: { ...client.kv, txn: (request) => client.kv.txn(request) } };
+      };
       for (const [source, destination, side] of [
         [nowhere, to, 'source'],
         [from, nowhere, 'destination'],
       ] as const) {
         const limits = ['--once', '--command-timeout=500ms', `--endpoints=${source}`];
-        const { code, err } = await runCli(['make-mirror', ...flags, ...limits, destination], openClient);
+        const { code, err } = await runCli(['make-mirror', ...flags, ...limits, destination], patient);
         expect(code).toBe(1);
         expect(err).toMatch(new RegExp(`exceeded\n  the error comes from the ${side}\n.*${port}: connection refused`));
       }

@@ -56,7 +56,8 @@ interface Input {
 
 const TOO_LARGE_TO_SEND = 'larger than max';
 const CONTEXTS = '.config/etcdctl/contexts';
-const NO_SERVER = '--endpoints=unixs://none --dial-timeout=50ms --command-timeout=50ms';
+/** The error names the endpoint only if the client has tried to connect before the timeout. */
+const NO_SERVER = '--endpoints=unixs://none --dial-timeout=1s --command-timeout=1s';
 const SERVER = 'etcd $ETCD_FLAGS --key-file=pair.pem';
 
 const INPUTS: Readonly<Record<string, Input>> = {

@@ -9,8 +9,7 @@ import { builtFile, onNode } from './file.ts';
 type Seen = readonly [exitCode: number | null, stdout: string, stderr: string];
 
 async function seen(argv: readonly [string, ...string[]], words: readonly string[]): Promise<Seen> {
-  const flags = ['--dial-timeout=1s', '--command-timeout=1s'];
-  const { exitCode, stdout, stderr } = await run({ argv: [...argv, ...flags, ...words], env: {} });
+  const { exitCode, stdout, stderr } = await run({ argv: [...argv, ...words], env: {} });
   // Node and Bun word TLS errors differently and use different codes for the same alert, so mask those parts.
   return [exitCode, stdout.toString(), stderr.toString().replaceAll(/ERR_SSL_\w+|(?<=: )[\w ]*alert[\w ]*/g, '…')];
 }
@@ -48,7 +47,8 @@ describe('a server that cannot be reached', () => {
   ])(
     'the standalone executable reports the same connection error as the Node build when %s',
     async (_why, endpoint) => {
-      const [exitCode] = await sameAsOnNode(`--endpoints=${endpoint()}`, 'get', 'k');
+      const timeouts = ['--dial-timeout=1s', '--command-timeout=1s'];
+      const [exitCode] = await sameAsOnNode(...timeouts, `--endpoints=${endpoint()}`, 'get', 'k');
       expect(exitCode).toBe(1);
     },
   );
@@ -60,7 +60,8 @@ describeEtcd('certificates of the standalone file', (release) => {
   const pem = (name: string): string => `${cluster.credentials?.directory}/${name}`;
   beforeAll(async () => {
     cluster = await startCluster({ release, transport: 'mtls' });
-    to = [`--endpoints=https://${cluster.endpoints.join()}`];
+    // A certificate error ends the command early. The long timeouts only give a busy machine time for the handshake.
+    to = [`--endpoints=https://${cluster.endpoints.join()}`, '--dial-timeout=30s', '--command-timeout=30s'];
   }, 60_000);
   afterAll(() => cluster.stop());
   const client = (): string[] => [`--cert=${pem('client.crt')}`, `--key=${pem('client.key')}`];
