@@ -55,7 +55,8 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     try {
       // A certificate error ends the command early. The long timeout only gives a busy machine time to get that far.
       expect((await fails(`${get} --command-timeout=30s`)).err).toMatch(/unknown authority[^]*hint:.*--cacert/);
-      expect((await fails(`${get} --command-timeout=30s --cacert=ca.crt`)).err).toMatch(/certificate[^]*hint:.*--cert/);
+      // Our server hangs up without a TLS alert, so this command lasts for its whole timeout.
+      expect((await fails(`${get} --command-timeout=10s --cacert=ca.crt`)).err).toMatch(/certificate[^]*hint:.*--cert/);
       await ok(`${get} --cacert=ca.crt --cert=client.crt --key=client.key`);
     } finally {
       await secure.stop();
@@ -122,7 +123,10 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     await cluster.kill(2);
     try {
       await fails('etcdctl endpoint health --exit-codes --command-timeout=1s --endpoints=$EP3', 10);
-      expect(await place.sh('etcdctl endpoint health --quorum --command-timeout=2s')).toMatchObject({ code: 0 });
+      // The killed member may have been the leader, because defrag has moved the leadership.
+      expect(await place.sh('etcdctl endpoint health --quorum --command-timeout=2s --wait=30s')).toMatchObject({
+        code: 0,
+      });
     } finally {
       await cluster.restart(2);
     }
@@ -131,7 +135,8 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   it('9. endpoint status lists members that are down', async () => {
     await cluster.kill(2);
     try {
-      const { out } = await fails('etcdctl endpoint status --cluster --command-timeout=1s -w table');
+      // The member list must arrive within the same timeout.
+      const { out } = await fails('etcdctl endpoint status --cluster --command-timeout=4s -w table');
       expect(out.split('\n').find((line) => line.includes(cluster.endpoints[2]!))).toContain('connection refused');
     } finally {
       await cluster.restart(2);
