@@ -124,7 +124,8 @@ describe('on a node of kubeadm', () => {
       const checkUpgrade = async (place: (typeof PLACES)[number]) =>
         (await node.etcdctl(place, 'doctor', '--upgrade-to=3.6', '--only=versions')).out;
       const refused = /does not start with --enable-v2, which is in \S*etcd\.yaml\n.*etcd\.local\.extraArgs/;
-      for (const place of PLACES) expect(await checkUpgrade(place)).toMatch(refused);
+      // The settings are judged only once etcd has a cluster version, which can be seconds after it is healthy.
+      for (const place of PLACES) await expect.poll(() => checkUpgrade(place)).toMatch(refused);
       node.root.put('/etc/kubeadm.yaml', kubeadmConfig(''));
       await runPhase('etcd', 'local');
       const corrected = await checkUpgrade('node');
