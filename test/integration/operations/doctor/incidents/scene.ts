@@ -36,6 +36,13 @@ export interface Diagnosis {
 
 const WAIT_MS = 60_000;
 
+/**
+ * All scenes use the same ports, so scenes that run at the same time need different networks. Test files that run at
+ * the same time have different pool ids, and the scenes of one file are numbered.
+ */
+const NETWORK_BLOCK = 100 + 10 * (Number(process.env['VITEST_POOL_ID'] ?? 0) % 15) + randomInt(10);
+let lastNetwork = randomInt(256);
+
 /** Repeats an attempt until it no longer throws, and throws its last error after a minute. */
 export async function eventually<Value>(attempt: () => Value | Promise<Value>): Promise<Value> {
   for (const endMs = Date.now() + WAIT_MS; ; await sleep(250)) {
@@ -157,7 +164,7 @@ export class Scene {
   peerScheme = 'http';
   /** Flags that Go's etcdctl and `doctor` both get, such as those for TLS. */
   clientFlags: string[] = [];
-  readonly #network = `127.${randomInt(100, 250)}.${randomInt(256)}`;
+  readonly #network = `127.${NETWORK_BLOCK}.${(lastNetwork += 1) % 256}`;
   readonly #hosts = new Map<number, Host>();
 
   constructor(release: EtcdRelease) {
