@@ -9,6 +9,7 @@ import { Deadline } from '../../../../src/base/index.ts';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { run, type RunOptions } from '../../../support/run.ts';
 import { subject } from '../../../support/subject.ts';
+import { until } from '../../../support/until.ts';
 import { defragmentations, type Interval, kinds, type Servers } from './servers.ts';
 
 const MB = Number(process.env.DEFRAG_MB ?? 30);
@@ -33,7 +34,13 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
     client = await connect(servers.endpoints);
     for (let written = 0; written < MB * 1e6; written += VALUE_BYTES) {
       const put = { key: Buffer.from(`key${written}`), value: randomBytes(VALUE_BYTES) };
-      await client.kv.put(put, { deadline: Deadline.after(60_000) });
+      // On a busy machine, writes of this size can cause an election, which loses the write that is under way.
+      await until(() =>
+        client.kv.put(put, { deadline: Deadline.after(60_000) }).then(Boolean, (error: Error) => {
+          if (!/timed out|leader changed|no leader/.test(error.message)) throw error;
+          return false;
+        }),
+      );
     }
   }, TEST_MS);
 
@@ -119,8 +126,12 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
   it(
     'defrag --cluster stops at a member that does not finish in time, and names the remaining members',
     async () => {
-      const { exitCode, out, err, caused } = await defrag('--command-timeout=20ms');
+      const before = defragmentations(servers).length;
+      const { exitCode, out, err } = await defrag('--command-timeout=20ms');
+      // The command can end before the member has read the request.
+      await expect.poll(() => defragmentations(servers).length, { message: err }).toBeGreaterThan(before);
       await untilIdle();
+      const caused = defragmentations(servers).slice(before);
       expect({ exitCode, out, started: caused.length }).toEqual({ exitCode: 1, out: '', started: 1 });
       const others = servers.names.filter((name) => name !== caused[0]?.name);
       expect(/not started: (.*)/.exec(err)?.[1]?.split(', ').toSorted()).toEqual(others);
@@ -174,7 +185,13 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
       const before = defragmentations(servers).length;
       let heir = '';
       const { exitCode, caused } = await defrag('--wait-between=1s', {
-        steps: [{ shell: 'move the leader after the first member' }],
+        // The command is suspended, because moving the leader can take longer than the wait between two members.
+        steps: [
+          { waitFor: 'Finished' },
+          { signal: 'SIGSTOP' },
+          { shell: 'move the leader after the first member' },
+          { signal: 'SIGCONT' },
+        ],
         shell: async () => {
           while (defragmentations(servers).filter(({ toMs }) => toMs < Infinity).length <= before) await sleep(50);
           const index = await leader();
