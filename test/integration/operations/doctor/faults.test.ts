@@ -1,5 +1,7 @@
 /** Tests `doctor` and the probes of `endpoint health` while members stop, hang and come back. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { openClient } from '../../../../src/client/index.ts';
 import { findReleases } from '../../../support/binaries.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { OwnCluster } from '../../../support/own-cluster.ts';
@@ -15,6 +17,14 @@ const down =
 const etcdctl = (...argv: string[]): Promise<RunResult> => run({ argv: [subject('etcdctl'), ...argv] });
 const doctor = (...argv: string[]): Promise<RunResult> =>
   etcdctl('doctor', `--only=${checks}`, '--command-timeout=2s', ...argv);
+/** In a healthy cluster no request waits for its timeout, so the timeout can be long enough for a busy machine. */
+const LONG_TIMEOUT = '--command-timeout=30s';
+
+async function isLeader(endpoint: string): Promise<boolean> {
+  const client = await openClient({ ...defaultSettings.client, endpoints: [endpoint] });
+  const { header, leader } = await client.maintenance.status().finally(() => client.close());
+  return header?.member_id === leader;
+}
 
 const release = findReleases().at(-1);
 
@@ -35,7 +45,7 @@ describe.skipIf(release === undefined)(`beside etcd ${release?.version} with cer
   afterAll(() => cluster?.stop());
 
   it('doctor finds nothing in a healthy cluster, and then finds a member that hangs', async () => {
-    const healthy = await doctor(...flags);
+    const healthy = await doctor(...flags, LONG_TIMEOUT);
     expect(healthy.exitCode).toBe(0);
     // The certificates of these tests live for 30 days.
     const [lines = '', rest] = String(healthy.stdout).split(/^(?=ok)/m);
@@ -59,17 +69,19 @@ describe('beside our server', () => {
   afterAll(() => cluster?.end());
 
   it('doctor finds nothing in a healthy cluster, and health probes notice a member that stops and restarts', async () => {
-    const [first = '', ...others] = cluster.endpoints;
+    const [first = '', other = ''] = cluster.endpoints;
     const [, second, third] = cluster.places;
     if (second === undefined || third === undefined) throw new Error('three members are needed');
     const endpoint = `--endpoints=${first}`;
     const waited = await etcdctl('endpoint', 'health', '--cluster', '--wait=60s', endpoint);
     expect(waited.exitCode).toBe(0);
-    expect(String((await doctor(endpoint)).stdout)).toBe(allWell);
+    expect(String((await doctor(endpoint, LONG_TIMEOUT)).stdout)).toBe(allWell);
 
-    await cluster.kill(second);
+    // Stop a follower, because the next commands would otherwise run during an election.
+    const follower = (await isLeader(other)) ? third : second;
+    await cluster.kill(follower);
     const missing = await doctor(endpoint);
-    expect(down.exec(String(missing.stdout))?.[1]).toBe(second.name);
+    expect(down.exec(String(missing.stdout))?.[1]).toBe(follower.name);
     const quorum = ['endpoint', 'health', '--quorum', '--exit-codes', '--command-timeout=2s', endpoint];
     expect((await etcdctl(...quorum)).exitCode).toBe(0);
     const dead = await etcdctl(
@@ -77,12 +89,12 @@ describe('beside our server', () => {
       'health',
       '--exit-codes',
       '--command-timeout=1s',
-      `--endpoints=${others[0]}`,
+      `--endpoints=127.0.0.1:${follower.client}`,
     );
     expect(dead.exitCode).toBe(10);
 
     const waiting = etcdctl('endpoint', 'health', '--cluster', '--wait=60s', endpoint);
-    cluster.start(second);
+    cluster.start(follower);
     expect((await waiting).exitCode).toBe(0);
   }, 150_000);
 

@@ -63,7 +63,8 @@ describe.concurrent.each(cases)('%s', (_name, layout, release) => {
     const followers = await cluster.followers();
     const flags = await layout.connect(cluster, followers);
 
-    const healthy = await doctor(cluster, flags);
+    // On a busy machine, the requests of a healthy run can take longer than the default timeout.
+    const healthy = await doctor(cluster, layout.waitsForTimeout ? flags : [...flags, '--command-timeout=30s']);
     expect(healthy, healthy.text).toMatchObject({ exitCode: 0, findings: [] });
     expect([...new Set(healthy.skips.map(({ code }) => code))].sort(), healthy.text).toEqual(layout.skips ?? []);
     expect(healthy.skips.filter(({ check }) => check === 'leader' || check === 'alarms')).toEqual([]);

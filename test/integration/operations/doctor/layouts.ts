@@ -18,6 +18,8 @@ export interface Layout extends Setup {
   connect(cluster: Nodes, followers: readonly number[]): string[] | Promise<string[]>;
   /** The codes of the skips that `doctor` must report. */
   readonly skips?: readonly string[];
+  /** Whether `doctor` waits for its whole command timeout even while the cluster is healthy. */
+  readonly waitsForTimeout?: boolean;
   /** The fault that `doctor` has to find at a follower afterwards. Default: `kill`. */
   readonly fault?: 'kill' | 'pause';
   /** The code of the finding for that fault. The default, `member-down`, requires the metrics of another member. */
@@ -150,6 +152,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
     flags: remote,
     connect: (cluster, [follower = 0]) => behind(cluster, byConnection, [cluster.urls[follower]!]),
     skips: ['out-of-reach'],
+    waitsForTimeout: true,
     fault: 'pause',
   },
   'behind HAProxy': { missing: missingHaproxy(), flags: remote, connect: (cluster) => behind(cluster, haproxy) },
