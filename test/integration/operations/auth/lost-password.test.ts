@@ -28,7 +28,8 @@ async function lockedOut(release: EtcdRelease): Promise<[Scene, Host]> {
 
 async function expectNewPassword(scene: Scene, host: Host): Promise<void> {
   expect(await host.go('--user=root:new', 'get', 'kept')).toBe('kept\nvalue\n');
-  const withOld = scene.go(`--endpoints=${host.clientUrl}`, '--user=root:lost', 'get', 'kept');
+  // The dial timeout also covers the login, for which the member computes a password hash.
+  const withOld = scene.go(`--endpoints=${host.clientUrl}`, '--dial-timeout=30s', '--user=root:lost', 'get', 'kept');
   await expect(withOld).rejects.toThrow('authentication failed');
 }
 

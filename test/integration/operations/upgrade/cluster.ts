@@ -118,7 +118,7 @@ export class Cluster {
 
   serves = (member: Member): Promise<void> =>
     eventually(async () => {
-      const { code } = await this.etcdctl('get ready --command-timeout=1s --dial-timeout=1s', member);
+      const { code } = await this.etcdctl('get ready --command-timeout=1s', member);
       expect(code, member.process?.logTail()).toBe(0);
     });
 

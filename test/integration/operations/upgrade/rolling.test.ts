@@ -95,7 +95,9 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
 
   it('doctor rejects an upgrade to etcd 3.5 while authentication is on, because new passwords would not work on etcd 3.4 members', async () => {
     for (const line of ['user add root:secret', 'user grant-role root root', 'auth enable']) await cluster.must(line);
-    cluster.login = ['--user=root:secret'];
+    // The dial timeout covers the login, and its password hash can take seconds on a busy machine.
+    const timeout = '--dial-timeout=30s';
+    cluster.login = ['--user=root:secret', timeout];
     const checked = await cluster.doctor('3.5');
     expect(checked.summary).toBe('1, fail auth-enabled');
     expect((await cluster.inspect(m1, '3.5')).summary).toBe(checked.summary);
@@ -109,7 +111,8 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     await cluster.must('user delete app', m1);
 
     const [command = ''] = printedCommands(checked.fix('auth-enabled'));
-    expect(await runPrinted(command, { env: { ETCDCTL_PASSWORD: 'secret' } })).toMatchObject({ code: 0 });
+    const env = { ETCDCTL_PASSWORD: 'secret' };
+    expect(await runPrinted(`${command} ${timeout}`, { env })).toMatchObject({ code: 0 });
     cluster.login = [];
     await eventually(async () => expect((await cluster.doctor('3.5')).summary).toBe('0'));
     await cluster.roll([m2, m3], e35);
