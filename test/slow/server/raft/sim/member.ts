@@ -104,6 +104,19 @@ export class Member {
   }
 
   /**
+   * Passes a message from another member to the node. The node adopts a snapshot's membership at once, and an older
+   * change that is applied afterwards would corrupt that membership. So queued changes are applied first, as in the
+   * server.
+   */
+  receive(m: Message): void {
+    const hasChange = ({ entries }: Message): boolean => entries.some(({ type }) => type !== 'EntryNormal');
+    while (m.type === 'MsgSnap' && this.applyWork.some(hasChange)) {
+      this.apply();
+    }
+    this.call((node) => node.step(m));
+  }
+
+  /**
    * Processes one Ready.
    * @returns the messages to send
    */

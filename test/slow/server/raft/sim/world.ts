@@ -140,7 +140,7 @@ export class World {
       this.lose(m);
       return;
     }
-    this.members.find(({ id }) => id === m.to)?.call((node) => node.step(m));
+    this.members.find(({ id }) => id === m.to)?.receive(m);
     this.#report(m, 'finish');
   }
 
