@@ -39,12 +39,14 @@ async function holds(scene: Scene, name: string, mark: string, output: string): 
   const own = await scene.oldest(`${name}/`);
   if (own?.lease === undefined || !output.includes(atob(own.key))) return false;
   if (mark === BEGINNING) return true;
+  // Any renewal since the proxy's fault counts. Otherwise a late check would wait up to 20 s for the next renewal.
+  const maxAgeSeconds = scene.proxy ? Math.max(1, (performance.now() - scene.proxy.spoiledAtMs) / 1000) : 1;
   const { TTL = '0', grantedTTL = '0' } = await scene.call<{ TTL?: string; grantedTTL?: string }>('lease/timetolive', {
     ID: own.lease,
   });
   // With several members, the stream may not have broken. The next renewal then comes after a third of the TTL.
   const lowest = scene.cluster.members.length === 1 ? Number(grantedTTL) : (2 / 3) * Number(grantedTTL);
-  return Number(TTL) >= lowest - 1;
+  return Number(TTL) >= lowest - maxAgeSeconds;
 }
 
 const KEPT_LEASE = 77;

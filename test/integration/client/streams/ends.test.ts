@@ -33,12 +33,15 @@ async function play(release: EtcdRelease, where: End['where'], report: Report): 
   const scene = await setUp(release, where);
   const running: Running[] = [];
   try {
-    for (const command of longCommands) await command.prepare?.(scene);
     // The commands start in turn. On a busy machine, dozens that start at once can exceed their command timeout.
     for (const command of longCommands) {
+      // A prepared lease could expire while the earlier commands start, so each command is prepared in its own turn.
+      await command.prepare?.(scene);
       const started = new Running(command, scene);
       running.push(started);
       expect(await started.outcome(BEGINNING), command.name).toBe(GOES_ON);
+      // A mirror exits if one of its writes is cut off. Once it has copied a later mark, it has nothing left to write.
+      if (command.provoke) expect(await started.outcome('the start'), command.name).toBe(GOES_ON);
     }
     for (const end of ends.filter((one) => one.where === where)) {
       const saving = save(scene, end.name);

@@ -13,6 +13,8 @@ const ENDLESS = new Set(['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/Lease
 
 /** A plaintext HTTP/2 proxy in front of one member. */
 export class FaultyProxy {
+  /** The time of the last fault, by `performance.now()`. */
+  spoiledAtMs = Number.POSITIVE_INFINITY;
   readonly #server: Http2Server = http2.createServer();
   readonly #upstream: string;
   readonly #open = new Map<ServerHttp2Stream, string>();
@@ -38,6 +40,7 @@ export class FaultyProxy {
   }
 
   spoil(fault: StreamFault): void {
+    this.spoiledAtMs = performance.now();
     for (const path of [...this.#open.values(), '/etcdserverpb.Maintenance/Snapshot']) this.#spoiled.set(path, fault);
     for (const stream of this.#open.keys()) fault.cut(stream);
   }
