@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
+import type { ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { ALICE, ROOT } from '../../../support/etcd-auth.ts';
 import { bytes, clientOf, cluster, failureOf } from './support.ts';
@@ -188,6 +189,14 @@ describeEtcd('authentication', (release) => {
   });
 });
 
+/** Returns the error of a put that times out. The deadline starts after the first handshake, which may be slow. */
+async function failureToConnect(endpoint: string, changes?: Partial<ClientConfig>): Promise<ClientError> {
+  const failed = new AbortController();
+  const client = await clientOf([endpoint], changes, { onRetry: () => failed.abort() });
+  await failureOf(client.kv.put({ key }, { signal: failed.signal }));
+  return failureOf(client.kv.put({ key }, soon(300)));
+}
+
 describeEtcd('TLS', (release) => {
   it('mutual TLS works with a client certificate, and the error explains a missing certificate', async () => {
     const { endpoints, credentials } = await cluster({ release, transport: 'mtls' });
@@ -200,8 +209,7 @@ describeEtcd('TLS', (release) => {
     await client.kv.put({ key }, soon());
 
     const told = async (at: string, tls?: typeof none): Promise<string> => {
-      const broken = await clientOf([at], tls && { tls });
-      const error = await failureOf(broken.kv.put({ key }, soon(700)));
+      const error = await failureToConnect(at, tls && { tls });
       expect(error.message).toBe('context deadline exceeded');
       return error.lines()[0]!;
     };
@@ -220,8 +228,7 @@ describeEtcd('TLS', (release) => {
 
   it('connecting with TLS to a plaintext server fails with an explanation', async () => {
     const { endpoints } = await cluster({ release });
-    const client = await clientOf([`https://${endpoints[0]}`]);
-    const error = await failureOf(client.kv.put({ key }, soon(700)));
+    const error = await failureToConnect(`https://${endpoints[0]}`);
     expect(error.lines()[0]).toMatch(/it probably speaks plaintext|answered in plaintext/);
   });
 });

@@ -137,6 +137,8 @@ describe('writing', () => {
       for (; written < count; written += 1) await call.write(text);
       call.end();
     })();
+    // The count also stands still while the connection is being established.
+    await call.headers;
     const before = await settled(() => written);
     expect(before).toBeLessThan(count / 2);
     let received = 0;
