@@ -15,8 +15,8 @@ async function keysUnder({ gateway }: EtcdCluster, prefix: string): Promise<stri
   return kvs.map(({ key }) => Buffer.from(key, 'base64').toString());
 }
 
-const leases = async ({ gateway }: EtcdCluster): Promise<number> =>
-  (await gateway.call<{ leases?: unknown[] }>('lease/leases', {})).leases?.length ?? 0;
+const leases = async ({ gateway }: EtcdCluster): Promise<string[]> =>
+  (await gateway.call<{ leases?: { ID: string }[] }>('lease/leases', {})).leases?.map(({ ID }) => ID) ?? [];
 
 const makers: readonly [name: string, holder: Start, waiter: Start][] = [
   ['theirs and then ours', theirs, ours],
@@ -106,7 +106,8 @@ describeEtcd('locks and elections, with etcdctl', (release) => {
     const leader = ours(cluster, ['elect', 'e', 'x']);
     await leader.printed('x\n');
     expect(await leader.interrupt()).toBe(0);
-    expect(await leases(cluster)).toBe(before);
+    // Go's etcdctl has left leases behind in the earlier tests, and they may expire during this test.
+    expect((await leases(cluster)).filter((id) => !before.includes(id))).toEqual([]);
   });
 
   it('`lock` and `elect` exit with an error when their lease is revoked', async () => {
