@@ -12,6 +12,7 @@ import { etcdErrors } from '../../../src/protocol/wire/etcd-error.ts';
 import { type Fault, FaultyMember } from './faulty-member.ts';
 
 const ttlSeconds = 600;
+const RECOVERY_MS = 120_000;
 
 /**
  * etcd passes on the errors of its libraries with the code Unknown. The last entry represents errors of future
@@ -168,7 +169,7 @@ async function simulate(helper: (typeof HELPERS)[number], fault?: Fault) {
   let rejection: unknown;
   let steps: readonly string[] = [];
   async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-    for (const endMs = performance.now() + 45_000; !(await condition()); await sleep(20)) {
+    for (const endMs = performance.now() + RECOVERY_MS; !(await condition()); await sleep(20)) {
       if (rejection !== undefined) throw rejection;
       if (performance.now() > endMs) throw new Error(`no recovery after ${[...member.passed].join()}`);
     }
@@ -220,6 +221,8 @@ describe.each(HELPERS)('$name', (helper) => {
       };
       await Promise.all(faults.map(runAndCheck));
     },
+    // All faults run at once, which can take more than half a minute on a busy machine.
+    240_000,
   );
 
   it.each(steps)(

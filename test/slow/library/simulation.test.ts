@@ -53,10 +53,12 @@ async function startService(binary: string, layout: Layout) {
   onTestFinished(() => stage.close());
   if (layout !== 'direct') await stage.addLearner(binary, FLAGS);
   const admin = await open({ endpoints: (await stage.route()).endpoints, user, timeoutMs: 10_000 });
-  await admin.rpc.auth.userAdd(user);
-  await admin.rpc.auth.roleAdd({ name: 'root' });
-  await admin.rpc.auth.userGrantRole({ user: 'root', role: 'root' });
-  await admin.rpc.auth.authEnable();
+  // A stall of half a second starts an election, which can lose a write or only its response.
+  const { auth } = admin.rpc;
+  await eventually(async () => (await auth.userList()).users.length > 0 || auth.userAdd(user));
+  await eventually(async () => (await auth.roleList()).roles.length > 0 || auth.roleAdd({ name: 'root' }));
+  await eventually(() => auth.userGrantRole({ user: 'root', role: 'root' }));
+  await eventually(() => auth.authEnable());
   const routes = [await stage.route(), await stage.route()];
   const clients = await Promise.all(
     routes.map(async ({ endpoints }, client) =>

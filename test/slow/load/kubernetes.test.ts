@@ -34,7 +34,6 @@ describe('Kubernetes’ access pattern', () => {
       const channels = places.map((place) => cluster!.channel(place));
       const channelAt = (at: number) => channels[at % channels.length]!;
       const endMs = performance.now() + seconds * 1000;
-      const isOver = (): boolean => performance.now() > endMs;
 
       const history = new History(1n);
       const all = channelAt(0).open(watch.watch);
@@ -56,6 +55,9 @@ describe('Kubernetes’ access pattern', () => {
       );
       const lists: ListClaim[] = [];
       const tooLate = { lists: 0, compactions: 0 };
+      // An election can use up most of a short run, so the run continues until the rarest operations have happened.
+      const isOver = (): boolean =>
+        performance.now() > endMs && tooLate.compactions > 0 && controllers.some(({ deeds }) => deeds.deletes > 0);
       const listing = channels.map(async (channel, at) => {
         const random = new Random(1000 + at);
         while (!isOver()) {
