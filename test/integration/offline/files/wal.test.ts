@@ -29,6 +29,8 @@ const SNAPSHOT_COUNT = 400;
  */
 const PUTS = Math.ceil((2 * SNAPSHOT_COUNT) / KILLS);
 const START_TIMEOUT_MS = 15_000;
+/** The maximum number of bytes before the data of a record: its length word, type and checksum, and the data's length. */
+const RECORD_HEAD_BYTES = 19;
 
 const walDirOf = (cluster: EtcdCluster): string => join(cluster.members[0]!.dataDirectory, 'member/wal');
 const snapDirOf = (cluster: EtcdCluster): string => join(cluster.members[0]!.dataDirectory, 'member/snap');
@@ -82,10 +84,17 @@ const cut =
   (before: number): Damage =>
   (bytes, end) =>
     bytes.subarray(0, end - before);
+/**
+ * Changes a bit in the data or padding of a record. The records lie at other offsets in each run, and a changed length
+ * has no common verdict: etcd takes a shortened record for a torn write, and etcd 3.4 refuses a length above 10 MB.
+ */
 const flip =
   (before: number): Damage =>
   (bytes, end) => {
-    bytes[end - before] = (bytes[end - before] ?? 0) ^ 0x10;
+    let record = 0;
+    for (let next = 0; next <= end - before; next += 8 + Math.ceil(bytes.readUInt32LE(next) / 8) * 8) record = next;
+    const at = Math.max(end - before, record + RECORD_HEAD_BYTES);
+    bytes[at] = (bytes[at] ?? 0) ^ 0x10;
     return bytes;
   };
 const zeroSectors =
