@@ -107,6 +107,8 @@ describeReleases(RELEASES, 'etcdutl compact on the files of etcd', (release) => 
       const old = gateway.call('kv/range', { key: base64('k1'), revision: String(model.revision - 1n) });
       await expect(old).rejects.toThrow('compacted');
       expect(await put(gateway, 'written')).toMatchObject({ header: { revision: String(model.revision + 1n) } });
+      // A single member of etcd 3.3 answers a put before the entry is in its log. A linearizable read waits for the log.
+      await gateway.call('kv/range', { key: base64('written') });
     } finally {
       gateway.close();
       await member.kill();

@@ -28,7 +28,8 @@ export async function serve(cluster: EtcdCluster, { kind }: History, timeoutMs =
   const gateway = new Gateway(cluster.endpoints[0]!);
   const ended = new AbortController();
   const use = async (): Promise<Model | undefined> => {
-    while (member.alive && !(await gateway.health().catch(() => false))) await sleep(20);
+    // The wait must end with this call. Otherwise it would find the etcd of the next call, and write to that etcd.
+    while (member.alive && !(await gateway.health().catch(() => false))) await sleep(20, undefined, ended);
     if (kind !== 'kubernetes') await gateway.login(ROOT);
     const model = await readModel(gateway);
     await gateway.call('kv/put', { key: base64('written'), value: base64('now') });

@@ -68,7 +68,9 @@ describeReleases(RELEASES, 'etcdutl inspect on the files of etcd', (release) => 
     await cluster.gateway.call('cluster/member/add', { peerURLs: ['unix://m2:1'] });
     const member = await startSecondMember(flags, '--initial-cluster-state=existing');
     await cluster.waitHealthy(0);
-    await cluster.gateway.call('kv/put', { key: base64('needs both members') });
+    // A pause of 50 ms in either member starts an election, and a put that is sent during an election is lost.
+    const put = () => cluster.gateway.call('kv/put', { key: base64('needs both members') });
+    await expect.poll(put).toHaveProperty('header');
     await member.kill();
     expect((await inspect(member)).out).not.toContain('never joined');
   });
