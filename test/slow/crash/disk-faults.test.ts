@@ -20,7 +20,8 @@ const faulty = fileURLToPath(new URL('faulty-etcd.ts', import.meta.url));
 const command = [process.execPath, '--import', 'tsx', faulty] as const;
 const FLAGS = ['--snapshot-count=100', '--snapshot-catchup-entries=20'];
 const WORKING_MS = 300;
-const LIMIT_MS = 90_000;
+/** The first five cases compile the server at the same time, which takes 40 seconds on a busy machine. */
+const LIMIT_MS = 240_000;
 
 const LOG = String.raw`\.wal$`;
 const SNAP = String.raw`\.snap(\.tmp)?$`;

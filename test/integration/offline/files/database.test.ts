@@ -18,7 +18,7 @@ import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { ROOT } from '../../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { base64, Gateway } from '../../../support/gateway.ts';
-import { hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
+import { BUSY_TIMEOUTS, hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
 
 const TIMEOUT_MS = 120_000;
 /** For a longer manual run, set ETCD_KILLS=100. */
@@ -51,7 +51,7 @@ async function serverHash(cluster: EtcdCluster, revision: bigint, isAuthOn = tru
   const credentials = isAuthOn ? [`--user=${ROOT.name}:${ROOT.password}`] : [];
   const command = ['endpoint', 'hashkv', `--rev=${revision}`, '-w', 'json'];
   const { etcdctl } = cluster.options.release;
-  const text = await tool(etcdctl, `--endpoints=${cluster.endpoints[0]}`, ...credentials, ...command);
+  const text = await tool(etcdctl, `--endpoints=${cluster.endpoints[0]}`, ...BUSY_TIMEOUTS, ...credentials, ...command);
   const [answer]: { HashKV: { hash: number; compact_revision: number } }[] = JSON.parse(text);
   return { hash: answer?.HashKV.hash, compactRevision: BigInt(answer?.HashKV.compact_revision ?? 0) };
 }

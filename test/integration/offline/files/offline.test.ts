@@ -9,7 +9,7 @@ import { ROOT } from '../../../support/etcd-auth.ts';
 import type { EtcdCluster } from '../../../support/etcd-server.ts';
 import { type Answer, ask, ours } from './offline-peers.ts';
 import { startRestored } from './restored-cluster.ts';
-import { hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
+import { BUSY_TIMEOUTS, hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
 
 const TIMEOUT_MS = 180_000;
 
@@ -131,7 +131,7 @@ describeEtcd('a snapshot through pipes, from and to etcd', (release) => {
   beforeAll(async () => {
     scratch = await mkdtemp(join(tmpdir(), 'offline-'));
     source = await startSource(release);
-    const argv = ['snapshot', 'save', '-', `--endpoints=${source.endpoints[0]}`, credentials];
+    const argv = ['snapshot', 'save', '-', `--endpoints=${source.endpoints[0]}`, ...BUSY_TIMEOUTS, credentials];
     const saved = await runCli(argv, openClient);
     expect(saved).toMatchObject({ code: 0, err: '' });
     piped = saved.io.outBytes();
@@ -175,7 +175,13 @@ describeEtcd('a snapshot through pipes, from and to etcd', (release) => {
     const theirs = join(scratch, 'keys.db');
     await writeFile(theirs, piped, { mode: 0o600 });
     const words = ['get', 'key 1', '--prefix', '-w', 'json'];
-    const text = await tool(release.etcdctl, `--endpoints=${source.endpoints[0]}`, credentials, ...words);
+    const text = await tool(
+      release.etcdctl,
+      `--endpoints=${source.endpoints[0]}`,
+      ...BUSY_TIMEOUTS,
+      credentials,
+      ...words,
+    );
     const served: { kvs: object[]; count: number } = JSON.parse(text);
     const run = await runOffline('etcdctl', ['snapshot', 'get', theirs, ...words.slice(1)]);
     expect(JSON.parse(run.out)).toMatchObject({ kvs: served.kvs, count: served.count });

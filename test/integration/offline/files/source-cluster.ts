@@ -35,7 +35,7 @@ export async function tool(...argv: readonly [string, ...string[]]): Promise<str
 }
 
 /** On a busy machine a member may need more than the 5 seconds that etcdctl allows by default. */
-const BUSY_TIMEOUTS = ['--command-timeout=50s', '--dial-timeout=20s'];
+export const BUSY_TIMEOUTS = ['--command-timeout=50s', '--dial-timeout=20s'];
 
 const credentials = (isAuthOn: boolean): string[] => (isAuthOn ? [`--user=${ROOT.name}:${ROOT.password}`] : []);
 

@@ -8,6 +8,7 @@ import { enableAuth, ROOT } from '../../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { base64, type Gateway } from '../../../support/gateway.ts';
 import { Random } from '../../../support/random.ts';
+import { BUSY_TIMEOUTS } from '../files/source-cluster.ts';
 import { anyRequest, kubernetesRequest } from './requests.ts';
 
 export const DB = 'member/snap/db';
@@ -105,7 +106,7 @@ export async function writeHistory(release: EtcdRelease, seed: number, kind: Kin
   const env = { ETCDCTL_API: '3', ETCDCTL_USER: '' };
   const copies: Buffer[] = [];
   const save = (): Buffer => {
-    execFileSync(release.etcdctl, [`--endpoints=${cluster.endpoints[0]}`, 'snapshot', 'save', path], {
+    execFileSync(release.etcdctl, [`--endpoints=${cluster.endpoints[0]}`, ...BUSY_TIMEOUTS, 'snapshot', 'save', path], {
       stdio: 'pipe',
       env,
     });
