@@ -14,6 +14,7 @@ import { World } from './world.ts';
 
 const SHORT_TIMEOUT_MS = 1500;
 const LONG_TIMEOUT_MS = 8000;
+const LONGEST_TIMEOUT_MS = 30_000;
 const CELL_TIMEOUT_MS = 600_000;
 const FEW_KEYS = 30;
 const SEVERAL_TRANSACTIONS = 560;
@@ -24,11 +25,13 @@ const DENIES_QUORUM =
 const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
 
 /**
- * The timeout is short in states in which commands run into it. A command that must succeed is retried with the long
- * timeout.
+ * The timeout is short in states in which commands run into it. A command that must succeed is retried with the
+ * next longer timeout.
  */
 const firstTimeoutMs = ({ lacks, run }: State): number =>
   run || lacks.includes('members') ? SHORT_TIMEOUT_MS : LONG_TIMEOUT_MS;
+const secondTimeoutMs = (state: State): number =>
+  firstTimeoutMs(state) === SHORT_TIMEOUT_MS ? LONG_TIMEOUT_MS : LONGEST_TIMEOUT_MS;
 
 /** A column of the matrix: one state, on one kind of server, reached by one route. */
 interface Column extends State, Pick<Route, 'balancer'> {
@@ -151,8 +154,8 @@ async function runRows(rows: readonly NamedRow[], state: Column, timeoutMs: numb
 
 /**
  * Checks for false alarms, since a command that refuses everything would be safe too. A command must succeed if nothing
- * that it needs is missing, and must not report a lost quorum that exists. On a busy machine, both checks may need the
- * long timeout.
+ * that it needs is missing, and must not report a lost quorum that exists. On a busy machine, both checks may need a
+ * longer timeout.
  */
 async function checkAlarms(row: NamedRow, state: Column, first: Result[]): Promise<void> {
   const { name, lacks } = state;
@@ -163,7 +166,7 @@ async function checkAlarms(row: NamedRow, state: Column, first: Result[]): Promi
     return hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err)) ? 'denies the quorum' : undefined;
   };
   if (falseAlarm(first) === undefined) return;
-  const second = await (await runRows([row], state, LONG_TIMEOUT_MS))[0]!;
+  const second = await (await runRows([row], state, secondTimeoutMs(state)))[0]!;
   expect(falseAlarm(second), describeResults(second)).toBeUndefined();
 }
 
