@@ -111,7 +111,7 @@ export const permissionCases: readonly Case[] = [
     line: 'exec etcdctl --user alice get app/a',
     setup: 'etcdctl put app/a 1',
     terminal: true,
-    steps: [{ waitFor: 'Password: ' }, { shell: 'sleep 0.5' }, { send: 'alicepw\n' }, { waitFor: 'app/a' }],
+    steps: [{ waitFor: 'Password: ' }, { shell: 'await-no-echo' }, { send: 'alicepw\n' }, { waitFor: 'app/a' }],
     covers: ['A-018'],
   },
   {

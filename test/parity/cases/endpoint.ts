@@ -126,7 +126,8 @@ const hashCases: readonly Case[] = [
   {
     line: 'etcdctl endpoint hashkv --cluster',
     on: 'three',
-    setup: `${SEED}; sleep 0.2`,
+    // The health check makes a linearizable read at each member, so each has applied the put.
+    setup: `${SEED}; etcdctl endpoint health --cluster`,
     rules: ['hash'],
     versions: ['revision of the hash'],
     covers: ['B-056'],

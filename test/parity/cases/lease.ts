@@ -67,8 +67,10 @@ export const leaseCases: readonly Case[] = [
   ...inEveryFormat(46, { name: 'keep-alive of no lease', line: 'etcdctl lease keep-alive 1234' }),
   {
     name: 'keep-alive until the lease is revoked',
-    setup: 'L=$(etcdctl lease grant 3 | cut -d" " -f2)',
+    // The lease must not expire while the tool under test starts.
+    setup: 'L=$(etcdctl lease grant 3 | cut -d" " -f2); hold etcdctl lease keep-alive $L',
     line: 'exec etcdctl lease keep-alive $L',
+    rules: ['further renewals'],
     steps: [
       { waitFor: 'keepalived with TTL(3)\n' },
       { waitFor: 'keepalived with TTL(3)\n' },

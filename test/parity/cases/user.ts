@@ -8,7 +8,7 @@ const PERMITTED = `${GRANTED}; etcdctl role grant-permission r1 read foo --prefi
 const USERS = 'etcdctl user list';
 const FIRST = 'Password of u1: ';
 /** Echo is switched off only after the prompt was printed. */
-const QUIET = { shell: 'sleep 0.5' } as const;
+const QUIET = { shell: 'await-no-echo' } as const;
 const AGAIN = 'Type password of u1 again for confirmation: ';
 /** Whether u1 has the password, asked where authentication is on. */
 const asks = (password: string): string => `etcdctl --user u1:${password} user get u1`;

@@ -146,8 +146,9 @@ export const watchExecCases: readonly Case[] = [
   { line: 'etcdctl watch w1 --', covers: ['B-031'] },
   {
     name: 'watch whose command has a word twice',
-    line: 'timeout 3 etcdctl watch w1 --rev=$R -- echo echo',
-    setup: PAST,
+    line: 'etcdctl watch w1 --rev=$R -- sh sh',
+    // The script fails, which ends the watch.
+    setup: `${PAST}; echo 'echo $0; exit 3' >sh`,
     covers: ['B-031'],
   },
 ];

@@ -24,7 +24,7 @@ export const mended: readonly DeliberateDifference[] = [
     reason: 'a command may say a word twice; Go takes its first word for the end of the range',
     cases: ['watch whose command has a word twice'],
     aspects: ['exitCode', 'stdout', 'messages'],
-    ours: { exitCode: 124, stdout: 'PUT\nw1\na\nPUT\nw1\nb\nDELETE\nw1\n\necho\necho\necho\n' },
+    ours: { exitCode: 1, stdout: 'PUT\nw1\na\nPUT\nw1\nb\nDELETE\nw1\n\nsh\n' },
   },
   {
     id: 'unknown-subcommand',
@@ -54,7 +54,7 @@ export const mended: readonly DeliberateDifference[] = [
     id: 'command-timeout-variable',
     row: '`ETCDCTL_COMMAND_TIMEOUT`',
     reason: 'ETCDCTL_COMMAND_TIMEOUT counts for every command; Go reads it too late for half of them',
-    cases: ['ETCDCTL_ENDPOINTS=$DEAD ETCDCTL_COMMAND_TIMEOUT=500ms timeout 3 etcdctl get foo'],
+    cases: ['ETCDCTL_COMMAND_TIMEOUT=0s etcdctl get foo'],
     aspects: ['exitCode', 'messages'],
     ours: { exitCode: 1, messages: /^Error: context deadline exceeded$/m },
   },

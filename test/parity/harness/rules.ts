@@ -40,6 +40,8 @@ const NAMED = {
       .replace(/"TTL" : (\d+)\n"GrantedTTL" : (\d+)/g, (whole, left, ttl) =>
         near(whole, ttl, left, `"TTL" : <left>\n"GrantedTTL" : ${ttl}`),
       ),
+  /** Keeps the first two renewals of a lease, because the number of later ones depends on when the lease is revoked. */
+  'further renewals': (text) => text.replace(/^(.* keepalived with .*\n)\1+/gm, '$1$1'),
   /** Sizes of the database file depend on when it was written to disk. */
   'database size': (text) =>
     text

@@ -36,8 +36,19 @@ const AWAIT_TYPICAL_ID = `#!/bin/sh
 until [ "$(date +%1N)" -lt 4 ] && printf %s "$@" "$(date +%s)" | sha1sum | grep -q '^[1-7]'; do sleep 0.1; done
 `;
 
+/** Waits until the case's terminal has stopped echoing. Go's etcdctl turns echo off only after its prompt. */
+const AWAIT_NO_ECHO = `#!/bin/sh
+while stty -a -F "$(cat .tty)" | grep -q ' echo '; do sleep 0.02; done
+`;
+
 /** The scripts on the PATH of the tested line. */
 export const LINE_SCRIPTS = { kubectl: KUBECTL, sudo: '#!/bin/sh\nexec env "$@"\n' };
 
 /** The scripts on the PATH of a case's `setup`, `steps` and `after`. */
-export const SETUP_SCRIPTS = { revision: REVISION, hold: HOLD, learner: LEARNER, 'await-typical-id': AWAIT_TYPICAL_ID };
+export const SETUP_SCRIPTS = {
+  revision: REVISION,
+  hold: HOLD,
+  learner: LEARNER,
+  'await-typical-id': AWAIT_TYPICAL_ID,
+  'await-no-echo': AWAIT_NO_ECHO,
+};

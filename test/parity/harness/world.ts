@@ -39,6 +39,11 @@ interface MemberList {
 const SETUP_DONE = '.setup-done';
 const SETUP_LOG = '.setup-log';
 const WATCHERS_TIMEOUT_MS = 30_000;
+/**
+ * The dial timeout also limits the login. etcd 3.3 always hashes passwords at full cost, which can take longer than the
+ * default of 2 seconds on a busy machine.
+ */
+const LOGIN_TIMEOUT = '30s';
 
 export class World {
   readonly cluster: EtcdCluster;
@@ -119,7 +124,9 @@ export class World {
 
   #script(parityCase: Case): string {
     const exported = parityCase.bare || this.#hasContext(parityCase) ? [] : this.#defaults(parityCase.line);
+    const logsIn = /--user|ETCDCTL_USER/.test(parityCase.line) && !parityCase.line.includes('--dial-timeout');
     return [
+      ...(parityCase.terminal ? ['tty >.tty'] : []),
       `exec 3>&1 4>&2 5<&0 >${SETUP_LOG} 2>&1 </dev/null`,
       'set -e',
       parityCase.setup ?? ':',
@@ -129,6 +136,7 @@ export class World {
       `PATH=${shellQuote(this.#path('bin'))}`,
       ...exported.map(([variable, value]) => `export ${variable}=${shellQuote(value)}`),
       ...(this.#is33 && this.#isOurs ? ['export ETCDCTL_LAYOUT=3.3'] : []),
+      ...(this.#is33 && logsIn ? [`export ETCDCTL_DIAL_TIMEOUT=${LOGIN_TIMEOUT}`] : []),
       parityCase.line,
     ].join('\n');
   }
@@ -236,6 +244,7 @@ export class World {
 
   #setupTool(): string {
     const flags = connectionFlags(this.cluster).map(([flag, value]) => `--${flag}=${value}`);
+    flags.push(`--dial-timeout=${LOGIN_TIMEOUT}`);
     if (this.cluster.options.auth) flags.push(`--user=${ROOT.name}:${ROOT.password}`);
     const words = [this.cluster.options.release.etcdctl, ...flags].map(shellQuote).join(' ');
     return `#!/bin/sh\nexec ${words} "$@"\n`;

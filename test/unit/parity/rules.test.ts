@@ -26,6 +26,10 @@ const EXAMPLES: Readonly<Record<RuleName, readonly (readonly [before: string, af
     ['"ttl":-1,"granted-ttl":0', '"ttl":-1,"granted-ttl":0'],
     ['"TTL" : 599\n"GrantedTTL" : 600', '"TTL" : <left>\n"GrantedTTL" : 600'],
   ],
+  'further renewals': [
+    [`${'lease a keepalived with TTL(3)\n'.repeat(3)}end`, `${'lease a keepalived with TTL(3)\n'.repeat(2)}end`],
+    ['lease a keepalived with TTL(3)\nend', 'lease a keepalived with TTL(3)\nend'],
+  ],
   'database size': [
     ['3.5.30, 20 kB, false', '3.5.30, <size>, false'],
     ['2.1 GB, 34%,', '<size>, <percentage>,'],
