@@ -41,7 +41,7 @@ describeTogether('snapshot save --dir', {}, (scene) => {
     writeFileSync(join(directory, 'notes'), 'of somebody');
     await client.put('b', '2');
     const second = await save();
-    const cut = second.replace(/-r\d+/, '-r1');
+    const cut = second.replace(/-r\d+\.db$/, '-r1.db');
     copyFileSync(second, cut);
     truncateSync(cut, 5000);
     const { revision } = await client.put('c', '3');

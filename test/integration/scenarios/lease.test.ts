@@ -110,15 +110,16 @@ describeAlone('a lease', (scene: Scene) => {
   it('[inv 31] a lease expires after its TTL, and not before', async () => {
     await scene.start();
     const client = await scene.client();
-    const id = await client.grant(2n);
-    const kept = await client.grant(2n);
     const watching = await client.watch('k');
-    const { revision } = await client.put('k', '', { lease: id });
-    await client.put('kept', '', { lease: kept });
+    // Each lease is renewed or used right after its grant, because a few slow writes would outlast it.
+    const kept = await client.grant(2n);
     const abort = new AbortController();
     const keeping = (async () => {
       for await (const { TTL } of client.raw.lease.keepAlive(kept, { signal: abort.signal })) expect(TTL).toBe(2n);
     })();
+    await client.put('kept', '', { lease: kept });
+    const id = await client.grant(2n);
+    const { revision } = await client.put('k', '', { lease: id });
     expect(await watching.take(1)).toEqual([{ put: { ...kv('k', '', revision), lease: id } }]);
     expect((await stateOf(client, id)).left).toBeGreaterThanOrEqual(0n);
     expect(await watching.take(1)).toMatchObject([{ deleted: 'k' }]);
@@ -146,12 +147,16 @@ describeAlone('a lease', (scene: Scene) => {
     const clients = await Promise.all([0, 1, 2].map((index) => scene.client({ members: [index] })));
     const id = await clients[0]!.grant(50n);
     await clients[1]!.put('k', '', { lease: id });
+    // Members answer questions about leases from what they have applied. A linearizable read lets each catch up.
+    const catchUp = () => Promise.all(clients.map((client) => client.revision()));
+    await catchUp();
     for (const client of clients) {
       expect((await client.raw.lease.keepAliveOnce(id, bounds())).TTL).toBe(50n);
       expect(await stateOf(client, id)).toMatchObject({ granted: 50n, keys: ['k'] });
       expect(await idsOf(client)).toEqual([id]);
     }
     await revoke(clients[2]!, id);
+    await catchUp();
     for (const client of clients)
       expect(await refusal(client.raw.lease.keepAliveOnce(id, bounds()))).toEqual(NOT_FOUND);
   });

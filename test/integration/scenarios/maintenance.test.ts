@@ -11,6 +11,8 @@ describeTogether('maintenance', {}, (scene: Scene) => {
   it("Status reports the member's ID and its position in the Raft log", async () => {
     const client = await scene.client();
     await client.put('k');
+    // etcd answers a write before it advances the applied index. A linearizable read waits for that index.
+    await client.revision();
     const { header, members } = await client.raw.cluster.memberList({}, bounds());
     const status = await client.raw.maintenance.status(bounds());
     expect(status.version).toBe(scene.backend.version);
@@ -83,6 +85,9 @@ describeTogether('maintenance', {}, (scene: Scene) => {
     const client = await scene.client();
     const downgrade = (action: 0 | 1 | 2, version = '') =>
       client.raw.maintenance.downgrade({ action, version }, bounds());
+    // During a downgrade, the leader lowers the cluster version within 4 seconds, unless a member does not answer.
+    const learner = { peerURLs: ['http://127.0.0.1:1'], isLearner: true };
+    const { member } = await client.raw.cluster.memberAdd(learner, bounds());
     expect((await downgrade(0, '3.6.0')).version).toBe('3.7');
     expect(await refusal(downgrade(0, '3.5.0'))).toEqual([3, 'etcdserver: invalid downgrade target version']);
     expect(await refusal(downgrade(0, 'three'))).toEqual([3, 'etcdserver: wrong downgrade target version format']);
@@ -90,6 +95,7 @@ describeTogether('maintenance', {}, (scene: Scene) => {
     expect(await refusal(downgrade(1, '3.6.0'))).toEqual([9, 'etcdserver: cluster has a downgrade job in progress']);
     expect((await downgrade(2)).version).toBe('3.7');
     expect((await downgrade(0, '3.6.0')).version).toBe('3.7');
+    await client.raw.cluster.memberRemove({ ID: member!.ID }, bounds());
   });
 
   it('MoveLeader refuses an invalid target', async () => {

@@ -139,7 +139,12 @@ export const etcdctlTrials = ({
     yaml: { members: [{ name: 'm1', result: 'done' }], ok: true },
     row: [endpoint, 'm1', 'done', some, some, some, some, ''],
   },
-  doctor: { line: 'doctor', yaml: { checks: expect.any(Array) }, row: ['CHECK', 'LEVEL', 'MEMBERS', 'FINDING', 'FIX'] },
+  // The disk and network checks would measure the machine that runs the tests.
+  doctor: {
+    line: 'doctor --skip=disk,network',
+    yaml: { checks: expect.any(Array) },
+    row: ['CHECK', 'LEVEL', 'MEMBERS', 'FINDING', 'FIX'],
+  },
   'endpoint health': { line: 'endpoint health', yaml: [{ health: true }], row: [endpoint, 'true', some, ''] },
   'endpoint status': { line: 'endpoint status --columns name,errors', yaml: [{ name: 'm1' }], row: ['m1', ''] },
   'endpoint hashkv': { line: 'endpoint hashkv', yaml: [{ HashKV: { hash: number } }], row: [endpoint, digits, digits] },
@@ -153,6 +158,15 @@ export const etcdctlTrials = ({
     yaml: { member: { isLearner: true } },
     row: ['ETCD_NAME', '"new"'],
   },
+  // These run while the new learner does not answer. Otherwise the leader may lower the cluster version between them.
+  'downgrade validate': {
+    line: 'downgrade validate 3.6',
+    since: '3.7',
+    yaml: { version: '3.7' },
+    row: ['possible', '3.7'],
+  },
+  'downgrade enable': { line: 'downgrade enable 3.6', since: '3.7', yaml: { version: '3.7' }, row: ['enabled', '3.7'] },
+  'downgrade cancel': { line: 'downgrade cancel', since: '3.7', yaml: { version: '3.7' }, row: ['canceled', '3.7'] },
   'member update': {
     line: `member update ${peerUrl} --peer-urls ${peerUrl}0`,
     yaml: { header: {} },
@@ -243,14 +257,6 @@ export const etcdctlTrials = ({
   'auth status': { line: 'auth status', since: '3.5', yaml: { header }, row: ['false', digits] },
   'auth enable': { line: 'auth enable', yaml: { enabled: true }, row: ['true'] },
   'auth disable': { line: 'auth disable --user root:pw', yaml: { enabled: false }, row: ['false'] },
-  'downgrade validate': {
-    line: 'downgrade validate 3.6',
-    since: '3.7',
-    yaml: { version: '3.7' },
-    row: ['possible', '3.7'],
-  },
-  'downgrade enable': { line: 'downgrade enable 3.6', since: '3.7', yaml: { version: '3.7' }, row: ['enabled', '3.7'] },
-  'downgrade cancel': { line: 'downgrade cancel', since: '3.7', yaml: { version: '3.7' }, row: ['canceled', '3.7'] },
   'context add': {
     line: `context add c-${format} --from flags`,
     yaml: { context: `c-${format}` },
