@@ -127,9 +127,10 @@ describeEtcd('users, roles and leases of', (release) => {
         const { minTtlSeconds, grants } = {
           minTtlSeconds: 2n,
           grants: [
-            [1n, 1n],
             [2n, 600n],
             [-1n, 9_000_000_000n],
+            // This lease comes last, because etcd must stop before the lease expires.
+            [1n, 1n],
           ] as const,
         };
         const lessor = Lessor.open(world.buckets, { journal: world.buckets, clock: new VirtualClock(), minTtlSeconds });

@@ -95,6 +95,8 @@ describe("a static pod's command line", () => {
   it("kubeadm's command line starts three servers that form a cluster over mutual TLS", async () => {
     expect((await ctl(['put', 'foo', 'bar'])).stdout).toBe('OK\n');
     expect((await ctl(['get', 'foo'])).stdout).toBe('foo\nbar\n');
+    // A follower may not have applied the put yet. The linearizable read of the health check waits for that.
+    for (const { metrics } of nodes) await fetch(`http://127.0.0.1:${metrics}/health`);
     const { stdout } = await ctl(['endpoint', 'hashkv']);
     const hashes = stdout
       .trim()
