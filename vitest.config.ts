@@ -47,6 +47,7 @@ const project = (name: string, include: string[], exclude: string[] = []) => ({
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000, interval: 10 } },
     pool: 'forks' as const,
+    setupFiles: ['test/support/seed.ts'],
     // The cells of the matrix mostly wait for elections and timeouts.
     ...(name === 'matrix' && { maxConcurrency: 6 }),
     env: { SCENARIO_SERVERS: name === 'system' ? 'real' : 'own' },

@@ -1,0 +1,4 @@
+/** Runs before each test file. Without a seed, fast-check would try other inputs in every run. */
+import { configureGlobal } from 'fast-check';
+
+configureGlobal({ seed: Number(process.env['SEED'] ?? 1) });
