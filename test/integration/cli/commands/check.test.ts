@@ -75,7 +75,7 @@ describeEtcd('check, on etcd', (release) => {
     });
 
     it('the load generator stops all its threads on request', async () => {
-      const outcome = await load(cluster.endpoints[0]!, '2', 'rate', '50', '600000', '1500');
+      const outcome = await load(cluster.endpoints[0]!, '2', 'rate', '50', '600000', 'stop');
       expect(outcome.elapsedMs).toBeLessThan(60_000);
       expect(await countKeys('/load/')).toBe(outcome.puts);
     });
