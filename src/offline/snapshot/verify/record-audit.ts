@@ -79,7 +79,8 @@ export class RecordAudit {
     if (createRevision < 1n || createRevision > main)
       this.#report(`says that its key was created at ${createRevision}`);
     if (version < 1n) this.#report(`says that it is version ${version}`);
-    else if ((version === 1n) !== (createRevision === main)) {
+    // The reverse is valid: `etcdctl migrate` gave version 1 to every key of the v2 API, even if the key had been updated.
+    else if (version > 1n && createRevision === main) {
       this.#report(`says that it is version ${version} of a key created at ${createRevision}`);
     }
   }

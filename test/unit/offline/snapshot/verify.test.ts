@@ -163,6 +163,13 @@ describe('verifying a snapshot', () => {
     });
   });
 
+  it('snapshot verify accepts an updated key that was migrated from the v2 API with version 1', async () => {
+    const history = sample();
+    history.force(record({ value: encodeKeyValue({ key: 'k', created: 80n, main: 90n, version: 1n }) }));
+    const files = history.write(PATH, { lease: lease(77n) });
+    expect(await verifySnapshot(PATH, { files })).toMatchObject({ isSound: true, problems: [] });
+  });
+
   it('snapshot verify accepts a missing lease if a later record detached the key from it', async () => {
     const history = new History();
     history.commit([
