@@ -23,6 +23,8 @@ export const Flag = {
   ADJACENT: 8,
   /** The value contains a disk sector of zeros. */
   ZEROED: 16,
+  /** The record has a create revision or version that etcd cannot have written. Its key and value may be intact. */
+  MISCOUNTED: 32,
 } as const;
 
 const Field = { MAIN: 0, POSITION: 8, SUB: 16, KEY: 20, LENGTH: 24, SOURCE: 28, FLAGS: 30 } as const;

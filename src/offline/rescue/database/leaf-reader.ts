@@ -33,7 +33,8 @@ export class LeafReader {
       if (!isPresent || !this.#decode(leaf, i)) continue;
       const row = this.#records.add(this.#revision, this.#record, source, position + start, end - start);
       const zeroed = hasZeroSector(leaf.bytes, start, end) ? Flag.ZEROED : 0;
-      this.#records.mark(row, flags | zeroed | (previous === i - 1 ? Flag.ADJACENT : 0));
+      const miscounted = start < end && this.#isMiscounted() ? Flag.MISCOUNTED : 0;
+      this.#records.mark(row, flags | zeroed | miscounted | (previous === i - 1 ? Flag.ADJACENT : 0));
       rows.push(row);
       previous = i;
     }
@@ -48,6 +49,14 @@ export class LeafReader {
     const count = Math.min(leaf.overflow, leaf.claimedEnd / this.#pageSize);
     while (pages <= count && !isPageHeader(leaf.bytes, pages * this.#pageSize, leaf.id + pages)) pages++;
     return pages * this.#pageSize;
+  }
+
+  /** Whether the decoded record is a put of a key that was never created, or an update at the key's creation. */
+  #isMiscounted(): boolean {
+    const { isTombstone, mainHigh, mainLow } = this.#revision;
+    const record = this.#record;
+    if (isTombstone) return false;
+    return record.isCreatedAt(0, 0) || (!record.isFirstVersion && record.isCreatedAt(mainHigh, mainLow));
   }
 
   #decode(leaf: Page, i: number): boolean {

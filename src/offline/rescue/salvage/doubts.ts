@@ -59,6 +59,11 @@ export function databaseDoubts(
       'value',
       'the values of these keys contain a disk sector of zeros',
     ),
+    ...doubtAbout(
+      keysWith(Flag.MISCOUNTED),
+      'value',
+      'these keys were kept, but their create revision or version is damaged; check their values',
+    ),
   ];
 }
 

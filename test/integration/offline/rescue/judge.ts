@@ -24,7 +24,7 @@ function unnamed(keys: readonly string[], { doubts }: Salvaged): string[] {
 
 /** Returns the verdict, and the guarantees that the result breaks. */
 export async function judge(history: History, tree: Tree, database: string, log: string): Promise<[string, string[]]> {
-  const result = await salvaged(filesOf(tree)).catch((error: unknown) => {
+  const result = await salvaged(filesOf(tree), {}, database.startsWith('bit')).catch((error: unknown) => {
     if (error instanceof OperationError) return error;
     throw error;
   });

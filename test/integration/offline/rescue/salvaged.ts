@@ -15,10 +15,17 @@ export function filesOf(tree: Tree): MemoryFiles {
   return files;
 }
 
-/** Salvages /data into /out.db, and checks that the source was only read and that the snapshot is valid. */
+/** What `snapshot verify` says about a record that salvage has kept with a damaged create revision or version. */
+const MISCOUNTED = /was created at 0$|is version \d+ of a key created at/;
+
+/**
+ * Salvages /data into /out.db, and checks that the source was only read and that the snapshot is valid.
+ * @param hasFlippedBit whether a random bit of the database was changed, which may belong to such a record
+ */
 export async function salvaged(
   files: MemoryFiles,
   options: Partial<SalvageOptions> = {},
+  hasFlippedBit = false,
 ): Promise<Salvaged & { model: Model }> {
   files.calls.length = 0;
   const result = await salvage(
@@ -30,7 +37,9 @@ export async function salvaged(
       (call) => call.includes('/data') && !/^(open|stat|read|close) /.test(call) && !call.startsWith('list '),
     ),
   ).toEqual([]);
-  expect(await verifySnapshot('/out.db', { files })).toMatchObject({ digest: 'matches', problems: [] });
+  const { digest, problems } = await verifySnapshot('/out.db', { files });
+  const unexplained = problems.filter((problem) => !(hasFlippedBit && MISCOUNTED.test(problem)));
+  expect({ digest, unexplained }).toEqual({ digest: 'matches', unexplained: [] });
   return { ...result, model: { ...readSnapshot(files, '/out.db').model, revision: result.revision } };
 }
 

@@ -106,6 +106,20 @@ describe('the verdict of salvage', () => {
     expect(output(files)).toContain('value of b');
   });
 
+  it.each([
+    ['no create revision', [0x10, 0, 0x18, 3, 0x20, 1]],
+    ['version 3 at its creation', [0x10, 3, 0x18, 3, 0x20, 3]],
+  ])('salvage keeps and reports a key whose record has %s', async (_, damaged) => {
+    const files = await withDatabase(abc());
+    const bytes = Buffer.from(files.bytes(DB));
+    // These are the fields create_revision, mod_revision and version of the key b.
+    bytes.set(damaged, bytes.indexOf(Buffer.from([0x10, 3, 0x18, 3, 0x20, 1])));
+    files.put(DB, bytes);
+    const result = await run(files, { source: alone(files) });
+    expect(result).toMatchObject({ verdict: 'doubtful', doubts: [{ kind: 'value', keys: [Buffer.from('b')] }] });
+    expect(output(files)).toContain('value of b');
+  });
+
   it('salvage corrects and reports a value that differs from a partial log', async () => {
     const files = await withDatabase(abc());
     corrupt(files, WAL, 'value of a');
