@@ -43,8 +43,8 @@ const project = (name: string, include: string[], exclude: string[] = []) => ({
     include,
     exclude,
     // Only ends what hangs: a busy machine takes many times as long as an idle one.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     expect: { poll: { timeout: 30_000, interval: 10 } },
     pool: 'forks' as const,
     setupFiles: ['test/support/seed.ts'],

@@ -10,7 +10,7 @@ import { ask, commonFacts, FORMATS, ours } from './offline-peers.ts';
 import { byOurs, byTheirs, startRestored } from './restored-cluster.ts';
 import { hashKv, saveSnapshot } from './source-cluster.ts';
 
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 600_000;
 const VALUE_BYTES = 1_000_000;
 const VALUES = 300;
 

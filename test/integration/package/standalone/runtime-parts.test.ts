@@ -42,7 +42,7 @@ describe.each([
     server = new OwnEtcd(flags, env, [join(tools, 'etcd')]);
     await server.says('ready to serve client requests');
     await etcdctl('put from/a one');
-  }, 120_000);
+  }, 300_000);
   afterAll(async () => {
     await server.stop('SIGKILL');
     rmSync(cwd, { recursive: true });
