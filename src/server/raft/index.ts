@@ -41,7 +41,8 @@
  * are independent. When a message is processed (an append with responses must
  * be durable), deliver its `responses` to this node or to other members. Send
  * all other messages immediately. Do not apply entries that are already part
- * of a snapshot installed in the meantime.
+ * of a snapshot installed in the meantime. Apply queued membership changes
+ * before you pass a `MsgSnap` to the node, which adopts its membership at once.
  *
  * ## Starting
  * - New cluster: give every member the same initial membership, with `bootstrap`
@@ -63,6 +64,7 @@
  *   if it is the only voter: after a restart, its commit index may be too low.
  * - A removed leader does not act as the only voter when one voter remains.
  * - A leader discards its pending reads when it loses leadership.
+ * - At a restart, a node commits all membership changes in its log except the last.
  * - A node rejects an append whose entries are not consecutive.
  *
  * ## Errors

@@ -3,7 +3,7 @@ import { asV2, encodeConfChange } from './confchange/index.ts';
 import { bootstrap, type Peer } from './core/bootstrap.ts';
 import { type Config, settle } from './config.ts';
 import { readRequest } from './core/read-index.ts';
-import { startRaft } from './core/start.ts';
+import { commitEarlierConfChanges, startRaft } from './core/start.ts';
 import type { Raft } from './core/state.ts';
 import { step } from './core/step.ts';
 import { tick } from './core/tick.ts';
@@ -44,6 +44,8 @@ export class RaftNode {
     this.#isAsync = settings.asyncStorageWrites;
     this.#raft = startRaft(settings);
     this.#reported = { softState: this.#raft.softState(), hardState: this.#raft.hardState() };
+    // This comes last, so that the first Ready persists the new commit index.
+    commitEarlierConfChanges(this.#raft);
   }
 
   /**

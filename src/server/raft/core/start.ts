@@ -29,6 +29,24 @@ export function startRaft(settings: Settings): Raft {
   return r;
 }
 
+/**
+ * Commits all membership changes in the log except the last. A leader appends a change only after the previous change
+ * is committed, but a crash can keep the entries and lose the commit index. The node could then be elected by a quorum
+ * of a membership that is two changes old, and that quorum need not overlap with a current quorum.
+ */
+export function commitEarlierConfChanges({ log }: Raft): void {
+  // The initial members of a new cluster are committed together, because a part of them would have too small a quorum.
+  if (log.committed === 0n) {
+    return;
+  }
+  const uncommitted = log.entriesFrom(log.committed + 1n, Number.POSITIVE_INFINITY);
+  const earlier =
+    uncommitted === 'compacted' ? undefined : uncommitted.filter(({ type }) => type !== 'EntryNormal').at(-2);
+  if (earlier !== undefined) {
+    log.commitTo(earlier.index);
+  }
+}
+
 function loadHardState(r: Raft, { term, vote, commit }: HardState): void {
   if (commit < r.log.committed || commit > r.log.lastIndex()) {
     fail(`${hex(r.id)} state.commit ${commit} is out of range [${r.log.committed}, ${r.log.lastIndex()}]`);

@@ -3,7 +3,7 @@
  * lose unsynced data; partitions; and membership changes. An oracle checks raft's invariants after each step. At the
  * end all faults stop, and the cluster must make progress again.
  *
- * RAFT_SIM_RUNS sets the number of runs. A failure prints the seed that reproduces it.
+ * RAFT_SIM_RUNS sets the number of runs, and SEED selects them. A failure prints the seed that reproduces it.
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -6,9 +6,11 @@ import {
   type ConfChangeType,
   type ConfChangeV2,
   encodeConfChange,
+  MemoryStorage,
   NO_BYTES,
+  RaftNode,
 } from '../../../../../src/server/raft/index.ts';
-import { Cluster, codeOf, Instance, ofType, texts } from '../harness.ts';
+import { Cluster, codeOf, confState, entriesOf, Instance, ofType, texts } from '../harness.ts';
 
 function change(text: string, transition: ConfChangeTransition = 'ConfChangeTransitionAuto'): ConfChangeV2 {
   const types: Record<string, ConfChangeType> = {
@@ -94,6 +96,27 @@ describe('a change of one member', () => {
     one.node.proposeConfChange(change('v4'));
     one.drain();
     expect(one.lines.at(-1)).toContain('possible unapplied conf change at index 2 (applied to 0)');
+  });
+
+  /** Restarts a node with one ordinary entry followed by these changes, and returns the commit index that it persists. */
+  function commitAfterRestart(changes: readonly string[], commit: bigint): bigint | undefined {
+    const storage = new MemoryStorage();
+    storage.applySnapshot({ index: 0n, term: 0n, confState: confState([1, 2, 3]), data: NO_BYTES });
+    storage.append(entriesOf(1, [1]));
+    storage.append(changes.map((text, i) => ({ ...encodeConfChange(change(text)), index: BigInt(2 + i), term: 1n })));
+    storage.setHardState({ term: 1n, vote: 0n, commit });
+    const settings = { electionTicks: 10, heartbeatTicks: 1, maxInflightMessages: 5, randomInt: () => 0 };
+    return new RaftNode({ ...settings, id: 1n, storage }).ready().hardState?.commit;
+  }
+
+  it('[inv 11] a node that has lost its commit index in a crash commits all membership changes except the last', () => {
+    expect(commitAfterRestart(['v4'], 1n)).toBeUndefined();
+    expect(commitAfterRestart(['v4', 'v5'], 1n)).toBe(2n);
+    expect(commitAfterRestart(['v4', 'v5', 'r2'], 1n)).toBe(3n);
+  });
+
+  it('a node does not commit a part of the initial members if it crashed before it committed anything', () => {
+    expect(commitAfterRestart(['v1', 'v2'], 0n)).toBeUndefined();
   });
 
   it('a leader refuses an invalid membership change, and a node throws if such a change is committed anyway', () => {
