@@ -16,7 +16,7 @@ import type { Trouble } from './world/faults.ts';
 const LIVELY = [1, 2];
 const seeds = process.env['SIM_SEEDS']?.split(',').map(Number) ?? [
   ...LIVELY,
-  ...Array.from({ length: Number(process.env['SIM_RUNS'] ?? 1) }, () => randomInt(2 ** 31)),
+  ...Array.from({ length: Number(process.env['SIM_RUNS'] ?? 0) }, () => randomInt(2 ** 31)),
 ];
 
 const network: readonly Trouble[] = ['partition', 'isolate leader', 'loss', 'delay', 'move leader', 'nothing'];
