@@ -31,6 +31,8 @@ describeEtcd('two holders of one lock, over TLS, on etcd', (release) => {
             '--command-timeout=60s',
             'lock',
             'one',
+            // The lease has to outlast a member that stops slowly, and the election after it.
+            '--ttl=30',
             '--',
             'sh',
             '-c',

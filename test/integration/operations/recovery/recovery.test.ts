@@ -70,6 +70,8 @@ describeNewestEtcd('a lost quorum of', (release) => {
     hosts.start(m3!);
     await hosts.ready();
     expect((await hosts.type(m3!, 'etcdctl put k3 v3')).out).toBe('OK\n');
+    // The health check reads from each member, which waits until that member has applied the put.
+    expect((await hosts.type(m3!, 'etcdctl endpoint health --cluster')).code).toBe(0);
     const { out } = await hosts.type(m3!, 'etcdctl endpoint hashkv --cluster --rev 1000000004');
     const hashes = out
       .trimEnd()

@@ -83,6 +83,8 @@ function plain(value: unknown, texts: typeof OLDER, name = ''): unknown {
     return Object.fromEntries(entries.map(([key, each]) => [key, plain(each, texts, key)]));
   }
   if (OWN.has(name)) return '*';
+  // The servers grant a lease at slightly different times, so its remaining TTL can differ.
+  if (name === 'TTL' && Number(value) > 570 && Number(value) < 600) return 'a little less than 600';
   if (name !== 'message' || typeof value !== 'string') return value;
   // Go's protobuf library randomly writes a normal or a non-breaking space, so that nobody relies on its messages.
   return texts.reduce((text, [pattern, word]) => text.replace(pattern, word), value.replaceAll('\u00a0', ' '));

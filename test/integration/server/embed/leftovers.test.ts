@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { startCluster, startMember, StartError } from '../../../../src/embed/index.ts';
 
 /** Lists the process's active resources: timers, sockets and servers. */
@@ -40,12 +40,18 @@ describe('when it ends, a cluster', () => {
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
-    const temporaries = (): string[] => readdirSync(tmpdir()).filter((name) => name.startsWith('etcd-embedded-'));
-    const before = temporaries();
-    const cluster = await startCluster({ storage: 'disk' });
-    const own = temporaries().filter((name) => !before.includes(name));
-    await cluster.stop();
-    expect(own.filter((name) => existsSync(join(tmpdir(), name)))).toEqual([]);
+    // Other test files start clusters in the shared temporary directory at the same time.
+    const temporary = mkdtempSync(join(tmpdir(), 'leftovers-'));
+    vi.stubEnv('TMPDIR', temporary);
+    try {
+      const cluster = await startCluster({ storage: 'disk' });
+      expect(readdirSync(temporary)).toHaveLength(1);
+      await cluster.stop();
+      expect(readdirSync(temporary)).toEqual([]);
+    } finally {
+      vi.unstubAllEnvs();
+      rmSync(temporary, { recursive: true, force: true });
+    }
   });
 
   it('a cluster can be stopped twice', async () => {
