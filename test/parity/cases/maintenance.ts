@@ -57,7 +57,7 @@ const LEADER = `etcdctl endpoint status -w json | grep -o '"leader":[0-9]*'`;
 export const moveLeaderCases: readonly Case[] = [
   ...inEveryFormat(116, { line: `etcdctl move-leader ${M2}`, on: 'three', after: LEADER }),
   { line: 'etcdctl move-leader f976188a233d66cb', on: 'three', covers: ['B-067'], name: 'move-leader to the leader' },
-  { line: 'etcdctl move-leader 1234', on: 'three', covers: ['B-067', 'row 43'] },
+  { line: 'etcdctl move-leader 1234', on: 'three', rules: ['expired transfer'], covers: ['B-067', 'row 43'] },
   { line: `etcdctl --endpoints=$EP3 move-leader ${M2}`, on: 'three', covers: ['B-067'] },
   { line: `etcdctl --endpoints=$EP3,$EP move-leader ${M2}`, on: 'three', covers: ['B-067'] },
   { line: 'etcdctl move-leader', covers: ['B-067'] },

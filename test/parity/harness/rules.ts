@@ -42,6 +42,11 @@ const NAMED = {
       ),
   /** Keeps the first two renewals of a lease, because the number of later ones depends on when the lease is revoked. */
   'further renewals': (text) => text.replace(/^(.* keepalived with .*\n)\1+/gm, '$1$1'),
+  /**
+   * etcd 3.3 tries a leadership transfer until the call's deadline. Its error then races with the client's own error.
+   */
+  'expired transfer': (text) =>
+    text.replace(/rpc error: .* request timed out, leader transfer took too long/, 'context deadline exceeded'),
   /** Sizes of the database file depend on when it was written to disk. */
   'database size': (text) =>
     text

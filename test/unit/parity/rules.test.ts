@@ -30,6 +30,13 @@ const EXAMPLES: Readonly<Record<RuleName, readonly (readonly [before: string, af
     [`${'lease a keepalived with TTL(3)\n'.repeat(3)}end`, `${'lease a keepalived with TTL(3)\n'.repeat(2)}end`],
     ['lease a keepalived with TTL(3)\nend', 'lease a keepalived with TTL(3)\nend'],
   ],
+  'expired transfer': [
+    [
+      'Error: rpc error: code = Unknown desc = etcdserver: request timed out, leader transfer took too long',
+      'Error: context deadline exceeded',
+    ],
+    ['Error: etcdserver: bad leader transferee', 'Error: etcdserver: bad leader transferee'],
+  ],
   'database size': [
     ['3.5.30, 20 kB, false', '3.5.30, <size>, false'],
     ['2.1 GB, 34%,', '<size>, <percentage>,'],
