@@ -3,7 +3,8 @@
  * encrypted values. Decoding never throws: a value that cannot be read is reported as damaged. Nothing here talks to a
  * cluster.
  */
-export { type DecodedValue, type Decoder, decoderFor, isKubernetes } from './value.ts';
+export { type DecodedValue, type Decoder, decoderFor, decoderForAny, isKubernetes } from './value.ts';
+export { differOnlyInBookkeeping, managerOfWrite, withoutBookkeeping } from './changes.ts';
 export { whyUnreadable } from './unreadable.ts';
 export { type Readability, readabilityChecker } from './readability.ts';
 export { groupKindOf, isTerminating, nameOf, objectsAt, textAt, textsAt } from './fields.ts';

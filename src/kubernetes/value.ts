@@ -45,7 +45,14 @@ type BinaryDecoder = (value: Uint8Array) => DecodedValue;
 export async function decoderFor(entries: Iterable<Entry>, encryption?: EncryptionConfig): Promise<Decoder> {
   let isBinary = false;
   for (const { value } of entries) isBinary ||= isProtobuf(value) || isCbor(value) || encryption !== undefined;
-  const decodeBinary = isBinary ? await binaryDecoder() : undefined;
+  return decoderWith(isBinary ? await binaryDecoder() : undefined, encryption);
+}
+
+/** Returns a decoder for entries that are not known in advance. */
+export const decoderForAny = async (encryption?: EncryptionConfig): Promise<Decoder> =>
+  decoderWith(await binaryDecoder(), encryption);
+
+function decoderWith(decodeBinary: BinaryDecoder | undefined, encryption: EncryptionConfig | undefined): Decoder {
   return ({ key, value }) => {
     const by = encryptedBy(value);
     if (by === undefined) return decodeStored(value, decodeBinary);

@@ -25,7 +25,10 @@ const MAX_STALE_WATCHES = 8;
 const WATCHES_PER_PICK = 3;
 const ALL_KEYS = allKeys();
 
-type Visit = (type: Event['type'], kv: KeyValue) => void;
+type Visit = (type: Event['type'], kv: KeyValue, previous: KeyValue | undefined) => void;
+
+/** With `withPrevious`, the server also sends the version that each event has replaced. */
+type Watched = KeyRange & { readonly withPrevious?: boolean };
 
 /**
  * Why a watch ended. A bigint is the compacted revision. Any other value but `complete` means that a new watch must
@@ -40,7 +43,7 @@ type End = 'complete' | 'stale' | 'unanswered' | 'unfinished' | bigint;
  */
 export const replay = (
   store: Store,
-  range: KeyRange,
+  range: Watched,
   startRevision: bigint,
   signal: AbortSignal | undefined,
   visit: Visit,
@@ -48,7 +51,7 @@ export const replay = (
 
 class Replay {
   readonly #store: Store;
-  readonly #range: KeyRange;
+  readonly #range: Watched;
   readonly #visit: Visit;
   /** The first revision that has not been visited. */
   #next: bigint;
@@ -58,7 +61,7 @@ class Replay {
   /** Whether the server has answered the current watch. */
   #isCreated = false;
 
-  constructor(store: Store, range: KeyRange, startRevision: bigint, visit: Visit) {
+  constructor(store: Store, range: Watched, startRevision: bigint, visit: Visit) {
     this.#store = store;
     this.#range = range;
     this.#next = startRevision;
@@ -92,7 +95,7 @@ class Replay {
         (error: unknown) => stop.abort(error),
       );
     const { key, range_end: rangeEnd } = this.#watchesAll ? ALL_KEYS : this.#range;
-    const spec = { key, rangeEnd, startRevision: this.#next };
+    const spec = { key, rangeEnd, startRevision: this.#next, prevKv: this.#range.withPrevious ?? false };
     try {
       for await (const update of client.watch.watch(spec, {
         signal: stop.signal,
@@ -122,9 +125,9 @@ class Replay {
       return !poller.answersEarly || poller.quietPolls >= QUIET_POLLS ? 'complete' : undefined;
     poller.quietPolls = 0;
     this.#isCreated = true;
-    for (const { type, kv } of events) {
+    for (const { type, kv, prev_kv: previous } of events) {
       if (kv === undefined) continue;
-      if (kv.mod_revision <= revision && rangeContains(this.#range, kv.key)) this.#visit(type, kv);
+      if (kv.mod_revision <= revision && rangeContains(this.#range, kv.key)) this.#visit(type, kv, previous);
       this.#next = kv.mod_revision + 1n;
     }
     if (this.#next > revision) return 'complete';

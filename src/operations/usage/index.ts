@@ -1,7 +1,7 @@
 /** usage/: measures which keys take up the space in a running cluster or a database file. */
 export type { Usage, UsageRow } from './counter.ts';
 export { type FileSpace, readFileSpace } from './file-space.ts';
-export type { Grouping } from './grouping.ts';
+export { byPrefix, type Grouping } from './grouping.ts';
 export type { Rank } from './largest.ts';
 export {
   findLargestKeys,
