@@ -4,3 +4,4 @@ export { buildManifests, type Manifests } from './manifests.ts';
 export { type DeletedObjects, findDeletedNamespace, findDeletedObjects, orUnreadable } from './deleted.ts';
 export { type ClaimedVolume, claimedVolumeOf } from './volumes.ts';
 export { isSelectedBy, type Selection, selectObjects } from './select.ts';
+export { type KeyFilter, keyFilterOf } from './key-filter.ts';

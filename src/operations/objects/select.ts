@@ -55,7 +55,7 @@ export async function selectObjects(
 }
 
 /** Looks a kind up in the CustomResourceDefinitions, the only source for custom short names and irregular plurals. */
-async function declaredAs(
+export async function declaredAs(
   kind: string,
   definitions: readonly KeyValue[],
   encryption: EncryptionConfig | undefined,
@@ -66,7 +66,7 @@ async function declaredAs(
     .flatMap(({ type, value }) => (type === 'kubernetes' && namesDefinition(kind, value) ? [nameOf(value)] : []));
 }
 
-function hasPlace({ namespace, name }: Selection, object: RegistryKey): boolean {
+export function hasPlace({ namespace, name }: Selection, object: RegistryKey): boolean {
   const itsNamespace = object.kind === 'namespaces' ? object.name : object.namespace;
   return (name === undefined || name === object.name) && (namespace === undefined || namespace === itsNamespace);
 }

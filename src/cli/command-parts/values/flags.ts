@@ -9,15 +9,26 @@ export const valueFlags = {
   encryptionConfig: string('', "file with the API server's EncryptionConfiguration, to decrypt encrypted values"),
 } as const;
 
+/** The flags that narrow a command to some of Kubernetes' objects. */
+export const selectionFlags = {
+  namespace: string('', 'only the Kubernetes objects of this namespace'),
+  kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get', { completes: 'kinds' }),
+} as const;
+
+/** `selectionFlags` for the commands that otherwise need a key. */
+export const selectionFlagsForKey = {
+  namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional'),
+  kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get; the key is then optional', {
+    completes: 'kinds',
+  }),
+} as const;
+
 /** The flags of commands that read values once, as `get` does, instead of watching them. */
 export const objectFlags = {
   ...valueFlags,
   manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
   fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
-  namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional'),
-  kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get; the key is then optional', {
-    completes: 'kinds',
-  }),
+  ...selectionFlagsForKey,
   raw: bool(false, 'print the bytes of one value and nothing else'),
 } as const;
 
@@ -78,9 +89,13 @@ const orderFlags = ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRe
 
 export const selectsObjects = (given: ReadonlySet<string>): boolean => given.has('namespace') || given.has('kind');
 
-/** Validates --namespace and --kind. An empty value, as from an unset variable, must not select everything. */
+/**
+ * Validates --namespace and --kind. An empty value, as from an unset variable, must not select everything.
+ * @param range undefined if the user gave no key or prefix
+ * @returns undefined if neither flag is given
+ */
 export function selectionOf(
-  { namespace, kind: kinds, manifest, fieldManagers }: ObjectFlags,
+  { namespace, kind: kinds }: FlagValues<typeof selectionFlags>,
   given: ReadonlySet<string>,
   range: Selection['range'],
 ): Selection | undefined {
@@ -89,10 +104,6 @@ export function selectionOf(
     throw badArgs('--namespace must be the name of one Kubernetes namespace');
   }
   if (given.has('kind') && (kinds.length === 0 || kinds.includes(''))) throw badArgs('--kind must not be empty');
-  if ([...orderFlags, 'stream'].some((name) => given.has(name))) {
-    throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
-  }
-  if ((manifest || fieldManagers) && given.has('limit')) throw badArgs('--limit would make the manifests incomplete');
   const key = range === undefined || range.range_end.length > 0 ? '' : Buffer.from(range.key).toString();
   // Every Kubernetes key contains a slash, so an argument without a slash is an object name, as in kubectl.
   const isName = /^[^/]+$/.test(key);
@@ -101,4 +112,20 @@ export function selectionOf(
     namespace: namespace === '' ? undefined : namespace,
     kinds,
   };
+}
+
+/** As `selectionOf`, and refuses the flags of `get` that cannot be combined with a selection. */
+export function objectSelectionOf(
+  flags: ObjectFlags,
+  given: ReadonlySet<string>,
+  range: Selection['range'],
+): Selection | undefined {
+  const selection = selectionOf(flags, given, range);
+  if (selection === undefined) return undefined;
+  if ([...orderFlags, 'stream'].some((name) => given.has(name))) {
+    throw badArgs('--namespace and --kind cannot be combined with sorting, revision filters or --stream');
+  }
+  if ((flags.manifest || flags.fieldManagers) && given.has('limit'))
+    throw badArgs('--limit would make the manifests incomplete');
+  return selection;
 }

@@ -1,4 +1,3 @@
-import { printable } from '../../../base/index.ts';
 import type { EncryptionConfig } from '../../../kubernetes/index.ts';
 import { selectObjects } from '../../../operations/objects/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -7,6 +6,7 @@ import { manifestPrinter } from './manifests.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import { decodingPrinter, type PrintRange } from './print.ts';
 import { isPlain } from './printer.ts';
+import { warnOfUnknownKinds } from './unknown-kinds.ts';
 
 /** Runs a `get` that has --namespace, --kind or --manifest. Returns whether it found keys. */
 export async function printObjects(context: Context, source: ObjectSource, options: ObjectOptions): Promise<boolean> {
@@ -20,8 +20,7 @@ export async function printObjects(context: Context, source: ObjectSource, optio
   }
   const keysOnly = options.keysOnly || countOnly;
   const { kvs, unknownKinds } = await selectObjects(source.store, selection, { keysOnly, encryption });
-  const where = selection.range === undefined ? '' : ' in this range of keys';
-  for (const kind of unknownKinds) context.note(`Warning: found no objects of the kind ${printable(kind)}${where}`);
+  warnOfUnknownKinds(context, selection, unknownKinds);
   const count = BigInt(kvs.length);
   const more = limit > 0n && count > limit;
   await print({ header: source.header(), kvs: countOnly ? [] : more ? kvs.slice(0, Number(limit)) : kvs, more, count });

@@ -18,7 +18,7 @@ import {
   objectOptions,
   readingFlags,
   type TypedRead,
-  selectionOf,
+  objectSelectionOf,
   selectsObjects,
   type ValueOptions,
 } from '../../command-parts/values/flags.ts';
@@ -179,7 +179,7 @@ export const command = defineCommand({
   prints: ({ values }) => [rangeMethod(values)],
   options: (flags, { args, given }): Options => ({
     ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
-    selection: selectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
+    selection: objectSelectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
     typed: { args, flags: readingFlags(flags, given) },
     mustExist: flags.mustExist,
     values: objectOptions(flags, given),

@@ -13,7 +13,7 @@ import {
   objectOptions,
   readingFlags,
   type TypedRead,
-  selectionOf,
+  objectSelectionOf,
   selectsObjects,
   type ValueOptions,
 } from '../../command-parts/values/flags.ts';
@@ -51,7 +51,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     path,
     timeout: values.timeout,
     range,
-    selection: selectionOf(values, given, key === undefined ? undefined : range),
+    selection: objectSelectionOf(values, given, key === undefined ? undefined : range),
     typed: { args, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,
     limit: values.limit > 0n ? values.limit : 0n,

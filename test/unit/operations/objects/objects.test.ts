@@ -5,6 +5,7 @@ import { clusterKeys, keyOf, type KeySource } from '../../../../src/operations/s
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import {
   buildManifests,
+  keyFilterOf,
   type Manifests,
   type Selection,
   selectObjects,
@@ -58,6 +59,66 @@ const definition = (spec = {}): Values => ({
   }),
 });
 const mouse = { 'example.test/mice/shop/m': object('Mouse', 'm', { apiVersion: 'example.test/v1' }) };
+
+describe('keyFilterOf', () => {
+  const stored = { ...definition(), 'pods/shop/a': '' };
+  /** Most of these keys are not stored, like the keys of deleted objects in a history. */
+  const keys = ['example.test/mice/shop/m', 'health', 'minions/shop', 'namespaces/shop', 'pods/shop/b', 'pods/shop2/a'];
+  async function filter(selection: Partial<Selection>, store = storeOf(stored)): Promise<unknown> {
+    const whole = { range: undefined, namespace: undefined, kinds: [], ...selection };
+    const { range, matches, unknownKinds } = await keyFilterOf(store, whole);
+    return {
+      range: [text(range.key), text(range.range_end)],
+      keys: keys.filter((key) => matches(Buffer.from(`/registry/${key}`))),
+      unknownKinds: unknownKinds(),
+    };
+  }
+
+  it('a key filter selects the objects of a namespace, and the Namespace itself', async () => {
+    expect(await filter({ namespace: 'shop' })).toEqual({
+      range: ['/registry/', '/registry0'],
+      keys: ['example.test/mice/shop/m', 'namespaces/shop', 'pods/shop/b'],
+      unknownKinds: [],
+    });
+  });
+
+  it.each([
+    ['Mouse', true],
+    ['mo', true],
+    ['mice', false],
+  ])('a key filter knows the custom resource %s, and reads definitions only if it must', async (kind, readsValues) => {
+    const requests: string[] = [];
+    expect(await filter({ kinds: [kind, 'no'] }, storeOf(stored, requests))).toMatchObject({
+      keys: ['example.test/mice/shop/m', 'minions/shop'],
+      unknownKinds: [],
+    });
+    expect(requests.some((request) => request.startsWith('values'))).toBe(readsValues);
+  });
+
+  it('a key filter reports a kind that no key had, but not a kind that only another namespace has', async () => {
+    expect(await filter({ namespace: 'other', kinds: ['po', 'podz'] })).toMatchObject({
+      keys: [],
+      unknownKinds: ['podz'],
+    });
+  });
+
+  it("a key filter covers OpenShift's prefixes if the default prefix has no keys", async () => {
+    const store = storeOf({ '/kubernetes.io/pods/shop/a': '', '/openshift.io/routes/shop/a': '' });
+    expect(await filter({ namespace: 'shop' }, store)).toMatchObject({ range: ['/kubernetes.io/', '/openshift.io0'] });
+  });
+
+  it('a key filter does without definitions that the user may not read, but passes on other errors', async () => {
+    const selection = {
+      range: { key: Buffer.from('/registry/example.test/'), range_end: Buffer.of(0) },
+      kinds: ['mice'],
+    };
+    const failing = (message: string): KeySource => sourceOf(() => Promise.reject(new ClientError('config', message)));
+    expect(await filter(selection, failing('etcdserver: permission denied'))).toMatchObject({
+      keys: ['example.test/mice/shop/m'],
+    });
+    await expect(filter(selection, failing('etcdserver: no leader'))).rejects.toThrow('no leader');
+  });
+});
 
 describe('selectObjects', () => {
   const values = {
