@@ -45,15 +45,26 @@ export function skipSharedLevels(
   { delimiter, depth, all }: Omit<Levels, 'skip'>,
   maxLevels: number,
 ): UsageCounter {
+  const { skip } = sharedLevelsIn(counter, delimiter, maxLevels);
+  return counter.regroup(byPrefix({ skip, delimiter, depth, all }));
+}
+
+/** Returns how many levels all counted keys share, and in `skip` the length of these levels in bytes. */
+export function sharedLevelsIn(
+  counter: UsageCounter,
+  delimiter: Uint8Array,
+  maxLevels = Number.POSITIVE_INFINITY,
+): { readonly levels: number; readonly skip: number } {
   const sizesBelow = (skip: number) => counter.regroup(byPrefix({ skip, delimiter, depth: 1 })).sizes();
   let skip = 0;
   let groups = sizesBelow(0);
-  for (let level = 0; level < maxLevels; level++) {
+  let levels = 0;
+  for (; levels < maxLevels; levels++) {
     const [only] = groups;
     if (only === undefined || groups.length > 1) break;
     groups = sizesBelow(only.name.length);
     if (groups.reduce((sum, { size }) => sum + size, 0) < only.size * MIN_LISTED_SHARE) break;
     skip = only.name.length;
   }
-  return counter.regroup(byPrefix({ skip, delimiter, depth, all }));
+  return { levels, skip };
 }

@@ -5,6 +5,7 @@ export { byPrefix, type Grouping } from './grouping.ts';
 export type { Rank } from './largest.ts';
 export {
   findLargestKeys,
+  findSharedLevels,
   type GroupRow,
   measureHistory,
   measureUsage,

@@ -6,7 +6,7 @@ import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../source/index.ts';
 import { Tally, type Usage, UsageCounter, type UsageRow } from './counter.ts';
-import { countSharedLevels, skipSharedLevels } from './first-level.ts';
+import { countSharedLevels, sharedLevelsIn, skipSharedLevels } from './first-level.ts';
 import { grouperOf, type Grouping } from './grouping.ts';
 import { LargestKeys, type Rank } from './largest.ts';
 
@@ -36,15 +36,25 @@ const skipsLevels = ({ prefix, by, depth, delimiter }: UsageOptions): boolean =>
  * @param shared at most this many levels are skipped, if all keys share them
  */
 export async function sumUsage(source: KeySource, options: UsageOptions, shared = 0): Promise<Usage> {
-  const { prefix, by, depth, history = false } = options;
+  const { prefix, by, depth } = options;
+  const counter = await countKeys(source, { ...options, depth: shared + depth });
+  return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
+}
+
+/** Reads all keys, and returns how many levels `du` skips because the keys share them. */
+export async function findSharedLevels(source: KeySource, options: UsageOptions): Promise<number> {
+  if (!skipsLevels(options)) return 0;
+  const counter = await countKeys(source, { ...options, depth: Number.POSITIVE_INFINITY, all: false });
+  return sharedLevelsIn(counter, options.delimiter).levels;
+}
+
+async function countKeys(source: KeySource, options: UsageOptions): Promise<UsageCounter> {
+  const { prefix, by, history = false } = options;
   const range = prefixRange(prefix);
-  const counter = new UsageCounter(
-    await grouperOf(by, { ...options, skip: prefix.length, depth: shared + depth }),
-    history,
-  );
+  const counter = new UsageCounter(await grouperOf(by, { ...options, skip: prefix.length }), history);
   for await (const page of source.scan(range)) for (const key of page) counter.add(key);
   if (history) await source.eachRecord?.(range, (key, valueSize) => counter.addRecord(key, valueSize));
-  return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
+  return counter;
 }
 
 export type GroupRow = UsageRow & {

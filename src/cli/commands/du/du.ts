@@ -1,6 +1,7 @@
 import { formatSize, systemClock } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
+  findSharedLevels,
   measureHistory,
   measureUsage,
   readFileSpace,
@@ -34,10 +35,15 @@ async function run(context: Context, options: Options): Promise<void> {
   const { io, print, settings } = context;
   if (options.path === undefined) return printCluster(context, options);
   return withKeySource(context, options, async (source) => {
-    if (options.by !== 'prefix' || options.history) return print.report(usageReport(await sumUsage(source, options)));
+    // Scripts rely on rows that begin at the first level, so the shared levels are skipped only for people.
+    const isForPeople = io.stdout.isTty && (settings.format === 'simple' || settings.format === 'table');
+    const shared = isForPeople ? await findSharedLevels(source, options) : 0;
+    if (options.by !== 'prefix' || options.history)
+      return print.report(usageReport(await sumUsage(source, options, shared)));
+    const rows = usageInKeyOrder(source, { ...options, depth: shared + options.depth });
     // Columns on a terminal are aligned like those of a table, which needs all rows.
-    const format = settings.format === 'simple' && io.stdout.isTty ? 'table' : settings.format;
-    await printInBatches(usageInKeyOrder(source, options), format, (batch) => print.report(groupsReport(batch)));
+    const format = isForPeople ? 'table' : settings.format;
+    await printInBatches(rows, format, (batch) => print.report(groupsReport(batch)));
   });
 }
 
@@ -89,7 +95,7 @@ Without a prefix, the levels that all keys share are skipped.`,
   snapshot: {
     long: `Show the size and number of the keys below a prefix in a snapshot or data directory, grouped by the next part of their
 names, and the total. Old revisions of keys are only counted with --history. With --history, --by=namespace or --by=kind, the largest
-groups come first.`,
+groups come first. On a terminal and without a prefix, the levels that all keys share are skipped.`,
     examples: ['etcdctl snapshot du backup.db /registry/'],
   },
   flags,

@@ -119,6 +119,38 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot du', (tool) => {
     expect(await du(file, ...argv)).toMatchObject({ code: 128, out: '', err: `Error: ${message}\n` });
   });
 
+  describe('on a terminal', () => {
+    let busy: string;
+    beforeAll(() => {
+      const keys = history();
+      keys.commit([['/registry/pods/default/large', 'x'.repeat(1000)]]);
+      busy = scratch.put('busy', databaseOf(keys));
+    });
+    const prefixes = async (argv: readonly string[], tty = true) =>
+      (await runOffline(tool, ['snapshot', 'du', busy, ...argv], { tty, columns: 80 })).out.match(/\/[\w/]*/g);
+
+    it.each([
+      [[], ['/registry/pods/', '/registry/secrets/']],
+      [
+        ['-w', 'table'],
+        ['/registry/pods/', '/registry/secrets/'],
+      ],
+      [['--history'], ['/registry/pods/', '/registry/secrets/']],
+      [['--depth=2'], ['/registry/pods/default/', '/registry/pods/kube/', '/registry/secrets/default/']],
+      [['-a'], ['/registry/pods/', '/registry/secrets/', '/registry/version']],
+      [['/'], ['/registry/', '/']],
+    ])('snapshot du %j skips the levels that all keys share, unless it has a prefix', async (argv, expected) => {
+      expect(await prefixes(argv)).toEqual(expected);
+    });
+
+    it('snapshot du begins at the first level in JSON and in a pipe', async () => {
+      const { out } = await runOffline(tool, ['snapshot', 'du', busy, '-w', 'json'], { tty: true, columns: 80 });
+      expect(out).toBe((await du(busy, '-w', 'json')).out);
+      expect(await prefixes([], false)).toEqual(['/']);
+      expect(await prefixes(['--history'], false)).toEqual(['/']);
+    });
+  });
+
   it('snapshot du requires a filename', async () => {
     const message = 'Error: snapshot du needs a filename as argument and an optional prefix\n';
     expect(await du()).toMatchObject({ code: 128, out: '', err: message });
