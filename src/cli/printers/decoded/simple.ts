@@ -10,8 +10,8 @@ import { yamlText } from './yaml-text.ts';
 
 type Methods = 'decodedGet' | 'decodedWatch' | 'decodedChanges' | 'decodedDiff' | 'decodedManifests';
 
-export function decodedSimplePrinter({ out, hex }: PrinterOptions): Pick<Printer, Methods> {
-  const print = printTo(out);
+export function decodedSimplePrinter(options: PrinterOptions): Pick<Printer, Methods> {
+  const print = printTo(options.out);
   return {
     decodedGet: ({ kvs }, decode, how) =>
       print((sink) => {
@@ -30,7 +30,7 @@ export function decodedSimplePrinter({ out, hex }: PrinterOptions): Pick<Printer
       }),
     decodedDiff: (changes, decode) =>
       print((sink) => {
-        for (const change of changes) sink.text(differenceText(change, decode, hex));
+        for (const change of changes) sink.text(differenceText(change, decode, options));
       }),
     decodedManifests: (objects) => print((sink) => sink.text(objects.map((object) => yamlText(object)).join('---\n'))),
   };

@@ -29,7 +29,9 @@ export function decodedTablePrinter(
     decodedWatch: (update, decode) => showUpdate(show, update, { isHex, valueOf: valuesBy(decode) }),
     decodedDiff: (changes, decode) => {
       const { head, rows } = changeRows(changes, isHex);
-      const changed = changes.map((change) => lines(changedLines(change, decode).join('\n')));
+      const changed = changes.map((change) =>
+        lines(changedLines(change, decode, options.columns !== undefined).join('\n')),
+      );
       show({
         head: [...head, 'LINES'],
         rows: rows.map((row, at) => [...row, changed[at] ?? '']),

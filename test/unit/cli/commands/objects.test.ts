@@ -275,4 +275,19 @@ describe('watch --decode', () => {
     );
     expect(client.requests('watch.watch')).toMatchObject([{ prevKv: true }]);
   });
+
+  it('watch --decode on a terminal names the field manager, and says if only managedFields changed', async () => {
+    const [first, second] = ['01', '02'].map((time) =>
+      kv(
+        'x',
+        utf8(`{"apiVersion":"v1","kind":"A","metadata":{"managedFields":[{"manager":"a\\nb","time":"${time}"}]}}`),
+      ),
+    );
+    const events = [{ type: 0 as const, kv: { ...second!, version: 2n }, prev_kv: first }];
+    const client = fakeClient({ watch: { watch: stream([{ events }]) } });
+    const { out } = await runCli(['watch', 'x', '--decode'], client, { tty: true });
+    expect(out.slice('00:00:00 '.length)).toBe(
+      '~ x r7 by "a\\nb"\n# only managedFields changed, in the entry of "a\\nb"\n',
+    );
+  });
 });

@@ -1,6 +1,9 @@
 import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
+import { valueChanges } from '../../../../src/cli/printers/decoded/changes.ts';
+import { type Decoder, decoderForAny } from '../../../../src/kubernetes/index.ts';
+import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { yamlText } from '../../../../src/cli/printers/decoded/yaml-text.ts';
 import { diffLines } from '../../../../src/cli/printers/decoded/line-diff.ts';
 
@@ -121,5 +124,41 @@ describe('diffLines', () => {
       if (first.join('\n') === second.join('\n')) expect(changes).toEqual([]);
     });
     fc.assert(property, { seed: 12 });
+  });
+});
+
+const pairOf = (value: string): KeyValue => ({
+  key: Buffer.from('k'),
+  value: Buffer.from(value),
+  create_revision: 2n,
+  mod_revision: 3n,
+  version: 2n,
+  lease: 0n,
+});
+const objectWith = (metadata: object, indent = 0): KeyValue =>
+  pairOf(JSON.stringify({ apiVersion: 'v1', kind: 'A', metadata }, undefined, indent));
+const managedAt = (time: string): KeyValue =>
+  objectWith({ managedFields: [{ manager: 'idle' }, { manager: 'loop', time }] });
+
+describe('valueChanges', () => {
+  const encodingOnly = ['# only the encoding or the encryption of the value changed'];
+
+  it.each([
+    ['nothing', managedAt('1'), managedAt('1'), []],
+    ['one entry', managedAt('1'), managedAt('2'), ['# only managedFields changed, in the entry of loop']],
+    ['a nameless entry', objectWith({}), objectWith({ managedFields: [{}] }), ['# only managedFields changed']],
+    ['resourceVersion', objectWith({}), objectWith({ resourceVersion: '2' }), ['# only resourceVersion changed']],
+    ['the spaces in an object', objectWith({}), objectWith({}, 2), encodingOnly],
+    ['the spaces in other JSON', pairOf('{"a":1}'), pairOf('{ "a": 1 }'), encodingOnly],
+  ])('a diff is empty only for equal bytes: a write that changes %s', async (_, before, after, expected) => {
+    expect(valueChanges(before, after, await decoderForAny())).toEqual(expected);
+  });
+
+  it('a diff does not say "only managedFields" of an object that was not decoded completely', async () => {
+    const decode = await decoderForAny();
+    const partly: Decoder = (kv) => ({ ...decode(kv), notice: 'unknown fields: spec.42' });
+    expect(valueChanges(managedAt('1'), managedAt('2'), partly)).toEqual([
+      '# managedFields changed, in the entry of loop; the fields that cannot be decoded were not compared',
+    ]);
   });
 });

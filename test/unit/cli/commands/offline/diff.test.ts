@@ -81,6 +81,11 @@ describe('snapshot diff', () => {
       expect(await diff(monday, tuesday)).toMatchObject({ out: '~ /web/a\n~ /web/b\n- /web/gone\n+ /web/new\n' });
     });
 
+    it('snapshot diff --decode says on a terminal that only managedFields changed', async () => {
+      const { out } = await runOffline('etcdutl', ['snapshot', 'diff', monday, tuesday, '--decode'], { tty: true });
+      expect(out).toContain('~ /web/b\n  # only managedFields changed, in the entries of kubectl, helm\n');
+    });
+
     it('snapshot diff --decode has both objects in JSON and YAML, and the changed lines in a table', async () => {
       const [first = '', , gone = ''] = (await diff(monday, tuesday, '--decode', '-w', 'json')).out.split('\n');
       expect(JSON.parse(first)).toMatchObject({
