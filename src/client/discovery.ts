@@ -100,7 +100,7 @@ function nothingFound(secure: LookupFailure, insecure: LookupFailure, { domain }
     explanations: [
       {
         cause: `DNS has no etcd client SRV records for ${domain}`,
-        hint: 'check --discovery-srv (ETCDCTL_DISCOVERY_SRV) and --discovery-srv-name, or use --endpoints',
+        hint: 'check --discovery-srv (ETCDCTL_DISCOVERY_SRV) and --discovery-srv-name, or use --endpoints=URLS',
       },
     ],
     cause: secure,

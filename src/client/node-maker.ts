@@ -66,7 +66,7 @@ function commonOptions(config: ClientConfig): ChannelOptions {
   const { maxRequestBytes: send, maxReceiveBytes: receive } = config;
   if (receive > 0 && send > receive) {
     const text = `gRPC message recv limit (${receive} bytes) must be greater than send limit (${send} bytes)`;
-    const hint = 'raise --max-recv-bytes, or lower --max-request-bytes';
+    const hint = 'raise --max-recv-bytes=BYTES, or lower --max-request-bytes=BYTES';
     throw new ClientError('construction', text, {
       explanations: [{ cause: 'the two limits contradict each other', hint }],
     });

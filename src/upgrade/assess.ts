@@ -166,7 +166,7 @@ function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] 
       add('skipped', "not checked: its v2 API, which needs an HTTP connection to the member's own address");
     const definitionFix = isRunning
       ? onItsHost
-      : "set --definition to the member's manifest, unit or configuration file";
+      : "add --definition=FILE with the member's manifest, unit or configuration file";
     if (definition === undefined) add('skipped', 'not checked without its definition: removed settings', definitionFix);
     for (const gap of definition?.gaps ?? [])
       add('skipped', `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);

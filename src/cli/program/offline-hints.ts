@@ -55,7 +55,7 @@ const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => 
     'digest-wrong': `it was damaged after it was written; use another copy of it, accept it anyway with --skip-hash-check, or ${fromFile()}`,
     archive: anotherCopy(),
     exists:
-      'a restore creates new directories: move the existing directory away (--as with --replace does that), or choose another path with --data-dir or --wal-dir',
+      'a restore creates new directories: move the existing directory away (--as=NAME with --replace does that), or choose another path with --data-dir=DIR or --wal-dir=DIR',
   },
   BboltError: {
     invalid: 'give a snapshot, or member/snap/db of a data directory; if it is encrypted or encoded, decode it first',
@@ -69,7 +69,7 @@ const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => 
   },
   FileError: {
     EWOULDBLOCK:
-      "stop that process, or wait longer with etcdutl's --timeout; if the member is running, take a snapshot of it instead",
+      "stop that process, or wait longer with etcdutl's --timeout=DURATION; if the member is running, take a snapshot of it instead",
     ENOSPC: 'free disk space, or choose another directory',
     'ENOSPC of a spool':
       'a packed snapshot, or one from stdin, needs a temporary file: set TMPDIR to a directory with enough space',

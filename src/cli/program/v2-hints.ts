@@ -37,11 +37,11 @@ const COMPARE = 'a comparison in txn';
 
 /** The v3 equivalents of v2 flags, by the first word of the command. */
 const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>>>> => {
-  const ttl = { '--ttl': `--lease, with the ID from \`${etcdctl`lease grant SECONDS`}\`` };
+  const ttl = { '--ttl': `--lease=ID, with the ID from \`${etcdctl`lease grant SECONDS`}\`` };
   const watch = {
     '--forever -f': 'omit it: watch runs until it is stopped, unless --once is given',
     '--recursive -r': '--prefix',
-    '--after-index': '--rev, which is the first revision to show',
+    '--after-index': '--rev=REVISION, which is the first revision to show',
   };
   const set = { ...ttl, '--swap-with-value --swap-with-index': COMPARE };
   const rm = { '--recursive -r --dir': '--prefix', '--with-value --with-index': COMPARE };
@@ -60,7 +60,7 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
     update: ttl,
     rm,
     del: rm,
-    'cluster-health': { '--forever -f': '--wait, which checks until the cluster is healthy' },
+    'cluster-health': { '--forever -f': '--wait=DURATION, which checks until the cluster is healthy' },
     user: { '--roles': `\`${etcdctl`user grant-role USER ROLE`}\` or \`${etcdctl`user revoke-role USER ROLE`}\`` },
     role: {
       '--path': `\`${etcdctl`role grant-permission ROLE readwrite KEY`}\` or \`${etcdctl`role revoke-permission ROLE KEY`}\``,

@@ -103,15 +103,15 @@ const requestCauses = (): Causes => ({
   },
   'request-too-large': {
     cause: "the request is larger than the server's limit (1.5 MiB unless set)",
-    hint: '--max-request-bytes on the servers raises the limit',
+    hint: '--max-request-bytes=BYTES on the servers raises the limit',
   },
   'send-limit': {
     cause: 'the request is larger than the limit of this client',
-    hint: "--max-request-bytes (ETCDCTL_MAX_REQUEST_BYTES) raises the limit; the servers' --max-request-bytes must be high enough too",
+    hint: "--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES) raises the limit; the servers' --max-request-bytes must be high enough too",
   },
   'receive-limit': {
     cause: 'the response is larger than the limit of this client',
-    hint: '--max-recv-bytes (ETCDCTL_MAX_RECV_BYTES) raises the limit; get --limit makes responses smaller',
+    hint: '--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES) raises the limit; get --limit=N makes responses smaller',
   },
 });
 
@@ -167,7 +167,7 @@ function explainAccess(
       if (lacksPassword)
         return {
           cause: `authentication is on, and ${named} came without a password`,
-          hint: '--password (ETCDCTL_PASSWORD)',
+          hint: 'add --password=PASSWORD (ETCDCTL_PASSWORD)',
         };
       return {
         cause: 'authentication is on, and the request came without a user',

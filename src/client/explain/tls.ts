@@ -124,7 +124,7 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
 function explainAuthority({ tls }: Situation): Explanation {
   const cause = "TLS: the server's certificate is signed by an unknown authority";
   if (tls === undefined || tls.caFile === '') {
-    return { cause, hint: `give the certificate of the authority that signed it with ${AUTHORITY}` };
+    return { cause, hint: 'give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)' };
   }
   return { cause: `${cause}: ${tls.caFile} did not sign it`, hint: `check ${AUTHORITY}` };
 }
@@ -167,7 +167,10 @@ function namesOf(error: unknown): string[] {
 
 function explainRequired({ tls }: Situation): Explanation {
   if (tls === undefined || tls.certFile === '') {
-    return { cause: 'TLS: the server asks for a client certificate', hint: `give ${CLIENT_PAIR}` };
+    return {
+      cause: 'TLS: the server asks for a client certificate',
+      hint: 'give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)',
+    };
   }
   const problem = certificateProblem(tls.certFile);
   return {

@@ -81,7 +81,7 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
     case OwnFailureCode.NotHttp2:
       return {
         cause: 'the server does not answer in plaintext HTTP/2: it probably wants TLS (or is not etcd)',
-        hint: 'use https:// in --endpoints, with --cacert, and --cert and --key if it asks for a client certificate',
+        hint: 'use https:// in --endpoints, with --cacert=FILE, and --cert=FILE and --key=FILE if it asks for a client certificate',
       };
     case OwnFailureCode.ClosedBeforeSettings:
       return explainTls(endpoint, failure, situation);
@@ -94,7 +94,7 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
     case OwnFailureCode.KeepAliveTimeout:
       return {
         cause: 'the server stopped answering (keep-alive timeout)',
-        hint: 'is the host overloaded or gone? --keepalive-timeout (ETCDCTL_KEEPALIVE_TIMEOUT) sets the timeout',
+        hint: 'is the host overloaded or gone? --keepalive-timeout=DURATION (ETCDCTL_KEEPALIVE_TIMEOUT) sets the timeout',
       };
     case OwnFailureCode.GoAway:
       return goAway(failure);
@@ -110,6 +110,6 @@ function goAway({ message }: TransportFailure): Explanation {
   if (!message.includes('too_many_pings')) return { cause: `the server ended the connection: ${message}` };
   return {
     cause: 'the server ended the connection because of too many keep-alive pings',
-    hint: 'raise --keepalive-time (ETCDCTL_KEEPALIVE_TIME)',
+    hint: 'raise --keepalive-time=DURATION (ETCDCTL_KEEPALIVE_TIME)',
   };
 }

@@ -25,7 +25,7 @@ const renewal: Renewal = {
   },
   // `kubeadm certs renew` would copy the old names and key usages, and `kubeadm init phase` keeps existing files.
   reissue: (input) =>
-    `move the certificate and its key away, and run this (add --config if the cluster has a kubeadm configuration file): kubeadm init phase certs ${partOf(input)}`,
+    `move the certificate and its key away, and run this (add --config=FILE if the cluster has a kubeadm configuration file): kubeadm init phase certs ${partOf(input)}`,
 };
 
 export const kubeadm: DistributionRecord = {

@@ -64,7 +64,7 @@ function restoreStep(
   const [first] = voters;
   if (!first || !hasUniqueNames) {
     const command = etcdutl`snapshot restore ${output} --data-dir=${newDir}`;
-    return `restore it as a new cluster; add --name, --initial-cluster and --initial-advertise-peer-urls with the values that etcd uses: ${command}`;
+    return `restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`;
   }
   const others = voters.length > 1 ? ', which prints the commands for the other hosts' : '';
   if (!self || dataDir === undefined) {

@@ -102,5 +102,5 @@ function requireLog(files: FileSystem, walDir: string | undefined): void {
 
 const noLog = (message: string): OperationError =>
   new OperationError('no-log', message, {
-    details: ['hint: --wal-dir names the directory with the .wal files, as it does for etcd'],
+    details: ['hint: --wal-dir=DIR names the directory with the .wal files, as it does for etcd'],
   });

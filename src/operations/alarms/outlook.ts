@@ -26,7 +26,7 @@ function outlookOf(growth: Growth, size: bigint, free: bigint): Outlook {
   const isMostlyFree = holds === 'freed-pages' || free * 2n > size;
   if (holds === 'keys' && !isMostlyFree) {
     const text = `the ${keys} current keys take much of the quota${writerText(growth)}`;
-    return { code: 'keys-fill-quota', text, fix: 'delete keys, or raise --quota-backend-bytes on the servers' };
+    return { code: 'keys-fill-quota', text, fix: 'delete keys, or raise --quota-backend-bytes=BYTES on the servers' };
   }
   if (!compaction.isAutomatic) {
     const why =

@@ -76,6 +76,6 @@ export function requireSpace(
     );
   }
   throw new OperationError('still-full', `the current keys alone make the database too full: ${amount}`, {
-    details: ['hint: delete keys, or raise --quota-backend-bytes on the servers'],
+    details: ['hint: delete keys, or raise --quota-backend-bytes=BYTES on the servers'],
   });
 }

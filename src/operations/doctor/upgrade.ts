@@ -82,7 +82,7 @@ async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obst
     text: 'not checked: its etcd version is unknown, because it could not be queried',
   }));
   if (facts.isBehindProxy && (await facts.hiddenPeers())?.length !== 0) {
-    const fix = "give the members' own addresses as --endpoints";
+    const fix = "give the members' own addresses as --endpoints=URLS";
     obstacles.push({ level: 'unknown', code: 'not-checked', text: 'not checked: the members behind the proxy', fix });
   }
   const { member, text, fix } = failure ?? findings.find(({ level }) => level === 'unknown') ?? {};

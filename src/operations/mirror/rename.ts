@@ -31,7 +31,7 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
     {
       details: [
         'the mirror would change its own source',
-        'hint: give a --dest-prefix outside --prefix, or another cluster',
+        'hint: give a --dest-prefix=PREFIX outside --prefix, or another cluster',
       ],
     },
   );

@@ -55,7 +55,7 @@ export class Session {
       throw new OperationError('not-empty', 'the destination has keys already: nothing was copied', {
         details: [
           'there is no checkpoint yet, and a mirror with a checkpoint deletes the keys that the source does not have',
-          'hint: give a --dest-prefix without keys, or --resync to let the mirror delete and replace them',
+          'hint: give a --dest-prefix=PREFIX without keys, or --resync to let the mirror delete and replace them',
         ],
       });
     }

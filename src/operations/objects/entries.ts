@@ -33,5 +33,7 @@ function problemOf(decoded: DecodedValue): string {
   if (decoded.type === 'damaged') return `the object is damaged: ${decoded.reason}`;
   if (decoded.type !== 'encrypted') return 'the value is not a Kubernetes object';
   const { provider, key } = decoded.value;
-  return decoded.reason ?? `the value is encrypted (${provider}, key ${key}): give --encryption-config to decrypt it`;
+  return (
+    decoded.reason ?? `the value is encrypted (${provider}, key ${key}): give --encryption-config=FILE to decrypt it`
+  );
 }

@@ -92,7 +92,7 @@ function refuseTerminating(entries: readonly Entry[]): void {
   throw refusal(
     namespace.key,
     'the namespace was already being deleted, so objects may be missing',
-    'use an earlier --rev or snapshot, or select what remains with --kind',
+    'use an earlier --rev=REVISION or snapshot, or select what remains with --kind=KIND',
   );
 }
 

@@ -54,7 +54,7 @@ export async function planReplacement(
   const name = wanted.name || added?.member.name || (isRunning ? '' : old.member.name);
   if (name === '') {
     const why = `${memberName(old.member)} ${isRunning ? 'is running' : 'has no name'}`;
-    throw new OperationError('name-needed', `the new member needs a name of its own: ${why}, give --name`);
+    throw new OperationError('name-needed', `the new member needs a name of its own: ${why}, give --name=NAME`);
   }
   const others = staying.filter((state) => state !== added);
   requireUnused(

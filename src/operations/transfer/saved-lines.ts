@@ -44,7 +44,10 @@ export class SavedLines {
       if (!(error instanceof InputLimitError)) throw error;
       if (this.#splitter.limit !== this.#lineLimit)
         throw notText(`not a valid export file: ${error.message}`, 'import reads the output of export');
-      throw notText(`line ${this.#number + 1}: ${error.message}`, 'for values of this size, raise --max-request-bytes');
+      throw notText(
+        `line ${this.#number + 1}: ${error.message}`,
+        'for values of this size, raise --max-request-bytes=BYTES',
+      );
     }
     const last = isLast ? this.#decode(this.#splitter.takeRest()) : undefined;
     if (last !== undefined) yield last;

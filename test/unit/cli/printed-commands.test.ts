@@ -23,7 +23,7 @@ const parse = (path: string, text: string): ts.Node[] => [
 const nodes = readdirSync('src', { recursive: true, encoding: 'utf8' })
   .filter((path) => path.endsWith('.ts'))
   .map((path) => [`src/${path}`, readFileSync(`src/${path}`, 'utf8')] as const)
-  .filter(([, text]) => /etcd[cu]tl/.test(text))
+  .filter(([, text]) => /etcd[cu]tl|--[a-z]/.test(text))
   .flatMap(([path, text]) => parse(path, text));
 
 const placeOf = (node: ts.Node): string => `${node.getSourceFile().fileName}: ${node.getText().slice(0, 120)}`;
@@ -83,7 +83,48 @@ const spelledOut = (among: readonly ts.Node[]): string[] =>
     .filter((node) => !isExempt(node))
     .map(placeOf);
 
+const tools = [etcdctlTree, etcdutlTree];
+const definitions = (await Promise.all(tools.map((tool) => allCommands(tool)))).flat().map(([, command]) => command);
+const flagSpecs = [
+  ...definitions.map(({ flags }) => flags),
+  ...tools.map((tool) => tool.persistentFlags ?? {}),
+].flatMap((flags) => Object.entries(flags));
+const flagsThat = (needValue: boolean): string[] =>
+  flagSpecs.filter(([, spec]) => (spec.noValueText === undefined) === needValue).map(([key]) => `--${flagName(key)}`);
+/** The flags that need a value in every command that has them. */
+const valueFlags = new Set(flagsThat(true).filter((flag) => !flagsThat(false).includes(flag)));
+
+/** Matches the words that tell the user to add flags, and captures the list of those flags. */
+const ADVICE =
+  /\b(?:[Aa]dd|[Uu]se|[Pp]ass|[Gg]ive|[Ss]et|[Tt]ry|[Rr]aise|(?:[Cc]hoose|[Gg]ive|[Nn]ame|[Rr]estore|[Ss]elect|[Ss]tart|wait longer)\b[^.:;(]*? (?:with|as)) (?:an? |the )?((?:--[\w-]+(?:=[^\s,]*| [A-Z]{2,})?(?:,? and |,? or |, )?)+)/g;
+
+/** Finds messages that tell the user to add a flag which needs a value, but show neither a value nor a placeholder. */
+const flagsWithoutValue = (among: readonly ts.Node[]): string[] =>
+  among.flatMap((node) => {
+    if (!(ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) || isExempt(node)) return [];
+    // An interpolated value follows the text, unless the text is the end of its template.
+    const text = node.text + (ts.isTemplateHead(node) || ts.isTemplateMiddle(node) ? 'VALUE' : '');
+    return [...text.matchAll(ADVICE)]
+      .flatMap(([, list = '']) => list.match(/--[\w-]+(?![\w=-]| [A-Z]{2})/g) ?? [])
+      .filter((flag) => valueFlags.has(flag))
+      .map((flag) => `${flag} in ${placeOf(node)}`);
+  });
+
 describe('printed commands', () => {
+  it('a hint that tells the user to add a flag shows the value of the flag, or a placeholder', () => {
+    expect(flagsWithoutValue(nodes)).toEqual([]);
+  });
+
+  it.each([
+    ["'if it was deleted, use --rev'", 1],
+    ["'give the connection with --endpoints=URLS, --cert and --key'", 2],
+    ['`${why}, give --name`', 1],
+    ['`use --data-dir ${path}, or add --rev=REVISION and --keys-only`', 0],
+    ["'--rev cannot be combined with --limit'", 0],
+  ])('in %s, the search for hints finds %i flags without a value', (source, count) =>
+    expect(flagsWithoutValue(parse('x.ts', source))).toHaveLength(count),
+  );
+
   it('all suggested commands in the source are made by the command builder', () => {
     expect(spelledOut(nodes)).toEqual([]);
   });

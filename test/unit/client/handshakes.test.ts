@@ -99,7 +99,7 @@ describe("the server's certificate", () => {
     const endpoint = `https://${await secureServer()}`;
     expect(await trouble(endpoint)).toEqual([
       `${endpoint}: TLS: the server's certificate is signed by an unknown authority`,
-      'hint: give the certificate of the authority that signed it with --cacert (ETCDCTL_CACERT)',
+      'hint: give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)',
     ]);
   });
 
@@ -140,7 +140,7 @@ describe("the client's certificate", () => {
       const endpoint = await secureServer({}, { ...demanding(), maxVersion });
       expect(await trouble(endpoint, files.trusting)).toEqual([
         `${endpoint}: TLS: the server asks for a client certificate`,
-        'hint: give --cert and --key (ETCDCTL_CERT, ETCDCTL_KEY)',
+        'hint: give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)',
       ]);
     },
   );

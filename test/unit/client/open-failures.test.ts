@@ -96,10 +96,10 @@ describe('a failure', () => {
     expect(tooLong.message).toMatch(
       /^rpc error: code = ResourceExhausted desc = trying to send message larger than max \(20\d\d vs\. 1000\)$/,
     );
-    expect(tooLong.lines().join()).toContain('--max-request-bytes (ETCDCTL_MAX_REQUEST_BYTES)');
+    expect(tooLong.lines().join()).toContain('--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES)');
     const tooMuch = await failureOf(client.kv.range({ key }));
     expect(tooMuch.message).toMatch(/^rpc error: code = ResourceExhausted desc = .*received message larger than max/);
-    expect(tooMuch.lines().join()).toContain('--max-recv-bytes (ETCDCTL_MAX_RECV_BYTES)');
+    expect(tooMuch.lines().join()).toContain('--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES)');
   });
 
   describe('of a revision', () => {

@@ -134,7 +134,7 @@ function foreignDefinition({ dataDir, name }: Inspection, definition: MemberDefi
       code: 'not-checked',
       member: dataDir,
       text,
-      fix: 'set --definition to the file that defines this member',
+      fix: 'add --definition=FILE with the file that defines this member',
     },
   ];
 }

@@ -123,7 +123,7 @@ function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, i
   if (namespace === undefined) return new CliError(ExitCode.Error, 'no such key', { details: inHistory });
   const hint = isSnapshot
     ? 'if it was deleted, use an earlier snapshot'
-    : `if it was deleted, use --rev; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
+    : `if it was deleted, use --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
   const details = inHistory.length > 0 ? inHistory : [hint];
   return new CliError(ExitCode.Error, `found no such objects in the namespace ${namespace}`, { details });
 }

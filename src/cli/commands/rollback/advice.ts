@@ -102,7 +102,7 @@ function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = fal
     : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`];
   const again = rollbackCommand(options, { from: options.from || file, dryRun: false });
   const disarm = hasAlarm ? `, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
-  const raise = `hint: raise --quota-backend-bytes on the members${disarm}`;
+  const raise = `hint: raise --quota-backend-bytes=BYTES on the members${disarm}`;
   const cause = 'hint: or first save the history, because a compaction removes it';
   if (reachesAll) return [raise, `${cause}, then free its space: ${[save, ...free, again].join(' && ')}`];
   return [

@@ -116,7 +116,7 @@ export function droppedMembersWarning(
   const where = names.size === 1 ? '' : ' on each host, with the name of its member';
   return (
     `the restored cluster has only the member ${initialCluster}, and drops the members of the snapshot: ${printable(listed)}\n` +
-    `  hint: to keep them, restore with --as${where}: ${command}`
+    `  hint: to keep them, restore with --as=NAME${where}: ${command}`
   );
 }
 

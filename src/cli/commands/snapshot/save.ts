@@ -97,7 +97,7 @@ async function saveToFile(context: Context, path: string, signal: AbortSignal): 
       await part.commit();
     } catch (error) {
       if (nodeFiles.stat(path)?.kind !== 'directory') throw error;
-      const details = ['hint: name a file, or use --dir to save to a new file in this directory'];
+      const details = ['hint: name a file, or use --dir=DIR to save to a new file in a directory'];
       throw new CliError(ExitCode.Interrupted, messageOf(error), { details, cause: error });
     } finally {
       await part.discard();

@@ -33,7 +33,7 @@ function report(result: Compacted): Report {
   const [before, after] = [formatSize(result.sizeBefore), formatSize(result.sizeAfter)];
   const toBe = dryRun ? 'to be ' : '';
   const alarm = disarmedAlarms === 0 ? 'none' : `${toBe}disarmed`;
-  const condition = isAboveQuota === false ? '' : `, with a --quota-backend-bytes above ${after}`;
+  const condition = isAboveQuota === false ? '' : `, with --quota-backend-bytes=BYTES above ${after}`;
   return {
     lines: () => [
       `${printable(dataDir)}: ${dryRun ? 'can be compacted' : 'compacted'} at revision ${revision}, from ${before} to ${after}`,

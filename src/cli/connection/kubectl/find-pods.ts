@@ -67,7 +67,10 @@ export async function searchPods(io: Io, target: KubeTarget): Promise<Pods> {
     if (first === undefined) continue;
     if (pods.every(({ group }) => group === first.group)) return withSiblings(first, pods);
     const names = pods.map(({ name }) => `${namespace}/${name}`).join(', ');
-    throw routeError(`the namespace ${namespace} has several etcd clusters`, `hint: set --kube-pod to one of ${names}`);
+    throw routeError(
+      `the namespace ${namespace} has several etcd clusters`,
+      `hint: add --kube-pod=POD with one of ${names}`,
+    );
   }
   throw routeError(
     `found no etcd pod in ${namespaces.join(' or ')}`,

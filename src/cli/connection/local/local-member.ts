@@ -127,7 +127,9 @@ export function findLocalMember(io: Pick<Io, 'env' | 'userId'>, search: Search, 
     };
   } catch (error) {
     if (error instanceof CliError) throw error;
-    const hint = isDenied(error) ? 'run as root' : 'give the connection with --endpoints, --cacert, --cert and --key';
+    const hint = isDenied(error)
+      ? 'run as root'
+      : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
     throw new CliError(ExitCode.Error, messageOf(error), { details: [`hint: ${hint}`], cause: error });
   }
 }
@@ -177,7 +179,7 @@ const nothingFound = ({ userId }: Pick<Io, 'userId'>, { root }: Search): CliErro
       'there is no static pod, service or process of etcd, and no server of k3s or RKE2',
       ...(userId === undefined || userId === 0 ? [] : ['hint: run as root, if processes of other users are hidden']),
       "hint: in a container, name the folder with the node's files: --local-root=/host",
-      'hint: elsewhere, name the cluster with --endpoints, --cacert, --cert and --key',
+      'hint: elsewhere, name the cluster with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE',
     ],
   });
 

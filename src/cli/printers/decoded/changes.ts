@@ -108,5 +108,5 @@ export function valueLines(kv: KeyValue | undefined, decode: Decoder): string[] 
   // value.
   const digest = createHash('sha256').update(kv.value).digest('hex').slice(0, 8);
   const needsFlag = decoded.reason === undefined && decoded.value.provider !== 'kms';
-  return [...lines, `# encrypted data, SHA-256 ${digest}${needsFlag ? ': --encryption-config reads it' : ''}`];
+  return [...lines, `# encrypted data, SHA-256 ${digest}${needsFlag ? ': --encryption-config=FILE reads it' : ''}`];
 }

@@ -165,7 +165,7 @@ const isAbove = (size: number, quotaBytes: number): boolean => size + STARTUP_BY
 
 function quotaWarnings({ size, disarmedAlarms }: Plan, sizeBefore: number, quotaBytes: number | undefined): string[] {
   const warn = (problem: string): string[] => [
-    `the current keys alone take ${formatSize(size)}, ${problem}. Start etcd with a higher --quota-backend-bytes, and delete keys`,
+    `the current keys alone take ${formatSize(size)}, ${problem}. Start etcd with a higher --quota-backend-bytes=BYTES, and delete keys`,
   ];
   if (quotaBytes !== undefined) {
     const problem = `which fills the quota of ${formatSize(quotaBytes)}: the next write raises NOSPACE again`;

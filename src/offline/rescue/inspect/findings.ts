@@ -38,7 +38,7 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
   if (links.length === 0 && hasNeverJoined(subject)) return [failedJoin(subject)];
   const findings = [...(database ? yield* checkDatabase(subject, database) : []), ...links];
   if (!log.exists) {
-    const message = `there is no log in ${paths.walDir}, so etcd would start as a new member; if the log is elsewhere, give --wal-dir`;
+    const message = `there is no log in ${paths.walDir}, so etcd would start as a new member; if the log is elsewhere, give --wal-dir=DIR`;
     return [...findings, finding('log', 'unsafe', message)];
   }
   try {

@@ -60,6 +60,6 @@ export function* bumpDoubt({ work, log }: Job, snapshotRevision: bigint): Steps<
     for (const key of isAffected ? keysOf(entry) : []) keys.set(hexOf(key), key);
   }
   const message =
-    'if the cluster was restored with --bump-revision or --as, revisions are too low and transactions that compare them may have the wrong outcome: restore the backup in the same way, and give its member/snap/db as --base';
+    'if the cluster was restored with --bump-revision or --as, revisions are too low and transactions that compare them may have the wrong outcome: restore the backup in the same way, and give its member/snap/db as --base=FILE';
   return { kind: 'base', message, keys: [...keys.values()] };
 }

@@ -80,7 +80,7 @@ export function* endDoubts(
   const lost = (message: string): Doubt => ({ kind: 'log', message, revisions });
   if (!log.exists)
     return expectsLog
-      ? [lost('there is no log, so the last writes may be missing; if it is elsewhere, give --wal-dir')]
+      ? [lost('there is no log, so the last writes may be missing; if it is elsewhere, give --wal-dir=DIR')]
       : [];
   const doubts: Doubt[] = [];
   if (!log.hasCleanEnd || log.lastIndex < (source?.buckets.index ?? 0n)) {

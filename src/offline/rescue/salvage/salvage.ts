@@ -188,7 +188,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')
     warnings.push(
-      `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir`,
+      `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir=DIR`,
     );
   if (job.log.exists && paths.database === job.options.source && job.options.walDir === undefined)
     warnings.push(`the log in ${paths.walDir} was used, because it is beside the database`);

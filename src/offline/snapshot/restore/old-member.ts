@@ -39,7 +39,7 @@ export function checkDirectories(files: FileSystem, dataDir: string, walDir: str
       'argument',
       `the member in ${quote(dataDir)} has no write-ahead log there: if etcd runs with --wal-dir, its old log would undo the restore`,
       {
-        hint: `add the --wal-dir that etcd uses; if etcd runs without that flag and the log is lost, add --wal-dir ${shellQuote(inside.walDir)}`,
+        hint: `add the --wal-dir=DIR that etcd uses; if etcd runs without that flag and the log is lost, add --wal-dir ${shellQuote(inside.walDir)}`,
       },
     );
   }

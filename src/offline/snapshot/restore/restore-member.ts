@@ -218,6 +218,6 @@ function checkRoom(
   if (free >= needed) return;
   const sizes = `${formatSize(BigInt(needed))} needed, ${formatSize(BigInt(free))} free`;
   throw new SnapshotError('exists', `not enough room in ${quote(dataDir)}: ${sizes}`, {
-    hint: 'make room (old data is kept), or choose another directory with --data-dir',
+    hint: 'make room (old data is kept), or choose another directory with --data-dir=DIR',
   });
 }

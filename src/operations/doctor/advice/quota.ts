@@ -25,7 +25,7 @@ export function keysFix({ busiest }: Growth): string {
     busiest === undefined
       ? ''
       : `stop the client that writes to ${printable(busiest)} if it writes more than it should; `;
-  return `${writer}delete keys, or raise --quota-backend-bytes on the servers. \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`;
+  return `${writer}delete keys, or raise --quota-backend-bytes=BYTES on the servers. \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`;
 }
 
 /** Returns the fix for a database that is full of current keys, or undefined if that is not known to be the case. */

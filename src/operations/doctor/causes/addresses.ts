@@ -167,7 +167,8 @@ export const plaintext: Cause = {
     transport: ({ members }) =>
       members.map((member) => {
         const plain = [...member.clientURLs, ...member.peerURLs].filter(isExposed);
-        const fix = 'start it with --cert-file, --key-file, --peer-cert-file, --peer-key-file and https:// URLs';
+        const fix =
+          'start it with --cert-file=FILE, --key-file=FILE, --peer-cert-file=FILE, --peer-key-file=FILE and https:// URLs';
         return plain.length > 0 && { subject: member, text: `is reached in plaintext: ${plain.join(', ')}`, fix };
       }),
   },

@@ -29,7 +29,7 @@ async function quotaFix(facts: Facts, member: Member, quota: number): Promise<st
   if ((await activeAlarms(facts)).some(({ alarm }) => alarm === 'NOSPACE')) return nospaceFix(facts);
   if (((await sizeInUseOf(facts, member)) ?? quota) < quota / 2) return defragFix(member);
   const commands = `\`${etcdctl`compaction --latest --physical`}\` and then \`${etcdctl`defrag --cluster`}\``;
-  const compact = `run ${commands}, which remove all history and pause each member in turn; or raise --quota-backend-bytes on the servers`;
+  const compact = `run ${commands}, which remove all history and pause each member in turn; or raise --quota-backend-bytes=BYTES on the servers`;
   return (await largerQuotaFix(facts)) ?? (await fixForFullKeys(facts)) ?? compact;
 }
 

@@ -70,7 +70,7 @@ function silentPeersFix({ url, cluster, silent }: Attendance): string {
     return `check that the members can resolve ${unresolved.toSorted().join(', ')} (this client cannot). If they cannot, correct DNS or /etc/hosts; if they can, start the other members`;
   if (isLocalhost(url) || cluster.members.some(({ peerURLs }) => peerURLs.includes(url)))
     return startOthersFix(silent.map(({ answer }) => failureOf(answer)));
-  return `start the other members. If the addresses have changed (${url} is not in the member list), give the hosts their old addresses back, or restore the cluster with --peer: ${etcdctl`help recovery`}`;
+  return `start the other members. If the addresses have changed (${url} is not in the member list), give the hosts their old addresses back, or restore the cluster with --peer=NAME=URL: ${etcdctl`help recovery`}`;
 }
 
 /** A login fails without a leader. That is reported just as for a cluster without authentication. */

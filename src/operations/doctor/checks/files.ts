@@ -105,7 +105,7 @@ export const objects: Observer = async (facts) => {
     others,
     'encrypted object',
     ' without the keys',
-    "set --encryption-config to the API server's --encryption-provider-config file",
+    "add --encryption-config=FILE with the API server's --encryption-provider-config file",
   );
   skip(kms, 'object', ', because only a KMS plugin has the key', withKubectl);
   skip(

@@ -25,7 +25,7 @@ export const hasData = (backend: Backend): boolean =>
 export function refuseSeveralInitialMembers({ initialMembers }: Bootstrap, { database, walDir }: DataDirPaths): void {
   if (initialMembers.length <= 1) return;
   throw new MemberStartError(
-    `there is a database ('${database}'), but no log in '${walDir}'. Set --wal-dir to the directory of its log. If ` +
+    `there is a database ('${database}'), but no log in '${walDir}'. Add --wal-dir=DIR with the directory of its log. If ` +
       `the log is lost, restore each member of the new cluster from the same copy of the database: ` +
       etcdutl`snapshot restore COPY --skip-hash-check --name=NAME --initial-cluster=MEMBERS --initial-advertise-peer-urls=URL --data-dir=NEW-DIR`,
   );

@@ -1,7 +1,7 @@
 import { type Flag, flagGroup } from './flag.ts';
 
 const NO_DISCOVERY =
-  'discovery through a discovery service is not implemented; list the members in --initial-cluster, or use --discovery-srv';
+  'discovery through a discovery service is not implemented; list the members in --initial-cluster, or use --discovery-srv=DOMAIN';
 const refused: Partial<Flag> = { support: { refused: NO_DISCOVERY } };
 const idle: Partial<Flag> = {
   support: { ignored: 'it applies only to discovery through a discovery service, which is not implemented' },

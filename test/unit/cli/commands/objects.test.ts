@@ -118,7 +118,7 @@ ${damaged.toString('base64')}
     };
     expect(await linesOf('a')).toEqual(await linesOf('a'));
     expect(await linesOf('a')).not.toEqual(await linesOf('b'));
-    expect((await linesOf('a')).at(-1)).toMatch(/^# encrypted data, SHA-256 \w{8}: --encryption-config reads it$/);
+    expect((await linesOf('a')).at(-1)).toMatch(/^# encrypted data, SHA-256 \w{8}: --encryption-config=FILE reads it$/);
   });
 
   it.each(encrypted)('put refuses an encrypted value to which a line break was added: $name', async (value) => {

@@ -57,7 +57,7 @@ describe('a connection that cannot be made', () => {
       'http2',
       'KEEPALIVE_TIMEOUT',
       /stopped answering \(keep-alive timeout\)/,
-      /--keepalive-timeout \(ETCDCTL_KEEPALIVE_TIMEOUT\)/,
+      /--keepalive-timeout=DURATION \(ETCDCTL_KEEPALIVE_TIMEOUT\)/,
     ],
     ['tls', 'ALPN_REFUSED', /does not offer HTTP\/2/, /--endpoints/],
     ['tls', 'CLOSED', /hung up during the TLS handshake: it probably speaks plaintext/, /http:\/\/.*drop --cacert/],
@@ -117,7 +117,7 @@ describe("the server's certificate", () => {
   ])('the TLS error %s is explained as a server certificate from an unknown CA', (code) => {
     expect(atEndpoint(transport('tls', code))).toEqual([
       "https://etcd:2379: TLS: the server's certificate is signed by an unknown authority",
-      'give the certificate of the authority that signed it with --cacert (ETCDCTL_CACERT)',
+      'give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)',
     ]);
     expect(atEndpoint(transport('tls', code), { tls: bare })[1]).toMatch(/^give/);
     expect(atEndpoint(transport('tls', code), { tls: files })).toEqual([
@@ -152,7 +152,7 @@ describe("the server's certificate", () => {
 describe("the client's certificate", () => {
   const required = [
     'https://etcd:2379: TLS: the server asks for a client certificate',
-    'give --cert and --key (ETCDCTL_CERT, ETCDCTL_KEY)',
+    'give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)',
   ];
 
   it.each([

@@ -41,7 +41,7 @@ describe('an answer of the server', () => {
     [
       'user name is empty',
       { userName: 'alice', lacksPassword: true },
-      /user "alice" came without a password\nhint: --password \(ETCDCTL_PASSWORD\)/,
+      /user "alice" came without a password\nhint: add --password=PASSWORD \(ETCDCTL_PASSWORD\)/,
     ],
     ['permission denied', { userName: 'alice' }, /^user "alice" may not do this/],
     ['permission denied', { usesJwt: true }, /^the user of --auth-jwt-token may not do this/],
@@ -93,7 +93,7 @@ describe('an answer of the server', () => {
       /already.*\nhint: to remove more history, give a newer revision/,
     ],
     ['mvcc: required revision is a future revision', { rpc: '/etcdserverpb.KV/Compact' }, /\nhint: check the revision/],
-    ['request is too large', {}, /server's limit[^]*--max-request-bytes on the servers/],
+    ['request is too large', {}, /server's limit[^]*--max-request-bytes=BYTES on the servers/],
     ['too many requests', {}, /too many requests waiting/],
     ['corrupt cluster', {}, /CORRUPT alarm/],
     ['requested lease not found', {}, /expired or been revoked/],
@@ -120,7 +120,7 @@ describe('an answer of the server', () => {
     [
       StatusCode.ResourceExhausted,
       'grpc: received message larger than max (3 vs. 2)',
-      /--max-recv-bytes \(ETCDCTL_MAX_RECV_BYTES\)/,
+      /--max-recv-bytes=BYTES \(ETCDCTL_MAX_RECV_BYTES\)/,
     ],
     [StatusCode.Unimplemented, 'unknown method MemberPromote', /learners need etcd 3.4 or later/],
     [StatusCode.Unimplemented, 'unknown method Other for service etcdserverpb.KV', /too old, or it is not etcd/],
@@ -133,7 +133,7 @@ describe('an answer of the server', () => {
   it("a request that was too large to send is explained with the client's limit", () => {
     const details = 'trying to send message larger than max (3 vs. 2)';
     expect(explain(new GrpcError(StatusCode.ResourceExhausted, details, { unprocessed: true }))).toMatch(
-      /limit of this client\nhint: --max-request-bytes \(ETCDCTL_MAX_REQUEST_BYTES\)/,
+      /limit of this client\nhint: --max-request-bytes=BYTES \(ETCDCTL_MAX_REQUEST_BYTES\)/,
     );
   });
 

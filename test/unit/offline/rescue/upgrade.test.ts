@@ -118,7 +118,7 @@ describe('--upgrade-to', () => {
         skip  not checked: the patch releases and the health of the running members
               while they run: etcdctl doctor --upgrade-to=3.7
         skip  DIR: not checked without its definition: removed settings
-              set --definition to the member's manifest, unit or configuration file
+              add --definition=FILE with the member's manifest, unit or configuration file
       then: 3.6 to 3.7
         FAIL  DIR: etcd 3.7 crashes on the v2 requests that etcd 3.5 and older wrote to the log at startup
               start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then undo that change

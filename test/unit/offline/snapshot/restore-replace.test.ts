@@ -76,7 +76,7 @@ describe('a member that is in the way', () => {
     [
       {},
       'the member in "/out/data" has no write-ahead log there: if etcd runs with --wal-dir, its old log would undo the restore',
-      'add the --wal-dir that etcd uses; if etcd runs without that flag and the log is lost, add --wal-dir /out/data/member/wal',
+      'add the --wal-dir=DIR that etcd uses; if etcd runs without that flag and the log is lost, add --wal-dir /out/data/member/wal',
     ],
     [
       { walDir: '/logs' },

@@ -71,7 +71,7 @@ describe('resolveAlarms', () => {
       'measured m2: 600 B of 1.0 kB used',
       'revision 50',
       'still-full: the current keys alone make the database too full: 300 B of 1.0 kB used on m1, m2, more than 29%',
-      'hint: delete keys, or raise --quota-backend-bytes on the servers',
+      'hint: delete keys, or raise --quota-backend-bytes=BYTES on the servers',
     ]);
   });
 

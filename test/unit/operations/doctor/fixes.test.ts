@@ -94,7 +94,7 @@ describe('the fix and the figures', () => {
     expect(await doctor(cluster, { checks: ['transport'] })).toEqual([
       'ok',
       'warn plaintext m1: is reached in plaintext: http://a:1, http://b:1',
-      'start it with --cert-file, --key-file, --peer-cert-file, --peer-key-file and https:// URLs',
+      'start it with --cert-file=FILE, --key-file=FILE, --peer-cert-file=FILE, --peer-key-file=FILE and https:// URLs',
     ]);
   });
 

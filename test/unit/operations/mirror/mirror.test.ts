@@ -11,7 +11,7 @@ describe('a mirror', () => {
       'not-empty',
       'the destination has keys already: nothing was copied',
       'there is no checkpoint yet, and a mirror with a checkpoint deletes the keys that the source does not have',
-      'hint: give a --dest-prefix without keys, or --resync to let the mirror delete and replace them',
+      'hint: give a --dest-prefix=PREFIX without keys, or --resync to let the mirror delete and replace them',
     ]);
     await run(plain);
     expect(to.keys()).toEqual({ ...copied, 'q/z': 'theirs' });
@@ -227,7 +227,7 @@ describe('prefixes that overlap', () => {
       'overlap',
       `the prefixes "p/" and "${prefix}" overlap in the same cluster`,
       'the mirror would change its own source',
-      'hint: give a --dest-prefix outside --prefix, or another cluster',
+      'hint: give a --dest-prefix=PREFIX outside --prefix, or another cluster',
     ]);
     expect([store.keys(), store.ttls.size]).toEqual([{ ...original, ...more }, 0]);
   });

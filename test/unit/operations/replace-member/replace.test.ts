@@ -203,14 +203,14 @@ describe('planReplacement refuses', () => {
   it('member replace refuses to replace a running member unless the new member gets a different name', async () => {
     const cluster = new SimulatedCluster();
     expect(await replace(cluster, 3)).toEqual([
-      'name-needed: the new member needs a name of its own: m3 is running, give --name',
+      'name-needed: the new member needs a name of its own: m3 is running, give --name=NAME',
     ]);
   });
 
   it('member replace requires --name if the old member has no name', async () => {
     const cluster = new SimulatedCluster().set({ name: '', clientURLs: [] }, 3);
     expect(await replace(cluster, 3)).toEqual([
-      'name-needed: the new member needs a name of its own: 3 has no name, give --name',
+      'name-needed: the new member needs a name of its own: 3 has no name, give --name=NAME',
     ]);
   });
 });

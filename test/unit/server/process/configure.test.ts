@@ -85,7 +85,7 @@ describe('settings from the command line', () => {
     [['--memory-mlock'], '--memory-mlock is not supported: Node.js cannot lock memory'],
     [
       ['--discovery-token=a'],
-      '--discovery-token is not supported: discovery through a discovery service is not implemented; list the members in --initial-cluster, or use --discovery-srv',
+      '--discovery-token is not supported: discovery through a discovery service is not implemented; list the members in --initial-cluster, or use --discovery-srv=DOMAIN',
     ],
     [
       ['--listen-metrics-urls=https://127.0.0.1:1'],

@@ -40,7 +40,7 @@ export const memberWordings = {
   'tls-without-certificate': () =>
     setting(
       'it should listen at an https URL, but has no certificate and key for that URL',
-      'set --cert-file and --key-file for a client URL, or --peer-cert-file and --peer-key-file for a peer URL',
+      'set --cert-file=FILE and --key-file=FILE for a client URL, or --peer-cert-file=FILE and --peer-key-file=FILE for a peer URL',
     ),
   'unsupported-architecture': () =>
     setting(
