@@ -28,7 +28,7 @@ const kv = inGroup('kv', [
     'Restore keys from an earlier revision or from a snapshot',
     () => import('./commands/rollback/rollback.ts'),
   ),
-  leaf('top', 'Show the largest or most often changed keys', () => import('./commands/top.ts')),
+  leaf('top', 'Show the largest keys, or who writes most', () => import('./commands/top/top.ts')),
   leaf('txn', 'Run several requests as one transaction', () => import('./commands/txn/txn.ts')),
   leaf('watch', 'Print changes to keys or prefixes as they happen', () => import('./commands/watch/watch.ts')),
 ]);

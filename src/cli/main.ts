@@ -164,7 +164,7 @@ async function runOnline(
   const flags = merged as unknown as GlobalValues;
   const { createPrinter } = await import('./printers/index.ts');
   if (command.needsNoCluster?.(options)) {
-    const own = { ...defaultSettings, format: formatOf(flags.writeOut) };
+    const own = { ...defaultSettings, format: formatOf(flags.writeOut), hex: flags.hex };
     const printer = await createPrinter(io, own, command.prints?.(options) ?? []);
     return (
       (await command.run(new LiveContext(io, own, printer, openClient, false, notices), options)) ?? ExitCode.Success

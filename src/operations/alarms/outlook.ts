@@ -39,5 +39,5 @@ function outlookOf(growth: Growth, size: bigint, free: bigint): Outlook {
     return { code: 'space-reclaimable', text, fix };
   }
   const text = `compaction is on, but the last ${revisions} revisions filled the database${writerText(growth)}`;
-  return { code: 'runaway-writer', text, fix: writerFix(growth) };
+  return { code: 'runaway-writer', text, fix: writerFix(growth, 'removed') };
 }

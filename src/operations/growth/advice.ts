@@ -15,11 +15,15 @@ export const compactionFix = ({ compaction }: Growth): string =>
 export const writerText = ({ busiest }: Growth): string =>
   busiest === undefined ? '' : `; most of the latest writes go to ${printable(busiest)}`;
 
-/** The fix for a client that writes more between two compactions than the quota holds. */
-export const writerFix = ({ busiest, compaction }: Growth): string =>
-  busiest === undefined
-    ? `slow down the client that writes most, or ${compactSooner(compaction)}; \`${etcdctl`top --by=versions`}\` reads all keys, and lists those that change most`
-    : `slow down the client that writes to ${printable(busiest)}, or ${compactSooner(compaction)}`;
+/**
+ * The fix for a client that writes more between two compactions than the quota holds.
+ * @param history `removed` if the user reads the fix after a compaction, so that only new writes can be counted
+ */
+export function writerFix({ busiest, compaction }: Growth, history: 'kept' | 'removed' = 'kept'): string {
+  const writer = busiest === undefined ? 'writes most' : `writes to ${printable(busiest)}`;
+  const top = history === 'kept' ? etcdctl`top --by=written-bytes` : etcdctl`top --by=written-bytes --for=30s`;
+  return `slow down the client that ${writer}, or ${compactSooner(compaction)}; \`${top}\` shows who writes how much`;
+}
 
 /** Names the setting of the program that compacts. */
 function compactSooner({ isKubernetes, hasRetention }: Compaction): string {

@@ -2,3 +2,4 @@
 export { clusterKeys } from './cluster.ts';
 export { type KeySource, keyOf, type ListRequest, type ScannedKey } from './key-source.ts';
 export { snapshotKeys } from './snapshot.ts';
+export { narrow, type Narrowing, type ScanSource } from './narrow.ts';

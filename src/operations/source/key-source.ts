@@ -33,6 +33,8 @@ export interface ScannedKey {
   readonly modRevision: bigint;
   /** Set only when a running cluster is scanned. */
   readonly version?: bigint;
+  /** Set only when a snapshot is scanned. It reads the key's record from the file. */
+  readonly peek?: () => KeyValue;
 }
 
 export interface ListRequest extends Required<Pick<ListOptions, 'prefix' | 'delimiter' | 'depth' | 'counts'>> {

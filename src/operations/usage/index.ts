@@ -9,6 +9,7 @@ export {
   type GroupRow,
   measureHistory,
   measureUsage,
+  rankKeys,
   sumUsage,
   usageInKeyOrder,
   type UsageOptions,

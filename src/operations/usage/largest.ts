@@ -25,7 +25,9 @@ export class LargestKeys {
     this.#order = rank === 'size' ? (a, b) => b.size - a.size : (a, b) => Number(b.version - a.version);
   }
 
-  add({ key, valueSize, version = 0n }: ScannedKey): void {
+  add(scanned: ScannedKey): void {
+    const { key, valueSize } = scanned;
+    const version = this.#rank === 'versions' ? (scanned.version ?? scanned.peek?.().version ?? 0n) : 0n;
     const entry = { key, size: key.length + valueSize, version };
     if (this.#last !== undefined && this.#order(this.#last, entry) <= 0) return;
     // The key is copied, because it may be a view of a whole page.

@@ -4,7 +4,7 @@ import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
-import { clusterKeys, type KeySource, snapshotKeys } from '../source/index.ts';
+import { clusterKeys, type KeySource, narrow, type Narrowing, type ScanSource, snapshotKeys } from '../source/index.ts';
 import { Tally, type Usage, UsageCounter, type UsageRow } from './counter.ts';
 import { countSharedLevels, sharedLevelsIn, skipSharedLevels } from './first-level.ts';
 import { grouperOf, type Grouping } from './grouping.ts';
@@ -16,6 +16,8 @@ interface Selection {
   readonly allowStale?: boolean;
   /** Default: the latest. */
   readonly revision?: bigint;
+  /** Narrows the keys of a cluster further. */
+  readonly filterOf?: ((source: KeySource) => Promise<Narrowing>) | undefined;
 }
 
 export interface UsageOptions extends Selection {
@@ -35,20 +37,20 @@ const skipsLevels = ({ prefix, by, depth, delimiter }: UsageOptions): boolean =>
  * Sums the keys up by group.
  * @param shared at most this many levels are skipped, if all keys share them
  */
-export async function sumUsage(source: KeySource, options: UsageOptions, shared = 0): Promise<Usage> {
+export async function sumUsage(source: ScanSource, options: UsageOptions, shared = 0): Promise<Usage> {
   const { prefix, by, depth } = options;
   const counter = await countKeys(source, { ...options, depth: shared + depth });
   return (shared > 0 ? skipSharedLevels(counter, options, shared) : counter).usage(by, prefix, depth);
 }
 
 /** Reads all keys, and returns how many levels `du` skips because the keys share them. */
-export async function findSharedLevels(source: KeySource, options: UsageOptions): Promise<number> {
+export async function findSharedLevels(source: ScanSource, options: UsageOptions): Promise<number> {
   if (!skipsLevels(options)) return 0;
   const counter = await countKeys(source, { ...options, depth: Number.POSITIVE_INFINITY, all: false });
   return sharedLevelsIn(counter, options.delimiter).levels;
 }
 
-async function countKeys(source: KeySource, options: UsageOptions): Promise<UsageCounter> {
+async function countKeys(source: ScanSource, options: UsageOptions): Promise<UsageCounter> {
   const { prefix, by, history = false } = options;
   const range = prefixRange(prefix);
   const counter = new UsageCounter(await grouperOf(by, { ...options, skip: prefix.length }), history);
@@ -69,7 +71,7 @@ const newGroup = (name: Buffer, isPrefix: boolean) => ({ name, isPrefix, modRevi
  * Yields the prefixes that are `depth` levels deep in key order, and then the total. Holds one prefix in memory at a
  * time.
  */
-export async function* usageInKeyOrder(source: KeySource, options: UsageOptions): AsyncGenerator<GroupRow> {
+export async function* usageInKeyOrder(source: ScanSource, options: UsageOptions): AsyncGenerator<GroupRow> {
   const { prefix, delimiter, depth, all = false } = options;
   const levels = { skip: prefix.length, delimiter, depth };
   const total = newGroup(Buffer.from(prefix), true);
@@ -99,34 +101,46 @@ export async function measureUsage(dependencies: ReadDependencies, options: Usag
   const { prefix, delimiter, allowStale, revision = 0n } = options;
   const reader = await openKeyReader(dependencies, prefixRange(prefix).key, allowStale);
   const read: KeyReader['range'] = (request) => reader.range({ ...request, ...(revision > 0n && { revision }) });
-  const shared = skipsLevels(options) ? await countSharedLevels(read, delimiter) : 0;
-  return scanCluster(dependencies, reader, revision, (source) => sumUsage(source, options, shared));
+  // The levels that selected keys share are known only after all of these keys have been read.
+  const countLevels = () => (options.filterOf ? Number.POSITIVE_INFINITY : countSharedLevels(read, delimiter));
+  const shared = skipsLevels(options) ? await countLevels() : 0;
+  return scanCluster(dependencies, reader, options, (source) => sumUsage(source, options, shared));
+}
+
+interface RankOptions extends Selection {
+  readonly by: Rank;
+  readonly limit: number;
 }
 
 /** Returns the keys that are largest, or were changed most often. */
-export async function findLargestKeys(
-  dependencies: ReadDependencies,
-  { prefix, allowStale, revision = 0n, by, limit }: Selection & { readonly by: Rank; readonly limit: number },
-): Promise<Usage> {
-  const range = prefixRange(prefix);
-  const reader = await openKeyReader(dependencies, range.key, allowStale);
-  return scanCluster(dependencies, reader, revision, async (source) => {
-    const largest = new LargestKeys(by, limit);
-    for await (const page of source.scan(range, by === 'versions')) for (const key of page) largest.add(key);
-    return { of: 'key', rows: largest.rows() };
-  });
+export async function rankKeys(source: ScanSource, { prefix, by, limit }: RankOptions): Promise<Usage> {
+  const largest = new LargestKeys(by, limit);
+  for await (const page of source.scan(prefixRange(prefix), by === 'versions'))
+    for (const key of page) largest.add(key);
+  return { of: 'key', rows: largest.rows() };
+}
+
+/** Reads the keys of a running cluster and ranks them. */
+export async function findLargestKeys(dependencies: ReadDependencies, options: RankOptions): Promise<Usage> {
+  const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
+  return scanCluster(dependencies, reader, options, (source) => rankKeys(source, options));
 }
 
 /** If the latest revision is compacted while it is read, `scan` runs once more, at a later revision. */
 async function scanCluster(
   dependencies: ReadDependencies,
   reader: KeyReader,
-  revision: bigint,
-  scan: (source: KeySource) => Promise<Usage>,
+  { revision = 0n, filterOf }: Selection,
+  scan: (source: ScanSource) => Promise<Usage>,
 ): Promise<Usage> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await scan(clusterKeys(dependencies, () => reader, revision));
+      return await scan(
+        await narrow(
+          clusterKeys(dependencies, () => reader, revision),
+          filterOf,
+        ),
+      );
     } catch (cause) {
       if (!isCompacted(cause) || revision > 0n) throw cause;
       if (attempt === 1) continue;
@@ -155,8 +169,8 @@ export async function measureHistory(dependencies: HistoryDependencies, options:
   const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
   // The shared levels cannot be counted in advance, because deleted keys may have other prefixes than the live keys.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;
-  return withCurrentSnapshot(reader, dependencies, (database, signal) =>
-    sumUsage(snapshotKeys(database, signal), { ...options, history: true }, shared),
+  return withCurrentSnapshot(reader, dependencies, async (database, signal) =>
+    sumUsage(await narrow(snapshotKeys(database, signal), options.filterOf), { ...options, history: true }, shared),
   );
 }
 

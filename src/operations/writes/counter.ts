@@ -2,8 +2,7 @@ import { parseRegistryKey } from '../../kubernetes/index.ts';
 import { byPrefix } from '../usage/index.ts';
 import type { Write } from './write.ts';
 
-export const writeGroupings = ['key', 'prefix', 'kind', 'namespace', 'manager'] as const;
-export type WriteGrouping = (typeof writeGroupings)[number];
+export type WriteGrouping = 'key' | 'prefix' | 'kind' | 'namespace' | 'manager';
 
 export interface CounterOptions {
   /** Writes are in the same group if they agree in all of these. */
@@ -99,5 +98,10 @@ function namerOf(grouping: WriteGrouping, { prefix, delimiter, depth }: CounterO
   if (grouping === 'manager') return ({ manager }) => manager && Buffer.from(manager).toString('latin1');
   if (grouping !== 'prefix') return ({ key }) => parseRegistryKey(key)?.[grouping];
   const prefixOf = byPrefix({ skip: prefix.length, delimiter, depth: depth || Number.POSITIVE_INFINITY });
-  return ({ key }) => prefixOf(key) ?? key.slice(0, prefix.length);
+  // A delimiter at the start of a key is no level, or the first level of most stores would be just `/`.
+  const root = prefix.length === 0 ? Buffer.from(delimiter).toString('latin1') : undefined;
+  return ({ key }) =>
+    root !== undefined && key.startsWith(root)
+      ? root + (prefixOf(key.slice(root.length)) ?? '')
+      : (prefixOf(key) ?? key.slice(0, prefix.length));
 }

@@ -1,5 +1,7 @@
-import { formatSize, systemClock } from '../../../base/index.ts';
+import { formatSize, prefixRange, systemClock } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
+import type { Selection } from '../../../operations/objects/index.ts';
+import { narrow } from '../../../operations/source/index.ts';
 import {
   findSharedLevels,
   measureHistory,
@@ -19,6 +21,8 @@ import { keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, readCluster, withKeySource } from '../../command-parts/twins.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { withKeyFilter } from '../../command-parts/key-filter.ts';
+import { selectionFlags, selectionOf } from '../../command-parts/values/flags.ts';
 import { fileSpaceLine } from './file-space.ts';
 import { groupsReport, usageReport } from './report.ts';
 
@@ -27,14 +31,21 @@ const flags = {
   all: bool(false, 'show single keys too', { short: 'a' }),
   depth: int(1, 'how many levels of the key tree to show (0: only the total)'),
   history: bool(false, 'count superseded and deleted revisions too, which are read from a snapshot'),
+  ...selectionFlags,
 } as const;
 
-type Options = UsageOptions & Origin;
+type Request = UsageOptions & { readonly selection: Selection | undefined };
+type Options = Request & Origin;
 
-async function run(context: Context, options: Options): Promise<void> {
+const run = (context: Context, options: Options): Promise<void> =>
+  withKeyFilter(context, options.selection, 'objects', (filterOf) =>
+    (options.path === undefined ? printCluster : printSnapshot)(context, { ...options, filterOf }),
+  );
+
+async function printSnapshot(context: Context, options: Options): Promise<void> {
   const { io, print, settings } = context;
-  if (options.path === undefined) return printCluster(context, options);
-  return withKeySource(context, options, async (source) => {
+  return withKeySource(context, options, async (allKeys) => {
+    const source = await narrow(allKeys, options.filterOf);
     // Scripts rely on rows that begin at the first level, so the shared levels are skipped only for people.
     const isForPeople = io.stdout.isTty && (settings.format === 'simple' || settings.format === 'table');
     const shared = isForPeople ? await findSharedLevels(source, options) : 0;
@@ -54,7 +65,7 @@ async function printCluster(context: Context, options: Options): Promise<void> {
   // The line about the database file is printed only on a terminal, because scripts expect the total in the last line.
   if (settings.format !== 'simple' || !io.stdout.isTty) return;
   const space = await readFileSpace({ access: clusterAccess(context), inspector: createInspector(settings.client) });
-  const isWhole = options.prefix.length === 0 && options.revision === 0n;
+  const isWhole = options.prefix.length === 0 && options.revision === 0n && options.selection === undefined;
   if (space !== undefined) print.line(fileSpaceLine(space, isWhole ? usage.total : undefined));
 }
 
@@ -90,7 +101,12 @@ export const { command, snapshotCommand } = defineTwins({
     long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
 namespace or kind of Kubernetes' objects. The keys are read from a follower in small pages, all at one revision.
 Without a prefix, the levels that all keys share are skipped.`,
-    examples: ['etcdctl du', 'etcdctl du /registry/ --by=namespace', 'etcdctl du --history --depth=2'],
+    examples: [
+      'etcdctl du',
+      'etcdctl du /registry/ --by=namespace',
+      'etcdctl du --kind=secrets',
+      'etcdctl du --history --depth=2',
+    ],
   },
   snapshot: {
     long: `Show the size and number of the keys below a prefix in a snapshot or data directory, grouped by the next part of their
@@ -100,7 +116,7 @@ groups come first. On a terminal and without a prefix, the levels that all keys 
   },
   flags,
   prints: () => ['report', 'fields'],
-  options(prefix, values, invocation): UsageOptions {
+  options(prefix, values, invocation): Request {
     const { all, history, rev } = values;
     const by = groupingOf(values.by, invocation, ['all', 'depth', 'delimiter']);
     if (history && all) throw badArgs('--all cannot be combined with --history, which does not show individual keys');
@@ -108,6 +124,7 @@ groups come first. On a terminal and without a prefix, the levels that all keys 
       throw badArgs('--history cannot be combined with --rev: it always reads the latest revision');
     return {
       prefix: keyBytes(prefix),
+      selection: selectionOf(values, invocation.given, prefix === '' ? undefined : prefixRange(keyBytes(prefix))),
       by,
       depth: Math.max(0, values.depth),
       delimiter: keyBytes(values.delimiter),

@@ -86,7 +86,7 @@ export function groupsReport(rows: readonly GroupRow[]): Report {
 }
 
 /** If a name is not valid UTF-8, it is written as base64, and the field's name gets the suffix `64`. */
-function nameField(of: Usage['of'], { name }: UsageRow): Field {
+export function nameField(of: string, { name }: UsageRow): Field {
   if (name === undefined) return [of, null];
   const text = utf8DecodeStrict(name);
   return text === undefined ? [`${of}64`, Buffer.from(name).toString('base64')] : [of, text];

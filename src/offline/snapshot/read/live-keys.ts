@@ -82,7 +82,7 @@ function* fill(window: KeyWindow, bucket: Bucket, last: RevisionLimit): Generato
 
 function liveKey(cursor: Cursor, key: Buffer, place: KeyPlace): LiveKey {
   const { main, valueSize } = place;
-  const peek = (): KeyValue => peekAt(cursor, key, place);
+  const peek = (): KeyValue => peekRecord(cursor, key, place);
   const read = (): KeyValue => {
     const record = peek();
     return { ...record, value: Buffer.from(record.value) };
@@ -90,7 +90,8 @@ function liveKey(cursor: Cursor, key: Buffer, place: KeyPlace): LiveKey {
   return { key, modRevision: main, valueSize, read, peek };
 }
 
-function peekAt(cursor: Cursor, key: Buffer, { main, sub }: KeyPlace): KeyValue {
+/** Reads the put at a revision. Its value is a view that is valid until the cursor moves. */
+export function peekRecord(cursor: Cursor, key: Buffer, { main, sub }: Pick<KeyPlace, 'main' | 'sub'>): KeyValue {
   if (!cursor.find(encodeRevisionKey(main, Number(sub), false))) {
     throw new SnapshotError('invalid', `the record of revision ${main}_${sub} is gone`);
   }

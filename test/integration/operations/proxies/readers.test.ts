@@ -62,6 +62,7 @@ describe.each([
     ['top /k/ --limit=99', '/k/', KEYS],
     ['du /k/ --history --depth=0', `, ${KEYS}, `, 1],
     ['history /k/ --prefix', 'PUT', KEYS],
+    ['top /k/ --group-by=key --limit=99', '/k/', KEYS],
   ])('behind a balancer, %s returns every key', async (line, word, times) => {
     await fromEachStart(async (url) => expect(count((await etcdctl(url, line)).out, word)).toBe(times));
   });
@@ -104,6 +105,13 @@ describeNewestEtcd("through etcd's gRPC proxy", (release) => {
   it('history finishes although the gRPC proxy answers no progress request', async () => {
     for (const key of ['a', 'a', 'b']) await put(key, '');
     expect(count((await etcdctl(proxy.url, 'history a')).out, 'PUT')).toBe(2);
+  });
+
+  it('top counts writes through the gRPC proxy, and tells which of them changed nothing', async () => {
+    for (const value of ['1', '1', '2']) await put('/counted', value);
+    expect((await etcdctl(proxy.url, 'top /counted --group-by=key')).out).toBe(
+      '3 puts, 0 deletes, 27 B, 1 unchanged, /counted\n',
+    );
   });
 
   it('history and make-mirror miss no events when the proxy merges their watch with another', async () => {

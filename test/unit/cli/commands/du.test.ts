@@ -170,7 +170,23 @@ describe('top', () => {
 
   it.each([
     [['a', 'b'], 'top takes at most one argument, a prefix'],
-    [['--by=age'], 'unknown --by "age": must be size or versions'],
+    [['--by=age'], 'unknown --by "age": must be size, versions, writes or written-bytes'],
+    [
+      ['--by=manager'],
+      'unknown --by "manager": must be size, versions, writes or written-bytes; --group-by=manager counts the writes of each manager',
+    ],
+    [['--by=size', '--for=1s'], '--for only works with --by=writes or --by=written-bytes, not with --by=size'],
+    [['--group-by=user'], 'unknown --group-by "user": must be key, prefix, kind, namespace or manager'],
+    [['--group-by='], '--group-by must not be empty'],
+    [['--group-by=kind', '--depth=2'], '--depth and --delimiter only work with --group-by=prefix'],
+    [['--for=0s'], '--for must be a positive time, such as --for=30s'],
+    [['--for=1s', '--snapshot=a.db'], '--for counts new writes, so it cannot be combined with --rev or --snapshot'],
+    [['--rev=-1'], '--rev must not be negative'],
+    [['--snapshot='], '--snapshot needs a filename'],
+    [
+      ['--by=writes', '--consistency=s'],
+      "--consistency=s cannot count writes; without a quorum, count those in a member's snapshot",
+    ],
     [['--limit=0'], '--limit has to be 1 or more'],
   ])('top %j exits with 128', async (argv, message) => {
     expect(await runCli(['top', ...argv], undefined)).toMatchObject({ code: 128, out: '', err: `Error: ${message}\n` });

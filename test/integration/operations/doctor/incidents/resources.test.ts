@@ -156,6 +156,7 @@ describeIncidents('the database fills again and again', [
     },
     cure: async (scene, fix) => {
       expect(fix).toContain('slow down the client that writes to /app/status');
+      expect(fix).toContain('etcdctl top --by=written-bytes');
       // The writing client has stopped. Compact by hand instead of waiting an hour for the next automatic compaction.
       await scene.paste(`etcdctl compaction --latest --physical ${endpointsOf(scene.host(1))}`);
     },

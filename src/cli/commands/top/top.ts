@@ -1,0 +1,47 @@
+import { findLargestKeys, rankKeys } from '../../../operations/usage/index.ts';
+import { narrow } from '../../../operations/source/index.ts';
+import { withKeyFilter } from '../../command-parts/key-filter.ts';
+import { readWithProgress } from '../../command-parts/key-reading.ts';
+import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { withKeySource } from '../../command-parts/twins.ts';
+import { defineCommand } from '../../program/command.ts';
+import type { Context } from '../../program/context.ts';
+import { usageReport } from '../du/report.ts';
+import { flags, type KeyOptions, options, type WriteOptions } from './options.ts';
+
+const countsWrites = (request: KeyOptions | WriteOptions): request is WriteOptions => 'groupBy' in request;
+
+async function printKeys(context: Context, request: KeyOptions): Promise<void> {
+  const { path, selection } = request;
+  const usage = await withKeyFilter(context, selection, 'objects', (filterOf) =>
+    path === undefined
+      ? readWithProgress(context, (dependencies) => findLargestKeys(dependencies, { ...request, filterOf }))
+      : withKeySource(context, { path, timeout: lockFlags.timeout.default }, async (source) =>
+          rankKeys(await narrow(source, filterOf), request),
+        ),
+  );
+  context.print.report(usageReport(usage));
+}
+
+export const command = defineCommand({
+  usage: '[options] [prefix]',
+  completions: 'keys',
+  mutatesCluster: false,
+  needsNoCluster: ({ path }: KeyOptions | WriteOptions) => path !== undefined,
+  long: `Show the keys under a prefix that are largest, or were changed most often. The keys are read from a follower in small
+pages, all at one revision.
+With --by=writes, show who writes most: count the puts and deletions since the last compaction, or for a time from now. They
+are grouped by prefix and by the field manager of Kubernetes' objects, unless --group-by says otherwise.`,
+  examples: [
+    'etcdctl top',
+    'etcdctl top /registry/ --by=versions --limit=20',
+    'etcdctl top --by=writes',
+    'etcdctl top --by=writes --for=30s --group-by=manager,kind',
+    'etcdctl top --by=written-bytes --snapshot=backup.db',
+  ],
+  flags,
+  prints: () => ['report', 'fields'],
+  options,
+  run: async (context, request) =>
+    countsWrites(request) ? (await import('./writes.ts')).printWrites(context, request) : printKeys(context, request),
+});
