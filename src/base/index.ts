@@ -3,6 +3,7 @@
  * durations and sizes. It imports no other module of this project and no package.
  */
 export { AssertionFailure, assert } from './assert.ts';
+export { attempt } from './attempt.ts';
 export { builtins } from './builtins.ts';
 export {
   compareBytes,

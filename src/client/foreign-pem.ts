@@ -1,4 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { attempt } from '../base/index.ts';
 
 /**
  * A file format that we cannot read, and the command that converts it to PEM. FILE in the command stands for the file
@@ -90,11 +91,3 @@ const javaKeyStore: ForeignFormat = {
   name: 'a Java key store',
   command: 'keytool -importkeystore -srckeystore FILE -destkeystore store.p12 -deststoretype pkcs12',
 };
-
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}

@@ -2,8 +2,9 @@
  * Reads the facts that an upgrade depends on from a running cluster. It never requests /health, which can write to the
  * log.
  */
-import { type JsonValue, messageOf, parseJson } from '../../base/index.ts';
+import { attempt, type JsonValue, messageOf, parseJson } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
+import { objectsAt, valueAt } from '../../kubernetes/fields.ts';
 import { DowngradeRequest_DowngradeAction } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import {
@@ -117,21 +118,10 @@ async function readPage(
     const version = await get(url, '/version');
     if (version?.status !== 200) continue;
     const page = path === '/version' ? version : await get(url, path);
-    return page && { url, status: page.status, json: jsonOf(page.text) };
+    return page && { url, status: page.status, json: attempt(() => parseJson(page.text)) };
   }
   return undefined;
 }
-
-function jsonOf(text: string): JsonValue | undefined {
-  try {
-    return parseJson(text);
-  } catch {
-    return undefined;
-  }
-}
-
-const field = (json: JsonValue | undefined, name: string): JsonValue | undefined =>
-  json !== null && typeof json === 'object' && !Array.isArray(json) ? json[name] : undefined;
 
 const isText = (json: JsonValue | undefined): json is string => typeof json === 'string';
 
@@ -141,7 +131,7 @@ async function readClusterVersion(
   members: readonly MemberMetrics[],
 ): Promise<string | Unread> {
   const read = async (member: MemberMetrics): Promise<JsonValue | undefined> =>
-    field((await readPage(deps, member, '/version'))?.json, 'etcdcluster') ??
+    valueAt((await readPage(deps, member, '/version'))?.json, 'etcdcluster') ??
     member.metrics.samples
       ?.find(({ name, value }) => name === 'etcd_cluster_version' && value === 1)
       ?.labels.get('cluster_version');
@@ -197,7 +187,7 @@ async function readMember(
   const known = { name: memberName(state.member), version: state.status.version };
   if (await isShared(facts, state)) return known;
   const [v2, vars] = await Promise.all(['/v2/keys/', '/debug/vars'].map((path) => readPage(deps, member, path)));
-  const words = field(vars?.json, 'cmdline');
+  const words = valueAt(vars?.json, 'cmdline');
   return { ...known, v2Api: v2 && v2ApiOf(v2), ...(Array.isArray(words) && readCommandLine(words.filter(isText))) };
 }
 
@@ -212,8 +202,7 @@ function v2ApiOf({ url, status, json }: Page): V2Api | undefined {
   if (status === 404) return { isOn: false };
   if (status === 401) return { isOn: true, url, keys: undefined };
   if (status !== 200) return undefined;
-  const nodes = field(field(json, 'node'), 'nodes');
-  const keys = Array.isArray(nodes) ? nodes.map((node) => field(node, 'key')).filter(isText) : [];
+  const keys = objectsAt(json, 'node', 'nodes').flatMap(({ key }) => (isText(key) ? key : []));
   return { isOn: true, url, keys: keys.toSorted() };
 }
 

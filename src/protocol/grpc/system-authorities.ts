@@ -1,6 +1,6 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { builtins, inputLimits, readLimitedFile } from '../../base/index.ts';
+import { attempt, builtins, inputLimits, readLimitedFile } from '../../base/index.ts';
 import type { AuthorityPaths } from './types.ts';
 
 /** Default locations of CA bundles, in the order in which Go searches them. Only the first one that exists is used. */
@@ -77,13 +77,4 @@ function namesIn(directory: string): string[] {
         !entry.isSymbolicLink() || attempt(() => readlinkSync(`${directory}/${entry.name}`))?.includes('/') === true,
     )
     .map(({ name }) => name);
-}
-
-/** Returns undefined if the file or directory does not exist or cannot be read. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

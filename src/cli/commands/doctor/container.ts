@@ -1,6 +1,7 @@
 /** What `/proc` and the manifest show about the file systems and the program of a member. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import type { LocalNode } from '../../../operations/doctor/index.ts';
 import { valueOf } from '../../connection/local/definition/definition.ts';
 import type { LocalMember } from '../../connection/local/local-member.ts';
@@ -10,12 +11,8 @@ const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWit
 
 /** Whether a path of a process is on no mount but its root, and that root is the writable layer of a container. */
 function isInLayer(process: string, path: string): boolean {
-  let table: string;
-  try {
-    table = readFileSync(join(process, 'mountinfo'), 'utf8');
-  } catch {
-    return false; // The process has ended.
-  }
+  // The process may have ended.
+  const table = attempt(() => readFileSync(join(process, 'mountinfo'), 'utf8')) ?? '';
   const mounts = [...table.matchAll(/^(?:\S+ ){4}(\S+) .* - (\S+) /gm)].map(([, point = '', type]) => ({
     point: point.replaceAll(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
     type,

@@ -1,7 +1,7 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
 import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { FileError, messageOf, nodeFiles } from '../../../base/index.ts';
+import { attempt, FileError, messageOf, nodeFiles } from '../../../base/index.ts';
 import {
   type DataDirPaths,
   dataDirPaths,
@@ -28,10 +28,13 @@ export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirec
   const { dataDir, walDir } = view;
   if (dataDir === undefined) return undefined;
   const paths = dataDirPaths(dataDir, walDir);
+  const permitted = <Result>(read: () => Result): Result => {
+    view.files.checkData(dataDir, walDir);
+    return read();
+  };
   const checked = <Result>(read: () => Result): Result | UnreadData => {
     try {
-      view.files.checkData(dataDir, walDir);
-      return read();
+      return permitted(read);
     } catch (error) {
       const isRefused = isDenied(error) || (error instanceof FileError && error.code === 'ERIGHTS');
       return { kind: isRefused ? 'denied' : 'damaged', error: messageOf(error) };
@@ -46,12 +49,8 @@ export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirec
         const identity = readStoredIdentity(nodeFiles, paths);
         if (identity === undefined) return { kind: 'empty' };
         const { memberId, clusterId, restoreFile } = identity;
-        return {
-          kind: 'member',
-          memberId,
-          clusterId,
-          restoredAt: restoreFile ? tryStat(restoreFile)?.mtime : undefined,
-        };
+        const restoredAt = restoreFile ? tryStat(restoreFile)?.mtime : undefined;
+        return { kind: 'member', memberId, clusterId, restoredAt };
       }),
     readList: () =>
       (list ??= checked(() => {
@@ -66,35 +65,18 @@ export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirec
         }));
         return { kind: 'list', members: listed, ...state };
       })),
-    databaseGap: () => textOnly(checked(() => findDatabaseGap(nodeFiles, paths))),
-    clusterVersion: () =>
-      textOnly(
-        checked(() => {
-          const state = readStoredState(nodeFiles, dataDir, walDir);
-          return 'error' in state ? undefined : state.clusterVersion;
-        }),
-      ),
+    // These two drop the error for an unreadable file, because `read` and `readList` report such files.
+    databaseGap: () => attempt(() => permitted(() => findDatabaseGap(nodeFiles, paths))),
+    clusterVersion: () => {
+      const state = attempt(() => permitted(() => readStoredState(nodeFiles, dataDir, walDir)));
+      return state === undefined || 'error' in state ? undefined : state.clusterVersion;
+    },
     lockHolder: () => attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source)),
     volumes: () => volumesOf(view, paths, root),
   };
 }
 
-/** Drops the error for an unreadable file, because `read` and `readList` report such files. */
-const textOnly = (result: string | UnreadData | undefined): string | undefined =>
-  typeof result === 'string' ? result : undefined;
-
-/**
- * Returns undefined if `read` throws. Errors are expected, because files come and go while etcd runs, and the current
- * user may not be allowed to read all of them.
- */
-function attempt<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
+/** Errors are expected, because files come and go while etcd runs, and the current user may lack access. */
 const tryStat = (path: string): Stats | undefined => attempt(() => statSync(path));
 
 const pathsIn = (folder: string): string[] =>
@@ -156,19 +138,14 @@ const named = (kind: SpaceUser['kind'], found: readonly string[]): SpaceUser[] =
   found.map((path) => ({ kind, path, bytes: bytesOf(path) }));
 
 function spaceUsers(view: MemberDefinition, paths: DataDirPaths, root: string): SpaceUser[] {
-  const outputs = (valueOf(view, 'log-outputs') ?? '').split(',').filter((path) => path.startsWith('/'));
+  const outputs = (valueOf(view, 'log-outputs') ?? '')
+    .split(',')
+    .flatMap((path) => (path.startsWith('/') && attempt(() => view.pathOf(path))) || []);
   const leftovers = pathsIn(paths.snapDir).filter(
     (path) =>
       /^(db\.tmp|tmp\d)/.test(basename(path)) && Date.now() - (tryStat(path)?.mtimeMs ?? Date.now()) > LEFTOVER_AGE_MS,
   );
-  return [
-    ...named('copy', oldCopies(paths, root)),
-    ...named('leftover', leftovers),
-    ...named(
-      'output',
-      outputs.flatMap((path) => attempt(() => view.pathOf(path)) ?? []),
-    ),
-  ]
+  return [...named('copy', oldCopies(paths, root)), ...named('leftover', leftovers), ...named('output', outputs)]
     .filter(({ bytes }) => bytes >= MIN_NAMED_BYTES)
     .toSorted((a, b) => b.bytes - a.bytes);
 }

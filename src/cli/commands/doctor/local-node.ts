@@ -1,7 +1,7 @@
 /** Collects the facts about this node that `doctor` checks. Loaded only with `--local`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
-import { FileError, nodeFiles, systemCommand } from '../../../base/index.ts';
+import { attempt, ifReadable, nodeFiles, systemCommand } from '../../../base/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { askPeer, tryCertificate } from '../../../client/inspect/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
@@ -41,7 +41,7 @@ const PROBE_TIMEOUT_MS = 1500;
  * configuration file was found.
  */
 export function localNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
-  const { running, definition, advice, root, distribution } = local;
+  const { running, definition, advice, root, distribution, isIsolated } = local;
   if (definition === undefined || advice === undefined) return undefined;
   const next = local.nextStart ?? definition;
   const timeoutMs = Math.min(requestTimeoutMs, PROBE_TIMEOUT_MS);
@@ -49,7 +49,8 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
   const readers = new Map<string, NamedFiles>();
   const settings = settingsOf(next, (path) => readers.set(path, next.files));
   const process = running && settingsOf(running, (path) => readers.has(path) || readers.set(path, running.files));
-  const apiServer = unlessUnreadable(() => findApiServer(root));
+  // File errors are ignored in this file. The check that needs an unreadable file reports it.
+  const apiServer = ifReadable(() => findApiServer(root));
   for (const path of [apiServer?.pair?.cert, apiServer?.pair?.key, apiServer?.caFile]) {
     if (apiServer && path) readers.set(path, apiServer.files);
   }
@@ -64,22 +65,23 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
     isStopped:
       running === undefined &&
       !recordOf(distribution).service?.embedsEtcd &&
-      unlessUnreadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
+      ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
     isGenerated: recordOf(distribution).settings?.regenerated === 'at-each-start',
-    clientUrl: ownClientUrl(local, definition),
+    // If the definition has no usable URL, the user has given --endpoints.
+    clientUrl: attempt(() => clientUrl({ definition, isIsolated, certificate: serverCertificate(definition) })),
     differences: local.differences.map(({ text }) => text),
     definitionError: local.nextStartError,
     refusedSettings: refusedSettings(next, advice),
-    mistakes: () => unlessUnreadable(() => settingMistakes(next)) ?? [],
+    mistakes: () => ifReadable(() => settingMistakes(next)) ?? [],
     unmountedData: unmountedData(local),
-    replacedProgram: unlessUnreadable(() => replacedProgram(local)),
+    replacedProgram: ifReadable(() => replacedProgram(local)),
     duplicates: local.manifestCopies,
     data: dataDirectoryOf(definition, root),
     network: sharesNetwork(local) ? nodeNetwork(timeoutMs) : undefined,
     apiServer,
     toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
     advice: nodeAdvice(local, next, advice),
-    openFiles: () => running && openFilesOf(running.source),
+    openFiles: () => running && attempt(() => openFilesOf(running.source)),
     proxyVariable: (url) => running && proxyVariable(running.env, url),
     readFile,
     readProblem: (path) => readProblem(local, path),
@@ -89,7 +91,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
       // The peer's certificate is not verified, because the response is only used for diagnosis and nothing secret is
       // sent.
       const pair = dialingPair(settings);
-      const loaded = { ...(pair && unlessUnreadable(() => load(pair))), ca: '', skipVerify: true };
+      const loaded = { ...(pair && ifReadable(() => load(pair))), ca: '', skipVerify: true };
       const tls = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: true, loaded };
       const answer = await askPeer(url, { ...reach, tls: /^(https|unixs):/.test(url) ? tls : undefined }, timeoutMs);
       if (answer.kind === 'etcd') return answer;
@@ -114,32 +116,10 @@ export function settingsOf(view: MemberDefinition, onPath: (path: string) => unk
   };
 }
 
-/** Ignores file errors here. The check that needs an unreadable file reports it. */
-function unlessUnreadable<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof FileError) return undefined;
-    throw error;
-  }
-}
-
-/** @param folder `/proc/PID` */
+/** Throws if the process has ended, or belongs to another user. @param folder `/proc/PID` */
 function openFilesOf(folder: string): ReturnType<LocalNode['openFiles']> {
-  try {
-    const limit = /^Max open files +(\d+)/m.exec(readFileSync(join(folder, 'limits'), 'utf8'))?.[1];
-    return limit === undefined ? undefined : { open: readdirSync(join(folder, 'fd')).length, limit: Number(limit) };
-  } catch {
-    return undefined; // The process has ended, or belongs to another user.
-  }
-}
-
-function ownClientUrl({ isIsolated }: LocalMember, definition: MemberDefinition): string | undefined {
-  try {
-    return clientUrl({ definition, isIsolated, certificate: serverCertificate(definition) });
-  } catch {
-    return undefined; // The definition has no usable URL, so the user has given --endpoints.
-  }
+  const limit = /^Max open files +(\d+)/m.exec(readFileSync(join(folder, 'limits'), 'utf8'))?.[1];
+  return limit === undefined ? undefined : { open: readdirSync(join(folder, 'fd')).length, limit: Number(limit) };
 }
 
 /** With `--local-root`, this process may be in a container with a network of its own. */
@@ -164,14 +144,14 @@ function toolPairs(
     .filter((name) => !(hasApiServer && name.includes('apiserver')))
     .flatMap((name) => {
       const [cert, key] = ['crt', 'key'].map((extension) =>
-        unlessUnreadable(() => settings.pathOf(posix.join(folder, `${name}.${extension}`))),
+        ifReadable(() => settings.pathOf(posix.join(folder, `${name}.${extension}`))),
       );
-      return cert && key && unlessUnreadable(() => statOf(cert)) ? { cert, key } : [];
+      return cert && key && ifReadable(() => statOf(cert)) ? { cert, key } : [];
     });
 }
 
 function readProblem({ user, running }: LocalMember, path: string): AccessProblem | undefined {
-  const stats = unlessUnreadable(() => statOf(path));
+  const stats = ifReadable(() => statOf(path));
   if (user === undefined || user.uid === 0 || stats === undefined) return undefined;
   // An access control list may let etcd's user read the file, and the group bits then show the list's mask. To avoid a
   // false alarm, count the group bits for any running member, even if its user is not in the file's group.
@@ -192,7 +172,7 @@ function writeProblem({ user, running }: LocalMember, definition: MemberDefiniti
   const parent = dirname(dataDir);
   const isOnNode = kind !== 'pod' && running === undefined;
   const parents = isOnNode && basename(parent).includes('etcd') ? [parent] : [];
-  return unlessUnreadable(() => {
+  return ifReadable(() => {
     const problem = accessProblem(nodeFiles, dataDirPaths(dataDir, walDir), user, parents);
     if (problem !== undefined) return { text: problem.message, fix: problem.command };
     const above = isOnNode && statOf(dataDir) === undefined ? statOf(parent) : undefined;

@@ -1,11 +1,10 @@
 /** Reads how a container ended from the runtime's own files. Their formats are private, so they are optional. */
 import { dirname, join } from 'node:path';
-import type { JsonObject } from '../../../../base/index.ts';
+import { attempt, type JsonObject } from '../../../../base/index.ts';
 import { objectAt, textAt } from '../../../../kubernetes/fields.ts';
 import type { SupervisedRun } from '../../../../operations/doctor/index.ts';
 import type { NamedFiles } from '../../../connection/local/named-files.ts';
 import { below, linkTarget, namesIn, resolveLinks } from '../../../connection/local/node-root.ts';
-import { optional } from './found-logs.ts';
 import { containerEnd } from './pod-spec.ts';
 
 const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/containerd'];
@@ -13,10 +12,8 @@ const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/
 /** @param log the path of a container's log on the node */
 export function containerRun(root: string, files: NamedFiles, log: string): SupervisedRun | undefined {
   const readJson = (path: string): JsonObject | undefined =>
-    optional(() => JSON.parse(files.readLines(below(root, path))));
-  return optional(
-    () => ofContainerd(containerIdOf(root, log), readJson) ?? ofDocker(resolveLinks(root, log), readJson),
-  );
+    attempt(() => JSON.parse(files.readLines(below(root, path))));
+  return attempt(() => ofContainerd(containerIdOf(root, log), readJson) ?? ofDocker(resolveLinks(root, log), readJson));
 }
 
 type ReadJson = (path: string) => JsonObject | undefined;

@@ -54,12 +54,3 @@ export function readEnd(files: NamedFiles, path: string): Buffer {
     closeSync(descriptor);
   }
 }
-
-/** For evidence that only adds detail, and that a node may lack or hide. */
-export function optional<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}

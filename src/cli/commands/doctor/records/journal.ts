@@ -1,8 +1,8 @@
 /** Asks systemd and its journal about the units of a node. */
-import { type JsonObject, systemCommand } from '../../../../base/index.ts';
+import { attempt, type JsonObject, systemCommand } from '../../../../base/index.ts';
 import { isObject, textAt } from '../../../../kubernetes/fields.ts';
 import { below, exists } from '../../../connection/local/node-root.ts';
-import { LAST_LINES, optional } from './found-logs.ts';
+import { LAST_LINES } from './found-logs.ts';
 import type { SystemTools } from './system-tools.ts';
 
 export interface JournalEntry {
@@ -26,7 +26,7 @@ export class Journal {
   }
 
   #has(path: string): boolean {
-    return optional(() => exists(below(this.#root, path))) === true;
+    return attempt(() => exists(below(this.#root, path))) === true;
   }
 
   /**
@@ -46,7 +46,7 @@ export class Journal {
       .toString()
       .split('\n')
       .flatMap((line) => {
-        const entry = optional((): JsonObject => JSON.parse(line));
+        const entry = attempt((): JsonObject => JSON.parse(line));
         if (!isObject(entry)) return [];
         return { timeMs: Number(textAt(entry, '__REALTIME_TIMESTAMP')) / 1000, message: textAt(entry, 'MESSAGE') };
       });

@@ -1,6 +1,6 @@
 /** Finds the log of this node's member, and what its supervisor has recorded. Loaded only with `--local`. */
 import { readFileSync } from 'node:fs';
-import { systemCommand } from '../../../../base/index.ts';
+import { attempt, systemCommand } from '../../../../base/index.ts';
 import { type LogPlace, recordOf } from '../../../../distributions/index.ts';
 import type { MemberRecords, SupervisedRun, Supervisor } from '../../../../operations/doctor/index.ts';
 import { type MemberDefinition, valueOf } from '../../../connection/local/definition/definition.ts';
@@ -8,7 +8,7 @@ import { purposeIn } from '../../../connection/local/find/candidate.ts';
 import type { LocalMember } from '../../../connection/local/local-member.ts';
 import { NamedFiles } from '../../../connection/local/named-files.ts';
 import { below, exists } from '../../../connection/local/node-root.ts';
-import { FoundLogs, optional, readEnd } from './found-logs.ts';
+import { FoundLogs, readEnd } from './found-logs.ts';
 import { Journal, journalCommand } from './journal.ts';
 import { podLogCommand, readStaticPod, staticPodOf } from './static-pod.ts';
 import { type SystemTools, systemTools } from './system-tools.ts';
@@ -53,7 +53,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
 }
 
 function bootMsOf(root: string): number | undefined {
-  const seconds = optional(() => /^btime (\d+)$/m.exec(readFileSync(below(root, '/proc/stat'), 'utf8'))?.[1]);
+  const seconds = attempt(() => /^btime (\d+)$/m.exec(readFileSync(below(root, '/proc/stat'), 'utf8'))?.[1]);
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }
 
@@ -68,7 +68,7 @@ function isRunning(
   const last = supervisor?.runs.at(-1);
   if (recordOf(distribution).service?.embedsEtcd) return last && last.endMs === undefined;
   // If even process 1 is not visible, /proc is restricted or not mounted.
-  return optional(() => exists(below(root, '/proc/1/cmdline'))) ? false : undefined;
+  return attempt(() => exists(below(root, '/proc/1/cmdline'))) ? false : undefined;
 }
 
 async function readSupervised(search: Search): Promise<{ supervisor: Supervisor; logCommand: string } | undefined> {

@@ -9,6 +9,8 @@ import type { Pod, Pods } from '../../../connection/kubectl/pod.ts';
 import { FoundLogs, LAST_LINES } from './found-logs.ts';
 import { containerEnd, limitsOf, listenersOf } from './pod-spec.ts';
 
+type Runner = Pick<Kubectl, 'output'>;
+
 const MAX_PODS = 7;
 const RECENT_MS = 24 * 3600_000;
 /** The kubelet forgets its delay after a container has run for ten minutes. */
@@ -23,7 +25,7 @@ const timeMsAt = (object: JsonObject, ...path: readonly string[]): number => Dat
 
 /** Each call of kubectl is slow, so the pods that have run without trouble are not read, except the named pod. */
 export function podRecords(
-  kubectl: Pick<Kubectl, 'output'>,
+  kubectl: Runner,
   { named, all }: Pods,
   nowMs: number = Date.now(),
 ): Promise<MemberRecords[]> {
@@ -33,12 +35,7 @@ export function podRecords(
   return Promise.all(pods.map((pod) => readPod(kubectl, pod, isTroubled(pod), nowMs)));
 }
 
-async function readPod(
-  kubectl: Pick<Kubectl, 'output'>,
-  pod: Pod,
-  isTroubled: boolean,
-  nowMs: number,
-): Promise<MemberRecords> {
+async function readPod(kubectl: Runner, pod: Pod, isTroubled: boolean, nowMs: number): Promise<MemberRecords> {
   const status = statusOf(pod);
   const state = objectAt(status, 'state');
   // While the pod waits for its next start, `kubectl logs` already prints the container that ended last.
@@ -65,7 +62,7 @@ async function readPod(
 }
 
 /** The events only add detail, and the user may lack the right to list them. The oldest event comes first. */
-async function eventsOf(kubectl: Pick<Kubectl, 'output'>, { name }: Pod): Promise<JsonObject[]> {
+async function eventsOf(kubectl: Runner, { name }: Pod): Promise<JsonObject[]> {
   const list = await getJson(kubectl, 'events', `--field-selector=involvedObject.name=${name}`).catch(() => ({}));
   return objectsAt(list, 'items').toSorted((a, b) => timeMsAt(a, 'lastTimestamp') - timeMsAt(b, 'lastTimestamp'));
 }

@@ -1,7 +1,7 @@
 /** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord, systemScript } from '../../../../base/index.ts';
+import { attempt, shellWord, systemScript } from '../../../../base/index.ts';
 import type { Kubelet, SupervisedRun } from '../../../../operations/doctor/index.ts';
 import { quoteLine } from '../../../../operations/etcd-log/index.ts';
 import { valueOf } from '../../../connection/local/definition/definition.ts';
@@ -11,7 +11,7 @@ import type { LocalMember } from '../../../connection/local/local-member.ts';
 import { NamedFiles } from '../../../connection/local/named-files.ts';
 import { below, namesIn, statOf } from '../../../connection/local/node-root.ts';
 import { containerRun } from './containers.ts';
-import { type FoundLogs, optional, readEnd } from './found-logs.ts';
+import { type FoundLogs, readEnd } from './found-logs.ts';
 import type { Journal } from './journal.ts';
 import { containerNameOf, limitsOf, listenersOf } from './pod-spec.ts';
 
@@ -43,7 +43,7 @@ export function staticPodOf(
 ): StaticPod {
   const pod =
     nextStart?.kind === 'pod'
-      ? optional(() => parseMapping(nextStart.files.readLines(nextStart.source), nextStart.source))
+      ? attempt(() => parseMapping(nextStart.files.readLines(nextStart.source), nextStart.source))
       : undefined;
   if (nextStart === undefined || pod === undefined)
     return { ...usual, name: 'etcd', manifest: undefined, files: new NamedFiles(root) };
@@ -90,7 +90,7 @@ function podFolders(root: string, pod: StaticPod, cgroups: string): PodFolder[] 
     const logs = numbers.slice(-MAX_LOGS).map((number) => `${inner}/${number}.log`);
     const createdMs = statOf(below(root, `${PODS}/${folder}`))?.mtimeMs ?? 0;
     // If an edit is undone, the pod gets its earlier UID and folder back, so the newest log counts.
-    const activeMs = Math.max(createdMs, ...logs.map((log) => optional(() => statOf(below(root, log))?.mtimeMs) ?? 0));
+    const activeMs = Math.max(createdMs, ...logs.map((log) => attempt(() => statOf(below(root, log))?.mtimeMs) ?? 0));
     return { uid, createdMs, activeMs, logs, restartCount: numbers.at(-1) ?? 0 };
   });
   const isRunning = ({ uid }: PodFolder): number => Number(cgroups.includes(`pod${uid}`));
@@ -113,7 +113,7 @@ function runsOf(startsMs: readonly number[], containers: readonly SupervisedRun[
   });
 }
 
-const cgroupsOf = (process: string): string => optional(() => readFileSync(join(process, 'cgroup'), 'utf8')) ?? '';
+const cgroupsOf = (process: string): string => attempt(() => readFileSync(join(process, 'cgroup'), 'utf8')) ?? '';
 
 /**
  * The kubelet's systemd driver names a cgroup `SLICE:cri-containerd:ID`. Only a runtime that does not use that driver
@@ -173,11 +173,11 @@ export async function readStaticPod(
     logs.miss(logPattern(root, pod), error);
   }
   const current = folders.at(-1);
-  const startsMs = (current && optional(() => startTimesMs(root, pod, current.uid))) ?? [];
+  const startsMs = (current && attempt(() => startTimesMs(root, pod, current.uid))) ?? [];
   const containers = (current?.logs ?? []).flatMap((log) => containerRun(root, pod.files, log) ?? []);
   const runs = runsOf(startsMs, containers);
   const last = runs.at(-1);
-  const editedMs = optional(() => pod.manifest && statOf(pod.manifest.file)?.mtimeMs) ?? 0;
+  const editedMs = attempt(() => pod.manifest && statOf(pod.manifest.file)?.mtimeMs) ?? 0;
   const errorsSinceMs = Math.max(editedMs, last?.startMs ?? 0, Date.now() - ERROR_LIFETIME_MS);
   const [service, error] = running
     ? []
@@ -206,6 +206,6 @@ export async function readStaticPod(
     },
     listeners: listenersOfManifest(local),
     stopReason: undefined,
-    differingDrivers: optional(() => differingDrivers(local)),
+    differingDrivers: attempt(() => differingDrivers(local)),
   };
 }

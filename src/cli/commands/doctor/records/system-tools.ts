@@ -1,7 +1,7 @@
 /** Runs `journalctl` and `systemctl`, the only programs that `doctor --local` runs. */
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
-import { InputLimitError, inputLimits, TextError } from '../../../../base/index.ts';
+import { attempt, InputLimitError, inputLimits, TextError } from '../../../../base/index.ts';
 import { quoteLine } from '../../../../operations/etcd-log/index.ts';
 
 /** Returns the program's stdout. @throws {TextError} if the program is missing, fails, or exceeds a limit */
@@ -13,13 +13,7 @@ const TIMEOUT_MS = 10_000;
 /** No variable is inherited, because variables choose a pager, a bus and libraries, and may hold etcd's password. */
 const ENVIRONMENT = { LC_ALL: 'C', SYSTEMD_COLORS: '0' };
 
-function isProgram(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
+const isProgram = (path: string): boolean => attempt(() => statSync(path).isFile()) === true;
 
 export const systemTools =
   (folders: readonly string[] = SYSTEM_FOLDERS, timeoutMs: number = TIMEOUT_MS): SystemTools =>

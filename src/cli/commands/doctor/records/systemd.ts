@@ -1,8 +1,8 @@
 /** Reads what systemd has recorded about the unit that runs etcd. */
+import { attempt } from '../../../../base/index.ts';
 import type { MemoryLimit, SupervisedEnd, SupervisedRun, Systemd } from '../../../../operations/doctor/index.ts';
 import { quoteLine } from '../../../../operations/etcd-log/index.ts';
 import { readLines, statOf } from '../../../connection/local/node-root.ts';
-import { optional } from './found-logs.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 
 /** The messages are matched, because older releases of systemd give them no fields. They are never translated. */
@@ -55,7 +55,7 @@ export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
   return runs;
 }
 
-const changedMsOf = (file: string): number | undefined => optional(() => statOf(file)?.mtimeMs);
+const changedMsOf = (file: string): number | undefined => attempt(() => statOf(file)?.mtimeMs);
 
 function memoryLimitOf(
   unit: string,
@@ -65,7 +65,7 @@ function memoryLimitOf(
   // No limit is `infinity`, or the largest 64-bit number in older releases.
   const setting = ['MemoryMax', 'MemoryLimit'].find((name) => Number.isSafeInteger(Number(properties.get(name))));
   if (setting === undefined) return undefined;
-  const file = files.findLast((each) => optional(() => new RegExp(`^\\s*${setting}\\s*=`, 'm').test(readLines(each))));
+  const file = files.findLast((each) => attempt(() => new RegExp(`^\\s*${setting}\\s*=`, 'm').test(readLines(each))));
   const changedMs = file === undefined ? undefined : changedMsOf(file);
   return { bytes: Number(properties.get(setting)), setting, place: file ?? unit, changedMs };
 }
