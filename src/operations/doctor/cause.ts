@@ -1,8 +1,8 @@
 /** How a cause is defined. docs/internals/doctor.md shows an example. */
-import { formatId } from '../../base/member-ids.ts';
 import type { FindingCode } from './codes.ts';
 import type { Evidence, Facts } from './evidence/facts.ts';
 import type { Subject } from './evidence/subject.ts';
+import { flatMapAsync } from './lists.ts';
 import type { CheckName, Level, Values } from './report.ts';
 
 /** One occurrence of a cause. */
@@ -46,29 +46,26 @@ export interface Cause {
   readonly detect: { readonly [Check in CheckName]?: Detector | readonly Detector[] };
 }
 
-/** A detector that examines each item of some evidence. The item's subject becomes the subject of its detections. */
+/** An item of evidence. Its subject and its values are the defaults for the detections that are made from it. */
+type Examined = object & Pick<Detection, 'subject' | 'values'>;
+
+type Describe<Item> = (item: Item, facts: Facts) => Detections | Promise<Detections>;
+
+/** A detector that examines each item of some evidence. */
 export const forEach =
-  <Item extends { readonly subject?: Subject | undefined }>(
-    evidence: Evidence<readonly Item[]>,
-    describe: (item: Item, facts: Facts) => Detections | Promise<Detections>,
-  ): Detector =>
+  <Item extends Examined>(evidence: Evidence<readonly Item[]>, describe: Describe<Item>): Detector =>
   async (facts) =>
-    Promise.all(
-      (await evidence(facts)).map(async (item) =>
-        listed(await describe(item, facts)).map((each) => ({ subject: item.subject, ...each })),
-      ),
+    flatMapAsync(await evidence(facts), async (item) =>
+      listed(await describe(item, facts)).map((each) => ({ subject: item.subject, values: item.values, ...each })),
     );
 
-export interface Classified {
-  readonly kind: string;
-  readonly subject?: Subject;
-}
+export type Classified = Examined & { readonly kind: string };
 
 /** A detector that describes one of the exclusive outcomes of a classifier. */
 export function when<Item extends Classified, Kind extends Item['kind']>(
   evidence: Evidence<readonly Item[]>,
   kind: Kind,
-  describe: (item: Item & { readonly kind: Kind }, facts: Facts) => Detections | Promise<Detections>,
+  describe: Describe<Item & { readonly kind: Kind }>,
 ): Detector {
   const isWanted = (item: Item): item is Item & { readonly kind: Kind } => item.kind === kind;
   return forEach(evidence, (item, facts) => isWanted(item) && describe(item, facts));
@@ -78,6 +75,3 @@ export function listed(found: Detections): Detection[] {
   if (!found) return [];
   return 'text' in found ? [found] : found.flatMap(listed);
 }
-
-/** The `values` of a finding that tell programs which member is meant. */
-export const idOf = ({ ID }: { readonly ID: bigint }): Values => ({ id: formatId(ID) });

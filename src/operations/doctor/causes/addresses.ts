@@ -1,14 +1,16 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
 import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { isAnswering, isDenied } from '../../cluster/index.ts';
+import { isDenied } from '../../cluster/index.ts';
 import { fromLog } from '../advice/logged.ts';
-import { type Cause, idOf, when } from '../cause.ts';
+import { type Cause, forEach, when } from '../cause.ts';
+import { answeringStates } from '../evidence/facts.ts';
 import { voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { listOf } from '../evidence/node/settings.ts';
 import type { Situation } from '../evidence/node/situation.ts';
+import { idOf } from '../evidence/subject.ts';
 import { addressOf, hostOf, isLocalhost, isLoopback, isWildcard, urlOf } from '../evidence/urls.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
@@ -39,14 +41,8 @@ export const addressNotOnNode: Cause = {
         values: { host: fault.host },
       })),
       when(addressFaults, 'advertised-dead', (fault) => {
-        const {
-          node: { advice },
-          settings,
-          flag,
-          listenFlag,
-          url,
-          move,
-        } = fault;
+        const { node, settings, flag, listenFlag, url, move } = fault;
+        const { advice } = node;
         const listened = listOf(settings, listenFlag).join(',');
         const reachable = listOf(settings, listenFlag).filter(isForOtherHosts).join(',');
         // Do not suggest listening at an advertised localhost address, because that would not help clients on other
@@ -83,23 +79,18 @@ export const clientUrlLocal: Cause = {
   level: 'warn',
   summary: 'A member advertises only `localhost` or `0.0.0.0` to clients on other hosts.',
   detect: {
-    members: async (facts) =>
-      (await facts.states()).filter(isAnswering).map(({ member, endpoint }) => {
-        const { clientURLs } = member;
-        const reached = addressOf(endpoint);
-        if (!reached || isLocalhost(endpoint) || !hasStarted(member) || !clientURLs.every(isLocalhost)) return false;
-        const url = urlOf(
-          reached.scheme ?? addressOf(clientURLs[0] ?? '')?.scheme ?? 'http',
-          reached.host,
-          reached.port,
-        );
-        return {
-          subject: member,
-          text: `answers at ${endpoint}, but advertises only ${clientURLs.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
-          fix: `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', url)}`,
-          values: idOf(member),
-        };
-      }),
+    members: forEach(answeringStates, ({ member, endpoint }) => {
+      const { clientURLs } = member;
+      const reached = addressOf(endpoint);
+      if (!reached || isLocalhost(endpoint) || !hasStarted(member) || !clientURLs.every(isLocalhost)) return false;
+      const scheme = reached.scheme ?? addressOf(clientURLs[0] ?? '')?.scheme ?? 'http';
+      const url = urlOf(scheme, reached.host, reached.port);
+      return {
+        text: `answers at ${endpoint}, but advertises only ${clientURLs.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
+        fix: `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', url)}`,
+        values: idOf(member),
+      };
+    }),
   },
 };
 
@@ -109,10 +100,9 @@ export const wrongMember: Cause = {
   summary:
     "Another member answers at a member's client URL, or a member's log shows calls from a peer that is unknown or removed.",
   detect: {
-    members: when(voterConditions, 'other-member-answers', ({ subject, endpoint, error }) => ({
+    members: when(voterConditions, 'other-member-answers', ({ endpoint, error }) => ({
       text: `does not answer at ${endpoint}: ${error.summary()}`,
       fix: 'correct its --advertise-client-urls, or name each member in --endpoints',
-      values: idOf(subject),
     })),
     log: fromLog('wrong-member'),
   },

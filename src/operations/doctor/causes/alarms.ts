@@ -24,10 +24,9 @@ export const alarmNospace: Cause = {
   summary: 'A database has reached its quota, and writes are refused.',
   explains: ['quota-nearly-full'],
   detect: {
-    alarms: when(alarms, 'NOSPACE', async ({ values }, facts) => ({
+    alarms: when(alarms, 'NOSPACE', async (_, facts) => ({
       text: 'alarm NOSPACE: the database has reached its quota, and writes are refused',
       fix: await nospaceFix(facts),
-      values,
     })),
     log: fromLog('alarm-nospace'),
   },
@@ -39,11 +38,11 @@ export const alarmCorrupt: Cause = {
   summary: "etcd has found that the members' data differ, and writes are refused.",
   explains: ['read-failed'],
   detect: {
-    alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember, values }) => {
+    alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember }) => {
       if (isOfFormerMember)
-        return { text: 'alarm CORRUPT of a former member: writes are refused', fix: formerMemberFix(), values };
+        return { text: 'alarm CORRUPT of a former member: writes are refused', fix: formerMemberFix() };
       const fix = `remove the member that differs, and add it again without data. This command finds that member, but makes each member read all its data: ${etcdctl`endpoint hashkv --cluster`}`;
-      return { text: 'alarm CORRUPT: the data of the members differ', fix, values };
+      return { text: 'alarm CORRUPT: the data of the members differ', fix };
     }),
   },
 };
@@ -56,7 +55,6 @@ export const alarmOther: Cause = {
     alarms: when(alarms, 'other', ({ values }) => ({
       text: `alarm ${values.alarm}: writes may be refused`,
       fix: etcdctl`alarm list`,
-      values,
     })),
   },
 };

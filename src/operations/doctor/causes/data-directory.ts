@@ -8,7 +8,6 @@ import { ownServers } from '../evidence/certificates/roles.ts';
 import type { SpaceUser, Volume } from '../evidence/node/local-node.ts';
 import { hasQuorum, type Situation, situations } from '../evidence/node/situation.ts';
 import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volumes.ts';
-import type { Values } from '../report.ts';
 import { timeText } from '../times.ts';
 
 export const dataNotWritable: Cause = {
@@ -37,19 +36,13 @@ export const dataUnreadable: Cause = {
   explains: ['member-stopped'],
   detect: {
     node: forEach(situations, (situation) => {
-      const {
-        node: { data },
-        stored,
-        storedList,
-        other,
-        isRunning,
-      } = situation;
+      const { node, stored, storedList, unread, other, isRunning } = situation;
+      const { data } = node;
       if (data === undefined) return false;
       const inspect = etcdutl`inspect ${data.path} ${{ walDir: data.walDir }}`;
-      const unread = [stored, storedList].find((each) => each?.kind === 'damaged');
       if (unread?.kind === 'damaged')
         return { text: `its data is damaged: ${unread.error}`, fix: `while etcd is stopped: ${inspect}` };
-      const gap = !isRunning && storedList?.kind === 'list' ? data.databaseGap() : undefined;
+      const gap = !isRunning && storedList !== undefined ? data.databaseGap() : undefined;
       if (gap === undefined) return false;
       const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
       return {
@@ -139,7 +132,7 @@ function stepFor({ kind, path, bytes }: SpaceUser): string {
 }
 
 /** The fix names the largest files that can be removed. `defrag` is not suggested, because it needs free space itself. */
-function lowSpace({ node, volume, values }: Situation & { volume: Volume; values: Values }, effect: string): Detection {
+function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: string): Detection {
   const { path, freeBytes, totalBytes, walBytes } = volume;
   const steps = volume.spaceUsers().slice(0, 3).map(stepFor);
   if (walBytes > USUAL_WAL_BYTES)
@@ -147,11 +140,8 @@ function lowSpace({ node, volume, values }: Situation & { volume: Volume; values
       `its write-ahead log takes ${formatSize(walBytes)}, but its files must never be deleted by hand; to make etcd delete the log files sooner, ${node.advice.change({ 'snapshot-count': '5000' })}`,
     );
   const fix = [...steps, 'enlarge the file system, or free space on it outside the "member" directory'].join('; or ');
-  return {
-    text: `the file system of ${path} has ${formatSize(freeBytes)} of ${formatSize(totalBytes)} free${effect}`,
-    fix,
-    values,
-  };
+  const text = `the file system of ${path} has ${formatSize(freeBytes)} of ${formatSize(totalBytes)} free${effect}`;
+  return { text, fix };
 }
 
 export const diskNearlyFull: Cause = {
@@ -161,10 +151,9 @@ export const diskNearlyFull: Cause = {
   explains: ['member-stopped'],
   detect: {
     node: [
-      when(volumes, 'no-inodes', ({ volume, values }) => ({
+      when(volumes, 'no-inodes', ({ volume }) => ({
         text: `the file system of ${volume.path} has no free inodes, so etcd exits with "no space left on device"`,
         fix: 'delete small files that are no longer needed on that file system',
-        values,
       })),
       when(volumes, 'full', (found) =>
         lowSpace(

@@ -3,16 +3,8 @@ import { etcdctl, formatSize } from '../../../base/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { compactionFix, writerFix, writerText } from '../../growth/index.ts';
 import { defragFix, fixForFullKeys, keysFix, largerQuotaFix, nospaceFix } from '../advice/quota.ts';
-import { type Cause, type Detection, type Detector, forEach } from '../cause.ts';
-import {
-  activeAlarms,
-  databaseGrowth,
-  type GrowingDatabase,
-  quotas,
-  SHARES,
-  sizeInUseOf,
-  sizesInUse,
-} from '../evidence/databases.ts';
+import { type Cause, forEach, when } from '../cause.ts';
+import { activeAlarms, databaseGrowth, quotas, SHARES, sizeInUseOf, sizesInUse } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { levelOf } from '../evidence/latency.ts';
 import { counted } from '../lists.ts';
@@ -62,26 +54,6 @@ export const spaceReclaimable: Cause = {
   },
 };
 
-/** A detector for a database that mostly holds current keys, or mostly history. */
-const ifMostly =
-  (
-    holds: 'keys' | 'history',
-    describe: (database: GrowingDatabase, facts: Facts) => Detection | false | Promise<Detection | false>,
-  ): Detector =>
-  async (facts) => {
-    const database = await databaseGrowth(facts);
-    if (database === undefined || 'error' in database || database.growth.holds !== holds) return false;
-    const found = await describe(database, facts);
-    const { revisions, keys } = database.growth;
-    return (
-      found && {
-        ...found,
-        text: found.text + writerText(database.growth),
-        values: { in_use: database.inUse, revisions, keys },
-      }
-    );
-  };
-
 const most = (inUse: number): string => `most of the ${formatSize(inUse)} in use`;
 
 export const keysFillQuota: Cause = {
@@ -90,11 +62,11 @@ export const keysFillQuota: Cause = {
   summary: 'The current keys take 80% of the quota.',
   explains: ['quota-nearly-full'],
   detect: {
-    growth: ifMostly('keys', async ({ growth, inUse, share, fileShare }, facts) => {
+    growth: when(databaseGrowth, 'keys', async ({ growth, inUse, share, fileShare }, facts) => {
       // If the file has already reached the quota, use the lower threshold, because the reported size in use lags behind
       // the file size.
       if (share < (fileShare >= 1 ? SHARES.history : SHARES.full)) return false;
-      const text = `the ${growth.keys} current keys take ${most(inUse)}, so a compaction frees little`;
+      const text = `the ${growth.keys} current keys take ${most(inUse)}, so a compaction frees little${writerText(growth)}`;
       return { text, fix: (await largerQuotaFix(facts)) ?? keysFix(growth) };
     }),
   },
@@ -106,13 +78,13 @@ export const runawayWriter: Cause = {
   summary: 'The history takes half of the quota, although it is compacted.',
   explains: ['quota-nearly-full'],
   detect: {
-    growth: ifMostly('history', ({ growth, inUse, share }) => {
+    growth: when(databaseGrowth, 'history', ({ growth, inUse, share }) => {
       const { isAutomatic, runs = 0 } = growth.compaction;
       // Until the first compaction has run, warn only if the database is nearly full. Before then, its size does not
       // show how much is written between two compactions.
       if (!isAutomatic || share < (runs === 0 ? SHARES.full : SHARES.history)) return false;
       return {
-        text: `compaction is on, but the last ${growth.revisions} revisions take ${most(inUse)}`,
+        text: `compaction is on, but the last ${growth.revisions} revisions take ${most(inUse)}${writerText(growth)}`,
         fix: writerFix(growth),
       };
     }),
@@ -125,7 +97,7 @@ export const noAutoCompaction: Cause = {
   summary: 'The history is not compacted automatically, and takes 25% of the quota or 100 MiB.',
   explains: ['quota-nearly-full'],
   detect: {
-    growth: ifMostly('history', ({ growth, inUse, share, fileShare, hours }) => {
+    growth: when(databaseGrowth, 'history', ({ growth, inUse, share, fileShare, hours }) => {
       const { isAutomatic, revision, runs = 0 } = growth.compaction;
       // Rare compactions are accepted while the database has room. A nightly job may do them, or etcd's compactor may
       // not have run yet since a restart.
@@ -135,7 +107,7 @@ export const noAutoCompaction: Cause = {
       const compact = `\`${etcdctl`compaction --latest --physical`}\` removes all history now, which cancels watches that start at older revisions`;
       const defrag = `; then \`${etcdctl`defrag --cluster`}\` shrinks the files, and pauses each member in turn`;
       return {
-        text: `the history ${how}: ${growth.revisions} revisions of ${growth.keys} keys take ${most(inUse)}`,
+        text: `the history ${how}: ${growth.revisions} revisions of ${growth.keys} keys take ${most(inUse)}${writerText(growth)}`,
         fix: `${compactionFix(growth)}. ${compact}${fileShare >= SHARES.history ? defrag : ''}`,
       };
     }),

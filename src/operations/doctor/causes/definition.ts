@@ -103,7 +103,7 @@ export const forceNewCluster: Cause = {
   detect: {
     node: forEach(situations, ({ node, own, storedList }) => {
       if (node.isGenerated || !isOn(node.settings, 'force-new-cluster')) return false;
-      const size = own?.cluster.members.length ?? (storedList?.kind === 'list' ? storedList.members.length : 1);
+      const size = own?.cluster.members.length ?? storedList?.members.length ?? 1;
       const effect =
         size > 1
           ? 'its next start drops the other members and splits the cluster'

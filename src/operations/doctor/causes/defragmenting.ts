@@ -1,4 +1,5 @@
 import { type Cause, forEach, when } from '../cause.ts';
+import { memberStates } from '../evidence/facts.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 
 const found = {
@@ -14,10 +15,7 @@ export const memberDefragmenting: Cause = {
   explains: ['no-answer', 'member-not-serving'],
   detect: {
     members: [
-      forEach(
-        async (facts) => (await facts.states()).map((state) => ({ ...state, subject: state.member })),
-        ({ defragmentation }) => defragmentation === 'alone' && found,
-      ),
+      forEach(memberStates, ({ defragmentation }) => defragmentation === 'alone' && found),
       when(silentConditions, 'defragmenting', () => found),
     ],
   },

@@ -110,16 +110,9 @@ export const manyOpenFiles: Cause = {
         values: { open: files.open, most: files.limit },
       };
     }),
-    files: forEach(fileUsage, ({ open, most, values }) => {
+    files: forEach(fileUsage, ({ open, most }) => {
       const text = `${open} of ${most} files and connections open; at the limit, the member accepts no more clients`;
-      return (
-        open / most >= MAX_FILES_SHARE && {
-          level: 'warn',
-          text,
-          fix: 'raise the limit (ulimit -n, LimitNOFILE)',
-          values,
-        }
-      );
+      return open / most >= MAX_FILES_SHARE && { level: 'warn', text, fix: 'raise the limit (ulimit -n, LimitNOFILE)' };
     }),
     log: fromLog('many-open-files'),
   },

@@ -2,23 +2,22 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { startOrRemove } from '../advice/rejoin.ts';
-import { type Cause, forEach, idOf, when } from '../cause.ts';
-import type { Facts } from '../evidence/facts.ts';
+import { type Cause, forEach, when } from '../cause.ts';
+import { learnerStates } from '../evidence/facts.ts';
 import { isLeaderless, learnerConditions } from '../evidence/member-conditions.ts';
 import { leaderApplied } from '../evidence/progress.ts';
+import { idOf } from '../evidence/subject.ts';
 
 /** etcd promotes a learner once it has this share of the leader's log. */
 const READY_SHARE = 0.9;
-
-const learners = async (facts: Facts) =>
-  (await facts.states()).flatMap((state) => (state.member.isLearner ? { subject: state.member, state } : []));
 
 export const learnerReady: Cause = {
   code: 'learner-ready',
   level: 'warn',
   summary: 'A learner has caught up, and can be promoted.',
   detect: {
-    learners: forEach(learners, async ({ subject, state }, facts) => {
+    learners: forEach(learnerStates, async (state, facts) => {
+      const { subject } = state;
       const reached = await leaderApplied(facts);
       if (state.status === undefined || isLeaderless(state) || reached === undefined) return false;
       if (Number(state.status.raftAppliedIndex) < READY_SHARE * Number(reached)) return false;
@@ -33,9 +32,9 @@ export const learnerWithoutLeader: Cause = {
   level: 'fail',
   summary: 'A learner runs, but has no leader.',
   detect: {
-    learners: forEach(learners, ({ subject, state }) => {
+    learners: forEach(learnerStates, (state) => {
       const fix = 'check its connection to the other members';
-      return isLeaderless(state) && { text: 'learner that has no leader', fix, values: idOf(subject) };
+      return isLeaderless(state) && { text: 'learner that has no leader', fix, values: idOf(state.member) };
     }),
   },
 };
@@ -48,7 +47,6 @@ export const learnerNotStarted: Cause = {
     learners: when(learnerConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
       text: 'learner that was never started',
       fix: startOrRemove(facts, subject, hasQuorum),
-      values: idOf(subject),
     })),
   },
 };
@@ -61,7 +59,6 @@ export const learnerUnreachable: Cause = {
     learners: when(learnerConditions, 'unreachable', ({ subject, error }) => ({
       text: `learner: ${error.summary()}`,
       fix: `start etcd there, or remove it: ${etcdctl`member remove ${formatId(subject.ID)}`}`,
-      values: idOf(subject),
     })),
   },
 };

@@ -16,8 +16,8 @@ import {
 } from '../advice/reach.ts';
 import { replaceCommand, startOrRemove } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
-import { type Cause, type Detection, type Detections, forEach, idOf, when } from '../cause.ts';
-import type { Facts } from '../evidence/facts.ts';
+import { type Cause, type Detection, type Detections, forEach, when } from '../cause.ts';
+import { type Facts, voterStates } from '../evidence/facts.ts';
 import { loggedMembers } from '../evidence/logged.ts';
 import {
   isLeaderless,
@@ -27,6 +27,7 @@ import {
 } from '../evidence/member-conditions.ts';
 import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
+import { idOf } from '../evidence/subject.ts';
 
 export const memberStopped: Cause = {
   code: 'member-stopped',
@@ -61,8 +62,7 @@ const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not ans
 
 function silent(member: MemberCondition): Detection {
   const { subject, peer, hasQuorum } = member;
-  if (member.failure !== undefined && member.failure in BLOCKED)
-    return { text: noAnswer(member), fix: FIREWALL_FIX, values: idOf(subject) };
+  if (member.failure !== undefined && member.failure in BLOCKED) return { text: noAnswer(member), fix: FIREWALL_FIX };
   const hangs = peer.kind === 'hangs';
   const start = hangs
     ? 'check the disk and the memory of its host, and restart etcd there'
@@ -70,7 +70,6 @@ function silent(member: MemberCondition): Detection {
   return {
     text: `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`,
     fix: hasQuorum ? `${start}; if its data is lost: ${replaceCommand(subject)}` : start,
-    values: idOf(subject),
   };
 }
 
@@ -88,11 +87,9 @@ export const memberDown: Cause = {
   detect: {
     members: [
       when(voterConditions, 'down', (member) => {
-        const found = silent(member);
-        return {
-          ...found,
-          text: `${found.text}; ${member.witness} has no connection to it${member.isIndirect ? '' : ' either'}`,
-        };
+        const { text, fix } = silent(member);
+        const either = member.isIndirect ? '' : ' either';
+        return { text: `${text}; ${member.connection?.witness} has no connection to it${either}`, fix };
       }),
       behindProxy(true, { text: 'another member has no connection to it' }),
     ],
@@ -114,7 +111,6 @@ export const memberUnreachable: Cause = {
         fix: member.hasQuorum
           ? `${REACH_FIX}; or, to read its state from another member's metrics, ${METRICS_FIX}`
           : REACH_FIX,
-        values: idOf(member.subject),
       })),
       behindProxy(false, {
         level: 'unknown',
@@ -133,7 +129,6 @@ export const memberNotStarted: Cause = {
     members: when(voterConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
       text: 'was added, but never started, and counts for the quorum',
       fix: startOrRemove(facts, subject, hasQuorum),
-      values: idOf(subject),
     })),
   },
 };
@@ -141,16 +136,12 @@ export const memberNotStarted: Cause = {
 const runs = ({ peer }: MemberCondition): string => `is running (its peer URL ${peer.url} answers)`;
 const waits = (member: MemberCondition): string =>
   `${runs(member)}, but it serves no clients until it is connected to a quorum of the members`;
+const levelFor = ({ subject }: MemberCondition) => (subject.isLearner ? 'warn' : 'fail');
 const LOCKED = "This client's certificates are not accepted at that port";
 
 function notServing(member: MemberCondition): Detections {
-  const { kind, subject, endpoint, error } = member;
-  const found = (text: string, fix: string): Detection => ({
-    level: subject.isLearner ? 'warn' : 'fail',
-    text,
-    fix,
-    values: idOf(subject),
-  });
+  const { kind, endpoint, error } = member;
+  const found = (text: string, fix: string): Detection => ({ level: levelFor(member), text, fix });
   if (kind === 'locked')
     return found(`has not joined, although a server listens at its peer URL. ${LOCKED}`, onItsHost());
   if (kind === 'busy')
@@ -201,10 +192,9 @@ export const memberNotServing: Cause = {
 const SEE_LEADER = 'see the "leader" check';
 
 const waiting = (member: MemberCondition): Detection => ({
-  level: member.subject.isLearner ? 'warn' : 'fail',
+  level: levelFor(member),
   text: waits(member),
   fix: SEE_LEADER,
-  values: idOf(member.subject),
 });
 
 export const memberWithoutLeader: Cause = {
@@ -213,15 +203,11 @@ export const memberWithoutLeader: Cause = {
   summary: 'A member runs, but has no leader.',
   detect: {
     members: [
-      async (facts) =>
-        (await facts.states())
-          .filter((state) => !state.member.isLearner && isLeaderless(state))
-          .map(({ member }) => ({
-            subject: member,
-            text: 'is running, but has no leader',
-            fix: SEE_LEADER,
-            values: idOf(member),
-          })),
+      forEach(
+        voterStates,
+        (state) =>
+          isLeaderless(state) && { text: 'is running, but has no leader', fix: SEE_LEADER, values: idOf(state.member) },
+      ),
       when(voterConditions, 'waits-for-quorum', waiting),
     ],
     learners: when(learnerConditions, 'waits-for-quorum', waiting),

@@ -7,7 +7,7 @@ import { memberName } from '../../cluster/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { rejoinHere, rejoinThere, replaceCommand } from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
-import { type Cause, type Detection, type Detections, idOf, when } from '../cause.ts';
+import { type Cause, type Detection, type Detections, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
@@ -95,7 +95,6 @@ function inOtherCluster(found: MemberCondition & { readonly kind: 'in-other-clus
     level: subject.isLearner ? 'warn' : 'fail',
     text: otherClusterText(cluster, facts.members, subject),
     fix: mayBeRestoring(subject, cluster) ? unlessRestoring(rejoin) : rejoin,
-    values: idOf(subject),
   };
 }
 
@@ -137,7 +136,6 @@ export const wrongCluster: Cause = {
       when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, hasQuorum }) => ({
         text: `does not answer at ${endpoint}: ${error.summary()}`,
         fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${hasQuorum ? `; if its data is lost: ${replaceCommand(subject)}` : ''}`,
-        values: idOf(subject),
       })),
       when(silentConditions, 'ids-differ', withoutClients),
     ],

@@ -6,13 +6,13 @@ import { followsLeader } from '../../cluster/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { startOthersFix, withFailure } from '../advice/reach.ts';
 import { inTurn } from '../advice/restart.ts';
-import { type Cause, forEach, idOf, when } from '../cause.ts';
+import { type Cause, forEach, when } from '../cause.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
 import { listOf } from '../evidence/node/settings.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
 import { memberClocks, peerUrlFaults } from '../evidence/peers.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
-import { memberName } from '../evidence/subject.ts';
+import { idOf, memberName } from '../evidence/subject.ts';
 import { hostOf, isLocalhost, withOtherScheme } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
 
@@ -102,12 +102,8 @@ export const peerNameUnresolved: Cause = {
   explains: ['member-not-serving'],
   detect: {
     node: forEach(situations, async (situation) => {
-      const {
-        node: { network },
-        other,
-        asked,
-        isRunning,
-      } = situation;
+      const { node, other, asked, isRunning } = situation;
+      const { network } = node;
       if (!isRunning || network === undefined || other !== undefined || hasLeader(situation)) return false;
       const hosts = [...new Set(asked.map(hostOf).filter(Boolean))];
       const unresolved = await filterAsync(hosts, async (host) => (await network.resolve(host)).length === 0);

@@ -13,7 +13,7 @@ import {
 import { fromLog } from '../advice/logged.ts';
 import { PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../advice/reach.ts';
 import { type Cause, type Detections, forEach, listed } from '../cause.ts';
-import { answeringVoters, type Facts } from '../evidence/facts.ts';
+import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
 import { isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
 import { failureOf } from '../evidence/peers.ts';
@@ -25,8 +25,6 @@ import { filterAsync } from '../lists.ts';
 
 /** Some elections are normal, because starting the cluster and restarting members cause them. */
 const MAX_NORMAL_ELECTIONS = 10;
-
-const voterStates = async (facts: Facts) => (await facts.states()).filter(({ member }) => !member.isLearner);
 
 /** Reports a missing leader only if a member has said so itself. */
 async function fromStatuses(facts: Facts): Promise<Detections> {
@@ -102,14 +100,10 @@ export const memberCutOff: Cause = {
   summary: 'A voter has no leader, although other members have a leader.',
   explains: ['member-without-leader', 'terms-differ', 'member-lagging'],
   detect: {
-    leader: async (facts) => {
-      const voters = await voterStates(facts);
-      const text = 'has no leader, but others do: it is cut off from them';
-      return (
-        voters.some(followsLeader) &&
-        voters.filter(isLeaderless).map(({ member }) => ({ subject: member, text, fix: PEER_FIX }))
-      );
-    },
+    leader: forEach(voterStates, async (state, facts) => {
+      const isCutOff = isLeaderless(state) && (await voterStates(facts)).some(followsLeader);
+      return isCutOff && { text: 'has no leader, but others do: it is cut off from them', fix: PEER_FIX };
+    }),
   },
 };
 

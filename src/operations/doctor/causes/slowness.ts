@@ -3,7 +3,7 @@ import { etcdctl, formatMs, formatSize } from '../../../base/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { DISK_PARTS, FIND_STALLS, stallsText } from '../advice/stalls.ts';
 import { type Cause, type Detections, forEach, when } from '../cause.ts';
-import { type Disk, disks, type Latency, roundTrips } from '../evidence/latency.ts';
+import { disks, type Latency, roundTrips } from '../evidence/latency.ts';
 import { loads, SLOW_MS } from '../evidence/load.ts';
 import { memberName } from '../evidence/subject.ts';
 import { counted } from '../lists.ts';
@@ -20,7 +20,7 @@ function tooSlow(latency: Latency | undefined, what: string, fix: string): Detec
   return { level, text, fix, values: { [isMedian ? 'p50_above_ms' : 'p99_above_ms']: aboveMs, count } };
 }
 
-const diskFix = ({ isStarved }: Disk, fix = DISK_FIX): string =>
+const diskFix = ({ isStarved }: { isStarved: boolean }, fix = DISK_FIX): string =>
   isStarved ? `${CPU_FIX}. A restart clears these figures` : fix;
 
 export const slowWalFsync: Cause = {
@@ -102,10 +102,9 @@ export const expensiveReads: Cause = {
   summary: '1% of the range requests take over 100 ms because they read much data.',
   explains,
   detect: {
-    load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags, values }) => ({
+    load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags }) => ({
       text: `${slowReads} of ${reads} range requests took longer than ${SLOW_MS}ms ${sinceStart(hours)}, and it sent about ${formatSize(Math.round(bytesPerRead))} for each on average${orDefrag(defrags)}`,
       fix: `make the client read in pages or watch instead, or delete keys that it does not need; the log names the ranges in the lines with "took too long". \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`,
-      values,
     })),
   },
 };
@@ -131,7 +130,7 @@ export const slowRequests: Cause = {
     '5% of the requests take over 100 ms, or a heartbeat is late every minute. With `--log`, requests that time out are a failure.',
   detect: {
     load: when(loads, 'slow', (load) => {
-      const { isSlow, isLate, isDiskSlow, slow, requests, lateHeartbeats, defrags, hours, values } = load;
+      const { isSlow, isLate, isDiskSlow, slow, requests, lateHeartbeats, defrags, hours } = load;
       const symptoms = [
         ...(isSlow ? [`${slow} of ${requests} requests took longer than ${SLOW_MS}ms`] : []),
         ...(isLate ? [`${lateHeartbeats} heartbeats were sent late`] : []),
@@ -143,7 +142,6 @@ export const slowRequests: Cause = {
       return {
         text: `${symptoms.join(', and ')} ${sinceStart(hours)}; ${cause}${isSlow ? orDefrag(defrags) : ''}`,
         fix: isDiskSlow ? DISK_FIX : fix,
-        values,
       };
     }),
     log: fromLog('slow-requests'),

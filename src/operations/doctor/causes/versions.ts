@@ -1,17 +1,15 @@
 /** etcd supports members that are one minor version apart, but only during an upgrade or a downgrade. */
 import { etcdctl } from '../../../base/index.ts';
 import { advisedRelease, dataFaultsOf } from '../../../upgrade/index.ts';
-import { isAnswering } from '../../cluster/index.ts';
 import { fromLog } from '../advice/logged.ts';
-import type { Cause } from '../cause.ts';
-import type { Facts } from '../evidence/facts.ts';
+import { type Cause, forEach } from '../cause.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { memberName } from '../evidence/subject.ts';
 
 async function versionsOf(facts: Facts) {
-  const states = (await facts.states()).filter(isAnswering);
+  const states = await answeringStates(facts);
   const minors = states.map(({ status }) => Number(/^\d+\.(\d+)/.exec(status.version)?.[1] ?? 0));
   return {
-    states,
     apart: Math.max(0, ...minors) - Math.min(...minors),
     list: states.map(({ member, status }) => `${memberName(member)} ${status.version}`).join(', '),
     target: states.find(({ status }) => status.downgradeInfo?.enabled)?.status.downgradeInfo?.targetVersion,
@@ -55,18 +53,16 @@ export const releaseDataFault: Cause = {
   isAdvice: true,
   comesLast: true,
   detect: {
-    versions: async (facts) =>
-      (await versionsOf(facts)).states.map(({ member, status: { version } }) => {
-        const [worst, ...others] = dataFaultsOf(version);
-        const advised = advisedRelease(version);
-        if (worst === undefined || advised === undefined) return false;
-        const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
-        return {
-          subject: member,
-          text: `etcd ${version} has ${count} ${worst.effect}`,
-          fix: `upgrade to ${advised} or later; --hash compares the members' data`,
-          values: { version, fixed_in: advised, source: worst.source },
-        };
-      }),
+    versions: forEach(answeringStates, ({ status: { version } }) => {
+      const [worst, ...others] = dataFaultsOf(version);
+      const advised = advisedRelease(version);
+      if (worst === undefined || advised === undefined) return false;
+      const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
+      return {
+        text: `etcd ${version} has ${count} ${worst.effect}`,
+        fix: `upgrade to ${advised} or later; --hash compares the members' data`,
+        values: { version, fixed_in: advised, source: worst.source },
+      };
+    }),
   },
 };

@@ -3,7 +3,7 @@ import { formatId } from '../../../base/member-ids.ts';
 import { hasReason } from '../../../client/index.ts';
 import { followsLeader, isAnswering } from '../../cluster/index.ts';
 import { activeAlarms } from '../evidence/databases.ts';
-import { answeringVoters } from '../evidence/facts.ts';
+import { answeringStates, answeringVoters, learnerStates, voterStates } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
 import { isLeaderless, isUnasked } from '../evidence/member-conditions.ts';
 import { lags } from '../evidence/progress.ts';
@@ -12,7 +12,7 @@ import { memberName } from '../evidence/subject.ts';
 import { behindProxy, measured, notChecked, notCheckedInReach, type Observer, unknown } from './observation.ts';
 
 export const members: Observer = async (facts) => {
-  const voters = (await facts.states()).filter(({ member }) => !member.isLearner);
+  const voters = await voterStates(facts);
   const counts = {
     voting_members: voters.length,
     answering: voters.filter(isAnswering).length,
@@ -22,12 +22,12 @@ export const members: Observer = async (facts) => {
 };
 
 export const learners: Observer = async (facts) => {
-  const states = (await facts.states()).filter(({ member }) => member.isLearner);
+  const states = await learnerStates(facts);
   return [...states.filter(isUnasked).flatMap(notChecked), measured({ learners: states.length })];
 };
 
 export const leader: Observer = async (facts) => {
-  const voters = (await facts.states()).filter(({ member }) => !member.isLearner);
+  const voters = await voterStates(facts);
   const unchecked = voters.filter((state) => !isLeaderless(state)).flatMap(notCheckedInReach);
   if (!voters.some(followsLeader)) return voters.some(isLeaderless) ? [] : unchecked;
   const [first] = answeringVoters(voters);
@@ -52,7 +52,7 @@ export const alarms: Observer = async (facts) => {
 };
 
 export const versions: Observer = async (facts) =>
-  (await facts.states()).filter(isAnswering).map(({ member, status }) => measured({ version: status.version }, member));
+  (await answeringStates(facts)).map(({ member, status }) => measured({ version: status.version }, member));
 
 export const lag: Observer = async (facts) => {
   const found = await lags(facts);

@@ -59,18 +59,13 @@ export const node: Observer = async (facts) => {
 };
 
 function unreadData(situation: Situation): Observation[] {
-  const {
-    subject,
-    node: { data, settings },
-    stored,
-    storedList,
-  } = situation;
+  const { subject, node, unread } = situation;
+  const { data, settings } = node;
   const skip = (text: string, fix: string): Observation[] => [skipped('out-of-reach', text, subject, fix)];
   if (data === undefined)
     return skip(`${settings.source} does not show where the data directory is`, 'run doctor while etcd is running');
   if (isDataHidden(situation))
     return skip(`its data cannot be seen in ${data.path}`, "run doctor where the node's data directory is mounted");
-  const unread = [stored, storedList].find((each) => each?.kind === 'denied');
   return unread?.kind === 'denied' ? skip(`its data cannot be read: ${unread.error}`, AS_ROOT) : [];
 }
 

@@ -65,32 +65,20 @@ export const space = overSizes(sizesInUse, 'the size in use', (member, size, inU
 });
 
 export const growth: Observer = async (facts) => {
-  const [database, found] = await Promise.all([fullestDatabase(facts), databaseGrowth(facts)]);
-  if (found && 'error' in found) return [unreadable(found.state, 'the history', found.error)];
+  const [database, [found]] = await Promise.all([fullestDatabase(facts), databaseGrowth(facts)]);
+  if (found?.kind === 'unread') return [unreadable(found.state, 'the history', found.error)];
   if (database !== undefined) return [measured({ in_use: database.inUse })];
-  const answering = await overMetrics(
-    async () => [],
-    'the size in use',
-    () => [],
-  )(facts);
+  const answering = (await facts.metrics()).map(({ state: { member }, metrics }) =>
+    metrics.samples === undefined ? withoutMetrics(member, metrics) : lacksMetric(member, 'the size in use'),
+  );
   return [...answering, ...(await facts.states()).flatMap(notCheckedInReach)];
 };
 
-function percentiles(
-  member: Member,
-  { limits, aboveMs, belowMs, count, level }: Latency,
-  peer?: Member,
-): Observation[] {
-  const values = { p99_above_ms: aboveMs, ...(belowMs !== undefined && { p99_below_ms: belowMs }), count };
-  return level
-    ? []
-    : [
-        measured(
-          { metric: limits.metric, ...(peer && { peer: memberName(peer) }), ...values },
-          member,
-          aboveMs / limits.warn,
-        ),
-      ];
+function percentiles(member: Member, latency: Latency, peer?: Member): Observation[] {
+  const { limits, aboveMs, belowMs, count, level } = latency;
+  const source = { metric: limits.metric, ...(peer && { peer: memberName(peer) }) };
+  const values = { ...source, p99_above_ms: aboveMs, ...(belowMs !== undefined && { p99_below_ms: belowMs }), count };
+  return level ? [] : [measured(values, member, aboveMs / limits.warn)];
 }
 
 export const disk = overMetrics(disks, 'its disk', ({ subject, syncs, commits, stalls, hours }) => {

@@ -1,32 +1,21 @@
 /** The sizes and quotas of the members' databases, and what fills the fullest database. */
 import type { Member } from '../../../protocol/wire/index.ts';
-import { followsLeader, isAnswering, type MissingMetrics, withMetrics } from '../../cluster/index.ts';
+import { type AnsweringMember, followsLeader, withMetrics } from '../../cluster/index.ts';
 import { type Growth, isCompactedRegularly, uptimeHours } from '../../growth/index.ts';
-import { derived, type Facts } from './facts.ts';
+import type { Values } from '../report.ts';
+import { answeringStates, classified, derived, type Facts } from './facts.ts';
 
-interface Size {
-  readonly subject: Member;
-  readonly size: number;
-  /** Undefined if the member does not report the figure. */
-  readonly figure: number | undefined;
-  readonly missingMetrics: MissingMetrics | undefined;
-}
-
-/** Older etcd releases report the quota and the size in use only in their metrics. */
+/**
+ * Older etcd releases report the quota and the size in use only in their metrics. `figure` is undefined if the member
+ * does not report it.
+ */
 const sizesWith = (field: 'dbSizeQuota' | 'dbSizeInUse') =>
-  derived(async (facts) => {
-    const found = (await facts.states()).filter(isAnswering).map(async ({ member, status }): Promise<Size> => {
-      const all = status[field] === undefined ? await facts.metrics() : [];
-      const metrics = all.find(({ state }) => state.member.ID === member.ID)?.metrics;
-      const figure = withMetrics(status, metrics?.samples ?? [])[field];
-      return {
-        subject: member,
-        size: Number(status.dbSize),
-        figure: figure === undefined ? undefined : Number(figure),
-        missingMetrics: metrics?.error === undefined ? undefined : metrics,
-      };
-    });
-    return Promise.all(found);
+  classified(answeringStates, async ({ member, status }, facts) => {
+    const all = status[field] === undefined ? await facts.metrics() : [];
+    const metrics = all.find(({ state }) => state.member.ID === member.ID)?.metrics;
+    const figure = withMetrics(status, metrics?.samples ?? [])[field];
+    const missingMetrics = metrics?.error === undefined ? undefined : metrics;
+    return [{ size: Number(status.dbSize), figure: figure === undefined ? undefined : Number(figure), missingMetrics }];
   });
 
 /** A negative quota turns the limit off. */
@@ -83,17 +72,24 @@ export const fullestDatabase = derived(async (facts) => {
   return (current.length > 0 ? current : databases).toSorted((a, b) => b.share - a.share)[0];
 });
 
-export type GrowingDatabase = NonNullable<Awaited<ReturnType<typeof fullestDatabase>>> & { readonly growth: Growth };
+type Database = NonNullable<Awaited<ReturnType<typeof fullestDatabase>>>;
 
-/** What fills the fullest database. Undefined while that database is too small to matter. */
-export const databaseGrowth = derived(async (facts) => {
+type Filling =
+  | (Database & { readonly kind: Growth['holds']; readonly growth: Growth; readonly values: Values })
+  | { readonly kind: 'unread'; readonly state: AnsweringMember; readonly error: unknown };
+
+/** What fills the fullest database. The list is empty while that database is too small to matter. */
+export const databaseGrowth = derived(async (facts): Promise<Filling[]> => {
   const database = await fullestDatabase(facts);
-  if (database === undefined) return undefined;
+  if (database === undefined) return [];
   const { state, samples, inUse, share } = database;
   const isSmall = share < SHARES.uncompacted && inUse < UNCOMPACTED_BYTES;
-  if (isSmall || (share < SHARES.history && isCompactedRegularly(samples, facts.now))) return undefined;
+  if (isSmall || (share < SHARES.history && isCompactedRegularly(samples, facts.now))) return [];
   return facts.probes.growth(state, samples).then(
-    (growth): GrowingDatabase => ({ ...database, growth }),
-    (error: unknown) => ({ state, error }),
+    (growth) => {
+      const values = { in_use: inUse, revisions: growth.revisions, keys: growth.keys };
+      return [{ ...database, kind: growth.holds, growth, values }];
+    },
+    (error: unknown) => [{ kind: 'unread' as const, state, error }],
   );
 });

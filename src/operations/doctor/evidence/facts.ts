@@ -27,6 +27,8 @@ import {
   withAlarms,
 } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
+import { flatMapAsync } from '../lists.ts';
+import { memoize } from '../memoize.ts';
 import { type ClusterGroup, groupByCluster } from './clusters.ts';
 import { findDetour } from './detour.ts';
 import { isDefragmenting, type MemberMetrics, readLeaderGauges, readMetricsOfEach } from './metrics.ts';
@@ -125,6 +127,30 @@ export function derived<Value>(compute: Evidence<Value>): Evidence<Value> {
   };
 }
 
+/** Defines evidence that has an item for each outcome that `classify` finds in an item of other evidence. */
+export const classified = <Item, Outcome>(
+  evidence: Evidence<readonly Item[]>,
+  classify: (item: Item, facts: Facts) => Promise<readonly Outcome[]> | readonly Outcome[],
+): Evidence<(Item & Outcome)[]> =>
+  derived(async (facts) =>
+    flatMapAsync(await evidence(facts), async (item) =>
+      (await classify(item, facts)).map((outcome) => ({ ...item, ...outcome })),
+    ),
+  );
+
+export type MemberItem = KnownMember & { readonly subject: Member };
+
+export const memberStates = classified(
+  (facts) => facts.states(),
+  ({ member }) => [{ subject: member }],
+);
+export const voterStates = async (facts: Facts) =>
+  (await memberStates(facts)).filter(({ member }) => !member.isLearner);
+export const learnerStates = async (facts: Facts) =>
+  (await memberStates(facts)).filter(({ member }) => member.isLearner);
+export const answeringStates = async (facts: Facts) =>
+  (await memberStates(facts)).flatMap((state) => (isAnswering(state) ? state : []));
+
 /** Never rejects. If no endpoint returns the member list, the facts have no members, and `listError` says why. */
 export async function gatherFacts(deps: DoctorDependencies): Promise<Facts> {
   try {
@@ -172,53 +198,50 @@ async function loginElsewhere(access: ClusterAccess, error: unknown): Promise<Cl
 /** @param proxied the states of the members, if they were found behind a proxy */
 function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, proxied?: readonly MemberState[]): Facts {
   const { access, inspector } = deps;
-  const survey = once(async (): Promise<readonly MemberState[]> => proxied ?? surveyMembers(access, directory));
+  const survey = memoize(async (): Promise<readonly MemberState[]> => proxied ?? surveyMembers(access, directory));
   const answering = async (): Promise<AnsweringMember[]> => (await survey()).filter(isAnswering);
-  const metrics = once(async () => readMetricsOfEach(deps, await answering()));
+  const metrics = memoize(async () => readMetricsOfEach(deps, await answering()));
   const peerTimeoutMs = Math.min(access.requestTimeoutMs, PEER_TIMEOUT_MS);
-  const peers = new Map<string, Promise<PeerAnswer>>();
   return {
     now: new Date(),
     node: deps.node,
     hasRecords: deps.records !== undefined,
-    records: once(async () => deps.records?.() ?? []),
+    records: memoize(async () => deps.records?.() ?? []),
     endpoints: access.endpoints,
     clusterId: directory.clusterId,
     members: directory.members,
     isBehindProxy: proxied !== undefined,
-    hiddenPeers: once(async () =>
+    hiddenPeers: memoize(async () =>
       proxied === undefined ? [] : findHiddenPeers(deps, directory.members, await metrics()),
     ),
-    states: once(async () => withDefragmentations(deps, await withConnections(deps, await survey(), metrics))),
-    reads: once(async () =>
+    states: memoize(async () => withDefragmentations(deps, await withConnections(deps, await survey(), metrics))),
+    reads: memoize(async () =>
       askEach(answeringVoters(await survey()).filter(followsLeader), ({ client }) =>
         readLinearizable(client, access.freshBounds()),
       ),
     ),
-    unlisted: once(async () => Promise.all(unlistedEndpoints(access, directory).map((each) => statusAt(access, each)))),
-    clusters: once(() => groupByCluster(deps, survey(), unlistedEndpoints(access, directory))),
-    peer: (url) => {
-      const answer = peers.get(url) ?? inspector.peer(url, peerTimeoutMs);
-      peers.set(url, answer);
-      return answer;
-    },
+    unlisted: memoize(async () =>
+      Promise.all(unlistedEndpoints(access, directory).map((each) => statusAt(access, each))),
+    ),
+    clusters: memoize(() => groupByCluster(deps, survey(), unlistedEndpoints(access, directory))),
+    peer: memoize((url: string) => inspector.peer(url, peerTimeoutMs)),
     peerClock: (url) => inspector.peerClock(url, peerTimeoutMs),
     metrics,
     leaderGauges: () => readLeaderGauges(deps),
     isDefragmenting: (endpoint) => isDefragmenting(deps, endpoint),
     probes: createProbes(deps),
-    statusesWithAlarms: once(async () =>
+    statusesWithAlarms: memoize(async () =>
       Promise.all((await answering()).map((state) => withAlarms(state, access.freshBounds()))),
     ),
     certificate: (url, use) => inspector.certificate(url, use, access.requestTimeoutMs),
     requiresCertificate: (url) => inspector.requiresCertificate(url, access.requestTimeoutMs),
     commandLine: async ({ endpoint }) => (await readDebugVars(deps, endpoint)).commandLine,
     acknowledged: async (url, id) => (await readDebugVars(deps, url)).acknowledged(id),
-    files: once(() => inspector.certificateFiles()),
+    files: memoize(() => inspector.certificateFiles()),
     statusOf: ({ client }) => readStatus(client, access.freshBounds()),
     hashes: async (revision) =>
       askEach(await answering(), ({ client }) => client.maintenance.hashKV({ revision }, access.freshBounds())),
-    objects: once(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
+    objects: memoize(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
   };
 }
 
@@ -229,7 +252,7 @@ async function statusAt(access: ClusterAccess, endpoint: string) {
 
 /** Whether the cluster has a quorum, so that the member list can be changed. */
 export async function hasQuorumIn(facts: Facts): Promise<boolean> {
-  const voters = (await facts.states()).filter(({ member }) => !member.isLearner);
+  const voters = await voterStates(facts);
   if (voters.filter(followsLeader).length >= majorityOf(voters.length)) return true;
   return (await facts.reads()).some(({ error }) => error === undefined);
 }
@@ -248,15 +271,8 @@ const askEach = <Value>(
   ask: (state: AnsweringMember) => Promise<Value>,
 ): Promise<Answer<Value>[]> => Promise.all(states.map((state) => answerOf(state.member, ask(state))));
 
-export async function answerOf<Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> {
-  try {
-    return { member, value: await asked };
-  } catch (error) {
-    return { member, error: messageOf(error) };
-  }
-}
-
-function once<Value>(get: () => Promise<Value>): () => Promise<Value> {
-  let value: Promise<Value> | undefined;
-  return () => (value ??= get());
-}
+export const answerOf = <Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> =>
+  asked.then(
+    (value) => ({ member, value }),
+    (error: unknown) => ({ member, error: messageOf(error) }),
+  );

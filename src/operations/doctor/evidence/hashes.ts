@@ -1,6 +1,5 @@
 /** Reads the hashes of the members' data at the latest revision that all of them have. */
 import { hasReason } from '../../../client/index.ts';
-import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader, sleep } from '../../cluster/index.ts';
 import { groupBy } from '../lists.ts';
 import { answeringVoters, derived, type Facts } from './facts.ts';
@@ -8,13 +7,6 @@ import { revisionGaps, revisionOf } from './progress.ts';
 
 const MAX_ATTEMPTS = 4;
 const RETRY_MS = 200;
-
-interface Hash {
-  readonly member: Member;
-  readonly hash: number;
-  readonly revision: bigint;
-  readonly compacted: bigint;
-}
 
 /**
  * A hash covers the revisions since the last compaction, so only the hashes within one of the `ranges` can be compared.
@@ -47,7 +39,7 @@ async function readHashes(facts: Facts, isLatest: boolean) {
     revision = 0n;
     answers = await facts.hashes(revision);
   }
-  const hashes = answers.flatMap(({ member, value }): Hash[] => {
+  const hashes = answers.flatMap(({ member, value }) => {
     if (value === undefined) return [];
     const { hash, header, compact_revision: compacted } = value;
     return [{ member, hash, compacted, revision: revision || (header?.revision ?? 0n) }];

@@ -4,10 +4,9 @@
  */
 import { formatId } from '../../../base/member-ids.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import type { Member } from '../../../protocol/wire/index.ts';
 import type { AnsweringMember } from '../../cluster/index.ts';
 import { uptimeHours } from '../../growth/index.ts';
-import { derived, type Facts } from './facts.ts';
+import { classified, derived, type Facts } from './facts.ts';
 import { Histogram, type Percentile } from './histogram.ts';
 import { STARVED_SHARE } from './probes.ts';
 
@@ -83,13 +82,11 @@ function latencyOf(samples: readonly Sample[], limits: LatencyLimits): Latency |
 }
 
 /** The round trips from each member to each current member. The histograms of removed members remain until a restart. */
-export const roundTrips = derived(async (facts) =>
-  (await sampledMembers(facts)).flatMap(({ subject, samples }) =>
-    facts.members.flatMap((peer) => {
-      const to = samples.filter(({ labels }) => labels.get('To') === formatId(peer.ID));
-      return peer.ID === subject.ID ? [] : { subject, peer, latency: latencyOf(to, ROUND_TRIPS) };
-    }),
-  ),
+export const roundTrips = classified(sampledMembers, ({ subject, samples }, { members }) =>
+  members.flatMap((peer) => {
+    const to = samples.filter(({ labels }) => labels.get('To') === formatId(peer.ID));
+    return peer.ID === subject.ID ? [] : { peer, latency: latencyOf(to, ROUND_TRIPS) };
+  }),
 );
 
 export interface Stalls {
@@ -109,40 +106,25 @@ function stallsOf(of: Stalls['of'], samples: readonly Sample[], hours: number): 
   return count === 0 ? [] : [{ of, count, total: histogram.count, longestAboveMs, areFrequent: count >= hours / 24 }];
 }
 
-export interface DiskFigures {
-  readonly syncs: Latency | undefined;
-  readonly commits: Latency | undefined;
-  readonly stalls: readonly Stalls[];
-  /** Other checks need this too, because a slow disk also slows requests and heartbeats. */
-  readonly isSlow: boolean;
-}
-
-export function diskFiguresOf(samples: readonly Sample[], hours: number): DiskFigures {
+/** Other checks need `isSlow` too, because a slow disk also slows requests and heartbeats. */
+export function diskFiguresOf(samples: readonly Sample[], hours: number) {
   const [syncs, commits] = [latencyOf(samples, SYNCS), latencyOf(samples, COMMITS)];
   const stalls = [...stallsOf('syncs', samples, hours), ...stallsOf('commits', samples, hours)];
   const isSlow = (syncs?.level ?? commits?.level) !== undefined || stalls.some(({ areFrequent }) => areFrequent);
   return { syncs, commits, stalls, isSlow };
 }
 
-export interface Disk extends DiskFigures {
-  readonly subject: Member;
-  readonly hours: number;
-  /** Whether the figures are high only because the process waits for the CPU. */
-  readonly isStarved: boolean;
-  /** Set if the histograms are within their limits, but most of the latest syncs are slow. */
-  readonly recent: Awaited<ReturnType<typeof recentSlowness>>;
-}
-
-export const disks = derived(async (facts) => {
-  const found = (await sampledMembers(facts)).map(async ({ subject, state, samples, hours }): Promise<Disk> => {
-    const figures = diskFiguresOf(samples, hours);
-    // A process that waits for the CPU measures some long syncs even on a fast disk, but its median sync time stays low.
-    const isMedianGood = new Histogram(SYNCS.metric, samples).percentile(0.5).aboveMs < SYNCS.warn;
-    const isStarved = figures.isSlow && isMedianGood && (await facts.probes.pausedShare(state)) >= STARVED_SHARE;
-    const recent = figures.isSlow ? undefined : await recentSlowness(facts, state, samples);
-    return { ...figures, subject, hours, isStarved, recent };
-  });
-  return Promise.all(found);
+/**
+ * `isStarved` means that the figures are high only because the process waits for the CPU. `recent` is set if the
+ * histograms are within their limits, but most of the latest syncs are slow.
+ */
+export const disks = classified(sampledMembers, async ({ state, samples, hours }, facts) => {
+  const figures = diskFiguresOf(samples, hours);
+  // A process that waits for the CPU measures some long syncs even on a fast disk, but its median sync time stays low.
+  const isMedianGood = new Histogram(SYNCS.metric, samples).percentile(0.5).aboveMs < SYNCS.warn;
+  const isStarved = figures.isSlow && isMedianGood && (await facts.probes.pausedShare(state)) >= STARVED_SHARE;
+  const recent = figures.isSlow ? undefined : await recentSlowness(facts, state, samples);
+  return [{ ...figures, isStarved, recent }];
 });
 
 /**

@@ -1,7 +1,7 @@
 /** Distinguishes the causes of "apply request took too long": expensive reads, too little CPU, and a slow disk. */
 import type { Sample } from '../../../client/inspect/index.ts';
 import { type AnsweringMember, callCount, metricValue } from '../../cluster/index.ts';
-import { derived, type Facts } from './facts.ts';
+import { classified, type Facts } from './facts.ts';
 import { Histogram } from './histogram.ts';
 import { diskFiguresOf, sampledMembers } from './latency.ts';
 import { STARVED_SHARE } from './probes.ts';
@@ -25,24 +25,7 @@ const SNAPSHOT_MESSAGE_BYTES = 32 * 1024;
 /** At least this many requests are taken to have waited for each defragmentation, because requests come in bursts. */
 const MIN_WAITING = 100;
 
-interface Counters {
-  readonly hours: number;
-  /** The number of slow reads and writes. A read's duration includes waiting for the leader and for earlier writes. */
-  readonly slow: number;
-  readonly requests: number;
-  readonly reads: number;
-  /**
-   * The number of reads that were slow without the wait for the leader. Available since etcd 3.6. The wait for a
-   * defragmentation does count.
-   */
-  readonly expensiveReads: number | undefined;
-  readonly bytesPerRead: number;
-  /** The number of defragmentations that were long enough to make the requests slow that arrived meanwhile. */
-  readonly defrags: number;
-  /** A generous estimate of how many requests waited for these defragmentations. */
-  readonly waiting: number;
-  readonly lateHeartbeats: number;
-}
+type Counters = NonNullable<ReturnType<typeof countersOf>>;
 
 type Load =
   | { readonly kind: 'expensive-reads'; readonly slowReads: number }
@@ -51,22 +34,15 @@ type Load =
   | { readonly kind: 'normal' };
 
 /** A member is left out if it does not report its slow requests. */
-export const loads = derived(async (facts) => {
-  const found = (await sampledMembers(facts)).map(async ({ subject, state, samples, hours }) => {
-    const counters = countersOf(samples, hours);
-    if (counters === undefined) return [];
-    const values = {
-      slow_requests: counters.slow,
-      requests: counters.requests,
-      late_heartbeats: counters.lateHeartbeats,
-    };
-    const load = await classify(facts, state, counters, diskFiguresOf(samples, hours).isSlow);
-    return [{ ...load, ...counters, subject, values }];
-  });
-  return (await Promise.all(found)).flat();
+export const loads = classified(sampledMembers, async ({ state, samples, hours }, facts) => {
+  const counters = countersOf(samples, hours);
+  if (counters === undefined) return [];
+  const { slow, requests, lateHeartbeats } = counters;
+  const load = await classify(facts, state, counters, diskFiguresOf(samples, hours).isSlow);
+  return [{ ...load, ...counters, values: { slow_requests: slow, requests, late_heartbeats: lateHeartbeats } }];
 });
 
-function countersOf(samples: readonly Sample[], hours: number): Counters | undefined {
+function countersOf(samples: readonly Sample[], hours: number) {
   const slow = metricValue(samples, 'etcd_server_slow_apply_total');
   if (slow === undefined) return undefined;
   // etcd 3.3 has these request counters only under names that contain `debugging`.
@@ -79,11 +55,18 @@ function countersOf(samples: readonly Sample[], hours: number): Counters | undef
   const defragHours = (metricValue(samples, 'etcd_disk_backend_defrag_duration_seconds_sum') ?? 0) / 3600;
   return {
     hours,
+    /** The number of slow reads and writes. A read's duration includes waiting for the leader and for earlier writes. */
     slow,
     requests,
+    /** The number of defragmentations that were long enough to make the requests slow that arrived meanwhile. */
     defrags,
+    /** A generous estimate of how many requests waited for these defragmentations. */
     waiting: defrags * MIN_WAITING + (defrags > 0 && hours > 0 ? (requests * defragHours) / hours : 0),
     reads,
+    /**
+     * The number of reads that were slow without the wait for the leader. Available since etcd 3.6. The wait for a
+     * defragmentation does count.
+     */
     expensiveReads: ranges.count > 0 ? ranges.countAbove(SLOW_MS) : undefined,
     bytesPerRead: bytesOfReads(samples, total('put')) / Math.max(1, reads),
     lateHeartbeats: metricValue(samples, 'etcd_server_heartbeat_send_failures_total') ?? 0,

@@ -1,12 +1,13 @@
 /** Decides why a member of the member list does not work, from its answers and from the answer at its peer URL. */
 import type { ClientError } from '../../../client/index.ts';
 import type { ConnectFailure, PeerCluster } from '../../../client/inspect/index.ts';
-import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { derived, type Facts, hasQuorumIn } from './facts.ts';
+import type { Values } from '../report.ts';
+import { classified, type Facts, hasQuorumIn, learnerStates, type MemberItem, voterStates } from './facts.ts';
 import { type AnswerAt, askMember, failureOf, showsRunningMember } from './peers.ts';
 import { isUnanswered } from './metrics.ts';
 import { isOutOfReach, isRouteIndirect, type KnownMember } from './reach.ts';
+import { idOf } from './subject.ts';
 
 /** What the peer port of a member shows if the member runs, but serves no clients. */
 type Running =
@@ -21,19 +22,18 @@ type Outcome =
   /** `down` is confirmed by another member. `down-or-hidden` is seen through a tunnel or a balancer. */
   | { readonly kind: 'down' | 'down-or-hidden' | 'unreachable' };
 
-export type MemberCondition = Outcome & {
-  readonly subject: Member;
-  readonly endpoint: string | undefined;
+type Diagnosis = Outcome & {
+  readonly values: Values;
   readonly error: ClientError;
   readonly peer: AnswerAt;
   /** Why no connection to the member's client URL can be made. */
   readonly failure: ConnectFailure | undefined;
-  /** The member whose metrics show that it has no connection to this member. */
-  readonly witness: string | undefined;
   /** Without a quorum, the member list cannot be changed. */
   readonly hasQuorum: boolean;
   readonly isIndirect: boolean;
 };
+
+export type MemberCondition = MemberItem & Diagnosis;
 
 export const isLeaderless = ({ status, problem }: KnownMember): boolean =>
   status?.leader === 0n || problem === 'no-leader';
@@ -45,42 +45,24 @@ export const isUnasked = (state: KnownMember): boolean =>
   state.defragmentation !== undefined ||
   (state.member.isLearner && state.problem === 'other-member' && state.connection === undefined);
 
-const conditionsOf = (areLearners: boolean) =>
-  derived(async (facts) => {
-    const states = await facts.states();
-    const found = states.map(async (state): Promise<MemberCondition[]> => {
-      const { member, endpoint, error, connection } = state;
-      if (member.isLearner !== areLearners || error === undefined) return [];
-      if (followsLeader(state) || isLeaderless(state) || isUnasked(state)) return [];
-      const hasQuorum = !facts.isBehindProxy && (await hasQuorumIn(facts));
-      const isIndirect = facts.isBehindProxy || isRouteIndirect(states);
-      const isDirect = state.problem === 'unreachable' && !isIndirect && endpoint !== undefined;
-      const [peer, atClientUrl] = await Promise.all([
-        askMember(facts, member),
-        isDirect ? facts.peer(endpoint) : undefined,
-      ]);
-      const failure = atClientUrl && failureOf(atClientUrl);
-      const running = await runningOutcome(facts, state, peer, hasQuorum);
-      const outcome = areLearners ? ofLearner(state, running) : ofVoter(state, error, running, isIndirect);
-      return [
-        {
-          ...outcome,
-          subject: member,
-          endpoint,
-          error,
-          peer,
-          failure,
-          witness: connection?.witness,
-          hasQuorum,
-          isIndirect,
-        },
-      ];
-    });
-    return (await Promise.all(found)).flat();
-  });
+export const voterConditions = classified(voterStates, diagnose);
+export const learnerConditions = classified(learnerStates, diagnose);
 
-export const voterConditions = conditionsOf(false);
-export const learnerConditions = conditionsOf(true);
+async function diagnose(state: KnownMember, facts: Facts): Promise<Diagnosis[]> {
+  const { member, endpoint, error } = state;
+  if (error === undefined || followsLeader(state) || isLeaderless(state) || isUnasked(state)) return [];
+  const hasQuorum = !facts.isBehindProxy && (await hasQuorumIn(facts));
+  const isIndirect = facts.isBehindProxy || isRouteIndirect(await facts.states());
+  const isDirect = state.problem === 'unreachable' && !isIndirect && endpoint !== undefined;
+  const [peer, atClientUrl] = await Promise.all([
+    askMember(facts, member),
+    isDirect ? facts.peer(endpoint) : undefined,
+  ]);
+  const failure = atClientUrl && failureOf(atClientUrl);
+  const running = await runningOutcome(facts, state, peer, hasQuorum);
+  const outcome = member.isLearner ? ofLearner(state, running) : ofVoter(state, error, running, isIndirect);
+  return [{ ...outcome, values: idOf(member), error, peer, failure, hasQuorum, isIndirect }];
+}
 
 async function runningOutcome(
   facts: Facts,

@@ -3,6 +3,7 @@ import { formatId } from '../../../base/member-ids.ts';
 import type { ConnectFailure, PeerAnswer } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering } from '../../cluster/index.ts';
+import { flatMapAsync } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
 import { addressOf, hostOf, isLocalhost, usualPeerUrls, withBothSchemes } from './urls.ts';
@@ -98,10 +99,10 @@ async function actualPeerUrl(facts: Facts, { member, endpoint }: AnsweringMember
 
 /** The clocks of the members whose peer ports answer, compared with this client's clock. The slowest comes first. */
 export async function memberClocks(facts: Facts) {
-  const readings = facts.members.map(async (member) => {
+  const readings = await flatMapAsync(facts.members, async (member) => {
     const answer = await askMember(facts, member);
     const clock = answer.kind === 'etcd' ? await facts.peerClock(answer.url) : undefined;
     return clock === undefined ? [] : [{ member, ...clock }];
   });
-  return (await Promise.all(readings)).flat().toSorted((a, b) => a.aheadMs - b.aheadMs);
+  return readings.toSorted((a, b) => a.aheadMs - b.aheadMs);
 }

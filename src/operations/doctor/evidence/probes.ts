@@ -12,6 +12,7 @@ import {
   sleep,
 } from '../../cluster/index.ts';
 import { explainGrowth, type Growth } from '../../growth/index.ts';
+import { memoize } from '../memoize.ts';
 
 export interface SampledLease {
   readonly grantedTtlSeconds: number;
@@ -87,13 +88,5 @@ async function measurePauses({ access }: MetricsDependencies, { client }: Answer
   return pausesMs.reduce((sum, each) => sum + each, 0) / (performance.now() - startMs);
 }
 
-function oncePerMember<Rest extends unknown[], Value>(
-  get: (state: AnsweringMember, ...rest: Rest) => Promise<Value>,
-): (state: AnsweringMember, ...rest: Rest) => Promise<Value> {
-  const values = new Map<bigint, Promise<Value>>();
-  return (state, ...rest) => {
-    const value = values.get(state.member.ID) ?? get(state, ...rest);
-    values.set(state.member.ID, value);
-    return value;
-  };
-}
+const oncePerMember = <Rest extends unknown[], Value>(get: (state: AnsweringMember, ...rest: Rest) => Value) =>
+  memoize(get, (...[{ member }]) => member.ID);

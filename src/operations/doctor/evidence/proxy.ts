@@ -6,8 +6,6 @@ import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
   connectToAny,
-  type MemberDirectory,
-  type MemberState,
   type MetricsDependencies,
   observePeers,
   peersIn,
@@ -22,14 +20,11 @@ import { bestWitness } from './reach.ts';
 /** The number of status requests, enough for a round robin to reach every member of the largest cluster. */
 const SAMPLES = 14;
 
-export interface ProxiedCluster {
-  /** The members that have answered. Their URLs are unknown, and their IDs are used as names. */
-  readonly directory: MemberDirectory;
-  readonly states: readonly MemberState[];
-}
-
-/** @throws ClientError if no member answers */
-export async function surveyBehindProxy(access: ClusterAccess): Promise<ProxiedCluster> {
+/**
+ * Returns the members that have answered. Their URLs are unknown, and their IDs are used as names.
+ * @throws ClientError if no member answers
+ */
+export async function surveyBehindProxy(access: ClusterAccess) {
   const client = await connectToAny(access);
   const [first, others] = await Promise.all([
     readStatus(client, access.freshBounds()).catch(() => readStatus(client, access.freshBounds())),

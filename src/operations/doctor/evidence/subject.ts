@@ -1,4 +1,5 @@
 import { formatId } from '../../../base/member-ids.ts';
+import type { Values } from '../report.ts';
 
 /** The member that a finding is about. An entry of the member list is a subject. Other evidence may know only a name. */
 export interface Subject {
@@ -19,3 +20,6 @@ export function isSameSubject(a: Subject | undefined, b: Subject | undefined): b
 /** Whether two findings can concern the same matter. A finding about the whole cluster concerns each member. */
 export const overlaps = (a: Subject | undefined, b: Subject | undefined): boolean =>
   a === undefined || b === undefined || isSameSubject(a, b);
+
+/** The `values` of a finding that tell programs which member is meant. */
+export const idOf = ({ ID }: { readonly ID: bigint }): Values => ({ id: formatId(ID) });

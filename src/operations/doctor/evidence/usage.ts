@@ -1,7 +1,7 @@
 /** The leases, watchers and open files that pile up in a member. */
 import type { Sample } from '../../../client/inspect/index.ts';
 import { type AnsweringMember, followsLeader, metricValue } from '../../cluster/index.ts';
-import { answeringVoters, derived, type Facts } from './facts.ts';
+import { answeringVoters, classified, derived, type Facts } from './facts.ts';
 import { sampledMembers } from './latency.ts';
 
 /**
@@ -51,18 +51,14 @@ export const storeGauge = (samples: readonly Sample[], name: string): number | u
   metricValue(samples, `etcd_debugging_mvcc_${name}_total`);
 
 /** A member is left out if it does not report its watchers. */
-export const watcherUsage = derived(async (facts) =>
-  (await sampledMembers(facts)).flatMap((member) => {
-    const [watchers, streams = 0] = ['watcher', 'watch_stream'].map((name) => storeGauge(member.samples, name));
-    return watchers === undefined ? [] : { ...member, watchers, streams };
-  }),
-);
+export const watcherUsage = classified(sampledMembers, ({ samples }) => {
+  const [watchers, streams = 0] = ['watcher', 'watch_stream'].map((name) => storeGauge(samples, name));
+  return watchers === undefined ? [] : [{ watchers, streams }];
+});
 
 /** A member is left out if it does not report its open files. */
-export const fileUsage = derived(async (facts) =>
-  (await sampledMembers(facts)).flatMap(({ subject, samples }) => {
-    const [open, most] = ['process_open_fds', 'process_max_fds'].map((name) => metricValue(samples, name));
-    if (open === undefined || most === undefined) return [];
-    return { subject, open, most, values: { open, ...(Number.isFinite(most) && { most }) } };
-  }),
-);
+export const fileUsage = classified(sampledMembers, ({ samples }) => {
+  const [open, most] = ['process_open_fds', 'process_max_fds'].map((name) => metricValue(samples, name));
+  if (open === undefined || most === undefined) return [];
+  return [{ open, most, values: { open, ...(Number.isFinite(most) && { most }) } }];
+});

@@ -1,7 +1,7 @@
 /** Certificates that are not valid now, or not for much longer. */
 import { basename } from 'node:path';
 import { fromLog } from '../../advice/logged.ts';
-import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renewal, withRenewal } from '../../advice/renewal.ts';
+import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, withRenewal } from '../../advice/renewal.ts';
 import type { Cause } from '../../cause.ts';
 import { isAutoTls } from '../../evidence/certificates/chains.ts';
 import { lifetimes, type Origin } from '../../evidence/certificates/lifetimes.ts';
@@ -22,14 +22,16 @@ const KUBEADM_FILES = new Map<string, MemberPart>([
   ['peer.crt', 'etcd-peer'],
 ]);
 
-function describe(origin: Origin, renewal: Renewal): { readonly title: string; readonly fix: string } {
-  const renew = (part: MemberPart | undefined): string => renewal.renew(origin.certificate, part);
-  if (origin.from === 'member') return { title: servedTitle(origin), fix: `on its host: ${renew(partOf(origin))}` };
+function describe(origin: Origin, renew: Renew): { readonly title: string; readonly fix: string } {
+  const { certificate } = origin;
+  if (origin.from === 'member')
+    return { title: servedTitle(origin), fix: `on its host: ${renew(certificate, partOf(origin))}` };
   const { path } = origin;
-  if (isAutoTls(origin.certificate)) return { title: `etcd's own certificate ${path}`, fix: AUTO_TLS_FIX };
+  if (isAutoTls(certificate)) return { title: `etcd's own certificate ${path}`, fix: AUTO_TLS_FIX };
   if (origin.from === 'client' && origin.flag === '--cert')
-    return { title: `your client certificate ${path}`, fix: renew(KUBEADM_FILES.get(basename(path))) };
-  if (origin.from === 'node' && origin.role) return { title: fileTitle(origin.role), fix: renew(origin.role.part) };
+    return { title: `your client certificate ${path}`, fix: renew(certificate, KUBEADM_FILES.get(basename(path))) };
+  if (origin.from === 'node' && origin.role)
+    return { title: fileTitle(origin.role), fix: renew(certificate, origin.role.part) };
   if (origin.from === 'node' && origin.isIntermediate)
     return { title: `the intermediate authority in ${path}`, fix: NEW_INTERMEDIATE_FIX };
   return { title: `the authority in ${path}`, fix: NEW_AUTHORITY_FIX };
@@ -43,9 +45,9 @@ export const certificateExpired: Cause = {
   summary: 'A certificate or an authority has expired.',
   explains: ['certificate-refused', 'member-not-serving'],
   detect: {
-    certificates: withRenewal(lifetimes, 'expired', (found, renewal) => {
-      const { title, fix } = describe(found, renewal);
-      return { text: `${title} has expired ${daysText(-found.daysLeft - 1)} ago`, fix, values: found.values };
+    certificates: withRenewal(lifetimes, 'expired', (found, renew) => {
+      const { title, fix } = describe(found, renew);
+      return { text: `${title} has expired ${daysText(-found.daysLeft - 1)} ago`, fix };
     }),
     log: fromLog('certificate-expired'),
   },
@@ -57,10 +59,10 @@ export const certificateExpiring: Cause = {
   summary:
     'A certificate or an authority has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure.',
   detect: {
-    certificates: withRenewal(lifetimes, 'expiring', (found, renewal) => {
-      const { title, fix } = describe(found, renewal);
+    certificates: withRenewal(lifetimes, 'expiring', (found, renew) => {
+      const { title, fix } = describe(found, renew);
       const level = found.isUrgent && !isAutoTls(found.certificate) ? 'fail' : 'warn';
-      return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix, values: found.values };
+      return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix };
     }),
   },
 };
@@ -71,10 +73,9 @@ export const certificateNotYetValid: Cause = {
   summary: 'A certificate is not valid yet.',
   explains: ['certificate-refused', 'member-not-serving'],
   detect: {
-    certificates: withRenewal(lifetimes, 'not-yet-valid', (found, renewal) => ({
-      text: `${describe(found, renewal).title} is not valid before ${found.values.not_before}`,
+    certificates: withRenewal(lifetimes, 'not-yet-valid', (found, renew) => ({
+      text: `${describe(found, renew).title} is not valid before ${found.values.not_before}`,
       fix: 'check the clocks of this machine and of the machine that issued the certificate',
-      values: found.values,
     })),
   },
 };

@@ -2,7 +2,7 @@
 import { fromLog } from '../../advice/logged.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
-import { type Cause, forEach, idOf, when } from '../../cause.ts';
+import { type Cause, forEach, when } from '../../cause.ts';
 import { isCurrent } from '../../evidence/certificates/chains.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
 import { servedReadings } from '../../evidence/certificates/served.ts';
@@ -18,12 +18,11 @@ export const certificateInvalid: Cause = {
   explains: ['certificate-unreadable', 'certificate-refused', 'member-stopped'],
   detect: {
     certificates: forEach(certificateFiles, (fault) => {
-      if (fault.kind === 'no-access') return { ...fault.problem, values: { path: fault.path } };
+      if (fault.kind === 'no-access') return fault.problem;
       if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
       return {
         text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,
         fix: 'restore the file in PEM format, or issue a new certificate',
-        values: { path: fault.path },
       };
     }),
   },
@@ -35,10 +34,9 @@ export const certificateKeyMismatch: Cause = {
   summary: 'A certificate does not belong to its key.',
   explains: ['certificate-unreadable', 'certificate-refused', 'member-stopped'],
   detect: {
-    certificates: withRenewal(certificateFiles, 'key-mismatch', ({ role, leaf }, renewal) => ({
+    certificates: withRenewal(certificateFiles, 'key-mismatch', ({ role, leaf }, renew) => ({
       text: `${fileTitle(role)} does not belong to the key ${role.key}, so every new connection that uses the certificate fails`,
-      fix: `copy the key that was issued with the certificate, or else: ${renewal.renew(leaf, role.part)}`,
-      values: { path: role.cert },
+      fix: `copy the key that was issued with the certificate, or else: ${renew(leaf, role.part)}`,
     })),
     log: fromLog('certificate-key-mismatch'),
   },
@@ -55,7 +53,6 @@ export const certificateNotInUse: Cause = {
         level: isCurrent(inUse, now) ? 'warn' : 'fail',
         text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(new Date(inUse.validTo))}`,
         fix: node.advice.restart,
-        values: { path: role.cert },
       })),
       when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
         const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
@@ -77,10 +74,9 @@ export const certificateUnreadable: Cause = {
   summary: 'A member runs, but presents no certificate.',
   explains: ['member-not-serving'],
   detect: {
-    members: when(voterConditions, 'certificate-not-loaded', ({ subject, endpoint }) => ({
+    members: when(voterConditions, 'certificate-not-loaded', ({ endpoint }) => ({
       text: `runs, but ends each TLS handshake at ${endpoint} with "internal error": it cannot load its certificate or key`,
       fix: `put a matching certificate and key at its --cert-file and --key-file, readable for etcd's user; to see which file is wrong, ${onItsHost()}`,
-      values: idOf(subject),
     })),
     certificates: forEach(servedReadings, ({ state, isReached, unread }) =>
       unread.map(

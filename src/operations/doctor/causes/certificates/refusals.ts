@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { fromLog } from '../../advice/logged.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
-import { type Cause, idOf, when } from '../../cause.ts';
+import { type Cause, when } from '../../cause.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
 import { isSilent, servedCertificates } from '../../evidence/certificates/remote.ts';
 import { partOf } from '../../evidence/certificates/served.ts';
@@ -28,19 +28,19 @@ export const certificateWrongHost: Cause = {
   explains,
   detect: {
     certificates: [
-      withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renewal) => ({
+      withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renew) => ({
         text: `${fileTitle(role)} is not for ${host}, the host in ${HOST_SETTINGS[namedBy]}; ${namesIn(leaf)}`,
-        fix: renewal.reissue(leaf, role.part, WITH_NAME),
+        fix: renew(leaf, role.part, WITH_NAME),
         values: { path: role.cert, host },
       })),
-      withRenewal(certificateFiles, 'not-for-source', ({ role, leaf, source }, renewal) => ({
+      withRenewal(certificateFiles, 'not-for-source', ({ role, leaf, source }, renew) => ({
         text: `${fileTitle(role)} is not for ${source}, the address that this node connects from, so the other members close its connections; ${namesIn(leaf)}`,
-        fix: renewal.reissue(leaf, role.part, 'with this address as subjectAltName'),
+        fix: renew(leaf, role.part, 'with this address as subjectAltName'),
         values: { path: role.cert, host: source },
       })),
-      withRenewal(servedCertificates, 'wrong-host', (shown, renewal) => ({
+      withRenewal(servedCertificates, 'wrong-host', (shown, renew) => ({
         text: `${servedTitle(shown)} is not for ${shown.host}, the host in ${shown.url}; ${namesIn(shown.certificate)}`,
-        fix: renewal.reissue(shown.certificate, partOf(shown), WITH_NAME),
+        fix: renew(shown.certificate, partOf(shown), WITH_NAME),
       })),
     ],
     log: fromLog('certificate-wrong-host'),
@@ -54,23 +54,23 @@ export const certificateWrongUse: Cause = {
   explains,
   detect: {
     certificates: [
-      withRenewal(certificateFiles, 'lacks-use', (fault, renewal) => {
+      withRenewal(certificateFiles, 'lacks-use', (fault, renew) => {
         const needed = fault.role.uses.map(({ use }) => use);
         const change = `with the use${needed.length > 1 ? 's' : ''} ${needed.join(' and ')}`;
-        return refused(fault, `lacks the use ${fault.use}`, renewal.reissue(fault.leaf, fault.role.part, change));
+        return refused(fault, `lacks the use ${fault.use}`, renew(fault.leaf, fault.role.part, change));
       }),
       when(certificateFiles, 'issuer-lacks-use', (fault) => {
         const fix = fault.isRoot ? NEW_AUTHORITY_FIX : NEW_INTERMEDIATE_FIX;
         return refused(fault, `is signed by an authority that lacks the extended key usage ${fault.use}`, fix);
       }),
-      withRenewal(servedCertificates, 'lacks-server-auth', (shown, renewal) => ({
+      withRenewal(servedCertificates, 'lacks-server-auth', (shown, renew) => ({
         text: `${servedTitle(shown)} lacks the extended key usage serverAuth, so no new connection to ${shown.url} succeeds`,
-        fix: `on its host: ${renewal.reissue(shown.certificate, partOf(shown), WITH_BOTH_USES)}`,
+        fix: `on its host: ${renew(shown.certificate, partOf(shown), WITH_BOTH_USES)}`,
       })),
-      withRenewal(servedCertificates, 'lacks-client-auth', (shown, renewal) => ({
+      withRenewal(servedCertificates, 'lacks-client-auth', (shown, renew) => ({
         level: shown.isCertain || isSilent(shown) ? 'fail' : 'warn',
         text: `its peer certificate lacks the extended key usage clientAuth, so the other members refuse its next connection${shown.isCertain ? '' : ', unless the member has a separate --peer-client-cert-file'}`,
-        fix: `on its host: ${renewal.reissue(shown.certificate, 'etcd-peer', WITH_BOTH_USES)}`,
+        fix: `on its host: ${renew(shown.certificate, 'etcd-peer', WITH_BOTH_USES)}`,
       })),
     ],
     log: fromLog('certificate-wrong-use'),
@@ -84,9 +84,9 @@ export const certificateUntrusted: Cause = {
   explains,
   detect: {
     certificates: [
-      withRenewal(certificateFiles, 'untrusted', (fault, renewal) => {
+      withRenewal(certificateFiles, 'untrusted', (fault, renew) => {
         const { role, leaf, caFile, authorities } = fault;
-        const fix = `if ${caFile} is the cluster's authority: ${renewal.renew(leaf, role.part)}`;
+        const fix = `if ${caFile} is the cluster's authority: ${renew(leaf, role.part)}`;
         return refused(
           fault,
           `is not signed by the authority in ${caFile} (its issuer is ${issuerText(leaf, authorities)})`,
@@ -104,22 +104,22 @@ export const certificateUntrusted: Cause = {
         fix: "give both members the same --peer-trusted-ca-file, and restart the member whose file has changed; also check that member's clock, --peer-cert-allowed-cn and --peer-crl-file",
         values: { path: role.cert, url },
       })),
-      withRenewal(servedCertificates, 'refused-here', (shown, renewal) => ({
+      withRenewal(servedCertificates, 'refused-here', (shown, renew) => ({
         text: `${servedTitle(shown)} is not signed by an authority that this client trusts; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-        fix: `on its host, with the cluster's authority: ${renewal.renew(shown.certificate, 'etcd-server')}`,
+        fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-server')}`,
       })),
-      withRenewal(servedCertificates, 'foreign', ({ certificate, caFile, authorities, isCertain }, renewal) => ({
+      withRenewal(servedCertificates, 'foreign', ({ certificate, caFile, authorities, isCertain }, renew) => ({
         level: isCertain ? 'fail' : 'warn',
         text: `its peer certificate is not signed by the authority in ${caFile}, so the member on this node will refuse its next connection; its issuer is ${issuerText(certificate, authorities)}`,
-        fix: `if ${caFile} is the cluster's authority, copy it to that member's host, and there do this: ${renewal.renew(certificate, 'etcd-peer')}`,
+        fix: `if ${caFile} is the cluster's authority, copy it to that member's host, and there do this: ${renew(certificate, 'etcd-peer')}`,
       })),
       // The members may trust several authorities, so this is only a warning while the member works.
-      withRenewal(servedCertificates, 'odd-authority', (shown, renewal) => {
+      withRenewal(servedCertificates, 'odd-authority', (shown, renew) => {
         const names = [...new Set(shown.others.map(({ subject }) => memberName(subject)))].join(', ');
         return {
           level: isSilent(shown) ? 'fail' : 'warn',
           text: `its peer certificate is signed by a different authority than the certificates of ${names}, so new connections between them fail unless each member trusts both authorities; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-          fix: `on its host, with the cluster's authority: ${renewal.renew(shown.certificate, 'etcd-peer')}`,
+          fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-peer')}`,
         };
       }),
     ],
@@ -133,10 +133,9 @@ export const certificateRefused: Cause = {
   summary: "This client and a member do not accept each other's certificates.",
   explains: ['no-answer'],
   detect: {
-    members: when(voterConditions, 'certificate-refused', ({ subject, endpoint, error }) => ({
+    members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
       text: `does not answer at ${endpoint}: ${error.summary()}`,
       fix: 'see the "certificates" check',
-      values: idOf(subject),
     })),
     log: fromLog('certificate-refused'),
   },

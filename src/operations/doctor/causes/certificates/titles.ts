@@ -39,7 +39,6 @@ export const refused = ({ role, by }: { role: Role; by: Verifier }, fault: strin
   level: by === 'gateway' || by === 'later-peers' ? 'warn' : 'fail',
   text: `${fileTitle(role)} ${fault}, so ${EFFECTS[by]}`,
   fix,
-  values: { path: role.cert },
 });
 
 /** Formats a subject or an issuer on one line. Node.js returns undefined for an empty name. */

@@ -19,6 +19,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
  */
 const LIMITS = { warn: { days: 30, share: 0.15 }, fail: { days: 7, share: 0.05 } };
 
+type Validity = 'not-yet-valid' | 'expired' | 'expiring' | 'valid';
+
 export type Origin = { readonly subject?: Subject; readonly certificate: X509Certificate } & (
   | ({ readonly from: 'node' } & Omit<DatedFile, 'kind'>)
   | ({ readonly from: 'member' } & Shown)
@@ -51,11 +53,7 @@ export const lifetimes = derived(async (facts) => {
   });
 });
 
-function classify(
-  isEarly: boolean,
-  leftMs: number,
-  isExpiring: boolean,
-): 'not-yet-valid' | 'expired' | 'expiring' | 'valid' {
+function classify(isEarly: boolean, leftMs: number, isExpiring: boolean): Validity {
   if (isEarly) return 'not-yet-valid';
   if (leftMs < 0) return 'expired';
   return isExpiring ? 'expiring' : 'valid';

@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { isAnswering } from '../../../cluster/index.ts';
+import { flatMapAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
@@ -74,7 +75,7 @@ export const certificateFiles = derived(async (facts) => {
     ...trials.flat(),
   ];
   const subject = localSubject(facts, node);
-  return all.map((each) => ({ ...each, subject, node }));
+  return all.map((each) => ({ ...each, subject, node, values: { path: 'path' in each ? each.path : each.role.cert } }));
 });
 
 const isSound = ({ found }: CheckedRole, now: Date): boolean =>
@@ -123,12 +124,11 @@ async function tryAtPeers(checked: readonly CheckedRole[], peers: readonly strin
   // Skip URLs that did not serve a certificate earlier, because a second connection would just time out too.
   const shown = await shownCertificates(facts);
   const asked = peers.filter((url) => shown.some((each) => each.url === url));
-  const found = asked.map(async (url): Promise<Trial[]> => {
+  return flatMapAsync(asked, async (url): Promise<Trial[]> => {
     const reception = await node.tryCertificate(url, tried.role);
     if (reception === 'closed') return compareSourceAddress(tried, url, node);
     return reception === 'refused' ? [{ kind: 'refused-by-peer', url, ...tried }] : [];
   });
-  return (await Promise.all(found)).flat();
 }
 
 /** etcd closes a peer's connection if it comes from an address that the peer's certificate does not name. */

@@ -5,7 +5,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { followsLeader, isAnswering } from '../../../cluster/index.ts';
-import { derived, type Facts } from '../facts.ts';
+import { classified, derived, type Facts } from '../facts.ts';
 import type { LocalNode } from '../node/local-node.ts';
 import { dialingPair } from '../node/settings.ts';
 import { isExcused } from '../reach.ts';
@@ -32,12 +32,7 @@ type ServedFact =
     }
   | { readonly kind: 'odd-authority'; readonly others: readonly Shown[]; readonly authorities: Authorities };
 
-export const servedCertificates = derived(async (facts) => {
-  const found = (await shownCertificates(facts)).map(async (shown) =>
-    (await judge(shown, facts)).map((fact): Shown & ServedFact => ({ ...shown, ...fact })),
-  );
-  return (await Promise.all(found)).flat();
-});
+export const servedCertificates = classified(shownCertificates, judge);
 
 /** Whether the member that serves a certificate is not working. A suspicious certificate is then the likely cause. */
 export const isSilent = ({ state }: Shown): boolean =>

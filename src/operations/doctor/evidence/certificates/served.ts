@@ -1,6 +1,7 @@
 /** Reads the certificates that the members serve at their client and peer URLs. */
 import type { ServedCertificate } from '../../../../client/inspect/index.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
+import { flatMapAsync } from '../../lists.ts';
 import { type Answer, answerOf, derived, type Facts } from '../facts.ts';
 import { peerUrlsOf } from '../node/identity.ts';
 import type { KnownMember } from '../reach.ts';
@@ -37,10 +38,10 @@ export interface Shown extends Source, ServedCertificate {
 
 export const chainOf = ({ certificate, issuers = [] }: ServedCertificate): Chain => [certificate, ...issuers];
 
-export const servedReadings = derived(async (facts): Promise<MemberReadings[]> => {
+export const servedReadings = derived((facts) =>
   // Read the certificates in parallel with the members' status, because a URL that does not answer takes the whole
   // timeout.
-  const all = facts.members.map(async (member) => {
+  flatMapAsync(facts.members, async (member): Promise<MemberReadings[]> => {
     const advertised = [
       ...member.clientURLs.map((url) => read(facts, member, { use: 'client', url, isAdvertised: true })),
       ...member.peerURLs.map((url) => read(facts, member, { use: 'peer', url, isAdvertised: true })),
@@ -49,10 +50,10 @@ export const servedReadings = derived(async (facts): Promise<MemberReadings[]> =
     if (state === undefined) return [];
     const readings = await ownAnswers(facts, state, await Promise.all(advertised));
     const isReached = !['unreachable', 'not-started', 'other-member', 'other-cluster'].includes(state.problem ?? '');
-    return { subject: member, state, isReached, readings, unread: readings.filter(({ error }) => error !== undefined) };
-  });
-  return (await Promise.all(all)).flat();
-});
+    const unread = readings.filter(({ error }) => error !== undefined);
+    return [{ subject: member, state, isReached, readings, unread }];
+  }),
+);
 
 export const shownCertificates = derived(async (facts): Promise<Shown[]> => {
   if (facts.members.length === 0) return readWithoutList(facts);
@@ -74,13 +75,11 @@ async function readWithoutList(facts: Facts): Promise<Shown[]> {
     ...(known ? [] : facts.endpoints).map((url) => ({ use: 'client', url, isAdvertised: false }) as const),
     ...(known ?? guessed).map((url) => ({ use: 'peer', url, isAdvertised: known !== undefined }) as const),
   ];
-  const shown = sources.map(async (source) => {
+  return flatMapAsync(sources, async (source) => {
     const served = await facts.certificate(source.url, source.use).catch(() => undefined);
-    return served
-      ? { ...source, ...served, subject: { name: hostOf(source.url) || source.url }, state: undefined }
-      : [];
+    const subject = { name: hostOf(source.url) || source.url };
+    return served ? [{ ...source, ...served, subject, state: undefined }] : [];
   });
-  return (await Promise.all(shown)).flat();
 }
 
 const read = async (facts: Facts, member: Member, source: Source): Promise<Reading> => ({

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
-import { derived } from '../facts.ts';
+import { classified } from '../facts.ts';
 import { addressOf, haveSameItems, hostOf, isLoopback, isWildcard, withOtherScheme } from '../urls.ts';
 import type { MemberSettings, NodeNetwork } from './local-node.ts';
 import { listOf } from './settings.ts';
@@ -34,12 +34,7 @@ type Fault =
   /** `size` is the number of members in the list. */
   | { readonly kind: 'listed-elsewhere'; readonly entry: Member; readonly size: number };
 
-export const addressFaults = derived(async (facts) => {
-  const found = (await situations(facts)).map(async (situation) =>
-    (await classify(situation)).map((fault): Situation & Fault => ({ ...situation, ...fault })),
-  );
-  return (await Promise.all(found)).flat();
-});
+export const addressFaults = classified(situations, classify);
 
 async function classify(situation: Situation): Promise<Fault[]> {
   const { network, settings } = situation.node;
@@ -116,7 +111,7 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
 function ownEntry({ own, other, stored, storedList }: Situation): { entry: Member; size: number } | undefined {
   if (own !== undefined) return { entry: own.member, size: own.cluster.members.length };
   if (stored?.kind !== 'member' || (other !== undefined && other.clusterId !== stored.clusterId)) return undefined;
-  const members = other?.members ?? (storedList?.kind === 'list' ? storedList.members : []);
+  const members = other?.members ?? storedList?.members ?? [];
   const entry = members.find(({ ID }) => ID === stored.memberId);
   return entry && { entry, size: members.length };
 }

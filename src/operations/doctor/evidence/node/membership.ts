@@ -1,6 +1,6 @@
 /** Decides why a member does not join, by comparing its data directory, its configured flags and the member list. */
 import type { Member } from '../../../../protocol/wire/index.ts';
-import { derived, type Facts } from '../facts.ts';
+import { classified, type Facts } from '../facts.ts';
 import { haveSameItems } from '../urls.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
 import type { StoredMember } from './local-node.ts';
@@ -35,12 +35,7 @@ type Fault =
   /** `ownUrls` are the URLs that `--initial-cluster` has for the member's name. */
   | { readonly kind: 'own-entry-differs'; readonly name: string; readonly ownUrls: readonly string[] };
 
-export const membershipFaults = derived(async (facts) => {
-  const found = (await situations(facts)).map(async (situation) =>
-    (await classify(situation, facts)).map((fault): Situation & Fault => ({ ...situation, ...fault })),
-  );
-  return (await Promise.all(found)).flat();
-});
+export const membershipFaults = classified(situations, classify);
 
 async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
   const { own, stored } = situation;
@@ -65,11 +60,10 @@ function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Sit
 }
 
 async function withData(
-  { other, storedList, settings, isRunning }: Situation,
+  { other, storedList: list, settings, isRunning }: Situation,
   stored: StoredMember,
   facts: Facts,
 ): Promise<Fault[]> {
-  const list = storedList?.kind === 'list' ? storedList : undefined;
   if (other === undefined) return list?.isRemoved ? [{ kind: 'removed', stored, entry: undefined }] : [];
   const entry = claimedEntry(settings, other.members);
   if (other.clusterId !== stored.clusterId) {

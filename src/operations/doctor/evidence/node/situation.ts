@@ -27,7 +27,9 @@ export interface Situation {
   /** The contents of the member's data directory. Undefined if the directory's path is unknown. */
   readonly stored: StoredData | undefined;
   /** The member list in the data directory. It is read only if the member has a log and serves no clients. */
-  readonly storedList: StoredList | UnreadData | undefined;
+  readonly storedList: StoredList | undefined;
+  /** Why the data directory, or the member list in it, cannot be read. */
+  readonly unread: UnreadData | undefined;
   /** The member's own answer, if it serves clients. */
   readonly own: (AnsweringMember & { readonly cluster: ClusterList }) | undefined;
   readonly isRunning: boolean;
@@ -51,14 +53,17 @@ interface PeerReport {
 export const situations = derived(async (facts) => (facts.node ? [await surveyNode(facts, facts.node)] : []));
 
 async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
+  const { now, clusterId, members } = facts;
   const settings = currentSettings(node);
   const stored = node.data?.read();
   const answering = (await facts.states()).filter(isAnswering);
-  const cluster = { clusterId: facts.clusterId, members: facts.members };
+  const cluster = { clusterId, members };
   const ownState = answering.find((state) => isOwn(state, cluster, stored, node));
   const own = ownState && { ...ownState, cluster };
-  const storedList = own === undefined && stored?.kind === 'member' ? node.data?.readList() : undefined;
-  const known = own?.cluster.members ?? (storedList?.kind === 'list' ? storedList.members : []);
+  const list = own === undefined && stored?.kind === 'member' ? node.data?.readList() : undefined;
+  const storedList = list?.kind === 'list' ? list : undefined;
+  const unread = [stored, list].find((each) => each !== undefined && 'error' in each);
+  const known = own?.cluster.members ?? storedList?.members ?? [];
   const ownId = own?.member.ID ?? (stored?.kind === 'member' ? stored.memberId : undefined);
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
   const ownUrls = [...advertised, ...(known.find(({ ID }) => ID === ownId)?.peerURLs ?? [])];
@@ -75,7 +80,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const related = given.filter(({ list }) => rankOf(list, stored, advertised) > 0 || stored?.kind === 'empty');
   const other = chooseCluster([...accounts, ...related], stored, advertised);
   const subject = localSubject(facts, node);
-  return { subject, node, now: facts.now, settings, stored, storedList, own, isRunning, asked, failures, other };
+  return { subject, node, now, settings, stored, storedList, unread, own, isRunning, asked, failures, other };
 }
 
 function isOwn(

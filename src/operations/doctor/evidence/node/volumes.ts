@@ -1,6 +1,6 @@
 /** Judges the free space on the file systems of the member's database and write-ahead log. */
 import { sizeInUseOf } from '../databases.ts';
-import { derived } from '../facts.ts';
+import { classified } from '../facts.ts';
 import type { Volume } from './local-node.ts';
 import { valueOf } from './settings.ts';
 import { type Situation, situations } from './situation.ts';
@@ -16,14 +16,12 @@ export const USUAL_WAL_BYTES = 8 * SEGMENT_BYTES;
 const LOW_SHARE = 0.05;
 
 /** `copyBytes` is the size of the second database that `defrag` or a snapshot from the leader writes. */
-export const volumes = derived(async (facts) => {
-  const [situation] = await situations(facts);
-  if (situation === undefined) return [];
+export const volumes = classified(situations, async (situation, facts) => {
   const inUseBytes = situation.own && (await sizeInUseOf(facts, situation.own.member));
   return (situation.node.data?.volumes() ?? []).map((volume) => {
     const copyBytes = volume.databaseBytes === 0 ? 0 : inUseBytes || volume.databaseBytes;
     const values = { path: volume.path, free_bytes: volume.freeBytes, total_bytes: volume.totalBytes };
-    return { ...situation, volume, copyBytes, values, kind: classify(situation, volume, copyBytes) };
+    return { volume, copyBytes, values, kind: classify(situation, volume, copyBytes) };
   });
 });
 
