@@ -71,10 +71,9 @@ export async function diagnoseLog(
 
 /** The report of a run that failed before it had the settings for a connection, so that there is no evidence at all. */
 export function reportWithoutEvidence(error: unknown, options: DoctorOptions, startMs: number): DoctorReport {
+  const skip: readonly CheckName[] = options.skip ?? [];
   const runs = selectChecks(options).map((check) =>
-    isAmong(check, options.skip)
-      ? leftOut(check)
-      : { check, observations: [withoutMemberList(error, check)], found: [] },
+    skip.includes(check) ? leftOut(check) : { check, observations: [withoutMemberList(error, check)], found: [] },
   );
   const overview = { time: new Date().toISOString(), members: [] };
   return { ...combine(runs), isOk: false, overview, tookMs: performance.now() - startMs };
@@ -99,11 +98,9 @@ type Examination = Pick<DoctorReport, 'results' | 'findings'>;
 export const examine = async (
   facts: Facts,
   checks: readonly CheckName[],
-  skip?: readonly CheckName[],
+  skip: readonly CheckName[] = [],
 ): Promise<Examination> =>
-  combine(await Promise.all(checks.map(async (check) => (isAmong(check, skip) ? leftOut(check) : run(facts, check)))));
-
-const isAmong = (check: CheckName, names: readonly CheckName[] = []): boolean => names.includes(check);
+  combine(await Promise.all(checks.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check)))));
 
 const leftOut = (check: CheckName): CheckRun => ({
   check,

@@ -9,7 +9,6 @@ import {
   type DoctorDependencies,
   type DoctorOptions,
   type DoctorReport,
-  type Facts,
   findOutWhyDown,
   gatherFacts,
   type OptionalCheckName,
@@ -55,16 +54,10 @@ type Options = DoctorOptions & {
   readonly isLogOnly: boolean;
 };
 
-async function assessUpgrade(
-  context: Context,
-  deps: DoctorDependencies,
-  facts: Facts,
-  report: DoctorReport,
-  { target, isStrict }: Options,
-) {
-  if (target === undefined) return { report, upgrade: undefined };
+async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Options) {
+  if (target === undefined) return undefined;
   const { upgradeRequest } = await import('../../command-parts/upgrade/facts.ts');
-  return checkUpgrade(deps, facts, report, { ...upgradeRequest(target, context.settings.local), isStrict });
+  return { ...upgradeRequest(target, settings.local), isStrict };
 }
 
 function failureReport(examined: DoctorReport, { target }: Options): Report {
@@ -129,7 +122,8 @@ async function run(context: Context, options: Options): Promise<number> {
     progress.show('no client request succeeds, so doctor is checking the peer ports, the metrics and the files');
   const diagnosed = await diagnose(facts, options, startMs).finally(() => progress.clear());
   if (failure) throw reportFailure(context, diagnosed, options, failure);
-  const { report, upgrade } = await assessUpgrade(context, deps, facts, diagnosed, options);
+  const request = await upgradeRequestOf(context, options);
+  const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
   const own = withObjectCounts(doctorReport(report), report);
   context.print.report(upgrade ? withUpgrade(own, upgrade) : own);
   return report.isOk ? ExitCode.Success : ExitCode.Error;

@@ -82,7 +82,7 @@ export const hash: Observer = async (facts) => {
   const hidden = (await facts.hiddenPeers())?.length === 0 ? [] : [behindProxy];
   const covered = hashes.map(({ member, compacted, revision }) => `${memberName(member)} ${compacted} to ${revision}`);
   const again = 'run doctor again; if the result is the same, a member has missed a compaction';
-  return [
+  const observed = [
     ...missing.map(({ member, error }) => {
       const fix = hasReason(error, 'deadline-exceeded') ? 'give it more time with --command-timeout=5m' : undefined;
       return unknown('hash-unavailable', `no hash: ${error}`, member, fix);
@@ -94,15 +94,8 @@ export const hash: Observer = async (facts) => {
     ...[...(await facts.states()).flatMap(notChecked), ...hidden].map((each) =>
       each.level === 'skipped' ? unknown('hash-unavailable', `no hash: ${each.text}`, each.subject, each.fix) : each,
     ),
-    ...(ranges.length < 2
-      ? []
-      : [
-          unknown(
-            'hashes-not-comparable',
-            `the hashes cover different revisions: ${covered.join(', ')}`,
-            undefined,
-            again,
-          ),
-        ]),
   ];
+  if (ranges.length < 2) return observed;
+  const text = `the hashes cover different revisions: ${covered.join(', ')}`;
+  return [...observed, unknown('hashes-not-comparable', text, undefined, again)];
 };

@@ -12,6 +12,7 @@ import { counted } from '../lists.ts';
 import { measured, notChecked, type Observation, type Observer, skipped, unknown } from './observation.ts';
 
 const AS_ROOT = 'run doctor as root';
+const MAY_FINISH = 'the deletion may still finish by itself. If it does not';
 
 export const certificates: Observer = async (facts) => [
   ...(await lifetimes(facts)).flatMap(({ kind, subject, values, daysLeft }) =>
@@ -80,16 +81,9 @@ export const objects: Observer = async (facts) => {
     return [skipped('no-objects', `there are no Kubernetes objects under ${registryRoots.join(', ')}`)];
   }
   const { terminatingNamespaces } = await import('../causes/objects/namespaces.ts');
-  const observed = terminatingNamespaces(survey, facts.now).flatMap(({ isStuck, text, fix }) =>
-    isStuck
-      ? []
-      : skipped(
-          'deletion-in-progress',
-          text,
-          undefined,
-          `the deletion may still finish by itself. If it does not, ${fix}`,
-        ),
-  );
+  const observed = terminatingNamespaces(survey, facts.now)
+    .filter(({ isStuck }) => !isStuck)
+    .map(({ text, fix }) => skipped('deletion-in-progress', text, undefined, `${MAY_FINISH}, ${fix}`));
   const { kms, ofOtherServers, others } = survey.notDecrypted;
   const skip = (count: number, noun: string, why: string, fix: string): void => {
     if (count > 0)

@@ -77,33 +77,19 @@ export const skipped = (code: keyof typeof SKIPS, text: string, subject?: Subjec
  * check.
  */
 export function notChecked(state: KnownMember): Observation[] {
-  const { member, problem, error, connection } = state;
+  const { member, problem, error, connection, defragmentation } = state;
   if (problem === undefined || problem === 'not-started') return [];
-  if (state.defragmentation === 'alone')
-    return [unknown('not-checked', 'not checked: it is being defragmented', member)];
-  if (state.defragmentation !== undefined)
-    return [skipped('defragmenting', 'is being defragmented, and answers again when that has finished', member)];
-  if (isOutOfReach(state))
-    return [
-      skipped(
-        'out-of-reach',
-        `cannot be reached from here, but is connected to ${connection?.witness}`,
-        member,
-        REACH_FIX,
-      ),
-    ];
-  if (problem === 'denied')
-    return [
-      unknown('permission-denied', `not checked: ${error.message}`, member, 'run doctor as a user with the role root'),
-    ];
-  const why = { unreachable: 'it does not answer', 'no-leader': 'a login needs a leader' };
-  return [
-    unknown(
-      'not-checked',
-      `not checked: ${problem === 'unreachable' || problem === 'no-leader' ? why[problem] : error.message}`,
-      member,
-    ),
+  const skip = (code: keyof typeof SKIPS, text: string, fix?: string) => [skipped(code, text, member, fix)];
+  const gap = (code: keyof typeof GAPS, why: string, fix?: string) => [
+    unknown(code, `not checked: ${why}`, member, fix),
   ];
+  if (defragmentation === 'alone') return gap('not-checked', 'it is being defragmented');
+  if (defragmentation) return skip('defragmenting', 'is being defragmented, and answers again when that has finished');
+  if (isOutOfReach(state))
+    return skip('out-of-reach', `cannot be reached from here, but is connected to ${connection?.witness}`, REACH_FIX);
+  if (problem === 'denied') return gap('permission-denied', error.message, 'run doctor as a user with the role root');
+  if (problem === 'unreachable') return gap('not-checked', 'it does not answer');
+  return gap('not-checked', problem === 'no-leader' ? 'a login needs a leader' : error.message);
 }
 
 /**
@@ -112,15 +98,11 @@ export function notChecked(state: KnownMember): Observation[] {
  */
 export const notCheckedInReach = (state: KnownMember): Observation[] => (isExcused(state) ? [] : notChecked(state));
 
-export const withoutMetrics = (member: Member, { error, isRuledOut }: MissingMetrics): Observation =>
-  isRuledOut
-    ? skipped(
-        'no-metrics',
-        'its metrics are not served at its client URL, and were not found elsewhere',
-        member,
-        METRICS_FIX,
-      )
-    : unknown('metrics-unreadable', `/metrics cannot be read: ${error}`, member);
+export function withoutMetrics(member: Member, { error, isRuledOut }: MissingMetrics): Observation {
+  if (!isRuledOut) return unknown('metrics-unreadable', `/metrics cannot be read: ${error}`, member);
+  const text = 'its metrics are not served at its client URL, and were not found elsewhere';
+  return skipped('no-metrics', text, member, METRICS_FIX);
+}
 
 /** @param what the missing figure, such as `its quota` */
 export const lacksMetric = (member: Member, what: string): Observation =>

@@ -61,11 +61,11 @@ function terminating(survey: Survey, name: string, namespace: JsonObject, now: D
   const objects = survey.leftovers.get(name) ?? [];
   const startMs = Date.parse(textAt(namespace, 'metadata', 'deletionTimestamp'));
   const obstacles = [
-    ...unavailableApis(survey.apiServices, now),
-    ...objectFinalizers(name, objects),
-    ...unconfirmedPods(name, objects, now),
-    ...ownFinalizers(name, namespace),
-  ];
+    unavailableApis(survey.apiServices, now),
+    objectFinalizers(name, objects),
+    unconfirmedPods(name, objects, now),
+    ownFinalizers(name, namespace),
+  ].filter((each) => each !== undefined);
   if (obstacles.length === 0) obstacles.push(idleController(namespace, objects));
   const commands = obstacles.flatMap((obstacle) => obstacle.commands);
   const fix = obstacles.map(({ advice }) => advice).join('. Also ') + commandLine(survey, commands);
@@ -80,18 +80,16 @@ function terminating(survey: Survey, name: string, namespace: JsonObject, now: D
 const isDown = (condition: JsonObject): boolean => condition['type'] === 'Available' && condition['status'] === 'False';
 
 /** The namespace controller must list every resource, so one extension API that is down stops all deletions. */
-function unavailableApis(apiServices: readonly JsonObject[], now: Date): Obstacle[] {
+function unavailableApis(apiServices: readonly JsonObject[], now: Date): Obstacle | undefined {
   const names = apiServices.filter((each) => objectsAt(each, 'status', 'conditions').some(isDown)).map(nameOf);
-  if (names.length === 0) return [];
+  if (names.length === 0) return undefined;
   const file = `apiservices-${timeInName(now)}.yaml`;
-  return [
-    {
-      text: `Kubernetes cannot list the objects of the unavailable APIService ${listSome(names)}`,
-      advice:
-        'start the server behind the APIService. If that server was uninstalled, save and delete the APIService, which removes that API from the cluster',
-      commands: [`${kubectl`get apiservice ${names} --output=yaml`} >> ${file}`, kubectl`delete apiservice ${names}`],
-    },
-  ];
+  return {
+    text: `Kubernetes cannot list the objects of the unavailable APIService ${listSome(names)}`,
+    advice:
+      'start the server behind the APIService. If that server was uninstalled, save and delete the APIService, which removes that API from the cluster',
+    commands: [`${kubectl`get apiservice ${names} --output=yaml`} >> ${file}`, kubectl`delete apiservice ${names}`],
+  };
 }
 
 /** The patch first tests the object's UID, so it fails in another cluster or on a new object with the same name. */
@@ -104,7 +102,7 @@ const finalizerPatch = (uid: string): string =>
 const FINALIZER_ADVICE =
   "start the controller that handles the finalizer. If the controller is gone for good, remove the finalizer. That completes the deletion without the controller's clean-up, so things like cloud resources stay behind";
 
-function objectFinalizers(namespace: string, objects: readonly Leftover[]): Obstacle[] {
+function objectFinalizers(namespace: string, objects: readonly Leftover[]): Obstacle | undefined {
   const hasPods = objects.some(({ resource }) => resource === 'pods');
   // This finalizer keeps a volume from being erased under a running Pod. Kubernetes removes it once the Pods are gone.
   const waitsForPods = ({ finalizers }: Leftover): boolean =>
@@ -112,30 +110,28 @@ function objectFinalizers(namespace: string, objects: readonly Leftover[]): Obst
   const held = objects.filter(
     (each) => each.finalizers.length > 0 && !Number.isNaN(each.deleteAtMs) && !waitsForPods(each),
   );
-  if (held.length === 0) return [];
+  if (held.length === 0) return undefined;
   const groups = [...groupBy(held, ({ finalizers }) => finalizers.join(' and '))];
   const repeat =
     held.length > MAX_NAMED ? ` (these are the first ${MAX_NAMED} objects; run doctor again for the rest)` : '';
-  return [
-    {
-      text: groups.map(([finalizers, group]) => `the finalizer ${finalizers} holds ${namesOf(group)}`).join('; '),
-      advice: FINALIZER_ADVICE + repeat,
-      commands: held
-        .slice(0, MAX_NAMED)
-        .map(
-          ({ resource, name, uid }) =>
-            kubectl`patch ${resource} ${name} --namespace=${namespace} --type=json --patch=${finalizerPatch(uid)}`,
-        ),
-    },
-  ];
+  return {
+    text: groups.map(([finalizers, group]) => `the finalizer ${finalizers} holds ${namesOf(group)}`).join('; '),
+    advice: FINALIZER_ADVICE + repeat,
+    commands: held
+      .slice(0, MAX_NAMED)
+      .map(
+        ({ resource, name, uid }) =>
+          kubectl`patch ${resource} ${name} --namespace=${namespace} --type=json --patch=${finalizerPatch(uid)}`,
+      ),
+  };
 }
 
-function unconfirmedPods(namespace: string, objects: readonly Leftover[], now: Date): Obstacle[] {
+function unconfirmedPods(namespace: string, objects: readonly Leftover[], now: Date): Obstacle | undefined {
   const pods = objects.filter(
     ({ resource, finalizers, deleteAtMs }) =>
       resource === 'pods' && finalizers.length === 0 && deleteAtMs <= now.getTime(),
   );
-  if (pods.length === 0) return [];
+  if (pods.length === 0) return undefined;
   const names = pods.map(({ name }) => name);
   // Newer Kubernetes releases delete the other objects only after the Pods, so their finalizers are not necessarily
   // stuck.
@@ -145,25 +141,23 @@ function unconfirmedPods(namespace: string, objects: readonly Leftover[], now: D
   const repeat = hasLaterFinalizers
     ? ' (objects with finalizers are deleted after the Pods, so run doctor again afterwards)'
     : '';
-  return [
-    {
-      text: `no kubelet has confirmed the termination of ${namesOf(pods)}`,
-      advice: `start the kubelet on the Pods' node. If the node is switched off for good, delete the Pods by force, which does not stop their containers${repeat}`,
-      commands: [kubectl`delete pods ${names} --namespace=${namespace} --force --grace-period=0`],
-    },
-  ];
+  return {
+    text: `no kubelet has confirmed the termination of ${namesOf(pods)}`,
+    advice: `start the kubelet on the Pods' node. If the node is switched off for good, delete the Pods by force, which does not stop their containers${repeat}`,
+    commands: [kubectl`delete pods ${names} --namespace=${namespace} --force --grace-period=0`],
+  };
 }
 
 /**
  * The fix never removes the finalizer `kubernetes`, because the namespace would then disappear and leave its objects
  * behind.
  */
-function ownFinalizers(name: string, namespace: JsonObject): Obstacle[] {
+function ownFinalizers(name: string, namespace: JsonObject): Obstacle | undefined {
   const uid = textAt(namespace, 'metadata', 'uid');
   const inMetadata = textsAt(namespace, 'metadata', 'finalizers');
   const inSpec = textsAt(namespace, 'spec', 'finalizers');
   const foreign = inSpec.filter((finalizer) => finalizer !== 'kubernetes');
-  if (inMetadata.length + foreign.length === 0) return [];
+  if (inMetadata.length + foreign.length === 0) return undefined;
   // Only the subresource `finalize` can change spec.finalizers. It also replaces the metadata, which clears
   // metadata.finalizers.
   const finalized = {
@@ -178,7 +172,7 @@ function ownFinalizers(name: string, namespace: JsonObject): Obstacle[] {
       ? `printf %s ${shellQuote(formatJson(finalized))} | ${kubectl`replace --raw=${path} -f -`}`
       : kubectl`patch namespace ${name} --type=json --patch=${finalizerPatch(uid)}`;
   const text = `the finalizer ${[...inMetadata, ...foreign].join(' and ')} blocks the deletion of the namespace itself`;
-  return [{ text, advice: FINALIZER_ADVICE, commands: [command] }];
+  return { text, advice: FINALIZER_ADVICE, commands: [command] };
 }
 
 function idleController(namespace: JsonObject, objects: readonly Leftover[]): Obstacle {
