@@ -23,28 +23,44 @@ export type Detections = Detection | false | undefined | readonly Detections[];
 
 export type Detector = (facts: Facts) => Detections | Promise<Detections>;
 
-export interface Cause {
-  readonly code: FindingCode;
-  /** A detection with a lower level is a mild form of the cause, and explains no symptom. */
-  readonly level: Level;
+/**
+ * The detectors, by the check that runs them, with the most exact first. If several checks find the cause in the same
+ * subject, only the first of these checks reports it.
+ */
+type Detectors = { readonly [Check in CheckName]?: Detector | readonly Detector[] };
+
+interface Description {
   /** The description in the manual's table of codes. */
   readonly summary: string;
   /** The symptoms that this cause can have. The symptoms of these symptoms need not be listed. */
-  readonly explains?: readonly FindingCode[];
+  readonly explains?: readonly FindingCode[] | undefined;
   /** Whether this symptom is left out if the check `node` or `log` finds a failure that explains it. */
-  readonly isLastResort?: true;
+  readonly isLastResort?: true | undefined;
   /** Whether the cause comes before all findings of its level, because their fixes would mislead or do harm. */
-  readonly comesFirst?: true;
+  readonly comesFirst?: true | undefined;
   /** Whether the cause comes after all findings of its level, because it is never the reason for an incident. */
-  readonly comesLast?: true;
-  /** Whether a healthy cluster can get this finding too. Advice never fails a run, even with `--strict`. */
-  readonly isAdvice?: true;
-  /**
-   * The detectors, by the check that runs them, with the most exact first. If several checks find the cause in the same
-   * subject, only the first of these checks reports it.
-   */
-  readonly detect: { readonly [Check in CheckName]?: Detector | readonly Detector[] };
+  readonly comesLast?: true | undefined;
 }
+
+export interface Cause extends Description {
+  readonly code: FindingCode;
+  /** A detection with a lower level is a mild form of the cause, and explains no symptom. */
+  readonly level: Level;
+  readonly isAdvice: boolean;
+  readonly detect: Detectors;
+}
+
+const definer =
+  (level: Level, isAdvice = false) =>
+  (code: FindingCode, definition: Description & Detectors): Cause => {
+    const { summary, explains, isLastResort, comesFirst, comesLast, ...detect } = definition;
+    return { code, level, isAdvice, summary, explains, isLastResort, comesFirst, comesLast, detect };
+  };
+
+export const failure = definer('fail');
+export const warning = definer('warn');
+/** A warning that a healthy cluster can get too. Advice never fails a run, even with `--strict`. */
+export const advisory = definer('warn', true);
 
 /** An item of evidence. Its subject and its values are the defaults for the detections that are made from it. */
 type Examined = object & Pick<Detection, 'subject' | 'values'>;

@@ -557,6 +557,9 @@ type Table = typeof rules;
 /** The names of the rules that propose a cause. */
 export type RuleName = { [Name in keyof Table]: Table[Name] extends { code: string } ? Name : never }[keyof Table];
 export type LogCode = Table[RuleName]['code'];
+export const logCodes: ReadonlySet<LogCode> = new Set(
+  Object.values(rules).flatMap((rule) => ('code' in rule ? rule.code : [])),
+);
 
 /** Phrases that only etcd's server writes. They are also looked for behind text that no format explains. */
 export const distinctive =

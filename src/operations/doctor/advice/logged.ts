@@ -1,7 +1,8 @@
 /** Turns what a log shows into detections. */
 import { etcdutl, formatMs, formatSize } from '../../../base/index.ts';
-import type { LogCode, LogEvent, LogLine } from '../../etcd-log/index.ts';
+import type { LogEvent, LogLine } from '../../etcd-log/index.ts';
 import { type Detection, type Detector, forEach } from '../cause.ts';
+import type { FindingCode } from '../codes.ts';
 import { type LoggedMember, type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { endTimeOf } from '../evidence/past-runs.ts';
 import { listSome } from '../lists.ts';
@@ -19,7 +20,7 @@ export function inspectCommand({ situation }: LoggedMember): string {
 }
 
 /** The detector of a cause that the log's rules can propose. */
-export const fromLog = (code: LogCode): Detector =>
+export const fromLog = (code: FindingCode): Detector =>
   forEach(loggedProblems, (problem) => problem.event.code === code && describe(problem));
 
 function describe({ member, event, reason, parties, isEnding, isMild, isGoneNow, symptom }: LoggedProblem): Detection {

@@ -2,8 +2,7 @@
 import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
-import { type Cause, forEach, when } from '../cause.ts';
+import { failure, forEach, warning, when } from '../cause.ts';
 import { answeringStates } from '../evidence/facts.ts';
 import { voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
@@ -28,138 +27,107 @@ function moveFix({ node: { settings, advice }, isRunning }: Situation, { host, c
 
 const isForOtherHosts = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
 
-export const addressNotOnNode: Cause = {
-  code: 'address-not-on-node',
-  level: 'fail',
+export const addressNotOnNode = failure('address-not-on-node', {
   summary: 'etcd listens at an address that the node lacks, or advertises an address where nothing answers.',
   explains: ['member-stopped', 'member-not-serving', 'peer-url-unreachable'],
-  detect: {
-    node: [
-      when(addressFaults, 'cannot-listen', (fault) => ({
-        text: `it listens at ${fault.host}, which is not an address of this node, so ${fault.isRunning ? 'its next start fails' : 'etcd does not start'} with "cannot assign requested address"`,
-        fix: moveFix(fault, fault),
-        values: { host: fault.host },
-      })),
-      when(addressFaults, 'advertised-dead', (fault) => {
-        const { node, settings, flag, listenFlag, url, move } = fault;
-        const { advice } = node;
-        const listened = listOf(settings, listenFlag).join(',');
-        const reachable = listOf(settings, listenFlag).filter(isForOtherHosts).join(',');
-        // Do not suggest listening at an advertised localhost address, because that would not help clients on other
-        // hosts.
-        const agree =
-          flag === 'advertise-client-urls' && isLoopback(hostOf(url)) && reachable !== ''
-            ? `${advice.change({ [flag]: reachable })}; then ${advice.restart}`
-            : `make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${url}` })}`;
-        const text = `its --${flag} has ${url}, where nothing answers; the member listens at ${listened}`;
-        return { level: 'warn', text, fix: move ? moveFix(fault, move) : agree, values: { host: hostOf(url) } };
-      }),
-    ],
-    log: fromLog('address-not-on-node'),
-  },
-};
+  node: [
+    when(addressFaults, 'cannot-listen', (fault) => ({
+      text: `it listens at ${fault.host}, which is not an address of this node, so ${fault.isRunning ? 'its next start fails' : 'etcd does not start'} with "cannot assign requested address"`,
+      fix: moveFix(fault, fault),
+      values: { host: fault.host },
+    })),
+    when(addressFaults, 'advertised-dead', (fault) => {
+      const { node, settings, flag, listenFlag, url, move } = fault;
+      const { advice } = node;
+      const listened = listOf(settings, listenFlag).join(',');
+      const reachable = listOf(settings, listenFlag).filter(isForOtherHosts).join(',');
+      // Do not suggest listening at an advertised localhost address, because that would not help clients on other
+      // hosts.
+      const agree =
+        flag === 'advertise-client-urls' && isLoopback(hostOf(url)) && reachable !== ''
+          ? `${advice.change({ [flag]: reachable })}; then ${advice.restart}`
+          : `make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${url}` })}`;
+      const text = `its --${flag} has ${url}, where nothing answers; the member listens at ${listened}`;
+      return { level: 'warn', text, fix: move ? moveFix(fault, move) : agree, values: { host: hostOf(url) } };
+    }),
+  ],
+});
 
-export const portInUse: Cause = {
-  code: 'port-in-use',
-  level: 'fail',
+export const portInUse = failure('port-in-use', {
   summary: "Another program uses one of etcd's ports.",
   explains: ['member-stopped'],
-  detect: {
-    node: when(addressFaults, 'port-taken', ({ node, url }) => ({
-      text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
-      fix: `stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
-    })),
-    log: fromLog('port-in-use'),
-  },
-};
+  node: when(addressFaults, 'port-taken', ({ node, url }) => ({
+    text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
+    fix: `stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
+  })),
+});
 
 /** Patroni and other clients replace their endpoints with the client URLs from the member list. */
-export const clientUrlLocal: Cause = {
-  code: 'client-url-local',
-  level: 'warn',
+export const clientUrlLocal = warning('client-url-local', {
   summary: 'A member advertises only `localhost` or `0.0.0.0` to clients on other hosts.',
-  detect: {
-    members: forEach(answeringStates, ({ member, endpoint }) => {
-      const { clientURLs } = member;
-      const reached = addressOf(endpoint);
-      if (!reached || isLocalhost(endpoint) || !hasStarted(member) || !clientURLs.every(isLocalhost)) return false;
-      const scheme = reached.scheme ?? addressOf(clientURLs[0] ?? '')?.scheme ?? 'http';
-      const url = urlOf(scheme, reached.host, reached.port);
-      return {
-        text: `answers at ${endpoint}, but advertises only ${clientURLs.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
-        fix: `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', url)}`,
-        values: idOf(member),
-      };
-    }),
-  },
-};
+  members: forEach(answeringStates, ({ member, endpoint }) => {
+    const { clientURLs } = member;
+    const reached = addressOf(endpoint);
+    if (!reached || isLocalhost(endpoint) || !hasStarted(member) || !clientURLs.every(isLocalhost)) return false;
+    const scheme = reached.scheme ?? addressOf(clientURLs[0] ?? '')?.scheme ?? 'http';
+    const url = urlOf(scheme, reached.host, reached.port);
+    return {
+      text: `answers at ${endpoint}, but advertises only ${clientURLs.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
+      fix: `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', url)}`,
+      values: idOf(member),
+    };
+  }),
+});
 
-export const wrongMember: Cause = {
-  code: 'wrong-member',
-  level: 'fail',
+export const wrongMember = failure('wrong-member', {
   summary:
     "Another member answers at a member's client URL, or a member's log shows calls from a peer that is unknown or removed.",
-  detect: {
-    members: when(voterConditions, 'other-member-answers', ({ endpoint, error }) => ({
-      text: `does not answer at ${endpoint}: ${error.summary()}`,
-      fix: 'correct its --advertise-client-urls, or name each member in --endpoints',
-    })),
-    log: fromLog('wrong-member'),
-  },
-};
+  members: when(voterConditions, 'other-member-answers', ({ endpoint, error }) => ({
+    text: `does not answer at ${endpoint}: ${error.summary()}`,
+    fix: 'correct its --advertise-client-urls, or name each member in --endpoints',
+  })),
+});
 
-export const endpointUnreachable: Cause = {
-  code: 'endpoint-unreachable',
-  level: 'fail',
+export const endpointUnreachable = failure('endpoint-unreachable', {
   summary: 'A given endpoint does not answer, and no member advertises it.',
-  detect: {
-    members: async (facts) =>
-      (await facts.unlisted()).map(({ endpoint, answer }) => {
-        if (!(answer instanceof ClientError) || isDenied(answer)) return false;
-        // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although
-        // it may be right.
-        const fix = facts.members.every(hasStarted)
-          ? `correct --endpoints: no member advertises this address. A member that was removed ("permanently removed") can come back with an empty data directory, after you run: ${etcdctl`member add NAME --peer-urls=PEER-URL`}`
-          : 'start the new member if this is its address, or correct --endpoints';
-        return { text: `the endpoint ${endpoint} does not answer: ${answer.summary()}`, fix };
-      }),
-  },
-};
+  members: async (facts) =>
+    (await facts.unlisted()).map(({ endpoint, answer }) => {
+      if (!(answer instanceof ClientError) || isDenied(answer)) return false;
+      // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although
+      // it may be right.
+      const fix = facts.members.every(hasStarted)
+        ? `correct --endpoints: no member advertises this address. A member that was removed ("permanently removed") can come back with an empty data directory, after you run: ${etcdctl`member add NAME --peer-urls=PEER-URL`}`
+        : 'start the new member if this is its address, or correct --endpoints';
+      return { text: `the endpoint ${endpoint} does not answer: ${answer.summary()}`, fix };
+    }),
+});
 
-export const endpointNotAMember: Cause = {
-  code: 'endpoint-not-a-member',
-  level: 'fail',
+export const endpointNotAMember = failure('endpoint-not-a-member', {
   summary: 'A given endpoint answers, but is not a member of the cluster.',
-  detect: {
-    members: async (facts) =>
-      (await facts.unlisted()).map(({ endpoint, answer }) => {
-        if (answer instanceof ClientError) return false;
-        const { cluster_id = 0n, member_id } = answer.header ?? {};
-        const isOfCluster = cluster_id === facts.clusterId;
-        if (isOfCluster && (facts.isBehindProxy || facts.members.some(({ ID }) => ID === member_id))) return false;
-        // A restore changes the cluster ID, so a member that was left out of the restore answers with the old ID.
-        const fix = `correct --endpoints${isOfCluster ? '' : ', or check that no member was left out of a restore'}`;
-        return { text: `the endpoint ${endpoint} is not a member of this cluster`, fix };
-      }),
-  },
-};
+  members: async (facts) =>
+    (await facts.unlisted()).map(({ endpoint, answer }) => {
+      if (answer instanceof ClientError) return false;
+      const { cluster_id = 0n, member_id } = answer.header ?? {};
+      const isOfCluster = cluster_id === facts.clusterId;
+      if (isOfCluster && (facts.isBehindProxy || facts.members.some(({ ID }) => ID === member_id))) return false;
+      // A restore changes the cluster ID, so a member that was left out of the restore answers with the old ID.
+      const fix = `correct --endpoints${isOfCluster ? '' : ', or check that no member was left out of a restore'}`;
+      return { text: `the endpoint ${endpoint} is not a member of this cluster`, fix };
+    }),
+});
 
 // The members of our sandbox use no network. Their peer URLs are in the domain `invalid`, which never resolves.
 const isExposed = (url: string): boolean =>
   url.startsWith('http:') && !isLoopback(hostOf(url)) && !hostOf(url).endsWith('.invalid');
 
-export const plaintext: Cause = {
-  code: 'plaintext',
-  level: 'warn',
+export const plaintext = warning('plaintext', {
   summary: 'Requests or data cross a network without TLS.',
   comesLast: true,
-  detect: {
-    transport: ({ members }) =>
-      members.map((member) => {
-        const plain = [...member.clientURLs, ...member.peerURLs].filter(isExposed);
-        const fix =
-          'start it with --cert-file=FILE, --key-file=FILE, --peer-cert-file=FILE, --peer-key-file=FILE and https:// URLs';
-        return plain.length > 0 && { subject: member, text: `is reached in plaintext: ${plain.join(', ')}`, fix };
-      }),
-  },
-};
+  transport: ({ members }) =>
+    members.map((member) => {
+      const plain = [...member.clientURLs, ...member.peerURLs].filter(isExposed);
+      const fix =
+        'start it with --cert-file=FILE, --key-file=FILE, --peer-cert-file=FILE, --peer-key-file=FILE and https:// URLs';
+      return plain.length > 0 && { subject: member, text: `is reached in plaintext: ${plain.join(', ')}`, fix };
+    }),
+});

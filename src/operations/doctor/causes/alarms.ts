@@ -1,9 +1,8 @@
 /** Alarms, which stop writes until they are disarmed. Since etcd 3.4, a member lists them even without a leader. */
 import { etcdctl } from '../../../base/index.ts';
 import { formerMemberFix, isLockAlarm, LOCK_ALARM_NAME } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { nospaceFix } from '../advice/quota.ts';
-import { type Cause, when } from '../cause.ts';
+import { failure, when } from '../cause.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 
@@ -18,43 +17,30 @@ const alarms = async (facts: Facts) =>
     };
   });
 
-export const alarmNospace: Cause = {
-  code: 'alarm-nospace',
-  level: 'fail',
+export const alarmNospace = failure('alarm-nospace', {
   summary: 'A database has reached its quota, and writes are refused.',
   explains: ['quota-nearly-full'],
-  detect: {
-    alarms: when(alarms, 'NOSPACE', async (_, facts) => ({
-      text: 'alarm NOSPACE: the database has reached its quota, and writes are refused',
-      fix: await nospaceFix(facts),
-    })),
-    log: fromLog('alarm-nospace'),
-  },
-};
+  alarms: when(alarms, 'NOSPACE', async (_, facts) => ({
+    text: 'alarm NOSPACE: the database has reached its quota, and writes are refused',
+    fix: await nospaceFix(facts),
+  })),
+});
 
-export const alarmCorrupt: Cause = {
-  code: 'alarm-corrupt',
-  level: 'fail',
+export const alarmCorrupt = failure('alarm-corrupt', {
   summary: "etcd has found that the members' data differ, and writes are refused.",
   explains: ['read-failed'],
-  detect: {
-    alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember }) => {
-      if (isOfFormerMember)
-        return { text: 'alarm CORRUPT of a former member: writes are refused', fix: formerMemberFix() };
-      const fix = `remove the member that differs, and add it again without data. This command finds that member, but makes each member read all its data: ${etcdctl`endpoint hashkv --cluster`}`;
-      return { text: 'alarm CORRUPT: the data of the members differ', fix };
-    }),
-  },
-};
+  alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember }) => {
+    if (isOfFormerMember)
+      return { text: 'alarm CORRUPT of a former member: writes are refused', fix: formerMemberFix() };
+    const fix = `remove the member that differs, and add it again without data. This command finds that member, but makes each member read all its data: ${etcdctl`endpoint hashkv --cluster`}`;
+    return { text: 'alarm CORRUPT: the data of the members differ', fix };
+  }),
+});
 
-export const alarmOther: Cause = {
-  code: 'alarm-other',
-  level: 'fail',
+export const alarmOther = failure('alarm-other', {
   summary: 'An alarm of an unknown kind is active.',
-  detect: {
-    alarms: when(alarms, 'other', ({ values }) => ({
-      text: `alarm ${values.alarm}: writes may be refused`,
-      fix: etcdctl`alarm list`,
-    })),
-  },
-};
+  alarms: when(alarms, 'other', ({ values }) => ({
+    text: `alarm ${values.alarm}: writes may be refused`,
+    fix: etcdctl`alarm list`,
+  })),
+});

@@ -1,126 +1,102 @@
 /** The node's data directory, and the file system that it is on. */
 import { etcdutl, formatSize, printable, systemCommand } from '../../../base/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
-import { type Cause, type Detection, forEach, when } from '../cause.ts';
+import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
 import type { SpaceUser, Volume } from '../evidence/node/local-node.ts';
 import { hasQuorum, type Situation, situations } from '../evidence/node/situation.ts';
 import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volumes.ts';
 import { timeText } from '../times.ts';
 
-export const dataNotWritable: Cause = {
-  code: 'data-not-writable',
-  level: 'fail',
+export const dataNotWritable = failure('data-not-writable', {
   summary: "etcd's user cannot open the member's files, as after a restore by root.",
   explains: ['member-stopped'],
-  detect: {
-    node: forEach(situations, ({ node, isRunning }) => {
-      const problem = node.writeProblem();
-      return (
-        problem && {
-          text: `${problem.text}, so ${isRunning ? 'its next start fails' : 'etcd does not start'}`,
-          fix: isRunning ? problem.fix : `run \`${problem.fix}\`; then ${node.advice.start}`,
-        }
-      );
-    }),
-    log: fromLog('data-not-writable'),
-  },
-};
+  node: forEach(situations, ({ node, isRunning }) => {
+    const problem = node.writeProblem();
+    return (
+      problem && {
+        text: `${problem.text}, so ${isRunning ? 'its next start fails' : 'etcd does not start'}`,
+        fix: isRunning ? problem.fix : `run \`${problem.fix}\`; then ${node.advice.start}`,
+      }
+    );
+  }),
+});
 
-export const dataUnreadable: Cause = {
-  code: 'data-unreadable',
-  level: 'fail',
+export const dataUnreadable = failure('data-unreadable', {
   summary: "The member's write-ahead log or database is damaged.",
   explains: ['member-stopped'],
-  detect: {
-    node: forEach(situations, (situation) => {
-      const { node, stored, storedList, unread, other, isRunning } = situation;
-      const { data } = node;
-      if (data === undefined) return false;
-      const inspect = etcdutl`inspect ${data.path} ${{ walDir: data.walDir }}`;
-      if (unread?.kind === 'damaged')
-        return { text: `its data is damaged: ${unread.error}`, fix: `while etcd is stopped: ${inspect}` };
-      const gap = !isRunning && storedList !== undefined ? data.databaseGap() : undefined;
-      if (gap === undefined) return false;
-      const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
-      return {
-        text: `its data is damaged: ${gap}, so etcd does not start with "snapshot file doesn't exist"`,
-        fix:
-          other && entry && hasQuorum(other)
-            ? rejoinHere(situation, other, entry)
-            : `keep its files, and follow the steps that this prints: ${inspect}`,
-      };
-    }),
-    log: fromLog('data-unreadable'),
-  },
-};
+  node: forEach(situations, (situation) => {
+    const { node, stored, storedList, unread, other, isRunning } = situation;
+    const { data } = node;
+    if (data === undefined) return false;
+    const inspect = etcdutl`inspect ${data.path} ${{ walDir: data.walDir }}`;
+    if (unread?.kind === 'damaged')
+      return { text: `its data is damaged: ${unread.error}`, fix: `while etcd is stopped: ${inspect}` };
+    const gap = !isRunning && storedList !== undefined ? data.databaseGap() : undefined;
+    if (gap === undefined) return false;
+    const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
+    return {
+      text: `its data is damaged: ${gap}, so etcd does not start with "snapshot file doesn't exist"`,
+      fix:
+        other && entry && hasQuorum(other)
+          ? rejoinHere(situation, other, entry)
+          : `keep its files, and follow the steps that this prints: ${inspect}`,
+    };
+  }),
+});
 
-export const dataLocked: Cause = {
-  code: 'data-locked',
-  level: 'fail',
+export const dataLocked = failure('data-locked', {
   summary: "Another process holds the lock on the member's database.",
   explains: ['member-stopped', 'member-not-serving'],
-  detect: {
-    node: forEach(situations, ({ node, own, isRunning }) => {
-      // If the member runs but its process was not recognised, the process that holds the database's file lock is
-      // probably the member itself. The lock is then not reported.
-      const isProcessKnown = node.process !== undefined || (node.isStopped && !isRunning);
-      const holder = own === undefined && isProcessKnown ? node.data?.lockHolder() : undefined;
-      if (holder === undefined) return false;
-      const { pid, name } = holder;
-      return {
-        text: `process ${pid} (${printable(name)}) holds the lock on its database, and etcd serves nothing until it gets that lock`,
-        fix: inTurn(
-          `let process ${pid} finish, or stop it with \`${systemCommand('kill', String(pid))}\``,
-          isRunning ? undefined : node.advice.start,
-        ),
-        values: { pid },
-      };
-    }),
-    log: fromLog('data-locked'),
-  },
-};
+  node: forEach(situations, ({ node, own, isRunning }) => {
+    // If the member runs but its process was not recognised, the process that holds the database's file lock is
+    // probably the member itself. The lock is then not reported.
+    const isProcessKnown = node.process !== undefined || (node.isStopped && !isRunning);
+    const holder = own === undefined && isProcessKnown ? node.data?.lockHolder() : undefined;
+    if (holder === undefined) return false;
+    const { pid, name } = holder;
+    return {
+      text: `process ${pid} (${printable(name)}) holds the lock on its database, and etcd serves nothing until it gets that lock`,
+      fix: inTurn(
+        `let process ${pid} finish, or stop it with \`${systemCommand('kill', String(pid))}\``,
+        isRunning ? undefined : node.advice.start,
+      ),
+      values: { pid },
+    };
+  }),
+});
 
-export const dataInMemory: Cause = {
-  code: 'data-in-memory',
-  level: 'warn',
+export const dataInMemory = warning('data-in-memory', {
   summary: 'The database or the write-ahead log is on a tmpfs or ramfs, and is lost when the node restarts.',
-  detect: {
-    node: forEach(volumes, ({ node: { advice }, stored, volume: { path, isInMemory } }) => {
-      if (!isInMemory || stored?.kind !== 'member') return false;
-      return {
-        text: `${path} is on a file system in memory, so the member loses its data when the node restarts`,
-        fix: inTurn(
-          advice.stop,
-          `copy ${path} to a disk with \`cp -a\`, and change etcd's definition to use the copy`,
-          advice.start,
-        ),
-        values: { path },
-      };
-    }),
-  },
-};
+  node: forEach(volumes, ({ node: { advice }, stored, volume: { path, isInMemory } }) => {
+    if (!isInMemory || stored?.kind !== 'member') return false;
+    return {
+      text: `${path} is on a file system in memory, so the member loses its data when the node restarts`,
+      fix: inTurn(
+        advice.stop,
+        `copy ${path} to a disk with \`cp -a\`, and change etcd's definition to use the copy`,
+        advice.start,
+      ),
+      values: { path },
+    };
+  }),
+});
 
 /** The caches of such an API server hold revisions that are newer than the restored data. */
-export const apiServerNotRestarted: Cause = {
-  code: 'api-server-not-restarted',
-  level: 'warn',
+export const apiServerNotRestarted = warning('api-server-not-restarted', {
   summary: "The node's API server has not been restarted since the data directory was restored.",
-  detect: {
-    node: forEach(situations, ({ node: { apiServer }, settings, stored }) => {
-      const restoredAt = stored?.kind === 'member' ? stored.restoredAt : undefined;
-      if (apiServer?.startedAt === undefined || restoredAt === undefined || apiServer.startedAt >= restoredAt)
-        return false;
-      if (ownServers(apiServer, settings).length === 0) return false;
-      return {
-        text: `its data was restored at ${timeText(restoredAt)}, but the API server has run since ${timeText(apiServer.startedAt)}, so it may serve objects from before the restore`,
-        fix: 'restart kube-apiserver, kube-controller-manager and kube-scheduler on every control plane node, and then the kubelets',
-      };
-    }),
-  },
-};
+  node: forEach(situations, ({ node: { apiServer }, settings, stored }) => {
+    const restoredAt = stored?.kind === 'member' ? stored.restoredAt : undefined;
+    if (apiServer?.startedAt === undefined || restoredAt === undefined || apiServer.startedAt >= restoredAt)
+      return false;
+    if (ownServers(apiServer, settings).length === 0) return false;
+    return {
+      text: `its data was restored at ${timeText(restoredAt)}, but the API server has run since ${timeText(apiServer.startedAt)}, so it may serve objects from before the restore`,
+      fix: 'restart kube-apiserver, kube-controller-manager and kube-scheduler on every control plane node, and then the kubelets',
+    };
+  }),
+});
 
 function stepFor({ kind, path, bytes }: SpaceUser): string {
   const size = formatSize(bytes);
@@ -144,42 +120,30 @@ function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: stri
   return { text, fix };
 }
 
-export const diskNearlyFull: Cause = {
-  code: 'disk-nearly-full',
-  level: 'fail',
+export const diskNearlyFull = failure('disk-nearly-full', {
   summary: "The file system of the member's data is full, or can fill up before the database reaches its quota.",
   explains: ['member-stopped'],
-  detect: {
-    node: [
-      when(volumes, 'no-inodes', ({ volume }) => ({
-        text: `the file system of ${volume.path} has no free inodes, so etcd exits with "no space left on device"`,
-        fix: 'delete small files that are no longer needed on that file system',
-      })),
-      when(volumes, 'full', (found) =>
-        lowSpace(
-          found,
-          `; etcd needs ${formatSize(SEGMENT_BYTES)} at a time, and exits with "no space left on device"`,
-        ),
-      ),
-      when(volumes, 'low', (found) => ({
-        ...lowSpace(found, ', so the disk can fill up before the database reaches its quota'),
-        level: 'warn',
-      })),
-    ],
-    log: fromLog('disk-nearly-full'),
-  },
-};
-
-export const noRoomForDefrag: Cause = {
-  code: 'no-room-for-defrag',
-  level: 'warn',
-  summary: 'The file system has no room for a second copy of the database.',
-  detect: {
-    node: when(volumes, 'no-room-for-copy', (found) =>
-      lowSpace(
-        found,
-        `, which leaves no room for defrag or a snapshot from the leader: each writes a second database of about ${formatSize(found.copyBytes)}`,
-      ),
+  node: [
+    when(volumes, 'no-inodes', ({ volume }) => ({
+      text: `the file system of ${volume.path} has no free inodes, so etcd exits with "no space left on device"`,
+      fix: 'delete small files that are no longer needed on that file system',
+    })),
+    when(volumes, 'full', (found) =>
+      lowSpace(found, `; etcd needs ${formatSize(SEGMENT_BYTES)} at a time, and exits with "no space left on device"`),
     ),
-  },
-};
+    when(volumes, 'low', (found) => ({
+      ...lowSpace(found, ', so the disk can fill up before the database reaches its quota'),
+      level: 'warn',
+    })),
+  ],
+});
+
+export const noRoomForDefrag = warning('no-room-for-defrag', {
+  summary: 'The file system has no room for a second copy of the database.',
+  node: when(volumes, 'no-room-for-copy', (found) =>
+    lowSpace(
+      found,
+      `, which leaves no room for defrag or a snapshot from the leader: each writes a second database of about ${formatSize(found.copyBytes)}`,
+    ),
+  ),
+});

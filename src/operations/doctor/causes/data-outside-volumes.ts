@@ -1,31 +1,27 @@
 import { etcdctl, systemCommand } from '../../../base/index.ts';
-import { type Cause, forEach } from '../cause.ts';
+import { failure, forEach } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
 import { timeInName } from '../times.ts';
 
-export const dataOutsideVolumes: Cause = {
-  code: 'data-outside-volumes',
-  level: 'fail',
+export const dataOutsideVolumes = failure('data-outside-volumes', {
   summary: "The data directory is outside every volume of etcd's container, so the next restart erases it.",
   explains: ['member-stopped'],
   // Many other fixes restart etcd.
   comesFirst: true,
-  detect: {
-    node: forEach(situations, ({ node: { unmountedData, data, settings, isGenerated }, own, now }) => {
-      if (unmountedData === undefined || (isGenerated && !unmountedData.isInUse)) return false;
-      const { path, isInUse } = unmountedData;
-      const mount = `mount the node's folder with the data that you want at ${path} (in a manifest: hostPath and mountPath)`;
-      if (!isInUse) {
-        const text = `${settings.source} has the data directory ${path}, which is outside every volume of the container, so etcd starts without data and loses its writes at each restart`;
-        return { text, fix: mount, values: { path } };
-      }
-      const copy = `in-container-${timeInName(now)}`;
-      const save = own ? etcdctl`snapshot save ${copy}.db` : systemCommand('cp', '-a', data?.path ?? path, copy);
-      return {
-        text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data`,
-        fix: `before you restart etcd or edit its definition, save the data with \`${save}\`; then ${mount}`,
-        values: { path },
-      };
-    }),
-  },
-};
+  node: forEach(situations, ({ node: { unmountedData, data, settings, isGenerated }, own, now }) => {
+    if (unmountedData === undefined || (isGenerated && !unmountedData.isInUse)) return false;
+    const { path, isInUse } = unmountedData;
+    const mount = `mount the node's folder with the data that you want at ${path} (in a manifest: hostPath and mountPath)`;
+    if (!isInUse) {
+      const text = `${settings.source} has the data directory ${path}, which is outside every volume of the container, so etcd starts without data and loses its writes at each restart`;
+      return { text, fix: mount, values: { path } };
+    }
+    const copy = `in-container-${timeInName(now)}`;
+    const save = own ? etcdctl`snapshot save ${copy}.db` : systemCommand('cp', '-a', data?.path ?? path, copy);
+    return {
+      text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data`,
+      fix: `before you restart etcd or edit its definition, save the data with \`${save}\`; then ${mount}`,
+      values: { path },
+    };
+  }),
+});

@@ -3,7 +3,7 @@ import { etcdctl, formatSize } from '../../../base/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { compactionFix, writerFix, writerText } from '../../growth/index.ts';
 import { defragFix, fixForFullKeys, keysFix, largerQuotaFix, nospaceFix } from '../advice/quota.ts';
-import { type Cause, forEach, when } from '../cause.ts';
+import { forEach, warning, when } from '../cause.ts';
 import { activeAlarms, databaseGrowth, quotas, SHARES, sizeInUseOf, sizesInUse } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { levelOf } from '../evidence/latency.ts';
@@ -25,91 +25,71 @@ async function quotaFix(facts: Facts, member: Member, quota: number): Promise<st
   return (await largerQuotaFix(facts)) ?? (await fixForFullKeys(facts)) ?? compact;
 }
 
-export const quotaNearlyFull: Cause = {
-  code: 'quota-nearly-full',
-  level: 'warn',
+export const quotaNearlyFull = warning('quota-nearly-full', {
   summary: 'A database takes 80% of its quota. From 95% on, this is a failure.',
-  detect: {
-    quota: forEach(quotas, async ({ subject, size, figure: quota = 0 }, facts) => {
-      const percent = quota > 0 ? Math.floor((size / quota) * 100) : 0;
-      const level = levelOf(percent, QUOTA_LIMITS);
-      const text = `${formatSize(size)} of ${formatSize(quota)} used (${percent}%); at 100% writes are refused`;
-      return level && { level, text, fix: await quotaFix(facts, subject, quota), values: { size, quota } };
-    }),
-  },
-};
+  quota: forEach(quotas, async ({ subject, size, figure: quota = 0 }, facts) => {
+    const percent = quota > 0 ? Math.floor((size / quota) * 100) : 0;
+    const level = levelOf(percent, QUOTA_LIMITS);
+    const text = `${formatSize(size)} of ${formatSize(quota)} used (${percent}%); at 100% writes are refused`;
+    return level && { level, text, fix: await quotaFix(facts, subject, quota), values: { size, quota } };
+  }),
+});
 
-export const spaceReclaimable: Cause = {
-  code: 'space-reclaimable',
-  level: 'warn',
+export const spaceReclaimable = warning('space-reclaimable', {
   summary: '`defrag` would free at least 45% of a database file, and at least 100 MiB.',
   explains: ['quota-nearly-full'],
-  detect: {
-    space: forEach(sizesInUse, ({ subject, size, figure: inUse = size }) => {
-      const free = size - inUse;
-      if (free * 100 < WORTHWHILE.percent * size || free < WORTHWHILE.bytes) return false;
-      const text = `${formatSize(free)} of ${formatSize(size)} could be freed by a defragmentation`;
-      return { text, fix: defragFix(subject), values: { size, free } };
-    }),
-  },
-};
+  space: forEach(sizesInUse, ({ subject, size, figure: inUse = size }) => {
+    const free = size - inUse;
+    if (free * 100 < WORTHWHILE.percent * size || free < WORTHWHILE.bytes) return false;
+    const text = `${formatSize(free)} of ${formatSize(size)} could be freed by a defragmentation`;
+    return { text, fix: defragFix(subject), values: { size, free } };
+  }),
+});
 
 const most = (inUse: number): string => `most of the ${formatSize(inUse)} in use`;
 
-export const keysFillQuota: Cause = {
-  code: 'keys-fill-quota',
-  level: 'warn',
+export const keysFillQuota = warning('keys-fill-quota', {
   summary: 'The current keys take 80% of the quota.',
   explains: ['quota-nearly-full'],
-  detect: {
-    growth: when(databaseGrowth, 'keys', async ({ growth, inUse, share, fileShare }, facts) => {
-      // If the file has already reached the quota, use the lower threshold, because the reported size in use lags behind
-      // the file size.
-      if (share < (fileShare >= 1 ? SHARES.history : SHARES.full)) return false;
-      const text = `the ${growth.keys} current keys take ${most(inUse)}, so a compaction frees little${writerText(growth)}`;
-      return { text, fix: (await largerQuotaFix(facts)) ?? keysFix(growth) };
-    }),
-  },
-};
+  growth: when(databaseGrowth, 'keys', async ({ growth, inUse, share, fileShare }, facts) => {
+    // If the file has already reached the quota, use the lower threshold, because the reported size in use lags behind
+    // the file size.
+    if (share < (fileShare >= 1 ? SHARES.history : SHARES.full)) return false;
+    const text = `the ${growth.keys} current keys take ${most(inUse)}, so a compaction frees little${writerText(growth)}`;
+    return { text, fix: (await largerQuotaFix(facts)) ?? keysFix(growth) };
+  }),
+});
 
-export const runawayWriter: Cause = {
-  code: 'runaway-writer',
-  level: 'warn',
+export const runawayWriter = warning('runaway-writer', {
   summary: 'The history takes half of the quota, although it is compacted.',
   explains: ['quota-nearly-full'],
-  detect: {
-    growth: when(databaseGrowth, 'history', ({ growth, inUse, share }) => {
-      const { isAutomatic, runs = 0 } = growth.compaction;
-      // Until the first compaction has run, warn only if the database is nearly full. Before then, its size does not
-      // show how much is written between two compactions.
-      if (!isAutomatic || share < (runs === 0 ? SHARES.full : SHARES.history)) return false;
-      return {
-        text: `compaction is on, but the last ${growth.revisions} revisions take ${most(inUse)}${writerText(growth)}`,
-        fix: writerFix(growth),
-      };
-    }),
-  },
-};
+  growth: when(databaseGrowth, 'history', ({ growth, inUse, share }) => {
+    const { isAutomatic, runs = 0 } = growth.compaction;
+    // Until the first compaction has run, warn only if the database is nearly full. Before then, its size does not
+    // show how much is written between two compactions.
+    if (!isAutomatic || share < (runs === 0 ? SHARES.full : SHARES.history)) return false;
+    return {
+      text: `compaction is on, but the last ${growth.revisions} revisions take ${most(inUse)}${writerText(growth)}`,
+      fix: writerFix(growth),
+    };
+  }),
+});
 
-export const noAutoCompaction: Cause = {
-  code: 'no-auto-compaction',
-  level: 'warn',
+export const noAutoCompaction = warning('no-auto-compaction', {
   summary: 'The history is not compacted automatically, and takes 25% of the quota or 100 MiB.',
   explains: ['quota-nearly-full'],
-  detect: {
-    growth: when(databaseGrowth, 'history', ({ growth, inUse, share, fileShare, hours }) => {
-      const { isAutomatic, revision, runs = 0 } = growth.compaction;
-      // Rare compactions are accepted while the database has room. A nightly job may do them, or etcd's compactor may
-      // not have run yet since a restart.
-      if (isAutomatic || (revision > 0n && runs >= Math.floor(hours / 24) && share < SHARES.history)) return false;
-      const how =
-        revision === 0n ? 'has never been compacted' : `was compacted ${counted(runs, 'time')} ${sinceStart(hours)}`;
-      const compact = `\`${etcdctl`compaction --latest --physical`}\` removes all history now, which cancels watches that start at older revisions`;
-      const defrag = `; then \`${etcdctl`defrag --cluster`}\` shrinks the files, and pauses each member in turn`;
-      return {
-        text: `the history ${how}: ${growth.revisions} revisions of ${growth.keys} keys take ${most(inUse)}${writerText(growth)}`,
-        fix: `${compactionFix(growth)}. ${compact}${fileShare >= SHARES.history ? defrag : ''}`,
-      };
-    }),
-  },
-};
+  growth: when(databaseGrowth, 'history', ({ growth, inUse, share, fileShare, hours }) => {
+    const { isAutomatic, revision, runs = 0 } = growth.compaction;
+    // Rare compactions are accepted while the database has room. A nightly job may do them, or etcd's compactor may
+    // not have run yet since a restart.
+    if (isAutomatic || (revision > 0n && runs >= Math.floor(hours / 24) && share < SHARES.history)) return false;
+    const how =
+      revision === 0n ? 'has never been compacted' : `was compacted ${counted(runs, 'time')} ${sinceStart(hours)}`;
+    const compact = `\`${etcdctl`compaction --latest --physical`}\` removes all history now, which cancels watches that start at older revisions`;
+    const defrag = `; then \`${etcdctl`defrag --cluster`}\` shrinks the files, and pauses each member in turn`;
+    return {
+      text: `the history ${how}: ${growth.revisions} revisions of ${growth.keys} keys take ${most(inUse)}${writerText(growth)}`,
+      fix: `${compactionFix(growth)}. ${compact}${fileShare >= SHARES.history ? defrag : ''}`,
+    };
+  }),
+});

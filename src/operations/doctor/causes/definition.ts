@@ -3,7 +3,7 @@ import { systemCommand } from '../../../base/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, renameFix } from '../advice/settings.ts';
-import { type Cause, type Detections, forEach, listed } from '../cause.ts';
+import { advisory, type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
@@ -51,121 +51,95 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
   return listed(found).map((each) => ({ ...each, subject: situation.subject }));
 }
 
-export const settingRefused: Cause = {
-  code: 'setting-refused',
-  level: 'fail',
+export const settingRefused = failure('setting-refused', {
   summary:
     "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data.",
   explains: ['member-stopped'],
-  detect: {
-    node: forEach(situations, (situation) => {
-      const { node, isRunning } = situation;
-      if (node.isGenerated) return false;
-      const mistakes = node.mistakes().flatMap((each) => (isUntried(situation, each) && refusalOf(each, node)) || []);
-      if (isRunning) return refusals(situation, mistakes);
-      const series = node.refusedSettings.length > 0 ? storedSeries(situation) : undefined;
-      const certain = node.refusedSettings.filter((each) => series !== undefined && stepsAhead(each, series) <= 0);
-      return [
-        refusals(situation, [...mistakes, ...refusedCombinations(node)]),
-        refusals(situation, certain, `. Its data needs etcd ${series} or later`),
-      ];
-    }),
-    log: async (facts) => (await refusedByLoggedRelease(facts)) ?? fromLog('setting-refused')(facts),
-  },
-};
+  node: forEach(situations, (situation) => {
+    const { node, isRunning } = situation;
+    if (node.isGenerated) return false;
+    const mistakes = node.mistakes().flatMap((each) => (isUntried(situation, each) && refusalOf(each, node)) || []);
+    if (isRunning) return refusals(situation, mistakes);
+    const series = node.refusedSettings.length > 0 ? storedSeries(situation) : undefined;
+    const certain = node.refusedSettings.filter((each) => series !== undefined && stepsAhead(each, series) <= 0);
+    return [
+      refusals(situation, [...mistakes, ...refusedCombinations(node)]),
+      refusals(situation, certain, `. Its data needs etcd ${series} or later`),
+    ];
+  }),
+  log: async (facts) => (await refusedByLoggedRelease(facts)) ?? fromLog('setting-refused')(facts),
+});
 
-export const settingIgnored: Cause = {
-  code: 'setting-ignored',
-  level: 'warn',
+export const settingIgnored = warning('setting-ignored', {
   summary: 'The definition has a misspelt variable or key, which etcd ignores.',
-  detect: {
-    node: forEach(situations, ({ node, isRunning }) =>
-      (node.isGenerated ? [] : node.mistakes()).map((mistake) => {
-        if (mistake.kind !== 'unknown' || mistake.setting.kind === 'flag') return false;
-        const { setting, meant } = mistake;
-        if (meant === undefined || node.settings.flags.has(meant)) return false;
-        // etcd opens another directory once the name of its data directory or its own name takes effect.
-        const care = /^(name|data-dir|wal-dir)$/.test(meant)
-          ? `first check which folder has the data that you want, because etcd now uses ${node.data?.path}`
-          : undefined;
-        const fix = inTurn(care, renameFix(setting, meant), isRunning ? node.advice.restart : undefined);
-        return { text: `etcd ignores ${setting.name} in ${setting.file}, which looks like a misspelling`, fix };
-      }),
-    ),
-  },
-};
+  node: forEach(situations, ({ node, isRunning }) =>
+    (node.isGenerated ? [] : node.mistakes()).map((mistake) => {
+      if (mistake.kind !== 'unknown' || mistake.setting.kind === 'flag') return false;
+      const { setting, meant } = mistake;
+      if (meant === undefined || node.settings.flags.has(meant)) return false;
+      // etcd opens another directory once the name of its data directory or its own name takes effect.
+      const care = /^(name|data-dir|wal-dir)$/.test(meant)
+        ? `first check which folder has the data that you want, because etcd now uses ${node.data?.path}`
+        : undefined;
+      const fix = inTurn(care, renameFix(setting, meant), isRunning ? node.advice.restart : undefined);
+      return { text: `etcd ignores ${setting.name} in ${setting.file}, which looks like a misspelling`, fix };
+    }),
+  ),
+});
 
-export const forceNewCluster: Cause = {
-  code: 'force-new-cluster',
-  level: 'fail',
+export const forceNewCluster = failure('force-new-cluster', {
   summary: 'The definition still has `--force-new-cluster`. In a cluster of one member, this is a warning.',
   explains: ['member-stopped'],
-  detect: {
-    node: forEach(situations, ({ node, own, storedList }) => {
-      if (node.isGenerated || !isOn(node.settings, 'force-new-cluster')) return false;
-      const size = own?.cluster.members.length ?? storedList?.members.length ?? 1;
-      const effect =
-        size > 1
-          ? 'its next start drops the other members and splits the cluster'
-          : 'each start drops any members that have been added';
-      const remove = node.advice.change({ 'force-new-cluster': undefined });
-      return {
-        level: size > 1 ? 'fail' : 'warn',
-        text: `${node.settings.source} has --force-new-cluster, so ${effect}`,
-        fix: own === undefined ? `unless you are recovering from a lost quorum now, ${remove}` : remove,
-      };
-    }),
-    log: fromLog('force-new-cluster'),
-  },
-};
+  node: forEach(situations, ({ node, own, storedList }) => {
+    if (node.isGenerated || !isOn(node.settings, 'force-new-cluster')) return false;
+    const size = own?.cluster.members.length ?? storedList?.members.length ?? 1;
+    const effect =
+      size > 1
+        ? 'its next start drops the other members and splits the cluster'
+        : 'each start drops any members that have been added';
+    const remove = node.advice.change({ 'force-new-cluster': undefined });
+    return {
+      level: size > 1 ? 'fail' : 'warn',
+      text: `${node.settings.source} has --force-new-cluster, so ${effect}`,
+      fix: own === undefined ? `unless you are recovering from a lost quorum now, ${remove}` : remove,
+    };
+  }),
+});
 
-export const definitionDiffers: Cause = {
-  code: 'definition-differs',
-  level: 'warn',
+export const definitionDiffers = warning('definition-differs', {
   summary: 'The process runs with settings that differ from its definition, or the definition cannot be read.',
-  detect: {
-    node: forEach(situations, ({ node: { differences, definitionError, advice, unmountedData } }) => {
-      // The restart that applies the definition would leave the member without its data.
-      if (unmountedData !== undefined) return false;
-      if (definitionError !== undefined)
-        return {
-          text: `it runs, but its definition cannot be read: ${definitionError}`,
-          fix: 'correct that file before the next start',
-        };
-      const fix = `if the definition is right, ${advice.restart}; otherwise change the definition back`;
-      return differences.map((text) => ({ text, fix }));
-    }),
-  },
-};
+  node: forEach(situations, ({ node: { differences, definitionError, advice, unmountedData } }) => {
+    // The restart that applies the definition would leave the member without its data.
+    if (unmountedData !== undefined) return false;
+    if (definitionError !== undefined)
+      return {
+        text: `it runs, but its definition cannot be read: ${definitionError}`,
+        fix: 'correct that file before the next start',
+      };
+    const fix = `if the definition is right, ${advice.restart}; otherwise change the definition back`;
+    return differences.map((text) => ({ text, fix }));
+  }),
+});
 
-export const duplicateManifest: Cause = {
-  code: 'duplicate-manifest',
-  level: 'warn',
+export const duplicateManifest = warning('duplicate-manifest', {
   summary: "The kubelet's folder has a second manifest of etcd, such as `etcd.yaml.bak`.",
   explains: ['member-stopped'],
-  detect: {
-    node: forEach(situations, ({ node }) =>
-      node.duplicates.map((path) => ({
-        text: `the kubelet also reads ${path}. It may start etcd from that copy instead of ${node.settings.source}, and even an identical copy can make it stop etcd`,
-        fix: `move it out of that folder with \`${systemCommand('mv', path, 'FOLDER')}\``,
-        values: { path },
-      })),
-    ),
-  },
-};
+  node: forEach(situations, ({ node }) =>
+    node.duplicates.map((path) => ({
+      text: `the kubelet also reads ${path}. It may start etcd from that copy instead of ${node.settings.source}, and even an identical copy can make it stop etcd`,
+      fix: `move it out of that folder with \`${systemCommand('mv', path, 'FOLDER')}\``,
+      values: { path },
+    })),
+  ),
+});
 
-export const gatewayOff: Cause = {
-  code: 'gateway-off',
-  level: 'warn',
+export const gatewayOff = advisory('gateway-off', {
   summary: 'etcd 3.4 has turned its JSON gateway off, although nobody has asked for that.',
-  isAdvice: true,
-  detect: {
-    node: forEach(situations, ({ node: { advice }, settings, own }) => {
-      if (own === undefined || !isOffByDefault(settings, own.status.version)) return false;
-      return {
-        text: `etcd 3.4 turns its JSON gateway off because ${settings.configFile} does not set ${GATEWAY_FLAG}, so HTTP requests to /v3/ get "404 page not found"`,
-        fix: `if a client uses the gateway, ${inTurn(advice.change({ [GATEWAY_FLAG]: 'true' }), advice.restart)}`,
-      };
-    }),
-  },
-};
+  node: forEach(situations, ({ node: { advice }, settings, own }) => {
+    if (own === undefined || !isOffByDefault(settings, own.status.version)) return false;
+    return {
+      text: `etcd 3.4 turns its JSON gateway off because ${settings.configFile} does not set ${GATEWAY_FLAG}, so HTTP requests to /v3/ get "404 page not found"`,
+      fix: `if a client uses the gateway, ${inTurn(advice.change({ [GATEWAY_FLAG]: 'true' }), advice.restart)}`,
+    };
+  }),
+});

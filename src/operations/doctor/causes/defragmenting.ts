@@ -1,4 +1,4 @@
-import { type Cause, forEach, when } from '../cause.ts';
+import { forEach, warning, when } from '../cause.ts';
 import { memberStates } from '../evidence/facts.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 
@@ -8,15 +8,11 @@ const found = {
 };
 
 /** If other members serve, the checks only skip the member, because that is what `defrag --cluster` looks like. */
-export const memberDefragmenting: Cause = {
-  code: 'member-defragmenting',
-  level: 'warn',
+export const memberDefragmenting = warning('member-defragmenting', {
   summary: 'A member is being defragmented, and no other member that serves clients was found.',
   explains: ['no-answer', 'member-not-serving'],
-  detect: {
-    members: [
-      forEach(memberStates, ({ defragmentation }) => defragmentation === 'alone' && found),
-      when(silentConditions, 'defragmenting', () => found),
-    ],
-  },
-};
+  members: [
+    forEach(memberStates, ({ defragmentation }) => defragmentation === 'alone' && found),
+    when(silentConditions, 'defragmenting', () => found),
+  ],
+});

@@ -1,6 +1,5 @@
 /** Members whose data is behind the other members' data, or differs from it. */
-import { fromLog } from '../advice/logged.ts';
-import { type Cause, type Detections, forEach, when } from '../cause.ts';
+import { type Detections, failure, forEach, warning, when } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
 import { levelOf } from '../evidence/latency.ts';
@@ -34,39 +33,29 @@ const fromHashes = async (facts: Facts): Promise<Detections> =>
     return groups.length > 1 && { text, fix: DIFFERENT_DATA_FIX, values: { revision } };
   });
 
-export const dataDiffer: Cause = {
-  code: 'data-differ',
-  level: 'fail',
+export const dataDiffer = failure('data-differ', {
   summary: 'Members have different hashes at the same revision, or different revisions after the same log.',
-  detect: {
-    hash: [when(gapsForHash, 'same-log', sameLog), fromHashes],
-    lag: when(gapsForLag, 'same-log', sameLog),
-    log: fromLog('data-differ'),
-  },
-};
+  hash: [when(gapsForHash, 'same-log', sameLog), fromHashes],
+  lag: when(gapsForLag, 'same-log', sameLog),
+});
 
 const notCaughtUp = (gap: Gap): Detections => ({ level: 'unknown', text: `${whereIs(gap)}, and has not caught up` });
 
-export const memberLagging: Cause = {
-  code: 'member-lagging',
-  level: 'warn',
+export const memberLagging = warning('member-lagging', {
   summary: 'A member is 1,000 entries behind the leader. From 5,000 entries on, it refuses requests.',
   explains: ['read-failed'],
-  detect: {
-    lag: [
-      forEach(lags, ({ lag = 0 }) => {
-        const level = levelOf(lag, LAG_LIMITS);
-        const text = `is ${lag} entries behind the leader; at ${LAG_LIMITS.fail} entries it refuses requests`;
-        const fix = 'its disk or processor is too slow, or it has just started: run doctor again in a minute';
-        return level && { level, text, fix, values: { lag } };
-      }),
-      when(gapsForLag, 'behind', async (gap, facts) => {
-        const own = (await lags(facts)).find(({ subject }) => isSameSubject(subject, gap.subject));
-        const isReported = own !== undefined && (own.lag === undefined || own.lag >= LAG_LIMITS.warn);
-        return !isReported && notCaughtUp(gap);
-      }),
-    ],
-    hash: when(gapsForHash, 'behind', notCaughtUp),
-    log: fromLog('member-lagging'),
-  },
-};
+  lag: [
+    forEach(lags, ({ lag = 0 }) => {
+      const level = levelOf(lag, LAG_LIMITS);
+      const text = `is ${lag} entries behind the leader; at ${LAG_LIMITS.fail} entries it refuses requests`;
+      const fix = 'its disk or processor is too slow, or it has just started: run doctor again in a minute';
+      return level && { level, text, fix, values: { lag } };
+    }),
+    when(gapsForLag, 'behind', async (gap, facts) => {
+      const own = (await lags(facts)).find(({ subject }) => isSameSubject(subject, gap.subject));
+      const isReported = own !== undefined && (own.lag === undefined || own.lag >= LAG_LIMITS.warn);
+      return !isReported && notCaughtUp(gap);
+    }),
+  ],
+  hash: when(gapsForHash, 'behind', notCaughtUp),
+});

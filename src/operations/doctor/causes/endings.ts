@@ -3,7 +3,7 @@ import { formatSize, shellWord } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
 import { endFix, endText, runSystemctl, thenStart } from '../advice/endings.ts';
 import { failedStepOf } from '../advice/systemd-steps.ts';
-import { type Cause, type Detections, forEach } from '../cause.ts';
+import { type Detections, failure, forEach } from '../cause.ts';
 import { type History, histories, memoryKillsOf, neededBytes } from '../evidence/histories.ts';
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
@@ -17,13 +17,11 @@ const GIB = 2 ** 30;
 
 const at = (run: PastRun | undefined): string => atTime(run && endTimeOf(run));
 
-export const restartLoop: Cause = {
-  code: 'restart-loop',
-  level: 'fail',
+export const restartLoop = failure('restart-loop', {
   summary: 'etcd ends and is started again and again, even if it runs at this moment.',
   explains: ['member-stopped', 'frequent-elections'],
-  detect: { log: forEach(histories, (history) => history.loop && describeLoop(history, history.loop)) },
-};
+  log: forEach(histories, (history) => history.loop && describeLoop(history, history.loop)),
+});
 
 function describeLoop(history: History, { count, periodMs, spanMs, overAfterMs, last }: RestartLoop): Detections {
   const { current, supervisor } = history;
@@ -54,14 +52,12 @@ function loopFix(history: History, end: RestartLoop['last']['end']): string | un
   return endFix(history, end) ?? (isLogSilent || isOwnError ? read : undefined);
 }
 
-export const memoryLimit: Cause = {
-  code: 'memory-limit',
-  level: 'fail',
+export const memoryLimit = failure('memory-limit', {
   summary:
     'etcd was killed at the memory limit of its pod or unit. A single kill of a member that runs again is a warning.',
   explains: ['restart-loop', 'member-killed'],
-  detect: { log: forEach(histories, describeMemoryKills) },
-};
+  log: forEach(histories, describeMemoryKills),
+});
 
 function describeMemoryKills(history: History): Detections {
   const found = memoryKillsOf(history);
@@ -89,31 +85,25 @@ function raiseLimit({ supervisor }: History, { setting, place }: MemoryLimit, gi
   return [`set ${setting}=${gib}G in ${place}, or remove the limit`, runSystemctl('daemon-reload')];
 }
 
-export const memberKilled: Cause = {
-  code: 'member-killed',
-  level: 'fail',
+export const memberKilled = failure('member-killed', {
   summary: 'etcd is down because it was killed, or because systemd ended a start that took too long.',
   explains: ['member-stopped'],
-  detect: {
-    log: forEach(histories, (history) => {
-      const { stopped, loop, supervisor } = history;
-      if (stopped === undefined || loop !== undefined || !isUnderPresentSettings(stopped, supervisor)) return undefined;
-      if (memoryKillsOf(history)?.kills.includes(stopped) || describeFailedStart(history)) return undefined;
-      const { end } = stopped;
-      if (!['killed', 'silent', 'out-of-memory', 'start-timeout'].includes(end.kind)) return undefined;
-      const fix = thenStart(history, endFix(history, end));
-      return { text: `etcd is down: its last run ended${at(stopped)}, and ${endText(end)}`, fix };
-    }),
-  },
-};
+  log: forEach(histories, (history) => {
+    const { stopped, loop, supervisor } = history;
+    if (stopped === undefined || loop !== undefined || !isUnderPresentSettings(stopped, supervisor)) return undefined;
+    if (memoryKillsOf(history)?.kills.includes(stopped) || describeFailedStart(history)) return undefined;
+    const { end } = stopped;
+    if (!['killed', 'silent', 'out-of-memory', 'start-timeout'].includes(end.kind)) return undefined;
+    const fix = thenStart(history, endFix(history, end));
+    return { text: `etcd is down: its last run ended${at(stopped)}, and ${endText(end)}`, fix };
+  }),
+});
 
-export const neverStarted: Cause = {
-  code: 'never-started',
-  level: 'fail',
+export const neverStarted = failure('never-started', {
   summary: 'systemd, the kubelet or the container runtime cannot start etcd, or the kubelet is not running.',
   explains: ['restart-loop'],
-  detect: { log: forEach(histories, (history) => history.current === undefined && describeFailedStart(history)) },
-};
+  log: forEach(histories, (history) => history.current === undefined && describeFailedStart(history)),
+});
 
 function describeFailedStart(history: History): Detections {
   const { supervisor, stopped } = history;
@@ -153,13 +143,11 @@ function recentStop({ supervisor, ended, loop, stopped }: History): StopReason |
   return reason !== undefined && reason.timeMs >= (last?.startMs ?? Number.POSITIVE_INFINITY) ? reason : undefined;
 }
 
-export const probeFails: Cause = {
-  code: 'probe-fails',
-  level: 'fail',
+export const probeFails = failure('probe-fails', {
   summary: "A liveness or startup probe of etcd's pod fails, so the kubelet ends etcd.",
   explains: ['restart-loop'],
-  detect: { log: forEach(histories, failingProbe) },
-};
+  log: forEach(histories, failingProbe),
+});
 
 function failingProbe(history: History): Detections {
   const { supervisor, current, version } = history;
@@ -206,14 +194,12 @@ function describeMismatch(history: History, kubelet: Kubelet, probe: Probe, mism
   return finding(problem, change ?? `set --listen-metrics-urls=${value} in ${kubelet.definition}`);
 }
 
-export const cgroupDriversDiffer: Cause = {
-  code: 'cgroup-drivers-differ',
-  level: 'fail',
+export const cgroupDriversDiffer = failure('cgroup-drivers-differ', {
   summary:
     'The kubelet and containerd use different cgroup drivers with cgroup v2, so the kubelet keeps replacing its pods.',
   explains: ['restart-loop'],
-  detect: { log: forEach(histories, differingDrivers) },
-};
+  log: forEach(histories, differingDrivers),
+});
 
 /** With cgroup v1, a node with different drivers keeps its pods. */
 function differingDrivers({ supervisor, ended, nowMs = 0 }: History): Detections {

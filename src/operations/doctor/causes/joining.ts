@@ -2,11 +2,10 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { memberName } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
 import { unlessRestoring } from '../advice/restore.ts';
-import { type Cause, when } from '../cause.ts';
+import { failure, when } from '../cause.ts';
 import type { StoredMember } from '../evidence/node/local-node.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { initialCluster, listOf, valueOf } from '../evidence/node/settings.ts';
@@ -25,143 +24,112 @@ const idsText = (memberId: bigint, clusterId: bigint): string =>
 const saveFirst = (): string =>
   `while the member is still running, save its data with \`${etcdctl`snapshot save ${'running.db'}`}\``;
 
-export const foreignData: Cause = {
-  code: 'foreign-data',
-  level: 'fail',
+export const foreignData = failure('foreign-data', {
   summary: "The member's data directory belongs to another cluster, or was replaced while etcd ran.",
   explains,
-  detect: {
-    node: [
-      when(membershipFaults, 'data-replaced', ({ node, own, stored }) => ({
-        text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
-        fix: `${saveFirst()}; if the directory has the data that you want, ${node.advice.restart}`,
-      })),
-      when(membershipFaults, 'foreign', (fault) => {
-        const { restoredAt } = fault.stored;
-        return {
-          text: `${mismatch(fault)}${restoredAt ? `. Its data was restored from a snapshot at ${timeText(restoredAt)}` : ''}`,
-          fix: unlessRestoring(`if that cluster is the right one, ${rejoinHere(fault, fault.other, fault.entry)}`),
-        };
-      }),
-    ],
-  },
-};
+  node: [
+    when(membershipFaults, 'data-replaced', ({ node, own, stored }) => ({
+      text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
+      fix: `${saveFirst()}; if the directory has the data that you want, ${node.advice.restart}`,
+    })),
+    when(membershipFaults, 'foreign', (fault) => {
+      const { restoredAt } = fault.stored;
+      return {
+        text: `${mismatch(fault)}${restoredAt ? `. Its data was restored from a snapshot at ${timeText(restoredAt)}` : ''}`,
+        fix: unlessRestoring(`if that cluster is the right one, ${rejoinHere(fault, fault.other, fault.entry)}`),
+      };
+    }),
+  ],
+});
 
-export const dataLost: Cause = {
-  code: 'data-lost',
-  level: 'fail',
+export const dataLost = failure('data-lost', {
   summary: "The member's data is gone or was reverted to an earlier state, but the member is still in the member list.",
   explains,
-  detect: {
-    node: [
-      when(membershipFaults, 'data-gone', ({ node }) => ({
-        text: `it is running, but ${node.data?.path} has no log any more, so it will have no data at its next start`,
-        fix: `${saveFirst()}; then put the directory back, or replace the member`,
-      })),
-      when(membershipFaults, 'reverted', (fault) => ({
-        text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
-        fix: `if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
-        values: { last_index: String(fault.lastIndex), acknowledged_index: String(fault.acknowledged) },
-      })),
-      when(membershipFaults, 'data-lost', (fault) => ({
-        text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
-        fix: `first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
-      })),
-    ],
-    log: fromLog('data-lost'),
-  },
-};
+  node: [
+    when(membershipFaults, 'data-gone', ({ node }) => ({
+      text: `it is running, but ${node.data?.path} has no log any more, so it will have no data at its next start`,
+      fix: `${saveFirst()}; then put the directory back, or replace the member`,
+    })),
+    when(membershipFaults, 'reverted', (fault) => ({
+      text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
+      fix: `if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
+      values: { last_index: String(fault.lastIndex), acknowledged_index: String(fault.acknowledged) },
+    })),
+    when(membershipFaults, 'data-lost', (fault) => ({
+      text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
+      fix: `first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
+    })),
+  ],
+});
 
-export const memberRemoved: Cause = {
-  code: 'member-removed',
-  level: 'fail',
+export const memberRemoved = failure('member-removed', {
   summary: 'The data directory belongs to a member that was removed.',
   explains: [...explains, 'endpoint-unreachable'],
-  detect: {
-    node: when(membershipFaults, 'removed', (fault) => ({
-      text: `member ${formatId(fault.stored.memberId)}, whose data is in ${fault.node.data?.path}, was removed from the cluster, and cannot come back with that data`,
-      fix: fault.other
-        ? rejoinHere(fault, fault.other, fault.entry)
-        : `to add it back, run doctor again with the client URL of another member: ${etcdctl`doctor --endpoints=${'URL'}`}`,
-    })),
-    log: fromLog('member-removed'),
-  },
-};
+  node: when(membershipFaults, 'removed', (fault) => ({
+    text: `member ${formatId(fault.stored.memberId)}, whose data is in ${fault.node.data?.path}, was removed from the cluster, and cannot come back with that data`,
+    fix: fault.other
+      ? rejoinHere(fault, fault.other, fault.entry)
+      : `to add it back, run doctor again with the client URL of another member: ${etcdctl`doctor --endpoints=${'URL'}`}`,
+  })),
+});
 
-export const memberNotAdded: Cause = {
-  code: 'member-not-added',
-  level: 'fail',
+export const memberNotAdded = failure('member-not-added', {
   summary: 'The member has no data, and its peer URL is not in the member list.',
   explains,
-  detect: {
-    node: when(membershipFaults, 'not-added', (fault) => {
-      const { node, other } = fault;
-      const unused = other.members.filter(({ name }) => name === '').flatMap(({ peerURLs }) => peerURLs);
-      const also = unused.length === 0 ? '' : `; a member was added with ${unused.join(', ')}, but has not started`;
-      const text = `its peer URL ${valueOf(node.settings, 'initial-advertise-peer-urls')} is not in the member list of the cluster at ${other.urls[0]}${also}`;
-      return { text, fix: rejoinHere(fault, other, undefined) };
-    }),
-    log: fromLog('member-not-added'),
-  },
-};
+  node: when(membershipFaults, 'not-added', (fault) => {
+    const { node, other } = fault;
+    const unused = other.members.filter(({ name }) => name === '').flatMap(({ peerURLs }) => peerURLs);
+    const also = unused.length === 0 ? '' : `; a member was added with ${unused.join(', ')}, but has not started`;
+    const text = `its peer URL ${valueOf(node.settings, 'initial-advertise-peer-urls')} is not in the member list of the cluster at ${other.urls[0]}${also}`;
+    return { text, fix: rejoinHere(fault, other, undefined) };
+  }),
+});
 
-export const clusterStateNew: Cause = {
-  code: 'cluster-state-new',
-  level: 'fail',
+export const clusterStateNew = failure('cluster-state-new', {
   summary: 'The member was added to a cluster, but has or had `--initial-cluster-state=new`.',
   explains,
-  detect: {
-    node: [
-      when(membershipFaults, 'founded-anew', (fault) => ({
-        text: `it ${valueOf(fault.settings, 'initial-cluster-state') === 'existing' ? 'was once' : 'was'} started with --initial-cluster-state=new, so it created a new cluster instead of joining (${mismatch(fault)})`,
-        fix: rejoinHere(fault, fault.other, fault.entry),
-      })),
-      when(membershipFaults, 'would-found-anew', (fault) => ({
-        text: 'it was added to a running cluster, but its --initial-cluster-state is new, so it would create a cluster of its own',
-        fix: startJoining(fault, fault.other, fault.entry),
-      })),
-    ],
-    log: fromLog('cluster-state-new'),
-  },
-};
+  node: [
+    when(membershipFaults, 'founded-anew', (fault) => ({
+      text: `it ${valueOf(fault.settings, 'initial-cluster-state') === 'existing' ? 'was once' : 'was'} started with --initial-cluster-state=new, so it created a new cluster instead of joining (${mismatch(fault)})`,
+      fix: rejoinHere(fault, fault.other, fault.entry),
+    })),
+    when(membershipFaults, 'would-found-anew', (fault) => ({
+      text: 'it was added to a running cluster, but its --initial-cluster-state is new, so it would create a cluster of its own',
+      fix: startJoining(fault, fault.other, fault.entry),
+    })),
+  ],
+});
 
-export const initialClusterDiffers: Cause = {
-  code: 'initial-cluster-differs',
-  level: 'fail',
+export const initialClusterDiffers = failure('initial-cluster-differs', {
   summary:
     "`--initial-cluster` differs between the members, from the member list, or from the member's own name and peer URL.",
   explains,
-  detect: {
-    node: [
-      when(membershipFaults, 'founded-differently', (fault) => ({
-        text: `it was first started with another --initial-cluster or --initial-cluster-token than the other members (${mismatch(fault)})`,
-        fix: rejoinHere(fault, fault.other, fault.entry),
-      })),
-      when(membershipFaults, 'list-differs', (fault) => {
-        const differences = [
-          ...fault.lacking.map(({ name, url }) => `it lacks ${name === '' ? url : `${name}=${url}`}`),
-          ...fault.extra.map((url) => `${url} is not a member`),
-        ];
-        const text = `its --initial-cluster differs from the member list: ${differences.join(', ')}`;
-        return { text, fix: startJoining(fault, fault.other, fault.entry) };
-      }),
-      when(membershipFaults, 'own-entry-differs', ({ node: { settings, advice }, name, ownUrls }) => {
-        const advertised = listOf(settings, 'initial-advertise-peer-urls');
-        const others = initialCluster(settings).filter((each) => each.name !== name && !advertised.includes(each.url));
-        const wanted = [...others, ...advertised.map((url) => ({ name, url }))].map(
-          (each) => `${each.name}=${each.url}`,
-        );
-        const text =
-          ownUrls.length === 0
-            ? `its --initial-cluster lacks its name ${name}`
-            : `its --initial-cluster has ${ownUrls.join(',')} for this member, but its --initial-advertise-peer-urls is ${advertised.join(',')}`;
-        return { text, fix: inTurn(advice.change({ 'initial-cluster': wanted.join(',') }), advice.start) };
-      }),
-    ],
-    members: when(silentConditions, 'never-formed', ({ cluster, peer, theirs }) => ({
-      text: `the cluster has never formed: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch". They were first started with different values of --initial-cluster or --initial-cluster-token`,
-      fix: 'stop all members, and move their data directories away. Start them with the same --initial-cluster and --initial-cluster-token',
+  node: [
+    when(membershipFaults, 'founded-differently', (fault) => ({
+      text: `it was first started with another --initial-cluster or --initial-cluster-token than the other members (${mismatch(fault)})`,
+      fix: rejoinHere(fault, fault.other, fault.entry),
     })),
-    log: fromLog('initial-cluster-differs'),
-  },
-};
+    when(membershipFaults, 'list-differs', (fault) => {
+      const differences = [
+        ...fault.lacking.map(({ name, url }) => `it lacks ${name === '' ? url : `${name}=${url}`}`),
+        ...fault.extra.map((url) => `${url} is not a member`),
+      ];
+      const text = `its --initial-cluster differs from the member list: ${differences.join(', ')}`;
+      return { text, fix: startJoining(fault, fault.other, fault.entry) };
+    }),
+    when(membershipFaults, 'own-entry-differs', ({ node: { settings, advice }, name, ownUrls }) => {
+      const advertised = listOf(settings, 'initial-advertise-peer-urls');
+      const others = initialCluster(settings).filter((each) => each.name !== name && !advertised.includes(each.url));
+      const wanted = [...others, ...advertised.map((url) => ({ name, url }))].map((each) => `${each.name}=${each.url}`);
+      const text =
+        ownUrls.length === 0
+          ? `its --initial-cluster lacks its name ${name}`
+          : `its --initial-cluster has ${ownUrls.join(',')} for this member, but its --initial-advertise-peer-urls is ${advertised.join(',')}`;
+      return { text, fix: inTurn(advice.change({ 'initial-cluster': wanted.join(',') }), advice.start) };
+    }),
+  ],
+  members: when(silentConditions, 'never-formed', ({ cluster, peer, theirs }) => ({
+    text: `the cluster has never formed: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch". They were first started with different values of --initial-cluster or --initial-cluster-token`,
+    fix: 'stop all members, and move their data directories away. Start them with the same --initial-cluster and --initial-cluster-token',
+  })),
+});

@@ -1,8 +1,7 @@
 /** Leases, watchers and connections that pile up in a member. */
 import { etcdctl, formatMs } from '../../../base/index.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import { fromLog } from '../advice/logged.ts';
-import { type Cause, forEach } from '../cause.ts';
+import { failure, forEach, warning } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
 import { addressOf } from '../evidence/urls.ts';
 import { fileUsage, leaseUsage, storeGauge, WATCHERS, watcherUsage } from '../evidence/usage.ts';
@@ -18,59 +17,43 @@ const MAX_FILES_SHARE = 0.8;
  */
 const RESERVED_FILES = 150;
 
-export const leakedLeases: Cause = {
-  code: 'leaked-leases',
-  level: 'warn',
+export const leakedLeases = warning('leaked-leases', {
   summary: '1,000 leases have no keys and a TTL of at least 10 minutes, or 10,000 leases have no keys.',
-  detect: {
-    leases: async (facts) => {
-      const usage = await leaseUsage(facts);
-      if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds === undefined) return false;
-      const { values, leakedTtlSeconds } = usage;
-      const text = `about ${values.without_keys} of ${values.leases} leases have no keys, with a TTL of up to ${formatMs(1000 * leakedTtlSeconds)}: a client leaks leases, and each takes memory`;
-      const fix = `make the client reuse or revoke its leases. The leaked leases expire after their TTL, or can be revoked with \`${etcdctl`lease revoke ID`}\``;
-      return { text, fix, values };
-    },
+  leases: async (facts) => {
+    const usage = await leaseUsage(facts);
+    if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds === undefined) return false;
+    const { values, leakedTtlSeconds } = usage;
+    const text = `about ${values.without_keys} of ${values.leases} leases have no keys, with a TTL of up to ${formatMs(1000 * leakedTtlSeconds)}: a client leaks leases, and each takes memory`;
+    const fix = `make the client reuse or revoke its leases. The leaked leases expire after their TTL, or can be revoked with \`${etcdctl`lease revoke ID`}\``;
+    return { text, fix, values };
   },
-};
+});
 
-export const manyLeases: Cause = {
-  code: 'many-leases',
-  level: 'warn',
+export const manyLeases = warning('many-leases', {
   summary: 'There are 100,000 leases.',
-  detect: {
-    leases: async (facts) => {
-      const usage = await leaseUsage(facts);
-      if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds !== undefined) return false;
-      const { values } = usage;
-      const text = `there are ${values.leases} leases; each takes memory, and causes a write when it expires`;
-      return values.leases >= MAX_LEASES && { text, fix: 'make the clients share a lease among their keys', values };
-    },
+  leases: async (facts) => {
+    const usage = await leaseUsage(facts);
+    if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds !== undefined) return false;
+    const { values } = usage;
+    const text = `there are ${values.leases} leases; each takes memory, and causes a write when it expires`;
+    return values.leases >= MAX_LEASES && { text, fix: 'make the clients share a lease among their keys', values };
   },
-};
+});
 
-export const manyWatchers: Cause = {
-  code: 'many-watchers',
-  level: 'warn',
+export const manyWatchers = warning('many-watchers', {
   summary: 'A member has 10,000 watchers, or 2,000 watchers with at least 100 for each stream and two for each key.',
-  detect: {
-    watchers: forEach(watcherUsage, ({ samples, watchers, streams }) => {
-      // Many watchers on one stream are normal if a client watches each key separately. So the threshold grows with the
-      // number of keys.
-      const usual = Math.max(
-        WATCHERS.onFewStreams,
-        WATCHERS.perStream * streams,
-        2 * (storeGauge(samples, 'keys') ?? 0),
-      );
-      if (watchers < Math.min(usual, WATCHERS.total)) return false;
-      return {
-        text: `has ${watchers} watchers on ${counted(streams, 'stream')}, and each takes memory; a client may be leaking watchers`,
-        fix: 'restart the client that opens the watchers, which ends them, and make that client cancel each watch that it no longer reads',
-        values: { watchers, streams },
-      };
-    }),
-  },
-};
+  watchers: forEach(watcherUsage, ({ samples, watchers, streams }) => {
+    // Many watchers on one stream are normal if a client watches each key separately. So the threshold grows with the
+    // number of keys.
+    const usual = Math.max(WATCHERS.onFewStreams, WATCHERS.perStream * streams, 2 * (storeGauge(samples, 'keys') ?? 0));
+    if (watchers < Math.min(usual, WATCHERS.total)) return false;
+    return {
+      text: `has ${watchers} watchers on ${counted(streams, 'stream')}, and each takes memory; a client may be leaking watchers`,
+      fix: 'restart the client that opens the watchers, which ends them, and make that client cancel each watch that it no longer reads',
+      values: { watchers, streams },
+    };
+  }),
+});
 
 function backlogOf(samples: readonly Sample[]): { slow_watchers: number; pending_events: number } | undefined {
   const [watchers = 0, events = 0] = [storeGauge(samples, 'slow_watcher'), storeGauge(samples, 'pending_events')];
@@ -78,42 +61,33 @@ function backlogOf(samples: readonly Sample[]): { slow_watchers: number; pending
 }
 
 /** A second reading must confirm the backlog. A healthy watcher that starts at an old revision is briefly behind too. */
-export const slowWatchers: Cause = {
-  code: 'slow-watchers',
-  level: 'warn',
+export const slowWatchers = warning('slow-watchers', {
   summary: 'A watcher does not catch up, and its events wait in memory.',
-  detect: {
-    watchers: forEach(watcherUsage, async ({ state, samples }, { probes }) => {
-      const values = backlogOf(samples) && backlogOf((await probes.laterMetrics(state)) ?? []);
-      if (values === undefined) return false;
-      const who = values.slow_watchers === 1 ? '1 watcher does' : `${values.slow_watchers} watchers do`;
-      const fix = 'restart the client that has stopped reading its watch, or make it watch fewer keys';
-      return { text: `${who} not keep up, and ${values.pending_events} events wait in its memory`, fix, values };
-    }),
-  },
-};
+  watchers: forEach(watcherUsage, async ({ state, samples }, { probes }) => {
+    const values = backlogOf(samples) && backlogOf((await probes.laterMetrics(state)) ?? []);
+    if (values === undefined) return false;
+    const who = values.slow_watchers === 1 ? '1 watcher does' : `${values.slow_watchers} watchers do`;
+    const fix = 'restart the client that has stopped reading its watch, or make it watch fewer keys';
+    return { text: `${who} not keep up, and ${values.pending_events} events wait in its memory`, fix, values };
+  }),
+});
 
-export const manyOpenFiles: Cause = {
-  code: 'many-open-files',
-  level: 'fail',
+export const manyOpenFiles = failure('many-open-files', {
   summary:
     'A member accepts no more clients because of its limit of open files. At 80% of the limit, this is a warning.',
   explains: ['member-not-serving', 'member-down', 'member-unreachable'],
-  detect: {
-    // A member that has run out of file descriptors cannot serve its metrics, so only its node shows the problem.
-    node: forEach(situations, ({ node, own }) => {
-      const files = own === undefined ? node.openFiles() : undefined;
-      if (files === undefined || files.open < files.limit - RESERVED_FILES) return false;
-      return {
-        text: `it has ${files.open} files and connections open, and its limit is ${files.limit}, so it accepts no more clients`,
-        fix: `raise its limit (LimitNOFILE, ulimit -n), and ${node.advice.restart}; then look for a client that leaks connections with \`ss -tn sport = :${addressOf(node.clientUrl ?? '')?.port ?? '2379'}\``,
-        values: { open: files.open, most: files.limit },
-      };
-    }),
-    files: forEach(fileUsage, ({ open, most }) => {
-      const text = `${open} of ${most} files and connections open; at the limit, the member accepts no more clients`;
-      return open / most >= MAX_FILES_SHARE && { level: 'warn', text, fix: 'raise the limit (ulimit -n, LimitNOFILE)' };
-    }),
-    log: fromLog('many-open-files'),
-  },
-};
+  // A member that has run out of file descriptors cannot serve its metrics, so only its node shows the problem.
+  node: forEach(situations, ({ node, own }) => {
+    const files = own === undefined ? node.openFiles() : undefined;
+    if (files === undefined || files.open < files.limit - RESERVED_FILES) return false;
+    return {
+      text: `it has ${files.open} files and connections open, and its limit is ${files.limit}, so it accepts no more clients`,
+      fix: `raise its limit (LimitNOFILE, ulimit -n), and ${node.advice.restart}; then look for a client that leaks connections with \`ss -tn sport = :${addressOf(node.clientUrl ?? '')?.port ?? '2379'}\``,
+      values: { open: files.open, most: files.limit },
+    };
+  }),
+  files: forEach(fileUsage, ({ open, most }) => {
+    const text = `${open} of ${most} files and connections open; at the limit, the member accepts no more clients`;
+    return open / most >= MAX_FILES_SHARE && { level: 'warn', text, fix: 'raise the limit (ulimit -n, LimitNOFILE)' };
+  }),
+});

@@ -2,7 +2,7 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { startOrRemove } from '../advice/rejoin.ts';
-import { type Cause, forEach, when } from '../cause.ts';
+import { failure, forEach, warning, when } from '../cause.ts';
 import { learnerStates } from '../evidence/facts.ts';
 import { isLeaderless, learnerConditions } from '../evidence/member-conditions.ts';
 import { leaderApplied } from '../evidence/progress.ts';
@@ -11,54 +11,38 @@ import { idOf } from '../evidence/subject.ts';
 /** etcd promotes a learner once it has this share of the leader's log. */
 const READY_SHARE = 0.9;
 
-export const learnerReady: Cause = {
-  code: 'learner-ready',
-  level: 'warn',
+export const learnerReady = warning('learner-ready', {
   summary: 'A learner has caught up, and can be promoted.',
-  detect: {
-    learners: forEach(learnerStates, async (state, facts) => {
-      const { subject } = state;
-      const reached = await leaderApplied(facts);
-      if (state.status === undefined || isLeaderless(state) || reached === undefined) return false;
-      if (Number(state.status.raftAppliedIndex) < READY_SHARE * Number(reached)) return false;
-      const fix = etcdctl`member promote ${formatId(subject.ID)}`;
-      return { text: 'learner that has caught up, but does not vote', fix, values: idOf(subject) };
-    }),
-  },
-};
+  learners: forEach(learnerStates, async (state, facts) => {
+    const { subject } = state;
+    const reached = await leaderApplied(facts);
+    if (state.status === undefined || isLeaderless(state) || reached === undefined) return false;
+    if (Number(state.status.raftAppliedIndex) < READY_SHARE * Number(reached)) return false;
+    const fix = etcdctl`member promote ${formatId(subject.ID)}`;
+    return { text: 'learner that has caught up, but does not vote', fix, values: idOf(subject) };
+  }),
+});
 
-export const learnerWithoutLeader: Cause = {
-  code: 'learner-without-leader',
-  level: 'fail',
+export const learnerWithoutLeader = failure('learner-without-leader', {
   summary: 'A learner runs, but has no leader.',
-  detect: {
-    learners: forEach(learnerStates, (state) => {
-      const fix = 'check its connection to the other members';
-      return isLeaderless(state) && { text: 'learner that has no leader', fix, values: idOf(state.member) };
-    }),
-  },
-};
+  learners: forEach(learnerStates, (state) => {
+    const fix = 'check its connection to the other members';
+    return isLeaderless(state) && { text: 'learner that has no leader', fix, values: idOf(state.member) };
+  }),
+});
 
-export const learnerNotStarted: Cause = {
-  code: 'learner-not-started',
-  level: 'warn',
+export const learnerNotStarted = warning('learner-not-started', {
   summary: 'A learner was added, but has never joined.',
-  detect: {
-    learners: when(learnerConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
-      text: 'learner that was never started',
-      fix: startOrRemove(facts, subject, hasQuorum),
-    })),
-  },
-};
+  learners: when(learnerConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
+    text: 'learner that was never started',
+    fix: startOrRemove(facts, subject, hasQuorum),
+  })),
+});
 
-export const learnerUnreachable: Cause = {
-  code: 'learner-unreachable',
-  level: 'warn',
+export const learnerUnreachable = warning('learner-unreachable', {
   summary: 'A learner does not answer.',
-  detect: {
-    learners: when(learnerConditions, 'unreachable', ({ subject, error }) => ({
-      text: `learner: ${error.summary()}`,
-      fix: `start etcd there, or remove it: ${etcdctl`member remove ${formatId(subject.ID)}`}`,
-    })),
-  },
-};
+  learners: when(learnerConditions, 'unreachable', ({ subject, error }) => ({
+    text: `learner: ${error.summary()}`,
+    fix: `start etcd there, or remove it: ${etcdctl`member remove ${formatId(subject.ID)}`}`,
+  })),
+});

@@ -1,56 +1,40 @@
-/** The causes that only etcd's log shows. */
+/** The causes that only etcd's log shows. The catalogue gives them their detectors, from the rules of the log. */
 import { onItsHost } from '../advice/reach.ts';
-import { fromLog, inspectCommand, quoted } from '../advice/logged.ts';
-import { type Cause, type Detections, forEach } from '../cause.ts';
+import { inspectCommand, quoted } from '../advice/logged.ts';
+import { type Detections, failure, forEach } from '../cause.ts';
 import { type LoggedMember, loggedMembers, loggedProblems } from '../evidence/logged.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { atTime } from '../times.ts';
 
-export const diskFailing: Cause = {
-  code: 'disk-failing',
-  level: 'fail',
+export const diskFailing = failure('disk-failing', {
   summary: "etcd's log has input/output errors of its disk or file system.",
   explains: ['member-stopped', 'restart-loop'],
-  detect: { log: fromLog('disk-failing') },
-};
+});
 
-export const outOfMemory: Cause = {
-  code: 'out-of-memory',
-  level: 'fail',
+export const outOfMemory = failure('out-of-memory', {
   summary: 'etcd has logged that the system refused to give it memory.',
   explains: ['member-stopped', 'restart-loop'],
-  detect: { log: fromLog('out-of-memory') },
-};
+});
 
-export const releaseRefusesData: Cause = {
-  code: 'release-refuses-data',
-  level: 'fail',
+export const releaseRefusesData = failure('release-refuses-data', {
   summary: 'The release that was started refuses the data, which is from a later release or has keys of the v2 API.',
   explains: ['member-stopped', 'restart-loop'],
-  detect: { log: fromLog('release-refuses-data') },
-};
+});
 
-export const schemeDiffers: Cause = {
-  code: 'scheme-differs',
-  level: 'fail',
+export const schemeDiffers = failure('scheme-differs', {
   summary: 'A client or a peer speaks plain HTTP to a TLS port, or TLS to a plain port.',
   explains: ['member-not-serving', 'member-down'],
-  detect: { log: fromLog('scheme-differs') },
-};
+});
 
 /** In a member that serves, a warning that no rule knows is reported from this number of lines on. */
 const MIN_UNKNOWN_WARNINGS = 10;
 
-export const logNotUnderstood: Cause = {
-  code: 'log-not-understood',
-  level: 'fail',
+export const logNotUnderstood = failure('log-not-understood', {
   summary:
     'etcd has ended with lines that no rule explains. With `--log`, also other errors that no rule explains, and a log that does not show etcd serving.',
   explains: ['member-stopped', 'restart-loop'],
-  detect: {
-    log: forEach(loggedMembers, async (member, facts) => unexplainedEnd(member) || unexplainedLines(member, facts)),
-  },
-};
+  log: forEach(loggedMembers, async (member, facts) => unexplainedEnd(member) || unexplainedLines(member, facts)),
+});
 
 const SEARCH = 'read the log around these lines, and search for the message';
 

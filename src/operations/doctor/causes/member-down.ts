@@ -2,7 +2,7 @@
 import { etcdctl, etcdutl, flagWord } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { majorityOf } from '../../cluster/index.ts';
-import { fromLog, stopOf } from '../advice/logged.ts';
+import { stopOf } from '../advice/logged.ts';
 import {
   BLOCKED,
   FIREWALL_FIX,
@@ -16,7 +16,7 @@ import {
 } from '../advice/reach.ts';
 import { replaceCommand, startOrRemove } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
-import { type Cause, type Detection, type Detections, forEach, when } from '../cause.ts';
+import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
 import { loggedMembers } from '../evidence/logged.ts';
 import {
@@ -29,34 +29,30 @@ import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 
-export const memberStopped: Cause = {
-  code: 'member-stopped',
-  level: 'fail',
+export const memberStopped = failure('member-stopped', {
   summary: 'etcd does not run on this node, or its log ends with a stop from outside, and no cause was found.',
   explains: ['member-down', 'member-unreachable', 'member-not-started', 'learner-not-started', 'learner-unreachable'],
   isLastResort: true,
-  detect: {
-    node: forEach(situations, async (situation, facts) => {
-      const { node, other, stored, isRunning } = situation;
-      if (isRunning || hearsNoPeer(situation)) return false;
-      const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
-      if (stored?.kind === 'empty' && other === undefined) {
-        const fix = `if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
-        return { text: `${text}, and ${node.data?.path} has no data`, fix };
-      }
-      const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
-      const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
-      const [stop] = (await loggedMembers(facts)).flatMap((member) => stopOf(member) ?? []);
-      return { text: stop === undefined ? text : `${text}. ${stop}`, fix: `${startFix(situation)}${inspect}` };
-    }),
-    log: forEach(loggedMembers, (member) => {
-      const stop = member.situation === undefined && member.loop === undefined ? stopOf(member) : undefined;
-      if (stop === undefined) return false;
-      const fix = `if that stop was planned, start etcd again. Otherwise, find the sender. A kubelet stops etcd if a probe fails, if the manifest changes, or if its cgroup driver differs from the container runtime's. systemd stops a start that takes too long. To tell these apart, ${onItsHost()}`;
-      return { text: `etcd is down at the end of its log. ${stop}`, fix };
-    }),
-  },
-};
+  node: forEach(situations, async (situation, facts) => {
+    const { node, other, stored, isRunning } = situation;
+    if (isRunning || hearsNoPeer(situation)) return false;
+    const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
+    if (stored?.kind === 'empty' && other === undefined) {
+      const fix = `if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
+      return { text: `${text}, and ${node.data?.path} has no data`, fix };
+    }
+    const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
+    const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
+    const [stop] = (await loggedMembers(facts)).flatMap((member) => stopOf(member) ?? []);
+    return { text: stop === undefined ? text : `${text}. ${stop}`, fix: `${startFix(situation)}${inspect}` };
+  }),
+  log: forEach(loggedMembers, (member) => {
+    const stop = member.situation === undefined && member.loop === undefined ? stopOf(member) : undefined;
+    if (stop === undefined) return false;
+    const fix = `if that stop was planned, start etcd again. Otherwise, find the sender. A kubelet stops etcd if a probe fails, if the manifest changes, or if its cgroup driver differs from the container runtime's. systemd stops a start that takes too long. To tell these apart, ${onItsHost()}`;
+    return { text: `etcd is down at the end of its log. ${stop}`, fix };
+  }),
+});
 
 const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not answer at ${endpoint}: ${error.summary()}`;
 
@@ -79,59 +75,46 @@ const behindProxy = (areDown: boolean, found: Detection) => async (facts: Facts)
     .filter(({ isUp, isMember }) => !isUp && (isUp === false && isMember) === areDown)
     .map(({ id: ID }) => ({ ...found, subject: { ID, name: '' }, fix: PROXY_FIX, values: idOf({ ID }) }));
 
-export const memberDown: Cause = {
-  code: 'member-down',
-  level: 'fail',
+export const memberDown = failure('member-down', {
   summary: 'A voter does not answer, and another member has no connection to it either.',
   explains: ['no-leader', 'read-failed'],
-  detect: {
-    members: [
-      when(voterConditions, 'down', (member) => {
-        const { text, fix } = silent(member);
-        const either = member.isIndirect ? '' : ' either';
-        return { text: `${text}; ${member.connection?.witness} has no connection to it${either}`, fix };
-      }),
-      behindProxy(true, { text: 'another member has no connection to it' }),
-    ],
-    log: fromLog('member-down'),
-  },
-};
+  members: [
+    when(voterConditions, 'down', (member) => {
+      const { text, fix } = silent(member);
+      const either = member.isIndirect ? '' : ' either';
+      return { text: `${text}; ${member.connection?.witness} has no connection to it${either}`, fix };
+    }),
+    behindProxy(true, { text: 'another member has no connection to it' }),
+  ],
+});
 
-export const memberUnreachable: Cause = {
-  code: 'member-unreachable',
-  level: 'fail',
+export const memberUnreachable = failure('member-unreachable', {
   summary: 'A voter does not answer, and no other member can say whether it runs.',
   explains: ['no-leader', 'read-failed'],
-  detect: {
-    members: [
-      when(voterConditions, 'unreachable', silent),
-      when(voterConditions, 'down-or-hidden', (member) => ({
-        level: 'unknown',
-        text: `${noAnswer(member)}; it is down, or cannot be reached from here`,
-        fix: member.hasQuorum
-          ? `${REACH_FIX}; or, to read its state from another member's metrics, ${METRICS_FIX}`
-          : REACH_FIX,
-      })),
-      behindProxy(false, {
-        level: 'unknown',
-        text: 'does not answer through the proxy, and nothing shows that it is connected: it may be down, or was removed',
-      }),
-    ],
-  },
-};
+  members: [
+    when(voterConditions, 'unreachable', silent),
+    when(voterConditions, 'down-or-hidden', (member) => ({
+      level: 'unknown',
+      text: `${noAnswer(member)}; it is down, or cannot be reached from here`,
+      fix: member.hasQuorum
+        ? `${REACH_FIX}; or, to read its state from another member's metrics, ${METRICS_FIX}`
+        : REACH_FIX,
+    })),
+    behindProxy(false, {
+      level: 'unknown',
+      text: 'does not answer through the proxy, and nothing shows that it is connected: it may be down, or was removed',
+    }),
+  ],
+});
 
-export const memberNotStarted: Cause = {
-  code: 'member-not-started',
-  level: 'fail',
+export const memberNotStarted = failure('member-not-started', {
   summary: 'A voter was added, but has never joined.',
   explains: ['no-leader', 'even-voters'],
-  detect: {
-    members: when(voterConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
-      text: 'was added, but never started, and counts for the quorum',
-      fix: startOrRemove(facts, subject, hasQuorum),
-    })),
-  },
-};
+  members: when(voterConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
+    text: 'was added, but never started, and counts for the quorum',
+    fix: startOrRemove(facts, subject, hasQuorum),
+  })),
+});
 
 const runs = ({ peer }: MemberCondition): string => `is running (its peer URL ${peer.url} answers)`;
 const waits = (member: MemberCondition): string =>
@@ -163,31 +146,27 @@ function notServing(member: MemberCondition): Detections {
   );
 }
 
-export const memberNotServing: Cause = {
-  code: 'member-not-serving',
-  level: 'fail',
+export const memberNotServing = failure('member-not-serving', {
   summary: 'A member answers at its peer URL, but serves no clients.',
   explains: ['no-leader', 'member-cut-off'],
-  detect: {
-    members: [
-      forEach(voterConditions, notServing),
-      when(silentConditions, 'locked', () => ({
-        text: `serves no clients, although its peer port answers with TLS. ${LOCKED}`,
-        fix: onItsHost(),
-      })),
-      when(silentConditions, 'client-port-fails', ({ url, endpoint }) => ({
-        text: `is running (its peer port answers at ${url}), but no request succeeds at ${endpoint}`,
-        fix: `check the connection flags against its --listen-client-urls and certificates; or, ${onItsHost()}`,
-      })),
-      when(silentConditions, 'not-joined', ({ url, cluster, running, voters }) => ({
-        text: `is running (its peer port answers at ${url}), as are enough members for a quorum (${running} of ${voters}), but it has not joined them`,
-        fix: `${PEERS_FIX}; or, ${onItsHost()}`,
-        values: { cluster_id: formatId(cluster.clusterId), answering: running, needed: majorityOf(voters) },
-      })),
-    ],
-    learners: forEach(learnerConditions, notServing),
-  },
-};
+  members: [
+    forEach(voterConditions, notServing),
+    when(silentConditions, 'locked', () => ({
+      text: `serves no clients, although its peer port answers with TLS. ${LOCKED}`,
+      fix: onItsHost(),
+    })),
+    when(silentConditions, 'client-port-fails', ({ url, endpoint }) => ({
+      text: `is running (its peer port answers at ${url}), but no request succeeds at ${endpoint}`,
+      fix: `check the connection flags against its --listen-client-urls and certificates; or, ${onItsHost()}`,
+    })),
+    when(silentConditions, 'not-joined', ({ url, cluster, running, voters }) => ({
+      text: `is running (its peer port answers at ${url}), as are enough members for a quorum (${running} of ${voters}), but it has not joined them`,
+      fix: `${PEERS_FIX}; or, ${onItsHost()}`,
+      values: { cluster_id: formatId(cluster.clusterId), answering: running, needed: majorityOf(voters) },
+    })),
+  ],
+  learners: forEach(learnerConditions, notServing),
+});
 
 const SEE_LEADER = 'see the "leader" check';
 
@@ -197,19 +176,15 @@ const waiting = (member: MemberCondition): Detection => ({
   fix: SEE_LEADER,
 });
 
-export const memberWithoutLeader: Cause = {
-  code: 'member-without-leader',
-  level: 'fail',
+export const memberWithoutLeader = failure('member-without-leader', {
   summary: 'A member runs, but has no leader.',
-  detect: {
-    members: [
-      forEach(
-        voterStates,
-        (state) =>
-          isLeaderless(state) && { text: 'is running, but has no leader', fix: SEE_LEADER, values: idOf(state.member) },
-      ),
-      when(voterConditions, 'waits-for-quorum', waiting),
-    ],
-    learners: when(learnerConditions, 'waits-for-quorum', waiting),
-  },
-};
+  members: [
+    forEach(
+      voterStates,
+      (state) =>
+        isLeaderless(state) && { text: 'is running, but has no leader', fix: SEE_LEADER, values: idOf(state.member) },
+    ),
+    when(voterConditions, 'waits-for-quorum', waiting),
+  ],
+  learners: when(learnerConditions, 'waits-for-quorum', waiting),
+});

@@ -4,10 +4,9 @@ import { formatId } from '../../../base/member-ids.ts';
 import type { PeerCluster } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { rejoinHere, rejoinThere, replaceCommand } from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
-import { type Cause, type Detection, type Detections, when } from '../cause.ts';
+import { type Detection, type Detections, failure, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
@@ -45,29 +44,25 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   };
 }
 
-export const separateClusters: Cause = {
-  code: 'separate-clusters',
-  level: 'fail',
+export const separateClusters = failure('separate-clusters', {
   summary: 'Hosts that should form one cluster run as separate clusters, which share no writes.',
   explains: ['wrong-cluster', 'endpoint-not-a-member'],
   // All other findings describe only one of the clusters.
   comesFirst: true,
-  detect: {
-    leader: fromEndpoints,
-    node: when(membershipFaults, 'own-cluster', (fault) => {
-      const { strangers, own, other, entry } = fault;
-      const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
-      if (entry !== undefined) {
-        const fix = `if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
-        return { text: `${text}, although their member list includes it`, fix };
-      }
-      const fix = `save a snapshot of the member whose data you want, and restore it on every node with the same --initial-cluster: ${etcdctl`help recovery`}`;
-      // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
-      // addresses since this member first started.
-      return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
-    }),
-  },
-};
+  leader: fromEndpoints,
+  node: when(membershipFaults, 'own-cluster', (fault) => {
+    const { strangers, own, other, entry } = fault;
+    const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
+    if (entry !== undefined) {
+      const fix = `if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
+      return { text: `${text}, although their member list includes it`, fix };
+    }
+    const fix = `save a snapshot of the member whose data you want, and restore it on every node with the same --initial-cluster: ${etcdctl`help recovery`}`;
+    // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
+    // addresses since this member first started.
+    return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
+  }),
+});
 
 /**
  * A restore is ruled out only for a member that has no name in this member list, and that has never had a quorum with
@@ -125,21 +120,16 @@ function withoutClients(
   };
 }
 
-export const wrongCluster: Cause = {
-  code: 'wrong-cluster',
-  level: 'fail',
+export const wrongCluster = failure('wrong-cluster', {
   summary: 'A member of the member list runs with another cluster ID.',
   explains: ['no-leader', 'endpoint-not-a-member', 'even-voters'],
-  detect: {
-    members: [
-      when(voterConditions, 'in-other-cluster', inOtherCluster),
-      when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, hasQuorum }) => ({
-        text: `does not answer at ${endpoint}: ${error.summary()}`,
-        fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${hasQuorum ? `; if its data is lost: ${replaceCommand(subject)}` : ''}`,
-      })),
-      when(silentConditions, 'ids-differ', withoutClients),
-    ],
-    learners: when(learnerConditions, 'in-other-cluster', inOtherCluster),
-    log: fromLog('wrong-cluster'),
-  },
-};
+  members: [
+    when(voterConditions, 'in-other-cluster', inOtherCluster),
+    when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, hasQuorum }) => ({
+      text: `does not answer at ${endpoint}: ${error.summary()}`,
+      fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${hasQuorum ? `; if its data is lost: ${replaceCommand(subject)}` : ''}`,
+    })),
+    when(silentConditions, 'ids-differ', withoutClients),
+  ],
+  learners: when(learnerConditions, 'in-other-cluster', inOtherCluster),
+});

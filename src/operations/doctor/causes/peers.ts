@@ -3,10 +3,9 @@ import { etcdctl, flagWord } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { startOthersFix, withFailure } from '../advice/reach.ts';
 import { inTurn } from '../advice/restart.ts';
-import { type Cause, forEach, when } from '../cause.ts';
+import { failure, forEach, warning, when } from '../cause.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
 import { listOf } from '../evidence/node/settings.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
@@ -48,147 +47,118 @@ function listedElsewhere(entry: Member, size: number, urls: string, fix: string)
   return { level: size > 1 ? 'fail' : 'warn', text, fix, values: { ...idOf(entry), peer_url: urls } } as const;
 }
 
-export const peerUrlDiffers: Cause = {
-  code: 'peer-url-differs',
-  level: 'fail',
+export const peerUrlDiffers = failure('peer-url-differs', {
   summary: 'The member list has a peer URL at which the member does not listen.',
   explains: ['peer-url-unreachable', 'member-not-serving', 'member-stopped'],
-  detect: {
-    node: when(addressFaults, 'listed-elsewhere', (fault) => {
-      const urls = listOf(fault.settings, 'initial-advertise-peer-urls').join(',');
-      return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls));
+  node: when(addressFaults, 'listed-elsewhere', (fault) => {
+    const urls = listOf(fault.settings, 'initial-advertise-peer-urls').join(',');
+    return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls));
+  }),
+  members: [
+    when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl }, facts) => {
+      const fix = ((await facts.states()).some(followsLeader) ? updateCommand : fixWithoutQuorum)(subject, actualUrl);
+      return listedElsewhere(subject, facts.members.length, actualUrl, fix);
     }),
-    members: [
-      when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl }, facts) => {
-        const fix = ((await facts.states()).some(followsLeader) ? updateCommand : fixWithoutQuorum)(subject, actualUrl);
-        return listedElsewhere(subject, facts.members.length, actualUrl, fix);
-      }),
-      when(silentConditions, 'other-scheme', ({ subject, url, cluster }) => ({
-        ...listedElsewhere(subject, cluster.members.length, url, fixWithoutQuorum(subject, url)),
-        level: 'fail',
-      })),
-    ],
-    log: fromLog('peer-url-differs'),
-  },
-};
+    when(silentConditions, 'other-scheme', ({ subject, url, cluster }) => ({
+      ...listedElsewhere(subject, cluster.members.length, url, fixWithoutQuorum(subject, url)),
+      level: 'fail',
+    })),
+  ],
+});
 
-export const peerUrlUnreachable: Cause = {
-  code: 'peer-url-unreachable',
-  level: 'fail',
+export const peerUrlUnreachable = failure('peer-url-unreachable', {
   summary: 'A member runs, but neither the other members nor this client can connect to its peer URL.',
   explains: ['no-leader', 'member-cut-off'],
-  detect: {
-    members: when(peerUrlFaults, 'unreachable', ({ subject, answer, hasLeader }) => {
-      const urls = subject.peerURLs.join(',');
-      const here =
-        answer.kind === 'etcd' ? `a member of the cluster ${formatId(answer.clusterId)} answers there` : answer.error;
-      return {
-        level: hasLeader ? 'warn' : 'fail',
-        text: `runs, but the other members cannot connect to its peer URL ${urls}, and neither can this client (${here})`,
-        fix: `make it listen at that URL (${flagWord('listen-peer-urls', urls)}), and open that port to the other members`,
-        values: idOf(subject),
-      };
-    }),
-    log: fromLog('peer-url-unreachable'),
-  },
-};
+  members: when(peerUrlFaults, 'unreachable', ({ subject, answer, hasLeader }) => {
+    const urls = subject.peerURLs.join(',');
+    const here =
+      answer.kind === 'etcd' ? `a member of the cluster ${formatId(answer.clusterId)} answers there` : answer.error;
+    return {
+      level: hasLeader ? 'warn' : 'fail',
+      text: `runs, but the other members cannot connect to its peer URL ${urls}, and neither can this client (${here})`,
+      fix: `make it listen at that URL (${flagWord('listen-peer-urls', urls)}), and open that port to the other members`,
+      values: idOf(subject),
+    };
+  }),
+});
 
 const hasLeader = ({ own }: Situation): boolean => own !== undefined && followsLeader(own);
 
-export const peerNameUnresolved: Cause = {
-  code: 'peer-name-unresolved',
-  level: 'fail',
+export const peerNameUnresolved = failure('peer-name-unresolved', {
   summary: 'The node cannot resolve the name of any other member.',
   explains: ['member-not-serving'],
-  detect: {
-    node: forEach(situations, async (situation) => {
-      const { node, other, asked, isRunning } = situation;
-      const { network } = node;
-      if (!isRunning || network === undefined || other !== undefined || hasLeader(situation)) return false;
-      const hosts = [...new Set(asked.map(hostOf).filter(Boolean))];
-      const unresolved = await filterAsync(hosts, async (host) => (await network.resolve(host)).length === 0);
-      if (unresolved.length === 0 || unresolved.length < hosts.length) return false;
-      const text = `this node cannot resolve the names of the other members, so etcd logs "no such host": ${unresolved.toSorted().join(', ')}`;
-      return { text, fix: 'make these names resolve on every node, in DNS or in /etc/hosts' };
-    }),
-    log: fromLog('peer-name-unresolved'),
-  },
-};
+  node: forEach(situations, async (situation) => {
+    const { node, other, asked, isRunning } = situation;
+    const { network } = node;
+    if (!isRunning || network === undefined || other !== undefined || hasLeader(situation)) return false;
+    const hosts = [...new Set(asked.map(hostOf).filter(Boolean))];
+    const unresolved = await filterAsync(hosts, async (host) => (await network.resolve(host)).length === 0);
+    if (unresolved.length === 0 || unresolved.length < hosts.length) return false;
+    const text = `this node cannot resolve the names of the other members, so etcd logs "no such host": ${unresolved.toSorted().join(', ')}`;
+    return { text, fix: 'make these names resolve on every node, in DNS or in /etc/hosts' };
+  }),
+});
 
 /** The proxy may work, so it is reported only if the member is cut off from peers that are running. */
-export const peersBehindProxy: Cause = {
-  code: 'peers-behind-proxy',
-  level: 'fail',
+export const peersBehindProxy = failure('peers-behind-proxy', {
   summary: 'The member is cut off, and `HTTP_PROXY` or `HTTPS_PROXY` sends its peer connections to a proxy.',
   explains: ['member-not-serving'],
-  detect: {
-    node: forEach(situations, (situation) => {
-      const { node, other } = situation;
-      if (other === undefined || hasLeader(situation)) return false;
-      const variables = other.urls.map((url) => node.proxyVariable(url));
-      if (variables.length === 0 || variables.includes(undefined)) return false;
-      const hosts = new Set(other.members.flatMap(({ peerURLs }) => peerURLs.map(hostOf).filter(Boolean)));
-      return {
-        text: `the other members answer at their peer URLs, but its process has the variable ${variables[0]}, so it connects to them through a proxy`,
-        fix: inTurn(
-          `add ${[...hosts].toSorted().join(',')} to NO_PROXY in etcd's environment on every member`,
-          node.advice.restart,
-        ),
-      };
-    }),
-  },
-};
+  node: forEach(situations, (situation) => {
+    const { node, other } = situation;
+    if (other === undefined || hasLeader(situation)) return false;
+    const variables = other.urls.map((url) => node.proxyVariable(url));
+    if (variables.length === 0 || variables.includes(undefined)) return false;
+    const hosts = new Set(other.members.flatMap(({ peerURLs }) => peerURLs.map(hostOf).filter(Boolean)));
+    return {
+      text: `the other members answer at their peer URLs, but its process has the variable ${variables[0]}, so it connects to them through a proxy`,
+      fix: inTurn(
+        `add ${[...hosts].toSorted().join(',')} to NO_PROXY in etcd's environment on every member`,
+        node.advice.restart,
+      ),
+    };
+  }),
+});
 
-export const peersUnreachable: Cause = {
-  code: 'peers-unreachable',
-  level: 'fail',
+export const peersUnreachable = failure('peers-unreachable', {
   summary: "No other member answers this node or accepts the member's peer certificate, and no cause was found.",
   explains: ['no-answer'],
   isLastResort: true,
-  detect: {
-    node: forEach(situations, (situation) => {
-      const { asked, failures } = situation;
-      if (!hearsNoPeer(situation)) return false;
-      const locked = asked.filter((url) => failures.get(url) === 'locked');
-      if (locked.length === 0) {
-        const reasons = asked.map((url) => failures.get(url)).map((each) => (each === 'locked' ? undefined : each));
-        const urls = asked.map((url, at) => withFailure(url, reasons[at]));
-        return { text: `no other member answers at its peer URL: ${urls.join(', ')}`, fix: startOthersFix(reasons) };
-      }
-      // Peers that listen are not down, so the advice must not lead to a recovery of the cluster.
-      return {
-        text: `other members listen at ${locked.join(', ')}, but requests with this member's peer certificate fail there`,
-        fix: 'run doctor as root, and correct what the check "certificates" finds; if it finds nothing, the logs of the other members say why they reject the connection',
-      };
-    }),
-    log: fromLog('peers-unreachable'),
-  },
-};
+  node: forEach(situations, (situation) => {
+    const { asked, failures } = situation;
+    if (!hearsNoPeer(situation)) return false;
+    const locked = asked.filter((url) => failures.get(url) === 'locked');
+    if (locked.length === 0) {
+      const reasons = asked.map((url) => failures.get(url)).map((each) => (each === 'locked' ? undefined : each));
+      const urls = asked.map((url, at) => withFailure(url, reasons[at]));
+      return { text: `no other member answers at its peer URL: ${urls.join(', ')}`, fix: startOthersFix(reasons) };
+    }
+    // Peers that listen are not down, so the advice must not lead to a recovery of the cluster.
+    return {
+      text: `other members listen at ${locked.join(', ')}, but requests with this member's peer certificate fail there`,
+      fix: 'run doctor as root, and correct what the check "certificates" finds; if it finds nothing, the logs of the other members say why they reject the connection',
+    };
+  }),
+});
 
 /** Compares the clocks of the members with each other, so that the clock of this client does not matter. */
-export const clockDiffers: Cause = {
-  code: 'clock-differs',
-  level: 'warn',
+export const clockDiffers = warning('clock-differs', {
   summary: "A member's clock differs from the other members' clocks by more than a second.",
-  detect: {
-    members: async (facts) => {
-      const clocks = facts.members.length < 2 ? [] : await memberClocks(facts);
-      const median = clocks[Math.floor(clocks.length / 2)];
-      return (
-        median &&
-        clocks.map(({ member, aheadMs, uncertaintyMs }) => {
-          const differenceMs = Math.round(aheadMs - median.aheadMs);
-          if (Math.abs(differenceMs) - uncertaintyMs - median.uncertaintyMs <= MAX_CLOCK_DIFFERENCE_MS) return false;
-          const seconds = (Math.abs(differenceMs) / 1000).toFixed(1);
-          return {
-            subject: member,
-            text: `its clock is ${seconds} s ${differenceMs > 0 ? 'ahead of' : 'behind'} the clock of ${memberName(median.member)}`,
-            fix: 'synchronize the clocks of all hosts with NTP, for example with chrony or systemd-timesyncd',
-            values: { difference_ms: differenceMs },
-          };
-        })
-      );
-    },
-    log: fromLog('clock-differs'),
+  members: async (facts) => {
+    const clocks = facts.members.length < 2 ? [] : await memberClocks(facts);
+    const median = clocks[Math.floor(clocks.length / 2)];
+    return (
+      median &&
+      clocks.map(({ member, aheadMs, uncertaintyMs }) => {
+        const differenceMs = Math.round(aheadMs - median.aheadMs);
+        if (Math.abs(differenceMs) - uncertaintyMs - median.uncertaintyMs <= MAX_CLOCK_DIFFERENCE_MS) return false;
+        const seconds = (Math.abs(differenceMs) / 1000).toFixed(1);
+        return {
+          subject: member,
+          text: `its clock is ${seconds} s ${differenceMs > 0 ? 'ahead of' : 'behind'} the clock of ${memberName(median.member)}`,
+          fix: 'synchronize the clocks of all hosts with NTP, for example with chrony or systemd-timesyncd',
+          values: { difference_ms: differenceMs },
+        };
+      })
+    );
   },
-};
+});

@@ -10,9 +10,8 @@ import {
   metricValue,
   votersOf,
 } from '../../cluster/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../advice/reach.ts';
-import { type Cause, type Detections, forEach, listed } from '../cause.ts';
+import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
 import { isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
@@ -80,9 +79,7 @@ async function fromLogin(facts: Facts): Promise<Detections> {
   return found.length > 0 ? found : { text: `there is no leader at the endpoints: ${listError.summary()}`, fix };
 }
 
-export const noLeader: Cause = {
-  code: 'no-leader',
-  level: 'fail',
+export const noLeader = failure('no-leader', {
   summary: 'No member has a leader, so the cluster refuses writes.',
   explains: [
     'member-without-leader',
@@ -91,66 +88,55 @@ export const noLeader: Cause = {
     'endpoint-unreachable',
     'no-answer',
   ],
-  detect: { leader: [fromStatuses, fromLogin], members: fromPeerPorts, log: fromLog('no-leader') },
-};
+  leader: [fromStatuses, fromLogin],
+  members: fromPeerPorts,
+});
 
-export const memberCutOff: Cause = {
-  code: 'member-cut-off',
-  level: 'fail',
+export const memberCutOff = failure('member-cut-off', {
   summary: 'A voter has no leader, although other members have a leader.',
   explains: ['member-without-leader', 'terms-differ', 'member-lagging'],
-  detect: {
-    leader: forEach(voterStates, async (state, facts) => {
-      const isCutOff = isLeaderless(state) && (await voterStates(facts)).some(followsLeader);
-      return isCutOff && { text: 'has no leader, but others do: it is cut off from them', fix: PEER_FIX };
-    }),
-  },
-};
+  leader: forEach(voterStates, async (state, facts) => {
+    const isCutOff = isLeaderless(state) && (await voterStates(facts)).some(followsLeader);
+    return isCutOff && { text: 'has no leader, but others do: it is cut off from them', fix: PEER_FIX };
+  }),
+});
 
 /**
  * A member can name a leader and still fail reads: shortly after it has lost the leader, or if it has stopped applying
  * the log.
  */
-export const readFailed: Cause = {
-  code: 'read-failed',
-  level: 'fail',
+export const readFailed = failure('read-failed', {
   summary: 'A voter reports a leader, but fails a linearizable read.',
-  detect: {
-    leader: async (facts) =>
-      (await facts.reads()).map(
-        ({ member, error }) =>
-          error !== undefined && {
-            subject: member,
-            text: `reports a leader, but cannot serve a linearizable read: ${error}`,
-            fix: `see the "lag" and "alarms" checks; ${PEER_FIX}`,
-          },
-      ),
-  },
-};
+  leader: async (facts) =>
+    (await facts.reads()).map(
+      ({ member, error }) =>
+        error !== undefined && {
+          subject: member,
+          text: `reports a leader, but cannot serve a linearizable read: ${error}`,
+          fix: `see the "lag" and "alarms" checks; ${PEER_FIX}`,
+        },
+    ),
+});
 
 /**
  * Some etcd releases refuse every token after they have learned from a snapshot that authentication is enabled. A read
  * that is refused for its token still proves the quorum, but no user can use the member.
  */
-export const tokenRefused: Cause = {
-  code: 'token-refused',
-  level: 'fail',
+export const tokenRefused = failure('token-refused', {
   summary: 'A member answers "invalid auth token", even after a new login.',
-  detect: {
-    leader: async (facts) => {
-      const reads = await facts.reads();
-      const denied = answeringVoters(await facts.states()).filter((state) =>
-        reads.some(({ member, value, error }) => member.ID === state.member.ID && value === undefined && !error),
-      );
-      const refusing = await filterAsync(denied, (state) => facts.probes.refusesToken(state));
-      const fix =
-        refusing.length < reads.length
-          ? 'restart etcd there. If the members use JWT, first give this member the same --auth-token and keys as the other members'
-          : 'if you gave a token, get a new token; otherwise check --auth-token and restart the members one at a time';
-      return refusing.map(({ member }) => ({ subject: member, text: 'refuses reads with "invalid auth token"', fix }));
-    },
+  leader: async (facts) => {
+    const reads = await facts.reads();
+    const denied = answeringVoters(await facts.states()).filter((state) =>
+      reads.some(({ member, value, error }) => member.ID === state.member.ID && value === undefined && !error),
+    );
+    const refusing = await filterAsync(denied, (state) => facts.probes.refusesToken(state));
+    const fix =
+      refusing.length < reads.length
+        ? 'restart etcd there. If the members use JWT, first give this member the same --auth-token and keys as the other members'
+        : 'if you gave a token, get a new token; otherwise check --auth-token and restart the members one at a time';
+    return refusing.map(({ member }) => ({ subject: member, text: 'refuses reads with "invalid auth token"', fix }));
   },
-};
+});
 
 /** Separate clusters have their own leaders and terms, so the advice to wait would not help. */
 async function votersOfOneCluster(facts: Facts) {
@@ -158,72 +144,55 @@ async function votersOfOneCluster(facts: Facts) {
   return voters.some(followsLeader) && (await facts.clusters()).length < 2 ? voters : [];
 }
 
-export const leadersDiffer: Cause = {
-  code: 'leaders-differ',
-  level: 'fail',
+export const leadersDiffer = failure('leaders-differ', {
   summary: 'The members name different leaders.',
-  detect: {
-    leader: async (facts) => {
-      const voters = await votersOfOneCluster(facts);
-      if (new Set(voters.filter(followsLeader).map(({ status }) => status.leader)).size < 2) return false;
-      const named = voters.map(({ member, status }) => `${memberName(member)} names ${formatId(status.leader)}`);
-      const fix = 'run doctor again; if the result is the same, some members cannot reach the others';
-      return { text: `the members name different leaders: ${named.join(', ')}`, fix };
-    },
+  leader: async (facts) => {
+    const voters = await votersOfOneCluster(facts);
+    if (new Set(voters.filter(followsLeader).map(({ status }) => status.leader)).size < 2) return false;
+    const named = voters.map(({ member, status }) => `${memberName(member)} names ${formatId(status.leader)}`);
+    const fix = 'run doctor again; if the result is the same, some members cannot reach the others';
+    return { text: `the members name different leaders: ${named.join(', ')}`, fix };
   },
-};
+});
 
-export const termsDiffer: Cause = {
-  code: 'terms-differ',
-  level: 'warn',
+export const termsDiffer = warning('terms-differ', {
   summary: 'The members are in different raft terms.',
-  detect: {
-    leader: async (facts) => {
-      const voters = await votersOfOneCluster(facts);
-      if (new Set(voters.map(({ status }) => status.raftTerm)).size < 2) return false;
-      const terms = voters.map(({ member, status }) => `${memberName(member)} ${status.raftTerm}`);
-      const fix = 'run doctor again; if the result is the same, look at the network between the members';
-      return { text: `the members are in different terms, so an election is under way: ${terms.join(', ')}`, fix };
-    },
+  leader: async (facts) => {
+    const voters = await votersOfOneCluster(facts);
+    if (new Set(voters.map(({ status }) => status.raftTerm)).size < 2) return false;
+    const terms = voters.map(({ member, status }) => `${memberName(member)} ${status.raftTerm}`);
+    const fix = 'run doctor again; if the result is the same, look at the network between the members';
+    return { text: `the members are in different terms, so an election is under way: ${terms.join(', ')}`, fix };
   },
-};
+});
 
-export const frequentElections: Cause = {
-  code: 'frequent-elections',
-  level: 'warn',
+export const frequentElections = warning('frequent-elections', {
   summary: 'A member has seen more than 10 elections, at a rate above one per hour.',
-  detect: {
-    leader: forEach(sampledMembers, async ({ subject, samples }, facts) => {
-      const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
-      const startedSeconds = metricValue(samples, 'process_start_time_seconds');
-      if (startedSeconds === undefined || subject.isLearner || !(await voterStates(facts)).some(followsLeader))
-        return false;
-      const hours = (facts.now.getTime() / 1000 - startedSeconds) / 3600;
-      if (changes <= MAX_NORMAL_ELECTIONS || changes <= hours) return false;
-      return {
-        text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,
-        fix: 'see the "disk" and "network" checks, because a slow leader causes elections',
-        values: { leader_changes: changes },
-      };
-    }),
-    log: fromLog('frequent-elections'),
-  },
-};
+  leader: forEach(sampledMembers, async ({ subject, samples }, facts) => {
+    const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
+    const startedSeconds = metricValue(samples, 'process_start_time_seconds');
+    if (startedSeconds === undefined || subject.isLearner || !(await voterStates(facts)).some(followsLeader))
+      return false;
+    const hours = (facts.now.getTime() / 1000 - startedSeconds) / 3600;
+    if (changes <= MAX_NORMAL_ELECTIONS || changes <= hours) return false;
+    return {
+      text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,
+      fix: 'see the "disk" and "network" checks, because a slow leader causes elections',
+      values: { leader_changes: changes },
+    };
+  }),
+});
 
-export const evenVoters: Cause = {
-  code: 'even-voters',
-  level: 'warn',
+export const evenVoters = warning('even-voters', {
   summary: 'The number of voters is even, which tolerates no more failures than one voter less.',
-  detect: {
-    members: (facts) => {
-      const count = facts.isBehindProxy ? 0 : votersOf(facts).length;
-      if (count === 0 || count % 2 === 1) return false;
-      const text = `${count} voting members tolerate the loss of ${count / 2 - 1}, the same as a cluster of ${count - 1}`;
-      return {
-        text,
-        fix: 'use an odd number of voting members: add one, or remove one',
-        values: { voting_members: count },
-      };
-    },
+  members: (facts) => {
+    const count = facts.isBehindProxy ? 0 : votersOf(facts).length;
+    if (count === 0 || count % 2 === 1) return false;
+    const text = `${count} voting members tolerate the loss of ${count / 2 - 1}, the same as a cluster of ${count - 1}`;
+    return {
+      text,
+      fix: 'use an odd number of voting members: add one, or remove one',
+      values: { voting_members: count },
+    };
   },
-};
+});

@@ -1,8 +1,7 @@
 /** Slow disks, slow networks, and the load that makes requests slow. */
 import { etcdctl, formatMs, formatSize } from '../../../base/index.ts';
-import { fromLog } from '../advice/logged.ts';
 import { DISK_PARTS, FIND_STALLS, stallsText } from '../advice/stalls.ts';
-import { type Cause, type Detections, forEach, when } from '../cause.ts';
+import { type Detections, forEach, warning, when } from '../cause.ts';
 import { disks, type Latency, roundTrips } from '../evidence/latency.ts';
 import { loads, SLOW_MS } from '../evidence/load.ts';
 import { memberName } from '../evidence/subject.ts';
@@ -23,72 +22,57 @@ function tooSlow(latency: Latency | undefined, what: string, fix: string): Detec
 const diskFix = ({ isStarved }: { isStarved: boolean }, fix = DISK_FIX): string =>
   isStarved ? `${CPU_FIX}. A restart clears these figures` : fix;
 
-export const slowWalFsync: Cause = {
-  code: 'slow-wal-fsync',
-  level: 'warn',
+export const slowWalFsync = warning('slow-wal-fsync', {
   summary: "1% of the log's syncs take over 10 ms, or most of the latest syncs are slow. Over 100 ms is a failure.",
   explains,
-  detect: {
-    disk: [
-      forEach(disks, (disk) => tooSlow(disk.syncs, DISK_PARTS.syncs, diskFix(disk))),
-      forEach(
-        disks,
-        ({ recent }) =>
-          recent && {
-            text: `${recent.slow} of its latest ${recent.count} syncs took longer than ${recent.aboveMs}ms (${recent.goodMs}ms is good)`,
-            fix: `its disk used to be faster: stop any other program that is using the disk, or ${DISK_FIX}`,
-            values: { slow: recent.slow, count: recent.count },
-          },
-      ),
-    ],
-  },
-};
+  disk: [
+    forEach(disks, (disk) => tooSlow(disk.syncs, DISK_PARTS.syncs, diskFix(disk))),
+    forEach(
+      disks,
+      ({ recent }) =>
+        recent && {
+          text: `${recent.slow} of its latest ${recent.count} syncs took longer than ${recent.aboveMs}ms (${recent.goodMs}ms is good)`,
+          fix: `its disk used to be faster: stop any other program that is using the disk, or ${DISK_FIX}`,
+          values: { slow: recent.slow, count: recent.count },
+        },
+    ),
+  ],
+});
 
-export const slowBackendCommit: Cause = {
-  code: 'slow-backend-commit',
-  level: 'warn',
+export const slowBackendCommit = warning('slow-backend-commit', {
   summary: "1% of the database's commits take over 25 ms. Over 250 ms is a failure.",
   explains,
-  detect: { disk: forEach(disks, (disk) => tooSlow(disk.commits, DISK_PARTS.commits, diskFix(disk))) },
-};
+  disk: forEach(disks, (disk) => tooSlow(disk.commits, DISK_PARTS.commits, diskFix(disk))),
+});
 
-export const diskStalls: Cause = {
-  code: 'disk-stalls',
-  level: 'warn',
+export const diskStalls = warning('disk-stalls', {
   summary: 'At least once a day, a sync takes over 1 s or a commit takes over 2 s.',
   explains,
-  detect: {
-    disk: forEach(disks, (disk) => {
-      // One stall of the disk delays both the write-ahead log and the database, so only one of them is reported.
-      const stalls = disk.stalls.find(({ areFrequent }) => areFrequent);
-      const fix = `${FIND_STALLS}, and stop the program that used the disk at those times, such as a backup; or ${DISK_FIX}`;
-      return (
-        stalls && {
-          text: `${stallsText(stalls, disk.hours)}; a stall causes timeouts, elections and lost leases`,
-          fix: diskFix(disk, fix),
-          values: { stalls: stalls.count, longest_above_ms: stalls.longestAboveMs, count: stalls.total },
-        }
-      );
-    }),
-    log: fromLog('disk-stalls'),
-  },
-};
+  disk: forEach(disks, (disk) => {
+    // One stall of the disk delays both the write-ahead log and the database, so only one of them is reported.
+    const stalls = disk.stalls.find(({ areFrequent }) => areFrequent);
+    const fix = `${FIND_STALLS}, and stop the program that used the disk at those times, such as a backup; or ${DISK_FIX}`;
+    return (
+      stalls && {
+        text: `${stallsText(stalls, disk.hours)}; a stall causes timeouts, elections and lost leases`,
+        fix: diskFix(disk, fix),
+        values: { stalls: stalls.count, longest_above_ms: stalls.longestAboveMs, count: stalls.total },
+      }
+    );
+  }),
+});
 
-export const slowNetwork: Cause = {
-  code: 'slow-network',
-  level: 'warn',
+export const slowNetwork = warning('slow-network', {
   summary: 'Most round trips to a peer take over 50 ms, or 1% take over 200 ms. Ten times as long is a failure.',
   explains,
-  detect: {
-    network: forEach(roundTrips, ({ peer, latency }) =>
-      tooSlow(
-        latency,
-        `the round trips to ${memberName(peer)}`,
-        'check the network between these two members with ping, and their --heartbeat-interval. If ping is fast, one of them is short of CPU, which delays these probes too',
-      ),
+  network: forEach(roundTrips, ({ peer, latency }) =>
+    tooSlow(
+      latency,
+      `the round trips to ${memberName(peer)}`,
+      'check the network between these two members with ping, and their --heartbeat-interval. If ping is fast, one of them is short of CPU, which delays these probes too',
     ),
-  },
-};
+  ),
+});
 
 /** The metrics do not show how many requests waited for a defragmentation, so that stays a possible cause. */
 const orDefrag = (defrags: number): string =>
@@ -96,54 +80,41 @@ const orDefrag = (defrags: number): string =>
     ? ''
     : `. They may instead have waited for its ${counted(defrags, 'defragmentation')}: compare the times in its log`;
 
-export const expensiveReads: Cause = {
-  code: 'expensive-reads',
-  level: 'warn',
+export const expensiveReads = warning('expensive-reads', {
   summary: '1% of the range requests take over 100 ms because they read much data.',
   explains,
-  detect: {
-    load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags }) => ({
-      text: `${slowReads} of ${reads} range requests took longer than ${SLOW_MS}ms ${sinceStart(hours)}, and it sent about ${formatSize(Math.round(bytesPerRead))} for each on average${orDefrag(defrags)}`,
-      fix: `make the client read in pages or watch instead, or delete keys that it does not need; the log names the ranges in the lines with "took too long". \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`,
-    })),
-  },
-};
+  load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags }) => ({
+    text: `${slowReads} of ${reads} range requests took longer than ${SLOW_MS}ms ${sinceStart(hours)}, and it sent about ${formatSize(Math.round(bytesPerRead))} for each on average${orDefrag(defrags)}`,
+    fix: `make the client read in pages or watch instead, or delete keys that it does not need; the log names the ranges in the lines with "took too long". \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`,
+  })),
+});
 
-export const cpuStarved: Cause = {
-  code: 'cpu-starved',
-  level: 'warn',
+export const cpuStarved = warning('cpu-starved', {
   summary: "A member's process waits for the CPU for 40% of the time.",
   explains: ['slow-wal-fsync', 'slow-backend-commit', 'disk-stalls', 'slow-network'],
-  detect: {
-    load: when(loads, 'starved', ({ pausedPercent, values }) => ({
-      text: `is short of CPU: for ${pausedPercent}% of the time, it did not answer requests that need neither disk nor peers`,
-      fix: CPU_FIX,
-      values: { ...values, paused_percent: pausedPercent },
-    })),
-  },
-};
+  load: when(loads, 'starved', ({ pausedPercent, values }) => ({
+    text: `is short of CPU: for ${pausedPercent}% of the time, it did not answer requests that need neither disk nor peers`,
+    fix: CPU_FIX,
+    values: { ...values, paused_percent: pausedPercent },
+  })),
+});
 
-export const slowRequests: Cause = {
-  code: 'slow-requests',
-  level: 'warn',
+export const slowRequests = warning('slow-requests', {
   summary:
     '5% of the requests take over 100 ms, or a heartbeat is late every minute. With `--log`, requests that time out are a failure.',
-  detect: {
-    load: when(loads, 'slow', (load) => {
-      const { isSlow, isLate, isDiskSlow, slow, requests, lateHeartbeats, defrags, hours } = load;
-      const symptoms = [
-        ...(isSlow ? [`${slow} of ${requests} requests took longer than ${SLOW_MS}ms`] : []),
-        ...(isLate ? [`${lateHeartbeats} heartbeats were sent late`] : []),
-      ];
-      const cause = isDiskSlow
-        ? 'its disk is slow'
-        : 'its disk is not known to be slow, so the likely causes are too little CPU, expensive requests, or a slow leader';
-      const fix = `look up "took too long" in its log: if the same large ranges appear repeatedly, read them in pages; otherwise ${CPU_FIX}`;
-      return {
-        text: `${symptoms.join(', and ')} ${sinceStart(hours)}; ${cause}${isSlow ? orDefrag(defrags) : ''}`,
-        fix: isDiskSlow ? DISK_FIX : fix,
-      };
-    }),
-    log: fromLog('slow-requests'),
-  },
-};
+  load: when(loads, 'slow', (load) => {
+    const { isSlow, isLate, isDiskSlow, slow, requests, lateHeartbeats, defrags, hours } = load;
+    const symptoms = [
+      ...(isSlow ? [`${slow} of ${requests} requests took longer than ${SLOW_MS}ms`] : []),
+      ...(isLate ? [`${lateHeartbeats} heartbeats were sent late`] : []),
+    ];
+    const cause = isDiskSlow
+      ? 'its disk is slow'
+      : 'its disk is not known to be slow, so the likely causes are too little CPU, expensive requests, or a slow leader';
+    const fix = `look up "took too long" in its log: if the same large ranges appear repeatedly, read them in pages; otherwise ${CPU_FIX}`;
+    return {
+      text: `${symptoms.join(', and ')} ${sinceStart(hours)}; ${cause}${isSlow ? orDefrag(defrags) : ''}`,
+      fix: isDiskSlow ? DISK_FIX : fix,
+    };
+  }),
+});

@@ -1,8 +1,7 @@
 /** etcd supports members that are one minor version apart, but only during an upgrade or a downgrade. */
 import { etcdctl } from '../../../base/index.ts';
 import { advisedRelease, dataFaultsOf } from '../../../upgrade/index.ts';
-import { fromLog } from '../advice/logged.ts';
-import { type Cause, forEach } from '../cause.ts';
+import { advisory, forEach, warning } from '../cause.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { memberName } from '../evidence/subject.ts';
 
@@ -16,53 +15,39 @@ async function versionsOf(facts: Facts) {
   };
 }
 
-export const versionsDiffer: Cause = {
-  code: 'versions-differ',
-  level: 'warn',
+export const versionsDiffer = warning('versions-differ', {
   summary: 'The members have different minor versions. More than one version apart is a failure.',
-  detect: {
-    versions: async (facts) => {
-      const { apart, list, target } = await versionsOf(facts);
-      if (target !== undefined || apart <= 0) return false;
-      const text = `the members have different versions: ${list}`;
-      const fix = 'bring all members to one minor version: etcd supports a difference of at most one minor version';
-      return apart > 1 ? { level: 'fail', text, fix } : { text, fix: 'finish the upgrade' };
-    },
-    log: fromLog('versions-differ'),
+  versions: async (facts) => {
+    const { apart, list, target } = await versionsOf(facts);
+    if (target !== undefined || apart <= 0) return false;
+    const text = `the members have different versions: ${list}`;
+    const fix = 'bring all members to one minor version: etcd supports a difference of at most one minor version';
+    return apart > 1 ? { level: 'fail', text, fix } : { text, fix: 'finish the upgrade' };
   },
-};
+});
 
-export const downgradeInProgress: Cause = {
-  code: 'downgrade-in-progress',
-  level: 'warn',
+export const downgradeInProgress = warning('downgrade-in-progress', {
   summary: 'A downgrade is under way.',
-  detect: {
-    versions: async (facts) => {
-      const { list, target } = await versionsOf(facts);
-      if (target === undefined) return false;
-      const fix = `start all members with ${target}, or run: ${etcdctl`downgrade cancel`}`;
-      return { text: `a downgrade to ${target} is under way: ${list}`, fix, values: { target_version: target } };
-    },
+  versions: async (facts) => {
+    const { list, target } = await versionsOf(facts);
+    if (target === undefined) return false;
+    const fix = `start all members with ${target}, or run: ${etcdctl`downgrade cancel`}`;
+    return { text: `a downgrade to ${target} is under way: ${list}`, fix, values: { target_version: target } };
   },
-};
+});
 
-export const releaseDataFault: Cause = {
-  code: 'release-data-fault',
-  level: 'warn',
+export const releaseDataFault = advisory('release-data-fault', {
   summary: "A member's release has known bugs that damage data or give wrong results.",
-  isAdvice: true,
   comesLast: true,
-  detect: {
-    versions: forEach(answeringStates, ({ status: { version } }) => {
-      const [worst, ...others] = dataFaultsOf(version);
-      const advised = advisedRelease(version);
-      if (worst === undefined || advised === undefined) return false;
-      const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
-      return {
-        text: `etcd ${version} has ${count} ${worst.effect}`,
-        fix: `upgrade to ${advised} or later; --hash compares the members' data`,
-        values: { version, fixed_in: advised, source: worst.source },
-      };
-    }),
-  },
-};
+  versions: forEach(answeringStates, ({ status: { version } }) => {
+    const [worst, ...others] = dataFaultsOf(version);
+    const advised = advisedRelease(version);
+    if (worst === undefined || advised === undefined) return false;
+    const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
+    return {
+      text: `etcd ${version} has ${count} ${worst.effect}`,
+      fix: `upgrade to ${advised} or later; --hash compares the members' data`,
+      values: { version, fixed_in: advised, source: worst.source },
+    };
+  }),
+});

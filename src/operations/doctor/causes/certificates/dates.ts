@@ -1,8 +1,7 @@
 /** Certificates that are not valid now, or not for much longer. */
 import { basename } from 'node:path';
-import { fromLog } from '../../advice/logged.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, withRenewal } from '../../advice/renewal.ts';
-import type { Cause } from '../../cause.ts';
+import { failure, warning } from '../../cause.ts';
 import { isAutoTls } from '../../evidence/certificates/chains.ts';
 import { lifetimes, type Origin } from '../../evidence/certificates/lifetimes.ts';
 import type { MemberPart } from '../../evidence/certificates/roles.ts';
@@ -39,43 +38,30 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : counted(days, 'day'));
 
-export const certificateExpired: Cause = {
-  code: 'certificate-expired',
-  level: 'fail',
+export const certificateExpired = failure('certificate-expired', {
   summary: 'A certificate or an authority has expired.',
   explains: ['certificate-refused', 'member-not-serving'],
-  detect: {
-    certificates: withRenewal(lifetimes, 'expired', (found, renew) => {
-      const { title, fix } = describe(found, renew);
-      return { text: `${title} has expired ${daysText(-found.daysLeft - 1)} ago`, fix };
-    }),
-    log: fromLog('certificate-expired'),
-  },
-};
+  certificates: withRenewal(lifetimes, 'expired', (found, renew) => {
+    const { title, fix } = describe(found, renew);
+    return { text: `${title} has expired ${daysText(-found.daysLeft - 1)} ago`, fix };
+  }),
+});
 
-export const certificateExpiring: Cause = {
-  code: 'certificate-expiring',
-  level: 'warn',
+export const certificateExpiring = warning('certificate-expiring', {
   summary:
     'A certificate or an authority has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure.',
-  detect: {
-    certificates: withRenewal(lifetimes, 'expiring', (found, renew) => {
-      const { title, fix } = describe(found, renew);
-      const level = found.isUrgent && !isAutoTls(found.certificate) ? 'fail' : 'warn';
-      return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix };
-    }),
-  },
-};
+  certificates: withRenewal(lifetimes, 'expiring', (found, renew) => {
+    const { title, fix } = describe(found, renew);
+    const level = found.isUrgent && !isAutoTls(found.certificate) ? 'fail' : 'warn';
+    return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix };
+  }),
+});
 
-export const certificateNotYetValid: Cause = {
-  code: 'certificate-not-yet-valid',
-  level: 'fail',
+export const certificateNotYetValid = failure('certificate-not-yet-valid', {
   summary: 'A certificate is not valid yet.',
   explains: ['certificate-refused', 'member-not-serving'],
-  detect: {
-    certificates: withRenewal(lifetimes, 'not-yet-valid', (found, renew) => ({
-      text: `${describe(found, renew).title} is not valid before ${found.values.not_before}`,
-      fix: 'check the clocks of this machine and of the machine that issued the certificate',
-    })),
-  },
-};
+  certificates: withRenewal(lifetimes, 'not-yet-valid', (found, renew) => ({
+    text: `${describe(found, renew).title} is not valid before ${found.values.not_before}`,
+    fix: 'check the clocks of this machine and of the machine that issued the certificate',
+  })),
+});

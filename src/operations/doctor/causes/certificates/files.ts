@@ -1,8 +1,7 @@
 /** Certificate files that etcd cannot load, or does not use. */
-import { fromLog } from '../../advice/logged.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
-import { type Cause, forEach, when } from '../../cause.ts';
+import { failure, forEach, when } from '../../cause.ts';
 import { isCurrent } from '../../evidence/certificates/chains.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
 import { servedReadings } from '../../evidence/certificates/served.ts';
@@ -11,79 +10,61 @@ import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
 
-export const certificateInvalid: Cause = {
-  code: 'certificate-invalid',
-  level: 'fail',
+export const certificateInvalid = failure('certificate-invalid', {
   summary: "A certificate or key file is missing, is not in PEM format, or cannot be read by etcd's user.",
   explains: ['certificate-unreadable', 'certificate-refused', 'member-stopped'],
-  detect: {
-    certificates: forEach(certificateFiles, (fault) => {
-      if (fault.kind === 'no-access') return fault.problem;
-      if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
-      return {
-        text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,
-        fix: 'restore the file in PEM format, or issue a new certificate',
-      };
-    }),
-  },
-};
+  certificates: forEach(certificateFiles, (fault) => {
+    if (fault.kind === 'no-access') return fault.problem;
+    if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
+    return {
+      text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,
+      fix: 'restore the file in PEM format, or issue a new certificate',
+    };
+  }),
+});
 
-export const certificateKeyMismatch: Cause = {
-  code: 'certificate-key-mismatch',
-  level: 'fail',
+export const certificateKeyMismatch = failure('certificate-key-mismatch', {
   summary: 'A certificate does not belong to its key.',
   explains: ['certificate-unreadable', 'certificate-refused', 'member-stopped'],
-  detect: {
-    certificates: withRenewal(certificateFiles, 'key-mismatch', ({ role, leaf }, renew) => ({
-      text: `${fileTitle(role)} does not belong to the key ${role.key}, so every new connection that uses the certificate fails`,
-      fix: `copy the key that was issued with the certificate, or else: ${renew(leaf, role.part)}`,
-    })),
-    log: fromLog('certificate-key-mismatch'),
-  },
-};
+  certificates: withRenewal(certificateFiles, 'key-mismatch', ({ role, leaf }, renew) => ({
+    text: `${fileTitle(role)} does not belong to the key ${role.key}, so every new connection that uses the certificate fails`,
+    fix: `copy the key that was issued with the certificate, or else: ${renew(leaf, role.part)}`,
+  })),
+});
 
-export const certificateNotInUse: Cause = {
-  code: 'certificate-not-in-use',
-  level: 'fail',
+export const certificateNotInUse = failure('certificate-not-in-use', {
   summary: 'The running member uses another certificate or authority than its files now have.',
   explains: ['certificate-expired', 'certificate-refused'],
-  detect: {
-    certificates: [
-      when(certificateFiles, 'not-in-use', ({ role, inUse, node }, { now }) => ({
-        level: isCurrent(inUse, now) ? 'warn' : 'fail',
-        text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(new Date(inUse.validTo))}`,
-        fix: node.advice.restart,
-      })),
-      when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
-        const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
-          currentSettings(node).flags.has(flag),
-        );
-        return {
-          text: `the running member refuses ${fileTitle(role)}, although the authority in ${caFile} has signed it; etcd reads that file only when it starts`,
-          fix: node.advice.restart + limits.map((flag) => `; if that does not help, check --${flag}`).join(''),
-          values: { path: caFile },
-        };
-      }),
-    ],
-  },
-};
+  certificates: [
+    when(certificateFiles, 'not-in-use', ({ role, inUse, node }, { now }) => ({
+      level: isCurrent(inUse, now) ? 'warn' : 'fail',
+      text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(new Date(inUse.validTo))}`,
+      fix: node.advice.restart,
+    })),
+    when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
+      const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
+        currentSettings(node).flags.has(flag),
+      );
+      return {
+        text: `the running member refuses ${fileTitle(role)}, although the authority in ${caFile} has signed it; etcd reads that file only when it starts`,
+        fix: node.advice.restart + limits.map((flag) => `; if that does not help, check --${flag}`).join(''),
+        values: { path: caFile },
+      };
+    }),
+  ],
+});
 
-export const certificateUnreadable: Cause = {
-  code: 'certificate-unreadable',
-  level: 'fail',
+export const certificateUnreadable = failure('certificate-unreadable', {
   summary: 'A member runs, but presents no certificate.',
   explains: ['member-not-serving'],
-  detect: {
-    members: when(voterConditions, 'certificate-not-loaded', ({ endpoint }) => ({
-      text: `runs, but ends each TLS handshake at ${endpoint} with "internal error": it cannot load its certificate or key`,
-      fix: `put a matching certificate and key at its --cert-file and --key-file, readable for etcd's user; to see which file is wrong, ${onItsHost()}`,
-    })),
-    certificates: forEach(servedReadings, ({ state, isReached, unread }) =>
-      unread.map(
-        ({ url, error }) =>
-          isReached && url === state.endpoint && { level: 'unknown', text: `a certificate cannot be read: ${error}` },
-      ),
+  members: when(voterConditions, 'certificate-not-loaded', ({ endpoint }) => ({
+    text: `runs, but ends each TLS handshake at ${endpoint} with "internal error": it cannot load its certificate or key`,
+    fix: `put a matching certificate and key at its --cert-file and --key-file, readable for etcd's user; to see which file is wrong, ${onItsHost()}`,
+  })),
+  certificates: forEach(servedReadings, ({ state, isReached, unread }) =>
+    unread.map(
+      ({ url, error }) =>
+        isReached && url === state.endpoint && { level: 'unknown', text: `a certificate cannot be read: ${error}` },
     ),
-    log: fromLog('certificate-unreadable'),
-  },
-};
+  ),
+});

@@ -1,8 +1,7 @@
 /** Certificates that the other side refuses because of their names, uses or authority. */
 import type { X509Certificate } from 'node:crypto';
-import { fromLog } from '../../advice/logged.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
-import { type Cause, when } from '../../cause.ts';
+import { failure, when } from '../../cause.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
 import { isSilent, servedCertificates } from '../../evidence/certificates/remote.ts';
 import { partOf } from '../../evidence/certificates/served.ts';
@@ -21,122 +20,102 @@ const HOST_SETTINGS = {
 
 const namesIn = ({ subjectAltName }: X509Certificate): string => `it is for ${subjectAltName ?? 'no name'}`;
 
-export const certificateWrongHost: Cause = {
-  code: 'certificate-wrong-host',
-  level: 'fail',
+export const certificateWrongHost = failure('certificate-wrong-host', {
   summary: 'A certificate lacks a host at which the member is reached, or the address from which it connects.',
   explains,
-  detect: {
-    certificates: [
-      withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renew) => ({
-        text: `${fileTitle(role)} is not for ${host}, the host in ${HOST_SETTINGS[namedBy]}; ${namesIn(leaf)}`,
-        fix: renew(leaf, role.part, WITH_NAME),
-        values: { path: role.cert, host },
-      })),
-      withRenewal(certificateFiles, 'not-for-source', ({ role, leaf, source }, renew) => ({
-        text: `${fileTitle(role)} is not for ${source}, the address that this node connects from, so the other members close its connections; ${namesIn(leaf)}`,
-        fix: renew(leaf, role.part, 'with this address as subjectAltName'),
-        values: { path: role.cert, host: source },
-      })),
-      withRenewal(servedCertificates, 'wrong-host', (shown, renew) => ({
-        text: `${servedTitle(shown)} is not for ${shown.host}, the host in ${shown.url}; ${namesIn(shown.certificate)}`,
-        fix: renew(shown.certificate, partOf(shown), WITH_NAME),
-      })),
-    ],
-    log: fromLog('certificate-wrong-host'),
-  },
-};
+  certificates: [
+    withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renew) => ({
+      text: `${fileTitle(role)} is not for ${host}, the host in ${HOST_SETTINGS[namedBy]}; ${namesIn(leaf)}`,
+      fix: renew(leaf, role.part, WITH_NAME),
+      values: { path: role.cert, host },
+    })),
+    withRenewal(certificateFiles, 'not-for-source', ({ role, leaf, source }, renew) => ({
+      text: `${fileTitle(role)} is not for ${source}, the address that this node connects from, so the other members close its connections; ${namesIn(leaf)}`,
+      fix: renew(leaf, role.part, 'with this address as subjectAltName'),
+      values: { path: role.cert, host: source },
+    })),
+    withRenewal(servedCertificates, 'wrong-host', (shown, renew) => ({
+      text: `${servedTitle(shown)} is not for ${shown.host}, the host in ${shown.url}; ${namesIn(shown.certificate)}`,
+      fix: renew(shown.certificate, partOf(shown), WITH_NAME),
+    })),
+  ],
+});
 
-export const certificateWrongUse: Cause = {
-  code: 'certificate-wrong-use',
-  level: 'fail',
+export const certificateWrongUse = failure('certificate-wrong-use', {
   summary: 'A certificate or its authority lacks an extended key usage that the other side demands.',
   explains,
-  detect: {
-    certificates: [
-      withRenewal(certificateFiles, 'lacks-use', (fault, renew) => {
-        const needed = fault.role.uses.map(({ use }) => use);
-        const change = `with the use${needed.length > 1 ? 's' : ''} ${needed.join(' and ')}`;
-        return refused(fault, `lacks the use ${fault.use}`, renew(fault.leaf, fault.role.part, change));
-      }),
-      when(certificateFiles, 'issuer-lacks-use', (fault) => {
-        const fix = fault.isRoot ? NEW_AUTHORITY_FIX : NEW_INTERMEDIATE_FIX;
-        return refused(fault, `is signed by an authority that lacks the extended key usage ${fault.use}`, fix);
-      }),
-      withRenewal(servedCertificates, 'lacks-server-auth', (shown, renew) => ({
-        text: `${servedTitle(shown)} lacks the extended key usage serverAuth, so no new connection to ${shown.url} succeeds`,
-        fix: `on its host: ${renew(shown.certificate, partOf(shown), WITH_BOTH_USES)}`,
-      })),
-      withRenewal(servedCertificates, 'lacks-client-auth', (shown, renew) => ({
-        level: shown.isCertain || isSilent(shown) ? 'fail' : 'warn',
-        text: `its peer certificate lacks the extended key usage clientAuth, so the other members refuse its next connection${shown.isCertain ? '' : ', unless the member has a separate --peer-client-cert-file'}`,
-        fix: `on its host: ${renew(shown.certificate, 'etcd-peer', WITH_BOTH_USES)}`,
-      })),
-    ],
-    log: fromLog('certificate-wrong-use'),
-  },
-};
+  certificates: [
+    withRenewal(certificateFiles, 'lacks-use', (fault, renew) => {
+      const needed = fault.role.uses.map(({ use }) => use);
+      const change = `with the use${needed.length > 1 ? 's' : ''} ${needed.join(' and ')}`;
+      return refused(fault, `lacks the use ${fault.use}`, renew(fault.leaf, fault.role.part, change));
+    }),
+    when(certificateFiles, 'issuer-lacks-use', (fault) => {
+      const fix = fault.isRoot ? NEW_AUTHORITY_FIX : NEW_INTERMEDIATE_FIX;
+      return refused(fault, `is signed by an authority that lacks the extended key usage ${fault.use}`, fix);
+    }),
+    withRenewal(servedCertificates, 'lacks-server-auth', (shown, renew) => ({
+      text: `${servedTitle(shown)} lacks the extended key usage serverAuth, so no new connection to ${shown.url} succeeds`,
+      fix: `on its host: ${renew(shown.certificate, partOf(shown), WITH_BOTH_USES)}`,
+    })),
+    withRenewal(servedCertificates, 'lacks-client-auth', (shown, renew) => ({
+      level: shown.isCertain || isSilent(shown) ? 'fail' : 'warn',
+      text: `its peer certificate lacks the extended key usage clientAuth, so the other members refuse its next connection${shown.isCertain ? '' : ', unless the member has a separate --peer-client-cert-file'}`,
+      fix: `on its host: ${renew(shown.certificate, 'etcd-peer', WITH_BOTH_USES)}`,
+    })),
+  ],
+});
 
-export const certificateUntrusted: Cause = {
-  code: 'certificate-untrusted',
-  level: 'fail',
+export const certificateUntrusted = failure('certificate-untrusted', {
   summary: 'A certificate is not signed by an authority that the other side trusts, or its common name is not allowed.',
   explains,
-  detect: {
-    certificates: [
-      withRenewal(certificateFiles, 'untrusted', (fault, renew) => {
-        const { role, leaf, caFile, authorities } = fault;
-        const fix = `if ${caFile} is the cluster's authority: ${renew(leaf, role.part)}`;
-        return refused(
-          fault,
-          `is not signed by the authority in ${caFile} (its issuer is ${issuerText(leaf, authorities)})`,
-          fix,
-        );
-      }),
-      // This is only a warning. The flag may differ between members, and each member may list only the other members.
-      when(certificateFiles, 'name-not-allowed', (fault) => {
-        const lack = `has the common name ${nameText(fault.name)}, which --peer-cert-allowed-cn does not list`;
-        const found = refused(fault, lack, `issue it with the common name ${fault.names[0]}`);
-        return { ...found, level: 'warn', text: `${found.text}, if their --peer-cert-allowed-cn has the same value` };
-      }),
-      when(certificateFiles, 'refused-by-peer', ({ role, url }) => ({
-        text: `the member at ${url} refuses ${fileTitle(role)}`,
-        fix: "give both members the same --peer-trusted-ca-file, and restart the member whose file has changed; also check that member's clock, --peer-cert-allowed-cn and --peer-crl-file",
-        values: { path: role.cert, url },
-      })),
-      withRenewal(servedCertificates, 'refused-here', (shown, renew) => ({
-        text: `${servedTitle(shown)} is not signed by an authority that this client trusts; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-        fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-server')}`,
-      })),
-      withRenewal(servedCertificates, 'foreign', ({ certificate, caFile, authorities, isCertain }, renew) => ({
-        level: isCertain ? 'fail' : 'warn',
-        text: `its peer certificate is not signed by the authority in ${caFile}, so the member on this node will refuse its next connection; its issuer is ${issuerText(certificate, authorities)}`,
-        fix: `if ${caFile} is the cluster's authority, copy it to that member's host, and there do this: ${renew(certificate, 'etcd-peer')}`,
-      })),
-      // The members may trust several authorities, so this is only a warning while the member works.
-      withRenewal(servedCertificates, 'odd-authority', (shown, renew) => {
-        const names = [...new Set(shown.others.map(({ subject }) => memberName(subject)))].join(', ');
-        return {
-          level: isSilent(shown) ? 'fail' : 'warn',
-          text: `its peer certificate is signed by a different authority than the certificates of ${names}, so new connections between them fail unless each member trusts both authorities; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-          fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-peer')}`,
-        };
-      }),
-    ],
-    log: fromLog('certificate-untrusted'),
-  },
-};
+  certificates: [
+    withRenewal(certificateFiles, 'untrusted', (fault, renew) => {
+      const { role, leaf, caFile, authorities } = fault;
+      const fix = `if ${caFile} is the cluster's authority: ${renew(leaf, role.part)}`;
+      return refused(
+        fault,
+        `is not signed by the authority in ${caFile} (its issuer is ${issuerText(leaf, authorities)})`,
+        fix,
+      );
+    }),
+    // This is only a warning. The flag may differ between members, and each member may list only the other members.
+    when(certificateFiles, 'name-not-allowed', (fault) => {
+      const lack = `has the common name ${nameText(fault.name)}, which --peer-cert-allowed-cn does not list`;
+      const found = refused(fault, lack, `issue it with the common name ${fault.names[0]}`);
+      return { ...found, level: 'warn', text: `${found.text}, if their --peer-cert-allowed-cn has the same value` };
+    }),
+    when(certificateFiles, 'refused-by-peer', ({ role, url }) => ({
+      text: `the member at ${url} refuses ${fileTitle(role)}`,
+      fix: "give both members the same --peer-trusted-ca-file, and restart the member whose file has changed; also check that member's clock, --peer-cert-allowed-cn and --peer-crl-file",
+      values: { path: role.cert, url },
+    })),
+    withRenewal(servedCertificates, 'refused-here', (shown, renew) => ({
+      text: `${servedTitle(shown)} is not signed by an authority that this client trusts; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
+      fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-server')}`,
+    })),
+    withRenewal(servedCertificates, 'foreign', ({ certificate, caFile, authorities, isCertain }, renew) => ({
+      level: isCertain ? 'fail' : 'warn',
+      text: `its peer certificate is not signed by the authority in ${caFile}, so the member on this node will refuse its next connection; its issuer is ${issuerText(certificate, authorities)}`,
+      fix: `if ${caFile} is the cluster's authority, copy it to that member's host, and there do this: ${renew(certificate, 'etcd-peer')}`,
+    })),
+    // The members may trust several authorities, so this is only a warning while the member works.
+    withRenewal(servedCertificates, 'odd-authority', (shown, renew) => {
+      const names = [...new Set(shown.others.map(({ subject }) => memberName(subject)))].join(', ');
+      return {
+        level: isSilent(shown) ? 'fail' : 'warn',
+        text: `its peer certificate is signed by a different authority than the certificates of ${names}, so new connections between them fail unless each member trusts both authorities; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
+        fix: `on its host, with the cluster's authority: ${renew(shown.certificate, 'etcd-peer')}`,
+      };
+    }),
+  ],
+});
 
-export const certificateRefused: Cause = {
-  code: 'certificate-refused',
-  level: 'fail',
+export const certificateRefused = failure('certificate-refused', {
   summary: "This client and a member do not accept each other's certificates.",
   explains: ['no-answer'],
-  detect: {
-    members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
-      text: `does not answer at ${endpoint}: ${error.summary()}`,
-      fix: 'see the "certificates" check',
-    })),
-    log: fromLog('certificate-refused'),
-  },
-};
+  members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
+    text: `does not answer at ${endpoint}: ${error.summary()}`,
+    fix: 'see the "certificates" check',
+  })),
+});
