@@ -1,7 +1,7 @@
 /** Leases, watchers and connections that pile up in a member. */
 import { etcdctl, formatMs } from '../../../base/index.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import { failure, forEach, warning } from '../cause.ts';
+import { failure, forEach, warning, when } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
 import { addressOf } from '../evidence/urls.ts';
 import { fileUsage, leaseUsage, storeGauge, WATCHERS, watcherUsage } from '../evidence/usage.ts';
@@ -19,25 +19,18 @@ const RESERVED_FILES = 150;
 
 export const leakedLeases = warning('leaked-leases', {
   summary: '1,000 leases have no keys and a TTL of at least 10 minutes, or 10,000 leases have no keys.',
-  leases: async (facts) => {
-    const usage = await leaseUsage(facts);
-    if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds === undefined) return false;
-    const { values, leakedTtlSeconds } = usage;
-    const text = `about ${values.without_keys} of ${values.leases} leases have no keys, with a TTL of up to ${formatMs(1000 * leakedTtlSeconds)}: a client leaks leases, and each takes memory`;
-    const fix = `make the client reuse or revoke its leases. The leaked leases expire after their TTL, or can be revoked with \`${etcdctl`lease revoke ID`}\``;
-    return { text, fix, values };
-  },
+  leases: when(leaseUsage, 'leaked', ({ values, ttlSeconds }) => ({
+    text: `about ${values.without_keys} of ${values.leases} leases have no keys, with a TTL of up to ${formatMs(1000 * ttlSeconds)}: a client leaks leases, and each takes memory`,
+    fix: `make the client reuse or revoke its leases. The leaked leases expire after their TTL, or can be revoked with \`${etcdctl`lease revoke ID`}\``,
+  })),
 });
 
 export const manyLeases = warning('many-leases', {
   summary: 'There are 100,000 leases.',
-  leases: async (facts) => {
-    const usage = await leaseUsage(facts);
-    if (usage === undefined || 'error' in usage || usage.leakedTtlSeconds !== undefined) return false;
-    const { values } = usage;
+  leases: when(leaseUsage, 'counted', ({ values }) => {
     const text = `there are ${values.leases} leases; each takes memory, and causes a write when it expires`;
-    return values.leases >= MAX_LEASES && { text, fix: 'make the clients share a lease among their keys', values };
-  },
+    return values.leases >= MAX_LEASES && { text, fix: 'make the clients share a lease among their keys' };
+  }),
 });
 
 export const manyWatchers = warning('many-watchers', {

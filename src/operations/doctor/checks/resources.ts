@@ -112,9 +112,9 @@ export const load = overMetrics(loads, 'its slow requests', ({ subject, values, 
 );
 
 export const leases: Observer = async (facts) => {
-  const usage = await leaseUsage(facts);
+  const [usage] = await leaseUsage(facts);
   if (usage === undefined) return (await facts.states()).flatMap(notCheckedInReach);
-  return ['error' in usage ? unreadable(usage.state, 'the leases', usage.error) : measured(usage.values)];
+  return [usage.kind === 'unread' ? unreadable(usage.state, 'the leases', usage.error) : measured(usage.values)];
 };
 
 export const watchers = overMetrics(watcherUsage, 'its watchers', (each) =>

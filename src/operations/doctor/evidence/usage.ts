@@ -10,26 +10,27 @@ import { sampledMembers } from './latency.ts';
  */
 const LEASES = { unusedAndLong: 1000, longTtlSeconds: 600, unused: 10_000, sampled: 40 };
 
-export interface Leases {
-  readonly values: { readonly leases: number; readonly without_keys?: number };
-  /** Set if many leases have no keys. It is the longest TTL among them. */
-  readonly leakedTtlSeconds?: number;
-}
+type Leases = { readonly values: { readonly leases: number; readonly without_keys?: number } } & (
+  | { readonly kind: 'counted' }
+  /** Many leases have no keys. `ttlSeconds` is the longest TTL among them. */
+  | { readonly kind: 'leaked'; readonly ttlSeconds: number }
+);
 
 /**
  * Lists the leases of one member, since all members hold the same leases. The metrics would miss leases from before a
- * restart. Undefined if no voter answers.
+ * restart. The list is empty if no voter answers.
  */
 export const leaseUsage = derived(async (facts) => {
   const voters = answeringVoters(await facts.states());
   const state = voters.find(followsLeader) ?? voters[0];
-  return state && sampleLeases(facts, state).catch((error: unknown) => ({ state, error }));
+  if (state === undefined) return [];
+  return [await sampleLeases(facts, state).catch((error: unknown) => ({ kind: 'unread' as const, state, error }))];
 });
 
 async function sampleLeases({ probes }: Facts, state: AnsweringMember): Promise<Leases> {
   const ids = await probes.leaseIds(state);
   const leases = ids.length;
-  if (leases < LEASES.unusedAndLong) return { values: { leases } };
+  if (leases < LEASES.unusedAndLong) return { kind: 'counted', values: { leases } };
   const step = Math.ceil(leases / LEASES.sampled);
   const sampledIds = ids.filter((_, at) => at % step === 0);
   const sample = await probes.leases(state, sampledIds);
@@ -38,10 +39,8 @@ async function sampleLeases({ probes }: Facts, state: AnsweringMember): Promise<
   const unused = sample.flatMap(({ hasKeys, grantedTtlSeconds }) => (hasKeys ? [] : grantedTtlSeconds));
   const long = unused.filter((ttlSeconds) => ttlSeconds >= LEASES.longTtlSeconds);
   const isLeak = estimate(long) >= LEASES.unusedAndLong || estimate(unused) >= LEASES.unused;
-  return {
-    values: { leases, without_keys: estimate(unused) },
-    ...(isLeak && { leakedTtlSeconds: Math.max(...unused) }),
-  };
+  const values = { leases, without_keys: estimate(unused) };
+  return isLeak ? { kind: 'leaked', values, ttlSeconds: Math.max(...unused) } : { kind: 'counted', values };
 }
 
 /** Thresholds for watchers. A Kubernetes API server has a few hundred watchers, each on its own stream. */
