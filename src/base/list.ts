@@ -40,6 +40,14 @@ export class List<Item> implements Iterable<Item> {
     );
   }
 
+  /** Returns the items with these indexes, in the order of the indexes. */
+  pick(indexes: Uint32Array): List<Item> {
+    return new List(
+      this.#read,
+      indexes.map((index) => this.#position(index)),
+    );
+  }
+
   /** Sorts in ascending order. Items with equal ranks keep their order. */
   sortedByText(rankOf: (item: Item) => string): List<Item> {
     if (this.#isSortedBy(rankOf)) return this;
@@ -60,11 +68,7 @@ export class List<Item> implements Iterable<Item> {
   }
 
   #sorted(compareAt: (first: number, second: number) => number): List<Item> {
-    const order = new Uint32Array(this.length).map((_, index) => index).toSorted(compareAt);
-    return new List(
-      this.#read,
-      order.map((index) => this.#position(index)),
-    );
+    return this.pick(new Uint32Array(this.length).map((_, index) => index).toSorted(compareAt));
   }
 
   /**

@@ -2,7 +2,8 @@ import { quote } from './go-quote.ts';
 import { utf8DecodeStrict } from './utf8.ts';
 
 /** Characters that a terminal interprets: control characters except the newline, and those that set the text direction. */
-export const unprintable = /[^\P{Cc}\n]|[\u2028-\u202e\u2066-\u2069\ufeff]/u;
+// oxlint-disable-next-line no-control-regex -- the ranges are \p{Cc} without the newline, and match several times faster
+export const unprintable = /[\0-\t\v-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ufeff]/;
 
 /**
  * Formats a key or a name as one line that is safe on a terminal. Ordinary text is unchanged. Text with control

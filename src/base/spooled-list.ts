@@ -52,6 +52,11 @@ export class FieldReader {
   }
 }
 
+interface LoadedChunk {
+  readonly chunk: number;
+  readonly view: DataView;
+}
+
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
 
 export class SpooledList<Item> {
@@ -68,7 +73,9 @@ export class SpooledList<Item> {
   #open = new Uint8Array(0);
   #openView = viewOf(this.#open);
   #openBytes = 0;
-  #loaded: { readonly chunk: number; readonly view: DataView } | undefined;
+  #loaded: LoadedChunk | undefined;
+  /** A list that is read backwards in runs returns to the previous chunk whenever a run crosses two chunks. */
+  #loadedBefore: LoadedChunk | undefined;
   #lastRead = 0;
 
   /** @param spool the storage for the items. It must stay open while the list is in use. */
@@ -134,9 +141,11 @@ export class SpooledList<Item> {
     const isNeighbour = Math.abs(index - this.#lastRead) <= 1;
     this.#lastRead = index;
     if (chunk === this.#loaded?.chunk) return new FieldReader(this.#loaded.view, offset);
+    if (chunk === this.#loadedBefore?.chunk) return new FieldReader(this.#loadedBefore.view, offset);
     const spoolIndex = this.#spoolIndexes[chunk];
     if (spoolIndex === undefined) return new FieldReader(this.#openView, offset);
     if (isNeighbour) {
+      this.#loadedBefore = this.#loaded;
       this.#loaded = { chunk, view: viewOf(this.#spool.read(spoolIndex)) };
       return new FieldReader(this.#loaded.view, offset);
     }

@@ -116,6 +116,8 @@ export interface WatchUpdate {
   /** The text that etcd's Go client uses, e.g. `etcdserver: mvcc: required revision has been compacted`. */
   readonly cancelReason: string;
   readonly isProgressNotify: boolean;
+  /** Set if the update is known not to have passed etcd's gRPC proxy. It needs `detectsMember`, and etcd 3.4 or later. */
+  readonly isFromMember?: true;
   /** Set when `endOnRestore` ended the watch. */
   readonly isRestored?: boolean;
   /** Set when a failed call ended the watch: the error, with its explanations. */
@@ -150,6 +152,8 @@ export interface WatchOptions extends CallBounds {
    * effect if the client's watches share one stream.
    */
   readonly packsEvents?: boolean;
+  /** Set `isFromMember` in the updates. The option has no effect if the client's watches share one stream. */
+  readonly detectsMember?: boolean;
 }
 
 export interface WatchApi {

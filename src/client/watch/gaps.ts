@@ -17,10 +17,13 @@ export function isBehind({ header }: WatchUpdate, revision: bigint): boolean {
 /**
  * Whether an update is a full batch of past events, with more events still to come. If so, the caller needs a new watch
  * for the remaining events. etcd's gRPC proxy would skip them, because after one batch it merges the watch with
- * up-to-date watches of the same range.
+ * up-to-date watches of the same range. A member sends the rest by itself, and a new watch would make it scan twice.
  */
-export function isUnfinished({ header, events }: Pick<WatchUpdate, 'header' | 'events'>): boolean {
-  if (events.length < BATCH_REVISIONS) return false;
-  const revisions = new Set(events.map(({ kv }) => kv?.mod_revision));
-  return revisions.size >= BATCH_REVISIONS && (events.at(-1)?.kv?.mod_revision ?? 0n) < (header?.revision ?? 0n);
+export function isUnfinished(update: Pick<WatchUpdate, 'header' | 'events' | 'isFromMember'>): boolean {
+  const { header, events, isFromMember } = update;
+  if (isFromMember || events.length < BATCH_REVISIONS) return false;
+  if ((events.at(-1)?.kv?.mod_revision ?? 0n) >= (header?.revision ?? 0n)) return false;
+  const revisions = new Set<bigint | undefined>();
+  for (const { kv } of events) revisions.add(kv?.mod_revision);
+  return revisions.size >= BATCH_REVISIONS;
 }

@@ -32,6 +32,8 @@ function join(head: WatchResponse, tail: WatchResponse): WatchResponse {
 
 /** The watch ID of responses to a progress request, which apply to all watches of the stream. */
 const ALL_WATCHES = -1n;
+/** A member uses the watch ID that a client chooses. etcd's gRPC proxy counts from 0 instead, and never gets this far. */
+const CHOSEN_WATCH_ID = 1n << 48n;
 
 /**
  * Thrown if a shared stream accepts no more watches and did not send the create request. This is not a real failure, so
@@ -163,6 +165,7 @@ export class Watcher {
         // Always request progress notifications: they advance the revision to resume from, so that it is not compacted
         // while there are no events.
         progress_notify: true,
+        ...(this.#options.detectsMember && { watch_id: CHOSEN_WATCH_ID }),
       },
     };
   }
@@ -205,7 +208,8 @@ export class Watcher {
     const events = this.#position.take(response.events);
     if (events.length === 0 && !response.canceled) return undefined;
     this.#source.recovery.progressed();
-    return updateOf(response, events);
+    const update = updateOf(response, events);
+    return response.watch_id === CHOSEN_WATCH_ID ? { ...update, isFromMember: true } : update;
   }
 
   #takeCreated(response: WatchResponse, stream: WatchStream): WatchUpdate | undefined {

@@ -1,9 +1,6 @@
 import type { FieldReader, Packing } from '../../base/spooled-list.ts';
 import { type Event, Event_EventType, type KeyValue } from '../../protocol/wire/index.ts';
 
-const numbersOf = (kv: KeyValue | undefined): bigint[] =>
-  kv === undefined ? [] : [kv.create_revision, kv.mod_revision, kv.version, kv.lease];
-
 const pairOf = (fields: FieldReader, key: Uint8Array, value: Uint8Array | undefined): KeyValue | undefined =>
   // JSON prints the fields in this order.
   value && {
@@ -16,10 +13,12 @@ const pairOf = (fields: FieldReader, key: Uint8Array, value: Uint8Array | undefi
   };
 
 export const eventPacking: Packing<Event> = {
-  pack: ({ type, kv, prev_kv: previous }) => ({
-    bytes: [kv?.key, kv?.value, previous?.value],
-    numbers: [type === Event_EventType.DELETE ? 1n : 0n, ...numbersOf(kv), ...numbersOf(previous)],
-  }),
+  pack({ type, kv, prev_kv: previous }) {
+    const numbers = [type === Event_EventType.DELETE ? 1n : 0n];
+    if (kv) numbers.push(kv.create_revision, kv.mod_revision, kv.version, kv.lease);
+    if (previous) numbers.push(previous.create_revision, previous.mod_revision, previous.version, previous.lease);
+    return { bytes: [kv?.key, kv?.value, previous?.value], numbers };
+  },
   unpack(fields) {
     const key = fields.bytes();
     const value = fields.optionalBytes();

@@ -101,6 +101,7 @@ class Replay {
         signal: stop.signal,
         yieldCreated: true,
         packsEvents: true,
+        detectsMember: true,
       })) {
         const result = this.#take(update, poller);
         if (result !== undefined) return result;
@@ -128,7 +129,7 @@ class Replay {
     for (const { type, kv, prev_kv: previous } of events) {
       if (kv === undefined) continue;
       if (kv.mod_revision <= revision && rangeContains(this.#range, kv.key)) this.#visit(type, kv, previous);
-      this.#next = kv.mod_revision + 1n;
+      if (kv.mod_revision >= this.#next) this.#next = kv.mod_revision + 1n;
     }
     if (this.#next > revision) return 'complete';
     return isUnfinished(update) ? 'unfinished' : undefined;

@@ -3,24 +3,62 @@
  * revisions in one response, and their decoded events would take many times the memory of the message.
  */
 import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { Event, type KeyValue } from './gen/rpc/mvcc.ts';
+import { Event, Event_EventType, type KeyValue } from './gen/rpc/mvcc.ts';
 import { WatchResponse } from './gen/rpc/watch.ts';
+import { KeyValueReader } from './key-value-reader.ts';
 import { watch } from './services/watch.ts';
 
 const EVENTS_TAG = 0x5a;
+const TYPE_TAG = 0x08;
+const KV_TAG = 0x12;
+const PREV_KV_TAG = 0x1a;
 
-/** Caches the last decoded event, because a reader accesses an event's fields one after the other. */
+/** Decodes the events of one message, several times faster than the generated decoder. */
 class EventDecoder {
   readonly #message: Uint8Array;
-  #last: { readonly start: number; readonly event: Event } | undefined;
+  readonly #reader: BinaryReader;
+  readonly #pair = new KeyValueReader();
+  /** The last event is cached, because a reader accesses an event's fields one after the other. */
+  #last: Event | undefined;
+  #lastStart = 0;
 
   constructor(message: Uint8Array) {
     this.#message = message;
+    this.#reader = new BinaryReader(message);
   }
 
   decode(start: number, end: number): Event {
-    if (this.#last?.start !== start) this.#last = { start, event: Event.decode(this.#message.subarray(start, end)) };
-    return this.#last.event;
+    if (this.#last === undefined || this.#lastStart !== start) {
+      this.#last = this.#decodeUsual(start, end) ?? Event.decode(this.#message.subarray(start, end));
+      this.#lastStart = start;
+    }
+    return this.#last;
+  }
+
+  /** Returns undefined for an event with an unknown or a damaged field, which is left to the generated decoder. */
+  #decodeUsual(start: number, end: number): Event | undefined {
+    const reader = this.#reader;
+    const event: Event = { type: Event_EventType.PUT, kv: undefined, prev_kv: undefined };
+    for (reader.pos = start; reader.pos < end; ) {
+      const tag = this.#message[reader.pos++];
+      if (tag === TYPE_TAG && reader.pos < end && this.#message[reader.pos++] === Event_EventType.DELETE) {
+        event.type = Event_EventType.DELETE;
+        continue;
+      }
+      if (tag !== KV_TAG && tag !== PREV_KV_TAG) return undefined;
+      const length = reader.uint32();
+      if (reader.pos + length > end) return undefined;
+      const pair = this.#decodePair(reader.pos, (reader.pos += length));
+      if (tag === KV_TAG) event.kv = pair;
+      else event.prev_kv = pair;
+    }
+    return event;
+  }
+
+  #decodePair(start: number, end: number): KeyValue {
+    const pair = this.#pair;
+    pair.read(this.#message, start, end);
+    return pair.keyValue();
   }
 }
 

@@ -166,6 +166,23 @@ describe('without answers to progress requests', () => {
   });
 });
 
+it.each([
+  ['a member', { isFromMember: true as const }, [1n]],
+  ['what may be a proxy', {}, [1n, 1002n]],
+])(
+  'after a full batch from %s, history has started watches only at the expected revisions',
+  async (_, origin, starts) => {
+    const store = new FakeStore().write(...Array.from({ length: 1001 }, (_n, n) => `a=${n}`));
+    const batch = store.records.splice(0, 1000).map((kv) => ({ type: 0 as const, kv, prev_kv: undefined }));
+    const header = { cluster_id: 0n, member_id: 0n, revision: store.revision, raft_term: 1n };
+    const watches: unknown[] = [];
+    const onWatch = ({ startRevision }: WatchSpec) =>
+      watches.push(startRevision) === 1 ? { header, events: batch, ...origin } : undefined;
+    expect((await read(store, { onWatch })).lines).toHaveLength(1001);
+    expect(watches).toEqual(starts);
+  },
+);
+
 it('history does not read from a member that is behind', async () => {
   const onWatch = () => ({ created: true, header: { cluster_id: 1n, member_id: 2n, revision: 1n, raft_term: 1n } });
   await expect(read(new FakeStore().write('a=1'), { onWatch })).rejects.toMatchObject({
