@@ -10,6 +10,7 @@ import { type AnyCommand, type Command, defineCommand, type Invocation } from '.
 import type { Context } from '../program/context.ts';
 import { only, prefixArgument, prefixFlag } from './arguments.ts';
 import { readDependencies, readWithProgress } from './key-reading.ts';
+import { selectsObjects } from './values/flags.ts';
 import { withTimeLimit } from '../program/time-limit.ts';
 
 /** Where the keys are read from: a cluster or a file. */
@@ -28,8 +29,8 @@ type Help = Pick<AnyCommand, 'long' | 'examples'>;
 interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Options>, 'flags' | 'prints'> {
   readonly name: string;
   /**
-   * The command's own positional argument, which comes after the file name. A key is required, and a prefix is
-   * optional.
+   * The command's own positional argument, which comes after the file name. A prefix is optional. A key is
+   * required, unless --namespace or --kind selects the keys.
    */
   readonly argument: 'key' | 'prefix';
   readonly cluster: Help;
@@ -41,6 +42,9 @@ interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Op
 const timeLimitFlags = {
   timeout: duration('0s', 'fail if the result is not complete after this time (0: no limit)'),
 } as const;
+
+const keyArgument = (name: string, invocation: Invocation): string =>
+  invocation.args.length === 0 && selectsObjects(invocation.given) ? '' : only(invocation, `${name} needs one key`);
 
 export function defineTwins<const Specs extends FlagSpecs, Options>(
   twins: Twins<Specs, Options>,
@@ -56,7 +60,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   ): Options & Origin => {
     const timeout = Number(values['timeout']);
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
-    const argument = isKey ? only(invocation, `${name} needs one key`) : prefixArgument(name, values, invocation.args);
+    const argument = isKey ? keyArgument(name, invocation) : prefixArgument(name, values, invocation.args);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both commands have all of `flags`
     return { ...twins.options(argument, values as FlagValues<Specs>, invocation), path, timeout };
   };
@@ -82,7 +86,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       offline: true,
       options(values, invocation) {
         const [path, ...args] = invocation.args;
-        if (path !== undefined && (isKey ? args.length === 1 : args.length <= 1))
+        if (path !== undefined && (isKey && !selectsObjects(invocation.given) ? args.length === 1 : args.length <= 1))
           return options(path, values, { ...invocation, args });
         throw badArgs(
           `snapshot ${name} needs a filename ${isKey ? 'and a key' : 'as argument and an optional prefix'}`,

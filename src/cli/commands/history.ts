@@ -3,11 +3,12 @@ import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
 import { Spool } from '../../base/spool.ts';
 import { ClientError } from '../../client/index.ts';
-import { type Decoder, isKubernetes } from '../../kubernetes/index.ts';
-import type { HistoryOptions } from '../../operations/history/index.ts';
+import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../kubernetes/index.ts';
+import type { HistoryOptions, KeyHistory } from '../../operations/history/index.ts';
+import type { Selection } from '../../operations/objects/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
-import { valueLines } from '../printers/decoded/changes.ts';
+import { hiddenChanges, managerText, valueLines } from '../printers/decoded/changes.ts';
 import { diffLines } from '../printers/decoded/line-diff.ts';
 import { decodedText } from '../printers/decoded/text.ts';
 import type { PrintedUpdate } from '../printers/index.ts';
@@ -15,16 +16,23 @@ import { keyText, valueText } from '../printers/stored.ts';
 import { eventTypeName, hex16 } from '../printers/text.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
-import { bool, uint } from '../flags/index.ts';
+import { bool, int64, uint } from '../flags/index.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { printLines } from '../command-parts/print-lines.ts';
 import { keyRange } from '../command-parts/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../command-parts/twins.ts';
 import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
-import { valueFlags, type ValueOptions, valueOptions } from '../command-parts/values/flags.ts';
+import {
+  selectionFlagsForKey,
+  selectionOf,
+  valueFlags,
+  type ValueOptions,
+  valueOptions,
+} from '../command-parts/values/flags.ts';
 import { decoderOf } from '../command-parts/values/print.ts';
 import { watchMethod } from '../command-parts/values/printer.ts';
+import { warnOfUnknownKinds } from '../command-parts/values/unknown-kinds.ts';
 
 const flags = {
   prefix: bool(false, 'show all keys that begin with the key'),
@@ -33,12 +41,26 @@ const flags = {
     'show the changed lines of each version; in output formats other than simple, add the previous value',
   ),
   limit: uint(0, 'show only the newest N changes'),
+  rev: int64(0n, 'show only the changes of this revision and later revisions'),
+  keysOnly: bool(false, 'show the changes without their values'),
+  ...selectionFlagsForKey,
   ...valueFlags,
 } as const;
 
-interface Options extends HistoryOptions {
+interface Options extends Pick<HistoryOptions, 'limit' | 'spool'> {
   readonly range: KeyRange;
+  /** If it is set, it replaces `range`. */
+  readonly selection: Selection | undefined;
+  readonly fromRevision: bigint;
+  readonly isDiff: boolean;
+  readonly keysOnly: boolean;
   readonly values: ValueOptions;
+}
+
+interface Found extends KeyHistory {
+  /** Whether the key has no history, but is the prefix of other keys. */
+  readonly isOnlyPrefix: boolean;
+  readonly unknownKinds: readonly string[];
 }
 
 function run(context: Context, options: Options & Origin): Promise<void> {
@@ -48,21 +70,21 @@ function run(context: Context, options: Options & Origin): Promise<void> {
 
 /** Prints a history: as text in `simple`, and as one response of `watch` in the other formats. */
 async function printHistory(context: Context, options: Options & Origin): Promise<void> {
-  const { values, range, withPrevious } = options;
+  const { values, isDiff, keysOnly } = options;
   const { print, settings } = context;
   const encryption = await readEncryptionConfig(values.encryptionConfig);
-  const [{ header, events, compactRevision, omitted, warnings }, isOnlyPrefix] = await withKeySource(
+  const isSimple = settings.format === 'simple';
+  // The manager of a change is found by comparing two versions, so it needs both values even with --keys-only.
+  const namesManagers = isSimple && context.io.stdout.isTty;
+  const reading = { ...options, withPrevious: isDiff || namesManagers, keysOnly: keysOnly && !namesManagers };
+  const found = await withKeySource(
     context,
     options,
-    async (source) => {
-      const history = await source.history(range, options);
-      const isMissingKey = history.events.length === 0 && range.range_end.length === 0;
-      return [history, isMissingKey && (await hasKeysBelow(source, range.key))] as const;
-    },
+    (source) => findHistory(source, reading, encryption),
     progressBar(context.io, 'revisions'),
   );
-  const isSimple = settings.format === 'simple';
-  const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && withPrevious));
+  const { header, events, compactRevision } = found;
+  const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && isDiff));
   const isDecoded = values.form === 'decoded' || (decodesObjects && hasObjects(events));
   const decode = isDecoded
     ? await decoderOf(isSimple ? 'decoded' : values.form, pairsOf(events), encryption)
@@ -76,7 +98,8 @@ async function printHistory(context: Context, options: Options & Origin): Promis
     cancelReason: '',
     isProgressNotify: false,
   };
-  const style = { decode, isDiff: withPrevious, isHex: settings.hex };
+  const decodeManagers = namesManagers ? (decode ?? (await decoderFor(pairsOf(events), encryption))) : undefined;
+  const style = { decode, decodeManagers, isDiff, keysOnly, isHex: settings.hex };
   if (isSimple)
     printLines(
       print,
@@ -84,8 +107,34 @@ async function printHistory(context: Context, options: Options & Origin): Promis
     );
   else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
   else print.watch(update);
+  printNotes(context, options, found);
+}
+
+async function findHistory(
+  source: KeySource,
+  options: Options & HistoryOptions,
+  encryption: EncryptionConfig | undefined,
+): Promise<Found> {
+  const { range, selection } = options;
+  if (selection === undefined) {
+    const history = await source.history(range, options);
+    // With --rev, an empty history does not show that the key is missing.
+    const isMissingKey = history.events.length === 0 && range.range_end.length === 0 && options.fromRevision === 0n;
+    return { ...history, isOnlyPrefix: isMissingKey && (await hasKeysBelow(source, range.key)), unknownKinds: [] };
+  }
+  const { keyFilterOf } = await import('../../operations/objects/index.ts');
+  const filter = await keyFilterOf(source, selection, encryption);
+  const history = await source.history(filter.range, { ...options, matches: filter.matches });
+  return { ...history, isOnlyPrefix: false, unknownKinds: filter.unknownKinds() };
+}
+
+function printNotes(context: Context, { range, selection, fromRevision }: Options, found: Found): void {
+  const { header, events, compactRevision, omitted, warnings, isOnlyPrefix, unknownKinds } = found;
+  const latest = header?.revision ?? 0n;
   for (const warning of warnings) context.note(`Warning: ${warning}`);
+  if (selection !== undefined) warnOfUnknownKinds(context, selection, unknownKinds, 'changes');
   if (isOnlyPrefix) context.note(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
+  else if (fromRevision > latest) context.note(`no versions found: the latest revision is ${latest}`);
   else if (events.length === 0) context.inform('no versions found');
   if (omitted > 0) context.inform(`older changes not shown: ${omitted} (--limit)`);
   if (compactRevision > 0n)
@@ -121,26 +170,46 @@ async function hasKeysBelow(source: KeySource, prefix: Uint8Array): Promise<bool
 
 interface Style {
   readonly decode: Decoder | undefined;
+  /** Undefined if the headings do not name field managers. */
+  readonly decodeManagers: Decoder | undefined;
   readonly isDiff: boolean;
+  readonly keysOnly: boolean;
   readonly isHex: boolean;
 }
 
 /** Formats one event of a history: a title, and below it the value or its changed lines, indented. */
-function versionText({ type, kv, prev_kv: previous }: Event, style: Style): string {
+function versionText(event: Event, style: Style): string {
+  const { kv, prev_kv: previous } = event;
   if (kv === undefined) return '';
-  const isDeletion = kv.version === 0n;
-  const lease = kv.lease === 0n ? '' : `, lease ${hex16(kv.lease)}`;
-  const compacted = style.isDiff && previous === undefined && kv.version > 1n ? ', previous version compacted' : '';
-  const title = `revision ${kv.mod_revision}: ${eventTypeName(type)} ${keyText(kv.key, style.isHex)}`;
-  const lines = isDeletion ? [] : linesOf(kv, style);
-  const body = style.isDiff ? diffLines(previous ? linesOf(previous, style) : [], lines) : lines;
-  return [isDeletion ? title : `${title} (version ${kv.version}${lease}${compacted})`, ...body].join('\n  ');
+  let text = titleOf(event, kv, style);
+  if (style.keysOnly) return text;
+  for (const line of style.isDiff ? changesOf(previous, kv, style) : linesOf(kv, style)) text += `\n  ${line}`;
+  return text;
 }
 
-function linesOf(kv: KeyValue, { decode, isDiff, isHex }: Style): string[] {
+function titleOf(event: Event, kv: KeyValue, { isDiff, isHex, decodeManagers }: Style): string {
+  const title = `revision ${kv.mod_revision}: ${eventTypeName(event.type)} ${keyText(kv.key, isHex)}`;
+  if (isDeletion(kv)) return title;
+  const lease = kv.lease === 0n ? '' : `, lease ${hex16(kv.lease)}`;
+  const compacted = isDiff && event.prev_kv === undefined && kv.version > 1n ? ', previous version compacted' : '';
+  const manager = decodeManagers && managerText(event, decodeManagers);
+  return `${title} (version ${kv.version}${lease}${compacted})${manager === undefined ? '' : ` by ${manager}`}`;
+}
+
+const isDeletion = ({ version }: KeyValue): boolean => version === 0n;
+
+const printableLine = (line: string): string => valueText(utf8Encode(line), false);
+
+function linesOf(kv: KeyValue | undefined, { decode, isDiff, isHex }: Style): string[] {
+  if (kv === undefined || isDeletion(kv)) return [];
   if (decode === undefined) return valueText(kv.value, isHex).split('\n');
-  const lines = isDiff ? valueLines(kv, decode) : decodedText(decode(kv)).split('\n').slice(0, -1);
-  return lines.map((line) => valueText(utf8Encode(line), false));
+  return (isDiff ? valueLines(kv, decode) : decodedText(decode(kv)).split('\n').slice(0, -1)).map(printableLine);
+}
+
+function changesOf(previous: KeyValue | undefined, kv: KeyValue, style: Style): string[] {
+  const lines = diffLines(linesOf(previous, style), linesOf(kv, style));
+  if (lines.length > 0 || isDeletion(kv) || style.decode === undefined) return lines;
+  return hiddenChanges(previous, kv, style.decode);
 }
 
 export const { command, snapshotCommand } = defineTwins({
@@ -148,8 +217,13 @@ export const { command, snapshotCommand } = defineTwins({
   argument: 'key',
   cluster: {
     long: `Show the versions and deletions of a key or a prefix, the newest first, back to the last compaction.
+On a terminal, the heading of a Kubernetes object names the field manager that made the change.
 etcdctl rollback restores an earlier state.`,
-    examples: ['etcdctl history /app/config --diff', 'etcdctl history /app/ --prefix --limit 20'],
+    examples: [
+      'etcdctl history /app/config --diff',
+      'etcdctl history /app/ --prefix --limit 20',
+      'etcdctl history --namespace=shop --kind=deploy --keys-only --rev=5000',
+    ],
   },
   snapshot: {
     long: 'Show the versions and deletions of a key or a prefix in a snapshot, the newest first.',
@@ -157,15 +231,14 @@ etcdctl rollback restores an earlier state.`,
   },
   flags,
   prints: ({ values }: Options) => [watchMethod(values)],
-  options(key, values, { given }): Options {
-    const { prefix, limit, diff } = values;
-    if (key === '' && !prefix) throw badArgs('the key is empty: add --prefix for all keys');
-    return {
-      range: keyRange(key, { prefix, fromKey: false }),
-      limit,
-      withPrevious: diff,
-      values: valueOptions(values, given),
-    };
+  options(key, values, { args, given }): Options {
+    const { prefix, limit, diff, rev, keysOnly } = values;
+    const range = keyRange(key, { prefix, fromKey: false });
+    const selection = selectionOf(values, given, args.length === 0 ? undefined : range);
+    if (key === '' && args.length > 0 && !prefix) throw badArgs('the key is empty: add --prefix for all keys');
+    if (rev < 0n) throw badArgs('--rev must not be negative');
+    if (keysOnly && diff) throw badArgs('--keys-only cannot be combined with --diff, which compares values');
+    return { range, selection, limit, fromRevision: rev, isDiff: diff, keysOnly, values: valueOptions(values, given) };
   },
   run,
 });

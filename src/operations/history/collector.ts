@@ -1,4 +1,4 @@
-import type { List } from '../../base/list.ts';
+import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/spool.ts';
 import { SpooledList } from '../../base/spooled-list.ts';
 import type { Event, KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
@@ -6,12 +6,19 @@ import { eventPacking } from './event-packing.ts';
 
 export const PUT = 0;
 export const DELETE = 1;
+const NO_VALUE = new Uint8Array(0);
 
 export interface HistoryOptions {
   /** Return only the newest events. 0: all. */
   readonly limit: number;
   /** Set `prev_kv` of each event, unless that version is compacted. */
   readonly withPrevious: boolean;
+  /** Return only the events of this revision and later revisions. Default: all. */
+  readonly fromRevision?: bigint;
+  /** Return only the events of the keys that pass this test. */
+  readonly matches?: ((key: Uint8Array) => boolean) | undefined;
+  /** Return empty values. It cannot be combined with `withPrevious`. */
+  readonly keysOnly?: boolean;
   /** Stores the events, and must stay open while they are read. By default the events are kept in memory. */
   readonly spool?: Spool;
 }
@@ -25,7 +32,7 @@ export interface KeyHistory {
   readonly events: List<Event>;
   /** The number of older events that `limit` left out. */
   readonly omitted: number;
-  /** 0 if the history is complete. */
+  /** 0 if the history is complete from `fromRevision` on. */
   readonly compactRevision: bigint;
   readonly warnings: readonly string[];
 }
@@ -54,27 +61,71 @@ class LatestVersions {
   }
 }
 
+/** Stores events, and returns them with the newest revision first. The events of one revision keep their order. */
+class KeptEvents {
+  readonly #events: SpooledList<Event>;
+  /** The index at which each run of events with the same revision begins. Only the runs need to be sorted. */
+  readonly #starts: number[] = [];
+  #lastRevision: bigint | undefined;
+
+  constructor(spool: Spool) {
+    this.#events = new SpooledList(eventPacking, spool);
+  }
+
+  push(event: Event): void {
+    const revision = revisionOf(event);
+    if (revision !== this.#lastRevision) this.#starts.push(this.#events.length);
+    this.#lastRevision = revision;
+    this.#events.push(event);
+  }
+
+  newestFirst(): List<Event> {
+    const events = this.#events.items();
+    const startOf = (run: number): number => this.#starts[run] ?? events.length;
+    const runs = new List((run) => run, this.#starts.length).sortedByInt64(
+      (run) => -(events.at(startOf(run))?.kv?.mod_revision ?? 0n),
+    );
+    const order = new Uint32Array(events.length);
+    let count = 0;
+    for (const run of runs) for (let index = startOf(run); index < startOf(run + 1); index++) order[count++] = index;
+    return events.pick(order);
+  }
+}
+
 /** Collects the newest events. The events of each key have to be added in order. */
 export class Collector {
   readonly #limit: number;
+  readonly #fromRevision: bigint;
+  readonly #matches: HistoryOptions['matches'];
+  readonly #keysOnly: boolean;
   readonly #latest: LatestVersions | undefined;
   /** Events that are certain to be in the result. */
-  readonly #kept: SpooledList<Event>;
+  readonly #kept: KeptEvents;
   /** With a limit, the events that may still be among the newest. */
   #pending: Event[] = [];
   #count = 0;
   /** The events of the current revision. */
   #inRevision: Event[] = [];
 
-  constructor({ limit, withPrevious, spool = memorySpool() }: HistoryOptions) {
-    this.#limit = limit;
-    this.#latest = withPrevious ? new LatestVersions(spool) : undefined;
-    this.#kept = new SpooledList(eventPacking, spool);
+  constructor(options: HistoryOptions) {
+    const { spool = memorySpool() } = options;
+    this.#limit = options.limit;
+    this.#fromRevision = options.fromRevision ?? 0n;
+    this.#matches = options.matches;
+    this.#keysOnly = options.keysOnly ?? false;
+    this.#latest = options.withPrevious ? new LatestVersions(spool) : undefined;
+    this.#kept = new KeptEvents(spool);
   }
 
-  add(type: Event['type'], kv: KeyValue): void {
+  /** @param replaced the version before this event, in case that version has not been added */
+  add(type: Event['type'], stored: KeyValue, replaced?: KeyValue): void {
+    if (this.#matches?.(stored.key) === false) return;
+    const kv = this.#keysOnly ? { ...stored, value: NO_VALUE } : stored;
+    const previous = this.#latest?.replace(type, kv);
+    if (kv.mod_revision < this.#fromRevision) return;
     if (kv.mod_revision !== this.#inRevision[0]?.kv?.mod_revision) this.#endRevision();
-    this.#inRevision.push({ type, kv, prev_kv: this.#latest?.replace(type, kv) });
+    // etcd 3.3 also sends a previous version for a key that one transaction has deleted and created again.
+    this.#inRevision.push({ type, kv, prev_kv: previous ?? (kv.version === 1n ? undefined : replaced) });
     this.#count++;
   }
 
@@ -82,7 +133,7 @@ export class Collector {
     this.#endRevision();
     for (const event of this.#newestPending()) this.#kept.push(event);
     this.#pending = [];
-    const events = this.#kept.items().sortedByInt64((event) => -revisionOf(event));
+    const events = this.#kept.newestFirst();
     return { events, omitted: this.#count - events.length };
   }
 

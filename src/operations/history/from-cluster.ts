@@ -33,14 +33,31 @@ export async function readHistory(
     const from = compactRevision;
     const collector = new Collector(options);
     const written = from > 0n ? await addCompacted(collector, store, range, from) : undefined;
-    const cutAt = await replay(store, range, from || 1n, signal, (type, kv) => {
-      if (kv.mod_revision > from || (type === DELETE && !written?.has(rawText(kv.key)))) collector.add(type, kv);
-      onProgress?.({ done: kv.mod_revision - from, total: revision - from });
+    const start = from || startOf(options, revision);
+    // After a late start, only the server knows the version before the first event of each key.
+    const watched = { ...range, withPrevious: options.withPrevious && from === 0n && start > 1n };
+    const base = from || start - 1n;
+    let reached = 0n;
+    const cutAt = await replay(store, watched, start, signal, (type, kv, previous) => {
+      if (kv.mod_revision > from || (type === DELETE && !written?.has(rawText(kv.key))))
+        collector.add(type, kv, previous);
+      if (kv.mod_revision === reached) return;
+      reached = kv.mod_revision;
+      onProgress?.({ done: reached - base, total: revision - base });
     });
     if (cutAt === undefined) return { header, ...collector.result(), compactRevision, warnings };
     compactRevision = cutAt;
   }
   throw new OperationError('compacted', 'the history is compacted faster than it can be read');
+}
+
+/**
+ * Returns the revision at which the watch starts: one before the first that is wanted. A compaction at the wanted
+ * revision may have removed its deletions, and the server reports it only to a watch that starts earlier.
+ */
+function startOf({ fromRevision = 0n }: HistoryOptions, latest: bigint): bigint {
+  if (fromRevision <= 1n) return 1n;
+  return fromRevision > latest ? latest : fromRevision - 1n;
 }
 
 /**

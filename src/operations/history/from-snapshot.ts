@@ -23,5 +23,6 @@ export async function readSnapshotHistory(
     });
   });
   const header = { cluster_id: 0n, member_id: 0n, revision, raft_term: raftTerm(database) };
-  return { header, ...collector.result(), compactRevision: compacted > 0n ? compacted : 0n, warnings: [] };
+  const isCut = compacted > 0n && compacted >= (options.fromRevision ?? 0n);
+  return { header, ...collector.result(), compactRevision: isCut ? compacted : 0n, warnings: [] };
 }

@@ -65,12 +65,16 @@ export function changedLines({ before, after }: KeyChange, decode: Decoder, isTe
  */
 export function valueChanges(before: KeyValue | undefined, after: KeyValue, decode: Decoder): string[] {
   const lines = diffLines(valueLines(before, decode), valueLines(after, decode));
-  if (lines.length > 0 || before === undefined || equalBytes(before.value, after.value)) return lines;
-  return [`# ${hiddenChange(decode(before), decode(after))}`];
+  return lines.length > 0 ? lines : hiddenChanges(before, after, decode);
 }
 
-/** Describes a change that no line of a diff shows. */
-function hiddenChange(before: DecodedValue, after: DecodedValue): string {
+/** Returns the lines that replace an empty diff: one remark, or none if the stored bytes are the same. */
+export const hiddenChanges = (before: KeyValue | undefined, after: KeyValue, decode: Decoder): string[] =>
+  before === undefined || equalBytes(before.value, after.value)
+    ? []
+    : [`# ${describeHidden(decode(before), decode(after))}`];
+
+function describeHidden(before: DecodedValue, after: DecodedValue): string {
   const encodingOnly = 'only the encoding or the encryption of the value changed';
   if (before.type !== 'kubernetes' || after.type !== 'kubernetes') return encodingOnly;
   const bookkeeping = changedBookkeeping(before.value, after.value);
