@@ -40,6 +40,9 @@ export interface LoadClients {
   readonly ranges: LoadClient;
 }
 
+/** Returns the path of etcd's `benchmark` tool, if it is installed. */
+export const findEtcdBenchmark = (): string | undefined => lookup(process.env, 'ETCD_BENCHMARK', 'benchmark')[0];
+
 export function findLoadClients(env: NodeJS.ProcessEnv = process.env): LoadClients {
   const benchmark = lookup(env, 'ETCD_BENCHMARK', 'benchmark').map(etcdBenchmark);
   const h2 = lookup(env, 'H2LOAD', 'h2load').map(h2load);

@@ -11,6 +11,7 @@ import { distanceBench } from './distance.ts';
 import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
+import { historyBench } from './history.ts';
 import { inMemoryBench } from './in-memory.ts';
 import { keySpaceBench } from './key-space.ts';
 import { kubernetesBench } from './kubernetes.ts';
@@ -39,6 +40,7 @@ const parts: Readonly<Record<string, Part>> = {
   keys: keySpaceBench,
   distance: distanceBench,
   objects: objectsBench,
+  history: historyBench,
   rollback: rollbackBench,
   offline: offlineBench,
   salvage: salvageBench,

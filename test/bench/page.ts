@@ -18,9 +18,9 @@ interface Row {
 }
 
 const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
-const LISTING = { section: 'ls of 1000000 keys in 20 folders, standalone', goal: 0.25 };
-const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salvage with a log', goal: 3 };
-const MILLION = { section: 'Memory for 1000000 keys' };
+/** The second peer is Go's `snapshot restore`. */
+const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salvage with a log', peer: 1, goal: 3 };
+const HISTORY = { label: '`history --prefix`, 300,000 events', section: 'etcdctl history --prefix of 300000 events' };
 const SERVER = { section: 'Server, one member', goal: 1 };
 
 const ROWS: readonly Row[] = [
@@ -45,27 +45,17 @@ const ROWS: readonly Row[] = [
   { ...SERVER, label: 'server: puts, TLS', section: 'Server, one member, TLS', figure: 'puts, warm' },
   { ...SERVER, label: 'server: linearizable reads', figure: 'linearizable ranges of a key, warm', isInReadme: true },
   { ...SERVER, label: 'server: first 20,000 puts', figure: 'first 20000 puts', isOnNode: true },
-  { label: '`export`, 2M keys', section: 'export and du of 2000000 keys, standalone', contender: 'export', goal: 1.5 },
-  { ...LISTING, label: '`ls`, 1M keys in 20 folders', contender: 'ls' },
-  { ...LISTING, label: '`browse`, first screen of these', figure: 'first screen', contender: 'browse' },
   ...['export', 'du', 'ls', 'snapshot save', 'lock', 'defrag'].map((command) => ({
     label: `\`${command}\`, round trip of 40 ms`,
     section: `${command} with a round trip of 40 ms`,
     goal: 1.1,
   })),
-  {
-    label: '`import`, 100,000 keys',
-    section: 'etcdctl import and rollback of 100000 deleted keys',
-    contender: 'import',
-    goal: 1,
-    goalIsCpu: true,
-  },
-  { ...MILLION, label: '`rollback`, 1M keys', contender: 'rollback' },
-  { ...MILLION, label: '`history --prefix`, 1M events', contender: 'history' },
-  { ...MILLION, label: '`history --prefix`, 1M events', contender: 'history, on Node', isOnNode: true },
+  { ...HISTORY, goal: 1.3 },
+  { ...HISTORY, isOnNode: true },
+  { label: '`top --by=writes`, 300,000 events', section: 'etcdctl top --by=writes of 300000 events', goal: 1 },
+  { label: '`import`, 300,000 keys', section: 'etcdctl import of 300000 keys', goal: 2 },
   { ...SALVAGE, label: '`salvage`, 2 GiB', contender: 'ours, salvage' },
   { ...SALVAGE, label: '`salvage`, 2 GiB and a log' },
-  { ...SALVAGE, label: '`salvage`, 2 GiB and a log', peer: 1 },
   {
     label: 'library: gets',
     section: 'Client for Node programs',

@@ -20,16 +20,8 @@ interface Commands {
   readonly rollback: () => Contender;
 }
 
-/** Brings a deleted prefix back from the history and from an export, and prints the history of the import. */
+/** Measures the memory of importing a million keys, of printing their history, and of undoing their deletion. */
 export async function rollbackBench(report: Report, release: EtcdRelease): Promise<void> {
-  await withExport(release, 100_000, async ({ importing, rollback }) => {
-    await inTurn([importing], 1, { warmUps: 0 });
-    report.section('etcdctl import and rollback of 100000 deleted keys', {
-      goal: 'import takes the CPU time of rollback',
-    });
-    report.note(`Values have ${VALUE_BYTES} bytes.`);
-    report.compare(await inTurn([rollback(), importing], 3, { warmUps: 0 }));
-  });
   await withExport(release, 1_000_000, async ({ importing, history, rollback }) => {
     report.section('Memory for 1000000 keys', { goal: 'less than 250 MB' });
     report.note(`Values have ${VALUE_BYTES} bytes, and each revision has 128 keys.`);
