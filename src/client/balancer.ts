@@ -235,16 +235,20 @@ export class Balancer {
     signal.addEventListener('abort', stop);
     const runners: Promise<Node | undefined>[] = [];
     const underway = new Set<Node>();
+    // An endpoint that is connected but did not serve, such as a learner, wins against every slow connection. If it
+    // also ended the other attempts, the next round would begin them anew, and no other endpoint would ever win.
+    const unserving = new Set(order.filter((node) => node.isConnected && node.failure !== undefined));
+    const take = (winner: Node): Node => this.#take(winner, unserving.has(winner) ? [] : underway);
     try {
       for (const node of order) {
         if (signal.aborted) return undefined;
         underway.add(node);
         runners.push(this.#connect(node, over.signal).finally(() => underway.delete(node)));
         const settled = await Promise.race([firstOf(runners), headStart(over.signal)]);
-        if (settled !== undefined) return this.#take(settled, underway);
+        if (settled !== undefined) return take(settled);
       }
       const winner = await firstOf(runners);
-      return winner && this.#take(winner, underway);
+      return winner && take(winner);
     } finally {
       signal.removeEventListener('abort', stop);
       over.abort();

@@ -13,6 +13,8 @@ import {
   isRepeatable,
   isStaleToken,
   lacksAgreement,
+  NEEDS_LEADER,
+  waitsForLeader,
 } from './retry.ts';
 import type { Token } from './token.ts';
 
@@ -48,6 +50,11 @@ const LEARNER_ATTEMPTS = 3;
  * The minimum time between reconnects after "no leader" errors. During an election, every member reports that error.
  */
 const LEADERLESS_RECONNECT_MS = 500;
+/**
+ * After this many "no leader" errors, a call assumes that the whole cluster has no leader, and waits at a member until
+ * there is one.
+ */
+const MAX_LEADERLESS_REFUSALS = 10;
 
 /**
  * Makes calls to the endpoints that the balancer chooses. Adds the auth token and decides after a failure whether,
@@ -64,6 +71,12 @@ export class Caller {
    */
   #unconfirmedToken: string | undefined;
   #nextReconnect = Deadline.after(0);
+  /**
+   * True once the only endpoint has led to a member that could not serve. The endpoint may be a load balancer, which
+   * keeps sending requests to a member that is cut off. That member would hold a request for seconds, or until its
+   * deadline if the token is newer than the member's log. So repeatable calls then ask to be refused instead.
+   */
+  #avoidsLeaderless = false;
 
   constructor(balancer: Balancer, token: Token, debug: (text: string) => void, learnerAttempts = LEARNER_ATTEMPTS) {
     this.#learnerAttempts = learnerAttempts;
@@ -78,6 +91,7 @@ export class Caller {
     const repeatable = isRepeatable(method.path);
     const { deadline, signal } = bounds;
     let renewals = 0;
+    let leaderlessRefusals = 0;
     for (let attempt = 0; ; attempt++) {
       const node =
         attempt === 0 && repeatable && this.#mayGoAhead()
@@ -87,7 +101,10 @@ export class Caller {
       const { token } = this;
       // Authenticate is sent without the current token, because the server would reject the sign-in if that token has
       // expired.
-      const metadata = isSignIn ? API_VERSION : this.metadata();
+      const usual = isSignIn ? API_VERSION : this.metadata();
+      const needsLeader =
+        this.#avoidsLeaderless && leaderlessRefusals < MAX_LEADERLESS_REFUSALS && waitsForLeader(method.path, request);
+      const metadata = needsLeader ? { ...usual, ...NEEDS_LEADER } : usual;
       const responded = this.expectResponse(node, deadline?.remainingMs());
       try {
         const response = await node.link.unary(method, request, {
@@ -111,11 +128,12 @@ export class Caller {
         // This error was not about the token, so start counting token renewals from 0 again. During a long wait for a
         // member, the token may expire several times.
         renewals = 0;
+        if (hasReason(error.details, 'no-leader')) leaderlessRefusals += 1;
         this.failed(node, error);
         if (this.isClosed || !attempts.mayGoOnAfter(error, this.maxLearnerRefusals)) throw error;
         // Tell the user that the call is stuck for lack of a leader or quorum. Each attempt takes seconds to fail, and
         // a call without a deadline may retry for minutes.
-        if (deadline?.isFinite !== true && lacksAgreement(error)) this.stalled();
+        if (deadline?.isFinite !== true && !needsLeader && lacksAgreement(error)) this.stalled();
         // Wait briefly after each round over all endpoints.
         if ((attempt + 1) % this.endpointCount === 0) await pause(jittered(ROUND_WAIT_MS), bounds);
         this.beforeRetry(error);
@@ -174,6 +192,7 @@ export class Caller {
     if (this.endpointCount > 1 || !node.isConnected) return;
     if (!isLearnerRefusal(error) && !(lacksAgreement(error) && this.#nextReconnect.hasPassed)) return;
     this.#nextReconnect = Deadline.after(LEADERLESS_RECONNECT_MS);
+    this.#avoidsLeaderless = true;
     // Keep the other calls on this connection, because a load balancer may route them to working members.
     node.link.retire({ keepsCalls: true });
   }
@@ -258,7 +277,9 @@ export class Caller {
     try {
       const { findReplacement } = await import('./liveness.ts');
       const replacement = await findReplacement(node, this.#balancer.nodes, graceMs, this.metadata());
-      if (replacement !== undefined && !this.isClosed) this.#balancer.replace(node, replacement);
+      if (replacement === undefined || this.isClosed) return;
+      this.#avoidsLeaderless ||= this.endpointCount === 1;
+      this.#balancer.replace(node, replacement);
     } finally {
       this.#probed.delete(node);
     }

@@ -10,13 +10,11 @@ import { etcd3Streams } from './etcd3-clients.ts';
 import { keepAlive, type KeepAliveStream } from './lease-keepalive.ts';
 import { within } from './pause.ts';
 import { hasReason } from './reasons.ts';
+import { NEEDS_LEADER } from './retry.ts';
 import { LeaseStream, StreamPool, WatchStream } from './shared-streams/index.ts';
 import { StreamRetryPolicy } from './stream-retry-policy.ts';
 import type { StreamSource } from './stream-source.ts';
 import { CreationQueue, Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
-
-/** With this metadata, the server cancels the stream when its member loses the leader. */
-const NEEDS_LEADER = { hasleader: 'true' };
 
 const VERSION_TIMEOUT_MS = 5000;
 /** How often to check again whether a member has been upgraded to a version that sends progress responses in order. */

@@ -44,6 +44,20 @@ const PACKAGE = '/etcdserverpb.';
  */
 export const isRepeatable = (path: string): boolean => repeatable.has(path.slice(PACKAGE.length));
 
+const viaLeader: ReadonlySet<string> = new Set([
+  'KV/Range',
+  'Lease/LeaseGrant',
+  'Lease/LeaseRevoke',
+  'Auth/Authenticate',
+]);
+
+/** Whether a request may be repeated, and a member without a leader can only let it wait. */
+export const waitsForLeader = (path: string, request: unknown): boolean =>
+  viaLeader.has(path.slice(PACKAGE.length)) && Object(request).serializable !== true;
+
+/** With this metadata, a member without a leader refuses a call, and cancels a stream when it loses the leader. */
+export const NEEDS_LEADER = { hasleader: 'true' };
+
 /** A learner rejects the request without processing it. */
 export const isLearnerRefusal = ({ details }: GrpcError): boolean => hasReason(details, 'learner');
 

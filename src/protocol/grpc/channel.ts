@@ -83,12 +83,13 @@ export class Channel {
   }
 
   /**
-   * Stops using the current connection. Open calls marked `isRepeatable` end with Unavailable. The other calls may
-   * still get their responses, and the connection is closed when the last call ends.
+   * Stops using the current connection. Open calls marked `isRepeatable` end with Unavailable, also on connections that
+   * were retired earlier. The other calls may still get their responses, and a connection is closed when its last call
+   * ends.
    * @param keepsCalls if true, all open calls continue, and only new calls use another connection
    */
   retire({ keepsCalls = false } = {}): void {
-    this.#connector.current?.retire(keepsCalls);
+    this.#connector.retire(keepsCalls);
   }
 
   /** Ends open calls with Canceled and closes all connections immediately. Later calls also fail with Canceled. */

@@ -70,6 +70,13 @@ export class Connector {
     return this.#current;
   }
 
+  /** See Channel.retire. */
+  retire(keepsCalls: boolean): void {
+    if (keepsCalls) this.current?.retire(true);
+    // Include the older connections, because nothing else would end a call that hangs on one of them.
+    else for (const connection of Array.from(this.#connections)) connection.retire(false);
+  }
+
   /** Ends all calls and closes all connections immediately. */
   close(): void {
     this.#isClosed = true;

@@ -58,6 +58,15 @@ describe('the choice of an endpoint', () => {
     expect(at(0).closes).toBe(0);
   });
 
+  it('the balancer keeps connecting to a slow endpoint when it falls back to an endpoint that did not serve', async () => {
+    const { balancer, at } = cluster('up', 'silent');
+    balancer.failed(await balancer.ready({}), unavailable('etcdserver: rpc not supported for learner'));
+    const ready = balancer.ready({});
+    await vi.advanceTimersByTimeAsync(50);
+    expect(await ready).toBe(at(0).node);
+    expect([at(1).connects, at(1).retirements]).toEqual([1, []]);
+  });
+
   it('the balancer uses whichever endpoint connects first, even if it has already begun to try the next endpoint', async () => {
     const { balancer, at } = cluster('silent', 'silent');
     const ready = balancer.ready({});

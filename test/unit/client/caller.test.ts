@@ -282,3 +282,23 @@ describe('a stale token', () => {
     expect(authenticate).not.toHaveBeenCalled();
   });
 });
+
+describe('a single endpoint that has led to a member without a leader', () => {
+  const noLeader = unavailable('etcdserver: no leader');
+  const asksForLeader = ({ calls }: FakeServer) => calls.map(({ options }) => 'hasleader' in options.metadata!);
+
+  it('after a member without a leader was reached, only calls that would wait for a leader ask to be refused', async () => {
+    const { caller, servers } = setUp({ servers: [failsTimes(1, noLeader)] });
+    await caller.unary(range, {}, {});
+    await caller.unary(method('Auth/Authenticate'), {}, {});
+    await caller.unary(range, { serializable: true }, {});
+    await caller.unary(put, {}, {});
+    expect(asksForLeader(servers[0]!)).toEqual([false, true, true, false, false]);
+  });
+
+  it('after ten refusals for lack of a leader, a call waits at the member', async () => {
+    const { caller, servers } = setUp({ servers: [failsTimes(10, noLeader)] });
+    await caller.unary(range, {}, {});
+    expect(asksForLeader(servers[0]!)).toEqual([false, ...Array(9).fill(true), false]);
+  });
+});

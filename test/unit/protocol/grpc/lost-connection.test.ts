@@ -31,6 +31,16 @@ describe('a lost connection', () => {
     },
   );
 
+  it('retiring a channel also ends a repeatable call that hangs on a connection which was retired earlier', async () => {
+    const channel = await against((stream, headers) => (isPing(headers) ? answerFine(stream, headers) : undefined));
+    const hanging = rejection(channel.unary(echo.join, 'x', { isRepeatable: true }));
+    await channel.unary(echo.unary, 'x');
+    channel.retire({ keepsCalls: true });
+    await channel.unary(echo.unary, 'x');
+    channel.retire();
+    expect(await hanging).toMatchObject({ code: StatusCode.Unavailable });
+  });
+
   it('a stream delivers the messages that arrived before its connection was lost', async () => {
     const channel = await against((stream) => {
       stream.respond(grpcHeaders, { waitForTrailers: true });
