@@ -29,7 +29,7 @@ const RENEWALS_PER_TTL = 3;
 export async function* keepAlive(
   id: bigint,
   source: KeepAliveSource,
-  { expiry = Deadline.never, ...bounds }: KeepAliveBounds,
+  { expiry = Deadline.never, onOverdue, ...bounds }: KeepAliveBounds,
 ): AsyncGenerator<LeaseKeepAliveResponse, undefined, undefined> {
   const queue: LeaseKeepAliveResponse[] = [];
   const stop = new AbortController();
@@ -46,7 +46,10 @@ export async function* keepAlive(
     end = { error };
     wake?.();
   };
-  renewal.run().then(() => finish(), finish);
+  renewal.run().then((outcome) => {
+    if (outcome === 'overdue') onOverdue?.();
+    finish();
+  }, finish);
   try {
     for (;;) {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) yield next;
@@ -91,15 +94,15 @@ class Renewal {
     this.#onAnswer = onAnswer;
   }
 
-  /** Returns when the lease is gone. */
-  async run(): Promise<void> {
+  /** Returns when the server reports that the lease is gone, or when the TTL has passed without a response. */
+  async run(): Promise<'gone' | 'overdue'> {
     for (;;) {
       try {
         const failure = await this.#oneStream();
-        if (failure === 'gone') return;
+        if (failure === 'gone') return failure;
         await this.#source.recovery.after(failure, this.#life);
       } catch (error) {
-        if (this.#expiry.hasPassed) return;
+        if (this.#expiry.hasPassed) return 'overdue';
         throw error;
       }
     }

@@ -21,7 +21,15 @@ import type {
   Registration,
   RegistrationOptions,
 } from './handles.ts';
-import type { CallOptions, ConnectionState, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
+import type {
+  CallOptions,
+  ConnectionState,
+  LeadOptions,
+  ListOptions,
+  ReadOptions,
+  TurnOptions,
+  WatchOptions,
+} from './options.ts';
 import type { Rpc } from './rpc-api.ts';
 
 /**
@@ -198,15 +206,10 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /**
    * Campaigns in an election, and runs `work` whenever this process is elected. Resolves with the result of `work`. If
    * the leadership is lost before `work` finishes, the process campaigns again, even if `work` then rejects.
-   * @param options `value` is the value that `leader` and `observe` return for this leader
    * @example
    * await etcd.lead('scheduler', ({ signal }) => schedule(signal), { value: 'host-7', onError: console.error });
    */
-  lead<T>(
-    name: string,
-    work: (held: Leadership) => Promise<T>,
-    options?: TurnOptions & { readonly value?: string | undefined },
-  ): Promise<T>;
+  lead<T>(name: string, work: (held: Leadership) => Promise<T>, options?: LeadOptions): Promise<T>;
   /** The entry of an election's leader; undefined if there is no candidate. */
   leader(name: string, options?: CallOptions): Promise<Entry | undefined>;
   /**
@@ -225,8 +228,8 @@ export interface Etcd<Value = string> extends AsyncDisposable {
 
   /**
    * Cancels all calls and closes all connections. Leases are no longer renewed and expire after their TTL, but their
-   * `lost` signals do not fire. If a lock or leadership is being released, `close` first waits up to two seconds for
-   * the release.
+   * `lost` signals do not fire. If a lock, leadership, lease or registration is still being released in the background,
+   * `close` first waits up to two seconds for the release.
    */
   close(): Promise<void>;
 }

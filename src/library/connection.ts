@@ -6,6 +6,10 @@ import { RetryQueue } from './retry-queue.ts';
 import { isTraced, trace } from './tracing.ts';
 
 const RELEASE_WAIT_MS = 2000;
+/** How long a caller in a hurry waits for a release. After this time, the release continues in the background. */
+const RELEASE_GRACE_MS = 100;
+/** A release that begins this soon after a failed clean-up is taken to be a later step of the same shutdown. */
+const SAME_OUTAGE_MS = 5000;
 
 interface Request {
   readonly method: string;
@@ -21,10 +25,11 @@ export class Connection {
   /** The leases of locks and elections that could not be revoked when they were released. */
   readonly abandonedLeases = new Set<bigint>();
   /**
-   * The pending releases of locks and elections, which `close` waits for. They are tracked here because a cancelled
-   * call returns before its release has finished.
+   * The pending releases, which `close` waits for. They are tracked here because a cancelled call returns before its
+   * release has finished.
    */
-  readonly releases = new Set<Promise<void>>();
+  readonly #releases = new Set<Promise<void>>();
+  #outageUntil = Deadline.after(0);
   readonly #closed = new AbortController();
   readonly #onState: ((state: ConnectionState) => void) | undefined;
   #reportedState: string;
@@ -115,10 +120,35 @@ export class Connection {
     else either.addEventListener('abort', () => this.close());
   }
 
-  /** Waits for pending lock releases and then closes, so that other clients need not wait for those locks to expire. */
+  /** Records that a step of a clean-up has just waited for etcd in vain. */
+  noteOutage(): void {
+    this.#outageUntil = Deadline.after(SAME_OUTAGE_MS);
+  }
+
+  /**
+   * Waits for the revocation of a lease that would expire anyway, so an outage is not an error. The wait is short if
+   * the bounds end, or if the previous clean-up has just failed. A shutdown during an outage thus takes one timeout,
+   * and not one timeout for each lock, lease and registration.
+   * @throws the error of `revocation`, if etcd refuses it during the wait
+   */
+  async awaitRelease(revocation: Promise<void>, bounds: CallBounds = {}): Promise<void> {
+    let refusal: unknown;
+    const release: Promise<void> = revocation
+      .catch((error: unknown) => {
+        if (!isOutage(error)) refusal = error;
+      })
+      .finally(() => this.#releases.delete(release));
+    this.#releases.add(release);
+    await within(release, this.#outageUntil.hasPassed ? bounds : { deadline: Deadline.after(0) })
+      .catch(() => within(release, { deadline: Deadline.after(RELEASE_GRACE_MS) }))
+      .catch(() => undefined);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Waits for pending releases and then closes, so that other clients need not wait for those leases to expire. */
   async closeAfterReleases(): Promise<void> {
-    if (this.releases.size > 0)
-      await within(Promise.all(this.releases), { deadline: Deadline.after(RELEASE_WAIT_MS) }).catch(() => undefined);
+    if (this.#releases.size > 0)
+      await within(Promise.all(this.#releases), { deadline: Deadline.after(RELEASE_WAIT_MS) }).catch(() => undefined);
     this.close();
   }
 

@@ -4,11 +4,12 @@ import type { KeyValue } from '../protocol/wire/index.ts';
 import { CALL, check, checkFields, FUNCTION, STRING } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Entry } from './data.ts';
-import { EtcdError, reportError } from './errors.ts';
+import { EtcdError, isOutage, reportError } from './errors.ts';
 import type { Leadership } from './handles.ts';
 import { iterate } from './iterate.ts';
 import { keyBytes, type WireRange } from './keys.ts';
-import type { CallOptions, TurnOptions } from './options.ts';
+import { lossOf, reportLoss } from './losses.ts';
+import type { CallOptions, LeadOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
 import { Replica } from './replica.ts';
 import type { Scope } from './scope.ts';
@@ -24,11 +25,11 @@ export async function lead<T>(
   scope: Scope<string>,
   name: string,
   work: (held: Leadership) => Promise<T>,
-  options: TurnOptions & { readonly value?: string | undefined },
+  options: LeadOptions,
 ): Promise<T> {
   check('name', name, STRING);
   check('work', work, FUNCTION);
-  checkFields('options', options, { ...TURN, value: STRING });
+  checkFields('options', options, { ...TURN, value: STRING, onLost: FUNCTION });
   const { connection } = scope;
   const recovery = recoveryOf(options);
   const report = (error: unknown): void => reportError(error, options.onError);
@@ -45,6 +46,14 @@ export async function lead<T>(
     const [session, elections] = await acquire(connection, options, recovery, campaign);
     const { lock, lose } = hold(scope, session, elections, options);
     const { signal, key, revision } = lock;
+    let loss: EtcdError | undefined;
+    const onLost = (): void => {
+      if (connection.closed.aborted) return;
+      loss = lossOf(`the leadership of ${JSON.stringify(name)}`, session, signal.reason.cause);
+      reportLoss(loss, options);
+    };
+    if (signal.aborted) onLost();
+    else signal.addEventListener('abort', onLost);
     try {
       const result = await work({
         signal,
@@ -56,12 +65,15 @@ export async function lead<T>(
     } catch (error) {
       // `work` may have failed because the leadership is lost, before the watch has reported that. So check whether the
       // leader's key still exists.
-      if (!signal.aborted && (await isGone(connection, elections[0]))) lose();
+      if (!signal.aborted && (await isGone(connection, elections[0], options.signal))) lose();
       if (!signal.aborted) throw error;
       // The leadership has ended, so the error may only mean that `work` was cancelled. Its type does not tell, because
       // libraries such as axios have their own cancellation errors. So report the error instead of throwing it. The
       // AbortError that is expected after `etcd.close()` is not even reported.
-      if (!connection.closed.aborted || Object(error).name !== 'AbortError') report(error);
+      if (loss !== undefined && isCancellation(error, signal)) {
+        // "The operation was aborted" would tell a reader of the log nothing. Without `onError`, the loss was reported.
+        if (options.onError !== undefined) report(explained(error, loss));
+      } else if (!connection.closed.aborted || Object(error).name !== 'AbortError') report(error);
     } finally {
       await lock.release().catch(report);
     }
@@ -72,11 +84,34 @@ export async function lead<T>(
   }
 }
 
-/** Whether the leader's key has been deleted or replaced. Returns false if the read fails. */
-async function isGone(connection: Connection, { key, revision }: Election): Promise<boolean> {
+/** Whether an error says only that the signal has fired, as the errors of `fetch` and of Node's own functions do. */
+const isCancellation = (error: unknown, { reason }: AbortSignal): error is Error =>
+  error instanceof Error && error.name === 'AbortError' && (error === reason || error.cause === reason);
+
+/** Gives a cancellation the message of the loss. It keeps the name and code by which programs recognise it. */
+const explained = (cancellation: Error, loss: EtcdError): Error =>
+  Object.assign(new Error(loss.message, { cause: cancellation.cause ?? loss }), {
+    name: cancellation.name,
+    code: Object(cancellation).code,
+  });
+
+/**
+ * Whether the leader's key has been deleted or replaced. Returns false if the read fails.
+ * @param signal the signal of `lead`. Once it has fired, the process will not campaign again, so it needs no answer.
+ */
+async function isGone(
+  connection: Connection,
+  { key, revision }: Election,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
   const timeoutMs = Math.min(connection.timeoutMs, LOSS_CHECK_MS);
-  const response = await read(connection, { key: keyBytes(key) }, { timeoutMs }).catch(() => undefined);
-  return response !== undefined && response.kvs[0]?.create_revision !== revision;
+  try {
+    const { kvs } = await read(connection, { key: keyBytes(key) }, { timeoutMs, signal });
+    return kvs[0]?.create_revision !== revision;
+  } catch (error) {
+    if (isOutage(error)) connection.noteOutage();
+    return false;
+  }
 }
 
 async function proclaim(

@@ -55,14 +55,6 @@ Object.defineProperty(EtcdError, Symbol.hasInstance, {
 export const isOutage = (error: unknown): boolean =>
   error instanceof EtcdError && (error.reason === 'timeout' || error.reason === 'unavailable');
 
-/**
- * Ignores a failure to revoke a lease during an outage, at the end of an `await using` block. The lease expires anyway,
- * so the shutdown should not fail.
- */
-export function ignoreOutage(error: unknown): void {
-  if (!isOutage(error)) throw error;
-}
-
 /** Reports a background failure to `onError`, or as a process warning. */
 export function reportError(failure: unknown, onError?: (error: Error) => void): void {
   const error = failure instanceof Error ? failure : new Error(String(failure));

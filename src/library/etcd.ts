@@ -30,7 +30,15 @@ import { iterate } from './iterate.ts';
 import { grantLease } from './lease.ts';
 import { openLiveMap } from './live-map.ts';
 import { lock, tryLock } from './locks.ts';
-import type { CallOptions, ConnectionState, ListOptions, ReadOptions, TurnOptions, WatchOptions } from './options.ts';
+import type {
+  CallOptions,
+  ConnectionState,
+  LeadOptions,
+  ListOptions,
+  ReadOptions,
+  TurnOptions,
+  WatchOptions,
+} from './options.ts';
 import { LIST, rangeRequest, READ, read, readAll, readSnapshot } from './reads.ts';
 import { register } from './registration.ts';
 import type { Rpc } from './rpc-api.ts';
@@ -167,11 +175,7 @@ export class EtcdClient<Value> implements Etcd<Value> {
     return tryLock(this.#scope, name, options);
   }
 
-  lead<T>(
-    name: string,
-    work: (held: Leadership) => Promise<T>,
-    options: TurnOptions & { readonly value?: string | undefined } = {},
-  ): Promise<T> {
+  lead<T>(name: string, work: (held: Leadership) => Promise<T>, options: LeadOptions = {}): Promise<T> {
     return lead(this.#scope.withValues(text), name, work, options);
   }
 

@@ -1,4 +1,5 @@
 import type { Change } from './data.ts';
+import type { EtcdError } from './errors.ts';
 import type { CallOptions } from './options.ts';
 
 /** Describes a lock or leadership that this process holds. It is passed to the `work` callback. */
@@ -51,6 +52,11 @@ export interface RegistrationOptions extends CallOptions {
   readonly ttlSeconds?: number | undefined;
   /** Called when etcd refuses a write. The write is then retried. Default: `process.emitWarning`. */
   readonly onError?: ((error: Error) => void) | undefined;
+  /**
+   * Called when the key is lost, with an error that names the key and the cause. The key is then written again.
+   * Default: `process.emitWarning`, unless `onError` is given.
+   */
+  readonly onLost?: ((loss: EtcdError) => void) | undefined;
 }
 
 export interface Lock extends Held, AsyncDisposable {
@@ -84,10 +90,15 @@ export interface LiveMapOptions<Value> {
   readonly onChange?: ((change: Change<Value>) => void) | undefined;
   /** Adds the `previous` entry to each change of a key that was already in the map. */
   readonly previous?: boolean | undefined;
+  /**
+   * If a key's new value cannot be decoded, keep the key's last good value and do not call `onChange`. By default, the
+   * key is removed. A key that has had no good value since the map was opened is left out in both cases.
+   */
+  readonly keepLastGood?: boolean | undefined;
   /** Called when `isCurrent` changes. Not called for the first load or for `close`. */
   readonly onCurrent?: ((isCurrent: boolean) => void) | undefined;
   /**
-   * Called when a value cannot be decoded (its key is then left out of the map), when etcd refuses a load, and when a
+   * Called when a value cannot be decoded (see `keepLastGood`), when etcd refuses a load, and when a
    * callback throws. The map keeps running. Default: `process.emitWarning`.
    */
   readonly onError?: ((error: Error) => void) | undefined;

@@ -42,6 +42,7 @@ export type {
   CallOptions,
   ConnectionState,
   ConnectOptions,
+  LeadOptions,
   ListOptions,
   Pem,
   ReadOptions,

@@ -3,7 +3,7 @@ import { openSession } from '../client/concurrency/index.ts';
 import { failedWith } from '../client/index.ts';
 import { CALL, check, checkFields, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
-import { ignoreOutage, isOutage } from './errors.ts';
+import { isOutage } from './errors.ts';
 import type { GrantedLease } from './handles.ts';
 import type { CallOptions } from './options.ts';
 
@@ -11,11 +11,16 @@ export const isLeaseGone = (error: unknown): boolean => failedWith(error, 'lease
 
 /** Resolves when the lease no longer exists. @throws EtcdError */
 export async function revokeLease(connection: Connection, ID: bigint, options: CallOptions): Promise<void> {
-  await connection.call({ method: 'Lease/LeaseRevoke', isWrite: true }, options, ({ lease }, bounds) =>
-    lease.leaseRevoke({ ID }, bounds).catch((error: unknown) => {
-      if (!isLeaseGone(error)) throw error;
-    }),
-  );
+  try {
+    await connection.call({ method: 'Lease/LeaseRevoke', isWrite: true }, options, ({ lease }, bounds) =>
+      lease.leaseRevoke({ ID }, bounds).catch((error: unknown) => {
+        if (!isLeaseGone(error)) throw error;
+      }),
+    );
+  } catch (error) {
+    if (isOutage(error)) connection.noteOutage();
+    throw error;
+  }
 }
 
 /** See Etcd.lease. */
@@ -54,6 +59,6 @@ export async function grantLease(
     lost: session.lost,
     revoke,
     stopRenewing,
-    [Symbol.asyncDispose]: () => revoke().catch(ignoreOutage),
+    [Symbol.asyncDispose]: () => connection.awaitRelease(revoke()),
   };
 }

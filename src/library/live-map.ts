@@ -1,5 +1,6 @@
 import { childController } from '../base/index.ts';
 import { pause } from '../client/index.ts';
+import type { KeyValue } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, check, checkFields, FUNCTION, int64, REVISION } from './check.ts';
 import type { Change, KeyRange } from './data.ts';
 import { EtcdError, invalid, isOutage, reportError, runCallback } from './errors.ts';
@@ -24,6 +25,7 @@ export async function openLiveMap<Value>(
     ...CALL,
     onChange: FUNCTION,
     previous: BOOLEAN,
+    keepLastGood: BOOLEAN,
     onCurrent: FUNCTION,
     onError: FUNCTION,
   });
@@ -41,6 +43,8 @@ class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<V
    * One controller for each pending `waitForRevision`. The next batch of changes aborts them, which wakes the waiters.
    */
   readonly #waits = new Set<AbortController>();
+  /** For each key whose current value cannot be decoded, the stored entry whose value the map has kept. */
+  readonly #lastGood = new Map<string, KeyValue>();
   #revision = 0n;
   #reportedCurrent: boolean | undefined;
 
@@ -157,6 +161,8 @@ class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<V
     const changes: Change<Value>[] = [];
     for (const event of events) {
       const change = this.#decode(event);
+      if (change === undefined) continue;
+      this.#lastGood.delete(change.key);
       if (change.type === 'put') super.set(change.key, change.entry.value);
       else if (!super.delete(change.key)) continue;
       changes.push(change);
@@ -165,15 +171,21 @@ class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<V
     return changes;
   }
 
-  #decode({ prev_kv, ...event }: KeyEvent): Change<Value> {
+  /** Returns undefined if the key keeps its last good value. */
+  #decode({ prev_kv, ...event }: KeyEvent): Change<Value> | undefined {
     const key = this.#scope.name(event.kv.key);
     // Decode the previous value only if the key is in the map. A key is missing if its previous value could not be
     // decoded, and that error must not be reported twice.
-    const previous = this.#options.previous && prev_kv && this.has(key) && { previous: this.#scope.entry(prev_kv) };
+    const shown = this.has(key) ? (this.#lastGood.get(key) ?? prev_kv) : undefined;
+    const previous = this.#options.previous && shown && { previous: this.#scope.entry(shown) };
     try {
       return { ...changeOf(this.#scope, { ...event, prev_kv: undefined }), ...previous };
     } catch (error) {
       reportError(error, this.#options.onError);
+      if (this.#options.keepLastGood && shown !== undefined) {
+        this.#lastGood.set(key, shown);
+        return undefined;
+      }
       // The new value cannot be decoded, so remove the key. Keeping the old value would make this map differ from a map
       // that is opened after the change.
       return { type: 'delete', key, revision: event.kv.mod_revision, ...previous };

@@ -24,11 +24,6 @@ const RETRY_MS = 200;
  * after etcd has answered another request, and the lease expires anyway.
  */
 const REVOKE_ATTEMPTS = 4;
-/**
- * How long a cancelled call waits for its lease to be revoked. After this time the call rejects, and the revocation
- * continues in the background.
- */
-const CLEANUP_GRACE_MS = 100;
 
 export const TURN: Rules = { ...CALL, ttlSeconds: TTL, etcd3: BOOLEAN, onError: FUNCTION };
 
@@ -174,7 +169,6 @@ export async function release(
   bounds: CallBounds,
   claims: readonly Claim[] = [],
 ): Promise<void> {
-  let refusal: unknown;
   async function revoke(): Promise<void> {
     try {
       await session.close(connection.bounds()).catch(async (error: unknown) => {
@@ -190,15 +184,11 @@ export async function release(
       });
     } catch (error) {
       connection.abandonedLeases.add(session.lease);
-      if (!mayPass(error) && !connection.closed.aborted) refusal = toEtcdError(error);
+      if (mayPass(error)) connection.noteOutage();
+      else if (!connection.closed.aborted) throw toEtcdError(error);
     }
   }
-  const revoked: Promise<void> = revoke().finally(() => connection.releases.delete(revoked));
-  connection.releases.add(revoked);
-  await within(revoked, bounds)
-    .catch(() => within(revoked, { deadline: Deadline.after(CLEANUP_GRACE_MS) }))
-    .catch(() => undefined);
-  if (refusal !== undefined) throw refusal;
+  await connection.awaitRelease(revoke(), bounds);
 }
 
 async function deleteOwn(connection: Connection, key: Uint8Array, lease: bigint): Promise<void> {

@@ -1,4 +1,5 @@
 import type { Codec } from './codec.ts';
+import type { EtcdError } from './errors.ts';
 
 /** PEM text or bytes, or the path of a file. Files are read again for new connections, so they may be renewed. */
 export type Pem = string | Uint8Array;
@@ -112,6 +113,19 @@ export interface TurnOptions {
    * `work` throws after the leadership was lost, and a release that etcd refuses. Default: `process.emitWarning`.
    */
   readonly onError?: ((error: Error) => void) | undefined;
-  /** Ends the wait: the call rejects with the signal's reason. */
+  /**
+   * Ends the wait: the call rejects with the signal's reason. Once it has fired, the release is awaited only briefly,
+   * and continues in the background.
+   */
   readonly signal?: AbortSignal | undefined;
+}
+
+export interface LeadOptions extends TurnOptions {
+  /** The value that `leader` and `observe` return for this leader. */
+  readonly value?: string | undefined;
+  /**
+   * Called when the leadership is lost, with an error that names the election and the cause. Not called for `close`.
+   * Default: `process.emitWarning`, unless `onError` is given.
+   */
+  readonly onLost?: ((loss: EtcdError) => void) | undefined;
 }

@@ -4,9 +4,10 @@ import type { CallBounds } from '../client/index.ts';
 import { CALL, checkFields, FUNCTION, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Key } from './data.ts';
-import { ignoreOutage, isOutage, reportError, toEtcdError } from './errors.ts';
+import { isOutage, reportError, toEtcdError } from './errors.ts';
 import type { Registration, RegistrationOptions } from './handles.ts';
 import { isLeaseGone, revokeLease } from './lease.ts';
+import { lossOf, reportLoss } from './losses.ts';
 import type { CallOptions } from './options.ts';
 import { Recovery } from './recovery.ts';
 import type { Scope } from './scope.ts';
@@ -25,9 +26,9 @@ export async function register<Value>(
   value: Value,
   options: RegistrationOptions,
 ): Promise<Registration> {
-  checkFields('options', options, { ...CALL, ttlSeconds: TTL, onError: FUNCTION });
+  checkFields('options', options, { ...CALL, ttlSeconds: TTL, onError: FUNCTION, onLost: FUNCTION });
   const key = scope.key(name);
-  const registration = new RenewedKey(scope.connection, key, scope.encode(key, value), options);
+  const registration = new RenewedKey(scope.connection, scope.name(key), key, scope.encode(key, value), options);
   await registration.open();
   return registration;
 }
@@ -36,6 +37,8 @@ export async function register<Value>(
 class RenewedKey implements Registration {
   isRegistered = false;
   readonly #connection: Connection;
+  /** The key without its namespace. */
+  readonly #name: string;
   readonly #key: Uint8Array;
   readonly #value: Uint8Array;
   readonly #options: RegistrationOptions;
@@ -48,8 +51,9 @@ class RenewedKey implements Registration {
   readonly #leases = new Set<bigint>();
   #session: Session | undefined;
 
-  constructor(connection: Connection, key: Uint8Array, value: Uint8Array, options: RegistrationOptions) {
+  constructor(connection: Connection, name: string, key: Uint8Array, value: Uint8Array, options: RegistrationOptions) {
     this.#connection = connection;
+    this.#name = name;
     this.#key = key;
     this.#value = value;
     this.#options = options;
@@ -85,7 +89,7 @@ class RenewedKey implements Registration {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.close().catch(ignoreOutage);
+    return this.#connection.awaitRelease(this.close());
   }
 
   async #keep(first: Written): Promise<void> {
@@ -95,6 +99,9 @@ class RenewedKey implements Registration {
         const failure = await this.#untilGone(written);
         this.isRegistered = false;
         if (signal.aborted) return;
+        // If only the watch has failed, the key may still exist.
+        if (failure === undefined || written.session.lost.aborted)
+          reportLoss(lossOf(`the registration of ${JSON.stringify(this.#name)}`, written.session), this.#options);
         if (failure !== undefined) await this.#recovery.after(failure, { signal });
       }
     } catch (error) {

@@ -18,6 +18,7 @@ export class Session {
   readonly #stop = new AbortController();
   readonly #lost = new AbortController();
   readonly #renewal: Promise<void>;
+  #isOverdue = false;
 
   /** @param expiry when the lease expires without a renewal */
   constructor(client: ConcurrencyClient, lease: bigint, ttlSeconds: number, expiry: Deadline) {
@@ -33,6 +34,11 @@ export class Session {
    */
   get lost(): AbortSignal {
     return this.#lost.signal;
+  }
+
+  /** Whether the lease counts as lost because no renewal was confirmed for its whole TTL. */
+  get isOverdue(): boolean {
+    return this.#isOverdue;
   }
 
   /** Stops renewing the lease. The lease and its keys remain until the TTL has passed. */
@@ -51,7 +57,7 @@ export class Session {
   }
 
   async #renew(expiry: Deadline): Promise<void> {
-    const bounds = { signal: this.#stop.signal, expiry };
+    const bounds = { signal: this.#stop.signal, expiry, onOverdue: () => void (this.#isOverdue = true) };
     let details = {};
     try {
       for await (const answer of this.client.lease.keepAlive(this.lease, bounds)) void answer;

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { connect, keyRange, PermissionType } from '../../../src/library/index.ts';
 import { doctor, saveBackup } from '../../../src/library/operations/index.ts';
+import { eventually } from './support.ts';
 
 const AsyncFunction: new (...words: string[]) => (...values: unknown[]) => Promise<void> = Object.getPrototypeOf(
   async () => undefined,
@@ -86,3 +87,31 @@ it.each([
     expect(await own.dump()).toEqual(data);
   },
 );
+
+it.each([
+  ['down', 'after its start', 1],
+  ['frozen', 'after its start', 1],
+  ['without a quorum', 'after its start', 3],
+  ['down', 'during its start', 1],
+])('the shutdown example in the docs ends without an error if etcd is %s %s', async (state, when, size) => {
+  const own = await startCluster({ size });
+  onTestFinished(() => own.stop());
+  const { code } = examples.find((example) => example.heading === 'Shutdown' && example.code !== '')!;
+  const [signals, warn] = [new EventEmitter(), vi.fn()];
+  const schedule = (signal: AbortSignal) => sleep(600_000, undefined, { signal });
+  // The test fails if a step of the shutdown waits for this timeout.
+  const etcd = await connect({ endpoints: own.endpoints, timeoutMs: 3_600_000 });
+  const fail = async (): Promise<unknown> =>
+    state === 'frozen' ? own.members[0]!.pause() : Promise.all(own.members.slice(0, 2).map((member) => member.kill()));
+  const hasStarted = when === 'after its start';
+  if (!hasStarted) await fail();
+  const run = new AsyncFunction('etcd', 'process', 'schedule', 'console', code)(etcd, signals, schedule, { warn });
+  if (hasStarted) {
+    await eventually(async () => expect(Object.keys(await own.dump())).toHaveLength(2));
+    await fail();
+  }
+  signals.emit('SIGTERM');
+  await run;
+  expect(warn.mock.calls).toEqual(hasStarted ? [[expect.stringContaining('not deregistered')]] : []);
+  await expect(etcd.get('a')).rejects.toThrow('the client is closed');
+});

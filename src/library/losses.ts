@@ -1,0 +1,40 @@
+/** Tells a program which leadership or registration it has lost, and why. */
+import { messageOf } from '../base/index.ts';
+import type { Session } from '../client/concurrency/index.ts';
+import { EtcdError, reportError, runCallback, toEtcdError } from './errors.ts';
+
+interface LossCallbacks {
+  readonly onLost?: ((loss: EtcdError) => void) | undefined;
+  readonly onError?: ((error: Error) => void) | undefined;
+}
+
+/**
+ * Describes the loss of a key that was attached to the lease of a session.
+ * @param subject what was lost, such as `the leadership of "scheduler"`
+ * @param watchFailure the error, if the key was given up because it can no longer be watched
+ */
+export function lossOf(subject: string, session: Session, watchFailure?: unknown): EtcdError {
+  const lost = `${subject} was lost`;
+  const failure = toEtcdError(session.lost.reason?.cause ?? watchFailure);
+  if (failure !== undefined) {
+    const step = session.lost.aborted ? 'its lease could not be renewed' : 'its key could not be watched';
+    const reason = failure instanceof EtcdError ? failure.reason : 'refused';
+    return new EtcdError(reason, `${lost}: ${step}: ${messageOf(failure)}`, [], failure);
+  }
+  if (session.isOverdue) {
+    const why = `its lease was not renewed within its TTL of ${session.ttlSeconds} s`;
+    return new EtcdError('unavailable', `${lost}: ${why}, because etcd was unavailable or this process was stalled`);
+  }
+  // The watch usually sees the deletion before a renewal can tell that the lease is gone.
+  const why = session.lost.aborted ? '' : 'its key was deleted, or ';
+  return new EtcdError('refused', `${lost}: ${why}its lease was revoked or has expired`);
+}
+
+/**
+ * Passes a loss to `onLost`. A program that has neither callback gets a process warning. A program that has only
+ * `onError` gets no warning, because it has chosen to keep the library's reports out of stderr.
+ */
+export function reportLoss(loss: EtcdError, { onLost, onError }: LossCallbacks): void {
+  if (onLost !== undefined) void runCallback(() => onLost(loss), onError);
+  else if (onError === undefined) reportError(loss);
+}
