@@ -1,19 +1,30 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { failedWith } from '../../client/index.ts';
 
 /** etcd's default for `--max-txn-ops`. */
-const MAX_TXN_OPS = 128;
+export const MAX_TXN_OPS = 128;
 /** Below etcd's default for `--max-request-bytes`, which is 1.5 MiB. */
 const MAX_TXN_BYTES = 1_000_000;
 
 interface Batching<Item> {
   /** The approximate bytes of an item in a request. */
   readonly sizeOf: (item: Item) => number;
+  /**
+   * Does the work for a batch that needs no server, while the previous batch is in flight. The batch may then be split,
+   * or never be sent. Only one batch is in flight at a time.
+   */
+  readonly prepare?: (batch: readonly Item[]) => void;
   readonly send: (batch: readonly Item[]) => Promise<void>;
   /** Sends an item that is too large for a transaction, even as its only operation. */
   readonly sendAlone?: (item: Item) => Promise<void>;
   /** The initial limits of a batch. */
   readonly maxItems?: number;
   readonly maxBytes?: number;
+}
+
+interface Batch<Item> {
+  readonly batch: readonly Item[];
+  readonly bytes: number;
 }
 
 const hasTooManyOps = (error: unknown): boolean => failedWith(error, 'too-many-operations');
@@ -26,8 +37,8 @@ const hasTooManyBytes = (error: unknown): boolean =>
  * without applying it. The exceeded limit is then halved, for this batch and all later batches.
  */
 export async function sendInBatches<Item>(
-  items: AsyncIterable<Item> | Iterable<Item>,
-  { sizeOf, send, sendAlone, maxItems = MAX_TXN_OPS, maxBytes = MAX_TXN_BYTES }: Batching<Item>,
+  items: Iterable<Item>,
+  { sizeOf, prepare, send, sendAlone, maxItems = MAX_TXN_OPS, maxBytes = MAX_TXN_BYTES }: Batching<Item>,
 ): Promise<void> {
   const limits = { items: maxItems, bytes: maxBytes };
   const sendOrSplit = async (batch: readonly Item[], bytes: number): Promise<void> => {
@@ -46,20 +57,39 @@ export async function sendInBatches<Item>(
       await sendAll(batch);
     }
   };
-  const sendAll = async (all: typeof items): Promise<void> => {
+  const exceedsLimits = (count: number, bytes: number): boolean => count > limits.items || bytes > limits.bytes;
+  /** Takes each batch only when it is needed, so that it fits the limits that are known by then. */
+  function* batchesOf(all: Iterable<Item>): Generator<Batch<Item>, undefined> {
     let batch: Item[] = [];
     let bytes = 0;
-    for await (const item of all) {
+    for (const item of all) {
       const size = sizeOf(item);
-      if (batch.length >= limits.items || bytes + size > limits.bytes) {
-        await sendOrSplit(batch, bytes);
+      if (batch.length > 0 && exceedsLimits(batch.length + 1, bytes + size)) {
+        yield { batch, bytes };
         batch = [];
         bytes = 0;
       }
       batch.push(item);
       bytes += size;
     }
-    await sendOrSplit(batch, bytes);
+    if (batch.length > 0) yield { batch, bytes };
+  }
+  const sendAll = async (all: Iterable<Item>): Promise<void> => {
+    for (const { batch, bytes } of batchesOf(all)) await sendOrSplit(batch, bytes);
   };
-  await sendAll(items);
+  if (prepare === undefined) return sendAll(items);
+  let inFlight = Promise.resolve();
+  try {
+    for (const { batch, bytes } of batchesOf(items)) {
+      prepare(batch);
+      await inFlight;
+      // The previous batch may have lowered the limits since this batch was taken.
+      inFlight = exceedsLimits(batch.length, bytes) ? sendAll(batch) : sendOrSplit(batch, bytes);
+      // Let the request reach the socket before the next batch keeps this thread busy.
+      await Promise.race([inFlight, nextTurn()]);
+    }
+  } finally {
+    // Even if the next batch cannot be read, the caller must learn what became of the batch in flight.
+    await inFlight;
+  }
 }

@@ -112,29 +112,46 @@ function objectOf(text: string): JsonObject | undefined {
  * Parses any line but the first. Returns its key and value, or the number of keys for the last line. @throws TextError
  */
 export function parseLine(text: string): Entry | bigint {
-  const fields = parseJson(text);
+  const fields = parseUsualLine(text) ?? parseJson(text);
   if (!isObject(fields)) throw new TextError('it is not an object');
-  const { end, ttl, ...rest } = fields;
+  const { end, ttl } = fields;
   if (typeof end === 'bigint') return end;
-  const unknown = Object.keys(rest).find((name) => !/^(key|value)(64)?$/.test(name));
+  const unknown = Object.keys(fields).find((name) => !FIELDS.has(name));
   if (unknown !== undefined) throw new TextError(`it has an unknown field ${JSON.stringify(unknown)}`);
   if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n || ttl > MAX_TTL))
     throw new TextError('ttl is not a number of seconds');
-  const key = bytesOf(rest, 'key');
+  const key = bytesOf(fields, 'key', 'key64');
   if (key.length === 0) throw new TextError('the key is empty');
-  return { key, value: bytesOf(rest, 'value'), ttl };
+  return { key, value: bytesOf(fields, 'value', 'value64'), ttl };
 }
 
-function bytesOf(fields: JsonObject, name: string): Uint8Array {
+const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'end']);
+const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
+const USUAL_LINE = new RegExp(String.raw`^\{"key(?:64)?":${STRING},"value(?:64)?":${STRING}\}$`);
+
+/**
+ * Parses the line that `export` writes for a key without a lease. It has no number and no repeated field, so the much
+ * faster built-in parser reads it correctly. Returns undefined for any other line.
+ */
+function parseUsualLine(text: string): JsonValue | undefined {
+  try {
+    return USUAL_LINE.test(text) ? JSON.parse(text) : undefined;
+  } catch {
+    // `parseJson` says what is wrong.
+    return undefined;
+  }
+}
+
+function bytesOf(fields: JsonObject, name: string, name64: string): Uint8Array {
   const text = fields[name];
-  const base64 = fields[`${name}64`];
-  if ((text === undefined) === (base64 === undefined)) throw new TextError(`it needs either ${name} or ${name}64`);
+  const base64 = fields[name64];
+  if ((text === undefined) === (base64 === undefined)) throw new TextError(`it needs either ${name} or ${name64}`);
   if (typeof text === 'string' && !/\p{Surrogate}/u.test(text)) return Buffer.from(text);
   if (typeof base64 === 'string') {
     const bytes = Buffer.from(base64, 'base64');
     if (bytes.toString('base64') === base64) return bytes;
   }
-  throw new TextError(text === undefined ? `${name}64 is not base64` : `${name} is not text`);
+  throw new TextError(text === undefined ? `${name64} is not base64` : `${name} is not text`);
 }
 
 const isObject = (value: JsonValue): value is JsonObject =>

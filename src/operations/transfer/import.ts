@@ -5,9 +5,10 @@ import type { Client } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { connectToCurrent } from '../keys/index.ts';
+import { MAX_TXN_OPS } from './batches.ts';
 import type { Entry } from './format.ts';
 import { type Finding, preview } from './preview.ts';
-import { checkWritable, type GuardedChange, writeGuarded } from './write.ts';
+import { checkManyPuts, checkWritable, type GuardedChange, writeGuarded } from './write.ts';
 
 interface ImportDependencies {
   readonly access: ClusterAccess;
@@ -60,8 +61,9 @@ export async function planImport(
   // The keys are needed several times, and parsing the text costs more than all other steps together.
   const parsed = new SpooledList(entryPacking, spool);
   let hasLocks = false;
+  const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
   for await (const batch of input) {
-    for (const entry of renamed(batch, options)) {
+    for (const entry of hasPrefixes ? renamed(batch, options) : batch) {
       hasLocks ||= looksLikeLock(entry);
       parsed.push(entry);
     }
@@ -125,9 +127,10 @@ export async function applyImport(
 ): Promise<void> {
   if (refusal !== undefined) throw refusal;
   let done = 0;
-  const onWritten = (count: number): void => onProgress('writing', (done += count), report.added + report.replaced);
+  const total = report.added + report.replaced;
+  const onWritten = (count: number): void => onProgress('writing', (done += count), total);
   const writing = { client, bounds: () => access.freshBounds(), onWritten };
-  await checkWritable(writing, changes());
+  await (total > MAX_TXN_OPS ? checkManyPuts(writing, changes) : checkWritable(writing, changes()));
   onWritten(0);
   try {
     await writeGuarded(writing, changes());

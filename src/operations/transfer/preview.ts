@@ -1,7 +1,8 @@
-import { equalBytes } from '../../base/index.ts';
+import { compareBytes, equalBytes } from '../../base/index.ts';
+import type { List } from '../../base/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { sendInBatches } from './batches.ts';
+import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 import type { Entry } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
 
@@ -26,9 +27,13 @@ const isEqual: Finding = { kind: 'equal' };
 export async function preview(
   { kv, lease }: Client,
   bounds: () => CallBounds,
-  entries: Iterable<Entry>,
+  entries: List<Entry>,
   onCompared: (done: number) => void,
 ): Promise<Finding[]> {
+  if (entries.length > MAX_TXN_OPS && (await isRangeEmpty(kv, bounds, entries))) {
+    onCompared(entries.length);
+    return Array.from({ length: entries.length }, () => isNew);
+  }
   const findings: Finding[] = [];
   const ttls = new LeaseTtls((ID) => lease.leaseTimeToLive({ ID }, bounds()));
   await sendInBatches(entries, {
@@ -42,6 +47,25 @@ export async function preview(
     },
   });
   return findings;
+}
+
+/**
+ * Whether the store is known to have no key from the lowest to the highest key of the export. That is the usual case,
+ * and one read then replaces a read of each key.
+ */
+async function isRangeEmpty(kv: Client['kv'], bounds: () => CallBounds, entries: Iterable<Entry>): Promise<boolean> {
+  let lowest: Uint8Array | undefined;
+  let highest: Uint8Array = new Uint8Array(0);
+  for (const { key } of entries) {
+    if (lowest === undefined || compareBytes(key, lowest) < 0) lowest = key;
+    if (compareBytes(key, highest) > 0) highest = key;
+  }
+  const request = { key: lowest ?? highest, range_end: Buffer.concat([highest, Uint8Array.of(0)]), count_only: true };
+  // The user may be allowed to read each key, but not the whole range. The reads of the keys report any other error.
+  return kv.range(request, bounds()).then(
+    ({ count }) => count === 0n,
+    () => false,
+  );
 }
 
 function findingOf({ value, ttl }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {

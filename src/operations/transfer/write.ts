@@ -7,7 +7,9 @@ import {
   type Init,
   type KeyValue,
   type RequestOp,
+  type TxnRequest,
 } from '../../protocol/wire/index.ts';
+import { encodeAhead } from '../../protocol/wire/services/kv.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { sendInBatches } from './batches.ts';
@@ -37,7 +39,7 @@ interface WriteDependencies {
   readonly onWritten?: (count: number, revision: bigint) => void;
 }
 
-type Changes = AsyncIterable<GuardedChange> | Iterable<GuardedChange>;
+type Changes = Iterable<GuardedChange>;
 
 /** The protobuf overhead of one compare and one put: tags, lengths and numbers. */
 const OP_OVERHEAD_BYTES = 50;
@@ -55,6 +57,14 @@ const compareOf = ({ key, modRevision }: GuardedChange): Init<Compare> => ({
 
 const requestOf = ({ key, value, lease = 0n }: GuardedChange): Init<RequestOp> =>
   value === undefined ? { request_delete_range: { key } } : { request_put: { key, value, lease } };
+
+const txnOf = (batch: readonly GuardedChange[]): Init<TxnRequest> => ({
+  compare: batch.map(compareOf),
+  success: batch.map(requestOf),
+});
+
+const needsNewLease = (change: GuardedChange): change is GuardedChange & { readonly ttl: bigint } =>
+  change.ttl !== undefined && change.lease === undefined;
 
 const MAX_NAMED_KEYS = 10;
 const READS_IN_FLIGHT = 64;
@@ -121,6 +131,23 @@ export async function checkWritable({ client, bounds }: WriteDependencies, chang
 }
 
 /**
+ * Like `checkWritable`, for very many puts. If the user may write every key, only the largest put is tried, which finds
+ * an alarm and a value that is too large.
+ * @throws ClientError
+ */
+export async function checkManyPuts(dependencies: WriteDependencies, puts: () => Changes): Promise<void> {
+  // etcd lists the roles only if authentication is disabled or the user has the role root.
+  const isUnrestricted = await dependencies.client.auth.roleList(dependencies.bounds()).then(
+    () => true,
+    () => false,
+  );
+  if (!isUnrestricted) return checkWritable(dependencies, puts());
+  let largest: GuardedChange | undefined;
+  for (const put of puts()) if (largest === undefined || sizeOf(put) > sizeOf(largest)) largest = put;
+  return checkWritable(dependencies, largest === undefined ? [] : [largest]);
+}
+
+/**
  * Writes changes in transactions that fit the server's limits. A transaction is applied only if none of its keys was
  * modified or deleted meanwhile.
  * @param limits the limits of the first transaction. They default to etcd's default limits.
@@ -135,12 +162,18 @@ export async function writeGuarded(
   // Each lease is granted just before its transaction, so that it does not expire before it is used.
   const leases = new Map<bigint, bigint>();
   const withLease = async (change: GuardedChange): Promise<GuardedChange> => {
+    if (!needsNewLease(change)) return change;
     const { ttl } = change;
-    if (ttl === undefined || change.lease !== undefined) return change;
     const lease = leases.get(ttl) ?? (await client.lease.leaseGrant({ TTL: ttl }, bounds())).ID;
     leases.set(ttl, lease);
     return { ...change, lease };
   };
+  const leasedTxnOf = async (batch: readonly GuardedChange[]): Promise<Init<TxnRequest>> => {
+    const leased: GuardedChange[] = [];
+    for (const change of batch) leased.push(await withLease(change));
+    return txnOf(leased);
+  };
+  const prepared = new WeakMap<readonly GuardedChange[], Init<TxnRequest>>();
   let reached = dependencies.revision ?? 0n;
   const requireSameHistory = (revision = reached): void => {
     if (revision < reached) {
@@ -158,11 +191,16 @@ export async function writeGuarded(
   await sendInBatches(changes, {
     ...limits,
     sizeOf,
+    prepare: (batch) => {
+      if (batch.some(needsNewLease)) return;
+      const request = txnOf(batch);
+      encodeAhead(request);
+      prepared.set(batch, request);
+    },
     send: async (batch) => {
       onSending?.(batch.length);
-      const success: Init<RequestOp>[] = [];
-      for (const change of batch) success.push(requestOf(await withLease(change)));
-      const { succeeded, header } = await client.kv.txn({ compare: batch.map(compareOf), success }, bounds());
+      const request = prepared.get(batch) ?? (await leasedTxnOf(batch));
+      const { succeeded, header } = await client.kv.txn(request, bounds());
       requireSameHistory(header?.revision);
       if (!succeeded) throw await conflictIn(dependencies, batch);
       written(batch.length, header?.revision);

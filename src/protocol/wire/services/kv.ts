@@ -11,7 +11,17 @@ import {
   TxnRequest,
   TxnResponse,
 } from '../gen/rpc/kv.ts';
-import { serverStream, unary } from '../method.ts';
+import { type Init, serverStream, unary } from '../method.ts';
+
+const txn = unary('/etcdserverpb.KV/Txn', TxnRequest, TxnResponse);
+const encodedTxns = new WeakMap<Init<TxnRequest>, Uint8Array>();
+
+/**
+ * Encodes a transaction now, so that it can be sent later without that delay. The request must not change afterwards.
+ */
+export function encodeAhead(request: Init<TxnRequest>): void {
+  encodedTxns.set(request, txn.encode(request));
+}
 
 /** The KV service: ranges, puts, deletes, transactions, compaction. */
 export const kv = {
@@ -19,6 +29,6 @@ export const kv = {
   rangeStream: serverStream('/etcdserverpb.KV/RangeStream', RangeRequest, RangeStreamResponse),
   put: unary('/etcdserverpb.KV/Put', PutRequest, PutResponse),
   deleteRange: unary('/etcdserverpb.KV/DeleteRange', DeleteRangeRequest, DeleteRangeResponse),
-  txn: unary('/etcdserverpb.KV/Txn', TxnRequest, TxnResponse),
+  txn: { ...txn, encode: (request: Init<TxnRequest>) => encodedTxns.get(request) ?? txn.encode(request) },
   compact: unary('/etcdserverpb.KV/Compact', CompactionRequest, CompactionResponse),
 } as const;

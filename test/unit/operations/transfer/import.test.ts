@@ -3,7 +3,8 @@ import { Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { memorySpool } from '../../../../src/base/spool.ts';
 import { applyImport, type ImportOptions, planImport, readExport } from '../../../../src/operations/transfer/index.ts';
-import { bytes, denied, KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
+import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
 
 const fileOf = (...entries: object[]): string =>
   [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => `${JSON.stringify(line)}\n`).join('');
@@ -161,6 +162,71 @@ describe('import', () => {
       'hint: give --to-prefix=PREFIX',
     ]);
     expect(await importInto(store, fileOf())).toEqual([0, 0, 0, 0]);
+  });
+});
+
+describe('an import of more keys than fit in a transaction', () => {
+  const names = Array.from({ length: 300 }, (_, at) => `k${1000 + at}`);
+  const many = (keys = names): string => fileOf(...keys.map((key) => ({ key, value: 'v' })));
+  const readsOfKeys = ({ client }: KeyStore): unknown[] =>
+    client.requests('kv.txn').filter((request) => Object(request).success?.[0]?.request_range);
+  const probes = ({ client }: KeyStore): unknown[] =>
+    client.requests('kv.txn').flatMap((txn) => Object(txn).failure ?? []);
+  const asRoot = (store: KeyStore): KeyStore => {
+    const { auth } = fakeClient({ auth: { roleList: {} } });
+    vi.spyOn(store.access, 'client').mockResolvedValue({ ...store.client, auth });
+    return store;
+  };
+
+  it('import by root into an empty range neither reads nor probes each key', async () => {
+    const store = asRoot(new KeyStore({ k: '', k12990: '' }));
+    expect(await importInto(store, many())).toEqual([300, 0, 0, 0]);
+    // The largest put is probed twice: without and with its value.
+    expect([readsOfKeys(store).length, probes(store).length, Object.keys(store.keys()).length]).toEqual([0, 2, 302]);
+  });
+
+  it.each(['k1000', 'k1150', 'k1299'])('import finds the existing key %s in an unsorted export', async (key) => {
+    const store = new KeyStore({ [key]: 'old' });
+    const [, message] = await refusalOf(importInto(store, many([...names.slice(100), ...names.slice(0, 100)])));
+    expect(message).toBe('1 of the 300 keys exist: nothing was imported');
+  });
+
+  it('import reads each key if the user may not read the whole range', async () => {
+    const store = new KeyStore({ k1200: 'v' });
+    store.before = (method) => (method === 'range' ? denied() : undefined);
+    expect(await importInto(store, many(), { resume: true })).toEqual([299, 0, 1, 0]);
+  });
+
+  it('import writes nothing if the user may not write the last key', async () => {
+    const store = new KeyStore();
+    const isLast = ({ request_put: put }: { request_put?: { key: Uint8Array } }) => put && text(put.key) === 'k1299';
+    store.before = (_, request) => {
+      const { success = [], failure = [] } = Object(request);
+      return [...success, ...failure].some(isLast) ? denied() : undefined;
+    };
+    await expect(importInto(store, many())).rejects.toThrow('permission denied');
+    expect(store.keys()).toEqual({});
+  });
+
+  it('import by root writes nothing if a late value is too large', async () => {
+    const store = Object.assign(asRoot(new KeyStore()), { maxRequestBytes: 10_000 });
+    const file = many().replace('"k1290","value":"v"', `"k1290","value":"${'v'.repeat(11_000)}"`);
+    await expect(importInto(store, file)).rejects.toThrow('request is too large');
+    expect(store.keys()).toEqual({});
+  });
+
+  it('import sends no later transaction after a conflict, and has reported the keys that it wrote', async () => {
+    const store = new KeyStore();
+    const dependencies = store.reading();
+    dependencies.onProgress.mockImplementation((_, done) =>
+      done === 128 ? store.put({ k1200: 'theirs' }) : undefined,
+    );
+    expect(await refusalOf(importInto(store, many(), {}, dependencies))).toContain('modified: k1200');
+    expect(store.keys()).toEqual({
+      ...Object.fromEntries(names.slice(0, 128).map((key) => [key, 'v'])),
+      k1200: 'theirs',
+    });
+    expect(dependencies.onProgress.mock.lastCall).toEqual(['writing', 128, 300]);
   });
 });
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { sendInBatches } from '../../../../src/operations/transfer/batches.ts';
 import { checkWritable, writeGuarded } from '../../../../src/operations/transfer/index.ts';
@@ -24,6 +25,33 @@ describe('sendInBatches', () => {
     };
     await sendInBatches('abcdefg', { sizeOf: () => 10, send, maxBytes: 40 });
     expect(sent).toEqual(['abcd', 'ab', 'cd', 'ef', 'g']);
+  });
+
+  it('sendInBatches prepares a batch while the previous batch is in flight, and sends it only afterwards', async () => {
+    const steps: string[] = [];
+    function* items(): Generator<string> {
+      yield* 'abc';
+      throw new Error('unreadable');
+    }
+    const send = async ([item]: readonly string[]): Promise<void> => {
+      steps.push(`send ${item}`);
+      for (let turn = 0; turn < 5; turn++) await nextTurn();
+      steps.push(`sent ${item}`);
+    };
+    const prepare = ([item]: readonly string[]): void => void steps.push(`prepare ${item}`);
+    await expect(sendInBatches(items(), { sizeOf: () => 1, prepare, send, maxItems: 1 })).rejects.toThrow('unreadable');
+    expect(steps).toEqual(['prepare a', 'send a', 'prepare b', 'sent a', 'send b', 'sent b']);
+  });
+
+  it('sendInBatches splits a prepared batch if the previous batch has lowered the limits', async () => {
+    const sent: string[] = [];
+    const send = async (batch: readonly string[]): Promise<void> => {
+      sent.push(batch.join(''));
+      for (let turn = 0; turn < 5; turn++) await nextTurn();
+      if (batch.length > 2) throw rpcError('etcdserver: too many operations in txn request', 3);
+    };
+    await sendInBatches('abcdefghij', { sizeOf: () => 1, prepare: () => undefined, send, maxItems: 4 });
+    expect(sent).toEqual(['abcd', 'ab', 'cd', 'ef', 'gh', 'ij']);
   });
 
   it.each(['a', 'ab'])('sendInBatches never resends %j after a failure that is not about a limit', async (items) => {
