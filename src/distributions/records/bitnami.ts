@@ -18,7 +18,7 @@ export const bitnami: DistributionRecord = {
     before: ({ file }) => [
       `put ${file} on a volume that all pods of etcd can mount`,
       'uninstall the chart, and choose a new release name or delete the old PersistentVolumeClaims of its members, because a member that finds data ignores the snapshot without an error',
-      'install the chart with',
+      'install the chart with the same credentials as before, such as auth.rbac.rootPassword, and with',
     ],
     command: () =>
       '--set startFromSnapshot.enabled=true,startFromSnapshot.existingClaim=CLAIM,startFromSnapshot.snapshotFilename=NAME',

@@ -40,7 +40,10 @@ export const kops: DistributionRecord = {
       'run this with a URL that ends in /backups/etcd/main, or in the name of another etcd cluster',
     ],
     command: () => 'etcd-manager-ctl --backup-store=URL restore-backup NAME',
-    after: ['restart the containers of etcd-manager on all control plane nodes'],
+    after: [
+      'restart the containers of etcd-manager on all control plane nodes',
+      'if `kubectl get endpoints kubernetes` then lists nodes that no longer exist, delete their keys below /registry/masterleases/',
+    ],
   },
   // These files also have the lines of etcd-manager.
   log: [
