@@ -23,6 +23,7 @@ import {
   nameOf,
 } from './results.ts';
 import { judgeSeries, type SeriesOptions } from './series.ts';
+import { STRAY_DETAIL } from './strays.ts';
 import { filesOpenForWriting, whyIncomplete, type WriterOptions } from './writers.ts';
 
 export interface CheckOptions extends SeriesOptions, WriterOptions {
@@ -53,12 +54,14 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   const problems = missingProblems([...new Set(paths)], files, backups.length > 0);
   const allSeries = splitIntoSeries(backups);
   const clusters: CheckedBackup[] = [];
+  const strays = new Set<CheckedBackup>();
   for (const series of allSeries) {
     const verdict = await judgeSeries(series, nowMs, options);
     const prefix = allSeries.length > 1 ? `${series[0]?.root}: ` : '';
     problems.push(...verdict.problems.map(({ code, message }) => ({ code, message: prefix + message })));
     warnings.push(...verdict.warnings);
     clusters.push(...verdict.clusters);
+    for (const stray of verdict.strays ?? []) strays.add(stray);
   }
   const unchecked = backups.filter(
     ({ state, isEncrypted }) => state === 'unchecked' && !(isEncrypted && options.acceptEncrypted),
@@ -70,7 +73,8 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   const ignored = files.filter((file) => !isBackup(file));
   const ok = problems.length === 0 && !(options.strict === true && warnings.length > 0);
   const newest = backups.find((backup) => clusters.includes(backup));
-  return { ok, nowMs, backups, newest, clusters, ignored, problems, warnings };
+  const described = backups.map((backup) => (strays.has(backup) ? { ...backup, detail: STRAY_DETAIL } : backup));
+  return { ok, nowMs, backups: described, newest, clusters, ignored, problems, warnings };
 }
 
 /** Returns the reasons why the newest sound backup of a check may not be the backup that the user needs. */

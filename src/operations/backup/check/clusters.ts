@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { isDirectory } from './ages.ts';
 import { WRITING_MS } from './dates.ts';
-import { gapMsOf, type Lineages, type Relation } from './lineages.ts';
+import { COPY_WINDOW_MS, gapMsOf, type Lineages, type Relation } from './lineages.ts';
 import { groupBy } from './name-times.ts';
 import { formOf, jobOf } from './names.ts';
 import type { CheckedBackup, ExaminedFile } from './results.ts';
@@ -53,18 +53,25 @@ export async function splitIntoClusters(
 
 /**
  * Returns a chain for each job that ran at the same time as the newest job. A job that ended before the newest job began
- * was probably replaced by it, so the backups of both jobs form one chain.
+ * was probably replaced by it, so the backups of both jobs form one chain. The order in which files were copied does
+ * not show that.
  */
 function splitByJob(backups: readonly CheckedBackup[], isRecent: (backup: CheckedBackup) => boolean): Chain[] {
   const [job = [], ...others] = groupBy(backups, jobKeyOf);
   const first = job.at(-1);
-  const concurrent = others.filter(
-    ([last]) =>
-      last && first && (gapMsOf(first, last) > 0 || (isRecent(last) && folderFormOf(last) !== folderFormOf(first))),
-  );
+  const concurrent = others.filter((other) => {
+    const [last] = other;
+    if (last === undefined || first === undefined) return false;
+    if (gapMsOf(first, last) > 0 || (isRecent(last) && folderFormOf(last) !== folderFormOf(first))) return true;
+    return job.length > 1 && other.length > 1 && haveOnlyTimesOfCopying([...job, ...other]);
+  });
   const separate = new Set(concurrent.flat());
   return [backups.filter((backup) => !separate.has(backup)), ...concurrent];
 }
+
+/** Whether backups have no dates in their names, and were written one right after the other. */
+const haveOnlyTimesOfCopying = (backups: readonly CheckedBackup[]): boolean =>
+  backups.every((backup, at) => !backup.nameTime && gapMsOf(backup, backups[at - 1] ?? backup) < COPY_WINDOW_MS);
 
 /** Separates the backups of clusters that are saved in turn under names of the same form. */
 async function splitAlternating(chain: Chain, lineages: Lineages): Promise<Chain[]> {

@@ -13,6 +13,7 @@ import {
   type Findings,
   nameOf,
 } from './results.ts';
+import { findStrays } from './strays.ts';
 
 const KUBERNETES_LEASES = '/registry/leases/';
 
@@ -22,9 +23,23 @@ export interface CompareOptions extends ExamineOptions {
   readonly isStale: (backup: CheckedBackup) => boolean;
 }
 
+export interface Comparison extends Findings {
+  /** The backups from a time at which the job saved another history, if the job has recovered since. */
+  readonly strays: readonly CheckedBackup[];
+}
+
 /** @throws if a file has changed since it was examined; the signal's reason */
-export async function compareWithEarlier(chain: Chain, options: CompareOptions): Promise<Findings> {
+export async function compareWithEarlier(chain: Chain, options: CompareOptions): Promise<Comparison> {
   const sound = chain.filter(({ state }) => state === 'sound');
+  const findings = await compareSound(sound, options);
+  const hasOnlyBreak = findings.problems.length === 0 && findings.warnings.some(isBreak);
+  const strays = hasOnlyBreak ? await findStrays(sound, options.lineages) : [];
+  return { ...findings, warnings: findings.warnings.filter((each) => strays.length === 0 || !isBreak(each)), strays };
+}
+
+const isBreak = ({ code }: BackupWarning): boolean => code === 'history' || code === 'cluster';
+
+async function compareSound(sound: readonly CheckedBackup[], options: CompareOptions): Promise<Findings> {
   const [newest] = sound;
   const earlier = sound.filter(({ fingerprint }) => fingerprint !== newest?.fingerprint);
   const [previous] = earlier;
@@ -63,7 +78,7 @@ async function findLoss(
     const isProven = (await options.lineages.relation(before, after)) === 'contradicts';
     const loss = await lossOf(before, newest, isProven, options);
     if (loss === undefined || (after !== newest && !(await lossOf(before, after, isProven, options)))) continue;
-    const message = `the newest backup, ${nameOf(newest)}, has another history than ${nameOf(before)}, and has lost ${loss}. If the cluster lost its data, copy that backup to a safe place before the backup job removes it. If the change was intended, move the earlier backups out of the folder`;
+    const message = `the newest backup, ${nameOf(newest)}, has another history than ${nameOf(before)}, and has lost ${loss}. If the cluster lost its data, copy that backup to a safe place before the backup job removes it. If the change was intended, move the earlier backups out of the folder${twoJobsAdvice(after, before)}`;
     return [{ code: 'lost', message }];
   }
   return [];
@@ -139,12 +154,19 @@ export async function findStalledRevision(
   return [{ code: 'unchanged', message }];
 }
 
+/** The first backup of a second cluster's job looks like a job that was renamed and now saves the wrong cluster. */
+const twoJobsAdvice = (later: CheckedBackup, earlier: CheckedBackup): string =>
+  jobWithoutId(later) === jobWithoutId(earlier)
+    ? ''
+    : '. If the files come from two jobs, give each cluster its own folder, and name each folder as an argument';
+
 function breakWarning(later: CheckedBackup, earlier: CheckedBackup): BackupWarning {
+  const advice = `check the endpoint of the backup job. If the job now saves the right cluster, move the backups of the other history out of the folder${twoJobsAdvice(later, earlier)}`;
   if (isOtherCluster(later, earlier)) {
-    const message = `${nameOf(later)} comes from a different cluster than ${nameOf(earlier)}: they have no member in common. Unless the cluster was restored, check the endpoint of the backup job`;
+    const message = `${nameOf(later)} comes from a different cluster than ${nameOf(earlier)}: they have no member in common. Unless the cluster was restored, ${advice}`;
     return { code: 'cluster', message };
   }
-  const message = `${nameOf(later)} (revision ${later.revision}) does not continue the history of ${nameOf(earlier)} (revision ${earlier.revision}). Unless the cluster was restored or its keys were replaced, check the endpoint of the backup job`;
+  const message = `${nameOf(later)} (revision ${later.revision}) does not continue the history of ${nameOf(earlier)} (revision ${earlier.revision}). Unless the cluster was restored or its keys were replaced, ${advice}`;
   return { code: 'history', message };
 }
 

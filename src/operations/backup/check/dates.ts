@@ -212,7 +212,9 @@ function inUnnamedZone({ text, startText, hasTime }: ClockTime, name: string, wr
   const firstMs = K0S.test(name) ? otherMs - WRITING_MS : otherMs;
   const isOther = writtenMs < otherMs + WRITING_MS && (!hasTime || writtenMs >= firstMs);
   const latestMs = isOther ? otherMs : usualMs;
-  if (!hasTime) return { earliestMs: Date.parse(startText), latestMs, hasTime };
+  // West of Greenwich, a file that is written just after midnight UTC still belongs to the local day.
+  const isInUsualDay = writtenMs > otherMs && writtenMs <= usualMs;
+  if (!hasTime) return { earliestMs: Date.parse(startText), latestMs: isInUsualDay ? usualMs : latestMs, hasTime };
   const offset = isJustBefore(latestMs, writtenMs)
     ? undefined
     : OFFSETS.find((each) => isJustBefore(inZone(text, each), writtenMs));

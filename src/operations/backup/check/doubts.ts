@@ -25,6 +25,8 @@ export const doubtsAbout = (evidence: Evidence): BackupWarning[] =>
 
 const isTooOld = ({ nowMs, maxAgeMs = Infinity }: Evidence, savedAtMs = nowMs): boolean => nowMs - savedAtMs > maxAgeMs;
 
+const TIME_ADVICE = 'Put the time in the names, as `date +%FT%H%M%z` prints it, or keep the mtimes when copying';
+
 const ageWarning = (message: string): BackupWarning => ({ code: 'age', message });
 
 function ageDoubt(evidence: Evidence): BackupWarning | undefined {
@@ -33,7 +35,7 @@ function ageDoubt(evidence: Evidence): BackupWarning | undefined {
   if (nameTime?.isSettled === false) {
     const range = `${dayText(nameTime.earliestMs)} or as ${dayText(nameTime.latestMs)}`;
     return ageWarning(
-      `the date of ${nameOf(newest)} can be read as ${range}, and the later date was used. Write dates as YYYY-MM-DD`,
+      `the date of ${nameOf(newest)} can be read as ${range}, and the later date was used. Write dates as YYYY-MM-DD, as \`date +%FT%H%M%z\` does`,
     );
   }
   if (maxAgeMs === undefined || isTooOld(evidence, newest.savedAtMs)) return undefined;
@@ -42,24 +44,23 @@ function ageDoubt(evidence: Evidence): BackupWarning | undefined {
     if (!isTooOld(evidence, nameTime.earliestMs) || (timeFrom === 'mtime' && !isCopied)) return undefined;
     const lack = nameTime.hasTime ? 'an abbreviation that stands for several time zones' : 'no time of day';
     return ageWarning(
-      `the name of ${nameOf(newest)} has ${lack}, and the file was copied, so it may be up to ${ageText(nowMs - nameTime.earliestMs)} old`,
+      `the name of ${nameOf(newest)} has ${lack}, and the file was copied or comes from another time zone, so it may be up to ${ageText(nowMs - nameTime.earliestMs)} old. ${TIME_ADVICE}`,
     );
   }
-  const advice = 'Put a date such as YYYY-MM-DD_hhmm in the names, or keep the mtimes when copying';
   if (isCopied)
     return ageWarning(
-      `the age of ${nameOf(newest)} is from its mtime, which may be the time when the file was copied: other backups were written at the same time. ${advice}`,
+      `the age of ${nameOf(newest)} is from its mtime, which may be the time when the file was copied: other backups were written at the same time. ${TIME_ADVICE}`,
     );
   // A copy would have given all files nearly the same mtime. That case was handled above, so the mtimes of several
   // backups can be trusted.
   if (all.length > 1) return undefined;
   if (hasPartOfDate(relative(newest.root, newest.path) || basename(newest.path)))
     return ageWarning(
-      `the date in the name of ${nameOf(newest)} cannot be read, so the age is from its mtime. ${advice}`,
+      `the date in the name of ${nameOf(newest)} cannot be read, so the age is from its mtime. ${TIME_ADVICE}`,
     );
   if (!existsSync(`${newest.path}.part`)) return undefined;
   return ageWarning(
-    `${newest.path}.part shows that the last save has not finished, and the age of ${nameOf(newest)} is only from its mtime. ${advice}`,
+    `${newest.path}.part shows that the last save has not finished, and the age of ${nameOf(newest)} is only from its mtime. ${TIME_ADVICE}`,
   );
 }
 
@@ -103,7 +104,7 @@ function copyDoubt(evidence: Evidence): BackupWarning | undefined {
     mayBeOlder || isTooOld(evidence, first.savedAtMs)
       ? `is ${ageText(nowMs - first.savedAtMs)}`
       : `may be up to ${ageText(nowMs - earliestMs)}`;
-  const message = `${nameOf(newest)} has the same content as ${nameOf(first)}, which ${age} old. Either the cluster is idle, or the backup job copies an old file`;
+  const message = `${nameOf(newest)} has the same content as ${nameOf(first)}, which ${age} old. Either the cluster is idle, or the backup job copies an old file. To tell these cases apart, let the job write a key before each snapshot`;
   return { code: 'copy', message };
 }
 

@@ -2,7 +2,7 @@
  * Reads the times in the names of a folder's backups. Names of the same form are read together, to decide whether an
  * ambiguous date such as 05-06 is in May or in June.
  */
-import { DAY_MS, findDate, type Reading, type Times } from './dates.ts';
+import { DAY_MS, findDate, type Reading, type Times, WRITING_MS } from './dates.ts';
 import { formOf } from './names.ts';
 
 export interface NamedFile {
@@ -70,6 +70,9 @@ function possibleReadings({ name, writtenMs }: NamedFile): Reading[] {
 const readingIn = ({ readings }: Dated, order: string): Reading | undefined =>
   readings.find((reading) => reading.order === order);
 
+const matchesMtimeExactly = ({ hasTime, latestMs, mtimeZone }: Reading, { writtenMs }: Dated): boolean =>
+  hasTime && (mtimeZone !== undefined || (writtenMs >= latestMs && writtenMs < latestMs + WRITING_MS));
+
 /** Returns the orders of date fields, such as `dmy`, that remain plausible for all names of the group. */
 function settle(group: readonly Dated[]): string[] {
   const fitsAll = (order: string, fits: (reading: Reading, file: Dated) => boolean): boolean =>
@@ -82,10 +85,13 @@ function settle(group: readonly Dated[]): string[] {
   const isUsual = (order: string): boolean => group.some((file) => readingIn(file, order)?.isRare === false);
   const matchesMtime = ({ earliestMs, latestMs }: Reading, { writtenMs }: Dated): boolean =>
     writtenMs >= earliestMs - DAY_MS && writtenMs <= latestMs + DAY_MS;
+  const spans = new Map(orders.map((order) => [order, spanOf(group, order)]));
+  // In 06-22-2024-06-16, the year and the time of day look like a date too. That date is the same in all names.
+  if (orders.some((order) => (spans.get(order)?.count ?? 0) >= 3)) prefer((order) => spans.get(order)?.count !== 1);
   // Prefer the order that matches the mtimes. For a single file and a rare order, a match could be a coincidence.
   prefer((order) => (group.length > 1 || isUsual(order)) && fitsAll(order, matchesMtime));
   prefer(isUsual);
-  const spans = new Map(orders.map((order) => [order, spanOf(group, order)]));
+  prefer((order) => fitsAll(order, matchesMtimeExactly));
   prefer((order) => (spans.get(order)?.gapMs ?? 0) < YEARLY_MS);
   // If day and month are swapped, daily backups look monthly, so prefer the order of fields that gives shorter gaps
   // between backups. The swap can also make monthly backups look daily. That case is recognised because the last

@@ -4,6 +4,7 @@
  */
 import { seriesOf } from '../../../offline/snapshot/index.ts';
 import { findDate, MONTH_NAMES, type NamedDate, WEEKDAY_NAMES } from './dates.ts';
+import { withoutSummerTime } from './zones.ts';
 
 const PACKED_EXTENSIONS = /(\.(gz|tgz|zip|zst|tar|t?xz|t?bz2?|lz4|age|gpg|pgp|enc|aes|encrypted))+$/i;
 const TEXT = /\.(ya?ml|env|conf|json|txt|sh)\b|(^|[^a-z])logs?([^a-z]|$)/i;
@@ -57,5 +58,5 @@ export function withoutDates(path: string): string {
 /** Returns the same text for all files of one backup job. Names without a date are assumed to differ in a counter. */
 export function jobOf(path: string): string {
   const undated = withoutDates(path);
-  return undated === path ? path.replace(/[^/\\]*$/, seriesOf) : undated;
+  return withoutSummerTime(undated === path ? path.replace(/[^/\\]*$/, seriesOf) : undated);
 }

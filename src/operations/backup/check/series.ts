@@ -28,6 +28,8 @@ export interface SeriesOptions extends ExamineOptions {
 export interface Verdict extends Findings {
   /** For each cluster, the newest backup that is sound, or is encrypted and accepted by the user. */
   readonly clusters: readonly CheckedBackup[];
+  /** The backups that a job made of another history, before the job recovered. */
+  readonly strays?: readonly CheckedBackup[];
 }
 
 /** How far the clock of the host that made a backup may be ahead of this host's clock. */
@@ -66,6 +68,7 @@ async function judgeClusters(all: readonly CheckedBackup[], nowMs: number, optio
   const clusters = await splitIntoClusters(all, (backup) => maxAgeMs !== undefined && !isStale(backup), lineages);
   const problems: BackupProblem[] = [];
   const warnings: BackupWarning[] = [];
+  const strays: CheckedBackup[] = [];
   for (const { newest, chains, isProven } of clusters) {
     const [job = []] = groupBy(chains[0] ?? [], jobKeyOf);
     warnings.push(...doubtsAbout({ newest, job, all, nowMs, maxAgeMs }));
@@ -73,6 +76,7 @@ async function judgeClusters(all: readonly CheckedBackup[], nowMs: number, optio
       const findings = await compareWithEarlier(chain, { ...options, lineages, isStale });
       problems.push(...findings.problems);
       warnings.push(...findings.warnings);
+      strays.push(...findings.strays);
     }
     if (maxAgeMs === undefined) continue;
     warnings.push(...(await findStalledRevision(job, nowMs, maxAgeMs, options)));
@@ -83,7 +87,7 @@ async function judgeClusters(all: readonly CheckedBackup[], nowMs: number, optio
     if (isProven && job.length > 1) problems.push({ code: 'stale', message });
     else warnings.push({ code: 'cluster', message });
   }
-  return { clusters: clusters.map(({ newest }) => newest), problems, warnings };
+  return { clusters: clusters.map(({ newest }) => newest), strays, problems, warnings };
 }
 
 function namesEtcdData({ path, entry }: CheckedBackup): boolean {
@@ -165,7 +169,8 @@ function ageProblems(
  */
 function zoneHint({ nameTime, modifiedMs = 0, copyOf }: CheckedBackup, nowMs: number, maxAgeMs: number): string {
   if (nameTime === undefined || copyOf !== undefined || nowMs - modifiedMs > maxAgeMs) return '';
-  const advice = 'If so, set TZ to the time zone of the host that makes the backups';
+  const advice =
+    'If so, set TZ to the time zone of the host that makes the backups, or put the zone in the names, as `date +%FT%H%M%z` does';
   if (nameTime.mtimeZone !== undefined)
     return `. Its mtime is recent enough, and agrees with its name in ${nameTime.mtimeZone}, so the name may be in that time zone. ${advice}`;
   if (nameTime.hasTime || modifiedMs - nameTime.latestMs > DAY_MS) return '';

@@ -76,6 +76,15 @@ export function offsetsOf(zone: string): readonly number[] {
 /** Returns the offsets of the last zone that is a word of its own in a path, as in `CET/etcd-2026-11-25_0300.db`. */
 export const offsetsInPath = (path: string): readonly number[] => offsetsOf(path.match(WORDS)?.at(-1) ?? '');
 
+/** Gives a zone the same abbreviation in summer as in winter: `PDT` becomes `PST`, and `CEST` becomes `CET`. */
+export const withoutSummerTime = (path: string): string =>
+  path.replace(WORDS, (word) =>
+    word
+      .replace(/DT$/, 'ST')
+      .replace(/(?<=^[CEW]E)ST$/, 'T')
+      .replace('BST', 'GMT'),
+  );
+
 /** `UTC-06:00` */
 export const zoneText = (offset: number): string =>
   `UTC${offset < 0 ? '-' : '+'}${new Date(Math.abs(offset) * 3_600_000).toISOString().slice(11, 16)}`;

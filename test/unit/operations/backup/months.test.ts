@@ -1,21 +1,26 @@
 /** Simulates months of nightly backups with failures, and compares the verdicts with what the simulation knows. */
-import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { afterEach, expect, it, vi } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
-import { checkBackups } from '../../../../src/operations/backup/check/index.ts';
+import { expect, it, vi } from 'vitest';
+import type { BackupCheck } from '../../../../src/operations/backup/check/index.ts';
 import { DEPTH, SEED } from '../../../support/depth.ts';
 import { Random } from '../../../support/random.ts';
-import { useScratch } from '../../cli/commands/offline/scratch.ts';
-import { ClusterModel } from './cluster-model.ts';
+import {
+  ADVICE,
+  ADVISED_SCHEME,
+  FAILURES,
+  type Failure,
+  folderOf,
+  HOUR,
+  isWrongCluster,
+  Job,
+  MAX_AGE_MS,
+  MINUTE,
+  nameAt,
+  type Run,
+  useStrictCheck,
+} from './job-model.ts';
 
-const scratch = useScratch();
-afterEach(() => void vi.unstubAllEnvs());
+const checkAt = useStrictCheck();
 
-const HOUR = 3_600_000;
-const MAX_AGE_MS = 26 * HOUR;
 const DAYS = 110;
 
 /** The date formats in the file names, in the notation of date(1). */
@@ -37,148 +42,113 @@ const SCHEMES = [
   '%Z/etcd-%Y%m%d-%H%M.db',
 ];
 const ZONES = ['UTC', 'Asia/Tokyo', 'America/Los_Angeles', 'Europe/Berlin'];
-/** What `date +%Z` prints in those zones, by the offset. */
-const ZONE_NAMES: Readonly<Record<string, string>> = {
-  '+0000': 'UTC',
-  '+0900': 'JST',
-  '-0800': 'PST',
-  '-0700': 'PDT',
-  '+0100': 'CET',
-  '+0200': 'CEST',
-};
 /** A twin is a second cluster with the same member IDs. Its backups are in the same folder, with this prefix. */
 const TWINS = [undefined, 'twin/', 'twin-'];
-const WRONG_CLUSTERS = ['empty cluster', 'other cluster', 'wiped cluster'] as const;
-const FAILURES = ['stopped', 'copies an old file', 'cut short', ...WRONG_CLUSTERS] as const;
-type Failure = (typeof FAILURES)[number];
 
-function nameAt(scheme: string, ms: number): string {
-  const time = new Date(ms);
-  const [a = '', b = '', d = '', Y = '', H = '', M = '', S = ''] = time.toString().split(/[ :]/);
-  const m = String(time.getMonth() + 1).padStart(2, '0');
-  const z = /GMT(\S+)/.exec(time.toString())?.[1] ?? '';
-  const fields: Record<string, string> = {
-    z,
-    Z: ZONE_NAMES[z] ?? '',
-    a,
-    b,
-    d,
-    Y,
-    H,
-    M,
-    S,
-    m,
-    y: Y.slice(2),
-    s: String(Math.floor(ms / 1000)),
-  };
-  return scheme.replace(/%(.)/g, (_, letter: string) => fields[letter] ?? '');
+/** How a folder was made, and how it reaches the check. */
+interface Situation {
+  readonly scheme: string;
+  readonly release: string;
+  readonly twin: string | undefined;
+  readonly jobs: readonly Job[];
+  readonly nowMs: number;
+  readonly zone: string;
+  /** The zone in which the check runs. */
+  readonly checkZone: string;
+  readonly isCopied: boolean;
 }
 
-interface StoredFile {
-  readonly bytes: Buffer | string;
-  readonly modifiedMs: number;
+/** Findings that a healthy job cannot avoid, and the advice that they must give. */
+interface Exception {
+  readonly codes: readonly string[];
+  readonly advice: RegExp;
 }
 
-interface Run {
-  readonly files: Readonly<Record<string, StoredFile>>;
-  /** When this run read the cluster's data. Undefined if that data cannot be restored from this run. */
-  readonly dataMs: number | undefined;
-  readonly failure: Failure | undefined;
-  readonly isIdle: boolean;
-}
+const isRepeat = (run: Run, other: Run): boolean => run !== other && run.bytes.equals(other.bytes);
 
-class Job {
-  readonly runs = new Map<string, Run>();
-  readonly #scheme: string;
-  readonly #cluster: ClusterModel;
-  readonly #wrongClusters: Readonly<Record<(typeof WRONG_CLUSTERS)[number], ClusterModel>>;
-  #saved = { bytes: Buffer.alloc(0) as Buffer, dataMs: 0 };
-  drill: Record<string, StoredFile> = {};
-
-  constructor(scheme: string, release: '3.3' | '3.5', name: string) {
-    this.#scheme = scheme;
-    this.#cluster = new ClusterModel(release).write('first', name);
-    for (let key = 0; key < 6; key++) this.#cluster.write(`${name}/${key}`, 'value');
-    this.#wrongClusters = {
-      'empty cluster': new ClusterModel(release),
-      'other cluster': new ClusterModel(release, 'b').write('other', 'key'),
-      'wiped cluster': new ClusterModel(release).write('first', name),
-    };
-  }
-
-  run(nowMs: number, failure: Failure | undefined, isIdle: boolean): void {
-    if (!isIdle) this.#cluster.write(`key${nowMs % 7}`, String(nowMs));
-    this.#cluster.history.compact(this.#cluster.history.revision);
-    if (failure === 'stopped') return;
-    if (failure === undefined) this.#saved = { bytes: this.#cluster.snapshot(), dataMs: nowMs };
-    let bytes = this.#saved.bytes;
-    if (failure === 'cut short') bytes = bytes.subarray(0, 2500);
-    if (failure === 'empty cluster' || failure === 'other cluster' || failure === 'wiped cluster')
-      bytes = this.#wrongClusters[failure].snapshot();
-    const name = nameAt(this.#scheme, nowMs);
-    if (name.endsWith('.gz')) bytes = gzipSync(bytes);
-    const checksum = `${createHash('sha256').update(bytes).digest('hex')}  ${basename(name)}\n`;
-    const modifiedMs = nowMs + 2000;
-    const files = { [name]: { bytes, modifiedMs }, [`${name}.sha256`]: { bytes: checksum, modifiedMs } };
-    const dataMs = failure === undefined || failure === 'copies an old file' ? this.#saved.dataMs : undefined;
-    this.runs.delete(name);
-    this.runs.set(name, { files, dataMs, failure, isIdle });
-    for (const old of [...this.runs.keys()].slice(0, -7)) this.runs.delete(old);
-  }
-
-  /** Leaves the data directory of a restore in the folder. */
-  rehearse(nowMs: number, name: string): void {
-    const restored = new ClusterModel('3.5').write('first', 'key').restore();
-    this.drill = { [`${name}/member/snap/db`]: { bytes: restored.database(), modifiedMs: nowMs } };
-  }
-}
-
-/**
- * Writes the backup folder. If it is a copy that lost its mtimes, the files are written in the order of their names.
- */
-function writeFolder(jobs: readonly Job[], copiedAtMs?: number): string {
-  const folder = mkdtempSync(join(scratch.directory, 'job'));
-  const files = jobs
-    .flatMap((job) => [...job.runs.values(), { files: job.drill }])
-    .flatMap((run) => Object.entries(run.files));
-  for (const [at, [name, { bytes, modifiedMs }]] of files.toSorted(([a], [b]) => (a < b ? -1 : 1)).entries()) {
-    const path = join(folder, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, bytes);
-    const time = new Date(copiedAtMs === undefined ? modifiedMs : copiedAtMs + 100 * at);
-    utimesSync(path, time, time);
-  }
-  return folder;
-}
-
-async function checkAt(nowMs: number, zone: string, jobs: readonly Job[], copiedAtMs?: number) {
-  const folder = writeFolder(jobs, copiedAtMs);
+function inZone<T>(zone: string, read: () => T): T {
   vi.stubEnv('TZ', zone);
-  const check = await checkBackups([folder], {
-    files: nodeFiles,
-    clock: { wallMs: () => nowMs },
-    temporaryDirectory: scratch.directory,
-    lockTimeoutMs: 0,
-    maxAgeMs: MAX_AGE_MS,
-    strict: true,
-  });
-  rmSync(folder, { recursive: true });
-  return check;
+  return read();
+}
+
+/** The earliest time at which a job can have started a run that leaves the same name and mtime. */
+function earliestMsOf({ startMs }: Run, { scheme, zone, checkZone, isCopied }: Situation): number {
+  const inName = (format: string): string => inZone(zone, () => nameAt(format, startMs));
+  if (scheme.includes('%a')) return isCopied ? -Infinity : startMs;
+  const asRead = (format: string): number => {
+    const clock = inName(format);
+    return inZone(checkZone, () => Date.parse(clock));
+  };
+  if (!/%[HzZs]/.test(scheme))
+    return isCopied || asRead('%Y-%m-%dT23:59:59') < startMs ? asRead('%Y-%m-%dT00:00') : startMs;
+  if (!/%[zZs]/.test(scheme)) return Math.min(startMs, asRead('%Y-%m-%dT%H:%M'));
+  // PST is also the time of the Philippines.
+  return isCopied && scheme.includes('%Z') && inName('%Z') === 'PST' ? startMs - 16 * HOUR : startMs;
 }
 
 /**
- * The warnings that a healthy job cannot avoid, because a failed job can leave exactly the same files. An idle etcd 3.3
- * saves identical snapshots. A copy without mtimes has only the names, which may not have a clear time.
+ * Returns the findings that a healthy job cannot avoid in a situation, because a failed job can leave exactly the same
+ * folder. look-alikes.test.ts builds such a failed job for each case.
  */
-function unavoidableWarnings(scheme: string, release: string, runs: readonly Run[], isCopied: boolean): string[] {
-  const hasClearTime = /%Y-?%m.*%H|%s/.test(scheme);
-  return [
-    ...(release === '3.3' && runs.some(({ isIdle }) => isIdle) ? ['copy'] : []),
-    ...(isCopied && !hasClearTime ? ['age'] : []),
-    // Names without a date do not even show the order of the backups.
-    ...(isCopied && scheme.includes('%a') ? ['history', 'cluster', 'copy'] : []),
-  ];
+function exceptionsIn(situation: Situation): Exception[] {
+  const { scheme, release, twin, jobs, nowMs, isCopied } = situation;
+  const mayBeStale = (run: Run): boolean => nowMs - earliestMsOf(run, situation) > MAX_AGE_MS;
+  return jobs.flatMap((job) => {
+    const runs = [...job.runs.values()];
+    const [oldest, newest] = [runs[0]!, runs.at(-1)!];
+    const identical = runs.filter(({ bytes }) => bytes.equals(newest.bytes));
+    const wrong = runs.filter(isWrongCluster);
+    const hasNoOrder = isCopied && scheme.includes('%a');
+    const cases: [boolean, Exception][] = [
+      // An idle etcd 3.3 looks like a job that copies an old file.
+      [
+        release === '3.3' && identical.length > 1 && (identical.length === runs.length || identical.some(mayBeStale)),
+        { codes: ['copy'], advice: ADVICE.idle },
+      ],
+      // Without its mtime, the newest backup looks like an older backup that has the same name. An mtime after the day
+      // in the name looks like the mtime of a copy.
+      [(isCopied || !scheme.includes('%H')) && mayBeStale(newest), { codes: ['age'], advice: ADVICE.time }],
+      // Such a copy of undated files does not even show whether an earlier failure or an idle night came last.
+      [
+        hasNoOrder && runs.some((run) => run.failure !== undefined || runs.some((each) => isRepeat(run, each))),
+        { codes: ['copy', 'empty', 'history', 'cluster'], advice: /etcd-[A-Z][a-z]{2}\.db/ },
+      ],
+      // It takes three names to show which number is the day.
+      [isCopied && runs.length < 3 && /%d.?%m|%m.?%d.?%[yY]|%y/.test(scheme), { codes: ['age'], advice: ADVICE.time }],
+      // A job in another zone looks like a job whose files are copied some hours after each backup.
+      [
+        !isCopied && mayBeStale(newest),
+        { codes: twin === undefined ? ['stale'] : ['stale', 'cluster'], advice: ADVICE.zone },
+      ],
+      // The first backup of a twin looks like a job that was renamed and now saves the wrong cluster.
+      [
+        twin !== undefined &&
+          runs.length === 1 &&
+          (!(twin + scheme).includes('/') || (!isCopied && mayBeStale(newest))),
+        { codes: ['history', 'lost'], advice: ADVICE.twin },
+      ],
+      // A job that has recovered looks like a job that has just failed, unless the folder shows which cluster is right.
+      [
+        isWrongCluster(oldest) ? oldest.failure === 'other cluster' : wrong.length >= runs.length / 2,
+        { codes: ['history', 'cluster'], advice: ADVICE.leftovers },
+      ],
+    ];
+    return cases.filter(([applies]) => applies).map(([, exception]) => exception);
+  });
 }
+
+const findingsOf = ({ problems, warnings }: BackupCheck) => [...problems, ...warnings];
+
+const unexcused = (check: BackupCheck, exceptions: readonly Exception[]) =>
+  findingsOf(check).filter(
+    ({ code, message }) => !exceptions.some(({ codes, advice }) => codes.includes(code) && advice.test(message)),
+  );
+
+/** Returns the files of a job after the user has removed the damaged backups and the backups of wrong clusters. */
+const tidied = ({ runs, drill }: Job) => ({
+  runs: new Map([...runs].filter(([, run]) => run.dataMs !== undefined)),
+  drill,
+});
 
 /** Set SEED in the environment to simulate other months. An even SEED swaps the etcd releases. */
 const CASES = SCHEMES.map(
@@ -200,9 +170,18 @@ it.each(DEPTH === 'gate' ? CASES.filter((_, at) => at % 5 === 2) : [...CASES, CO
     const random = new Random(seed);
     const zone = random.pick(ZONES);
     const otherZone = random.pick(ZONES.filter((each) => each !== zone));
-    const hasZone = /%[zZs]/.test(scheme);
     const job = new Job(scheme, release, 'main');
     const jobs = twin === undefined ? [job] : [job, new Job(twin + scheme, release, 'twin')];
+    // These jobs have the same failures, but follow all advice: they write a key before each snapshot, put the time and
+    // the zone in their names, and have a folder each.
+    const advised = jobs.map((_, at) => new Job(ADVISED_SCHEME, release, at === 0 ? 'main' : 'twin'));
+    // Names with a zone are always checked in another zone. Other names are checked in both zones.
+    const routes = /%[zZs]/.test(scheme)
+      ? [false, true].map((isCopied) => ({ checkZone: otherZone, isCopied }))
+      : [
+          ...[false, true].map((isCopied) => ({ checkZone: zone, isCopied })),
+          { checkZone: otherZone, isCopied: false },
+        ];
     const startMs = Date.UTC(2024, 0, 1 + random.below(1000), random.below(24), random.below(50));
     const judged = { failed: 0, healthy: 0 };
     let failure: Failure | undefined;
@@ -219,53 +198,49 @@ it.each(DEPTH === 'gate' ? CASES.filter((_, at) => at % 5 === 2) : [...CASES, CO
       }
       const runMs = startMs + day * 24 * HOUR;
       vi.stubEnv('TZ', zone);
-      for (const [at, each] of jobs.entries())
-        each.run(runMs + at * 5 * 60_000, each === failing ? failure : undefined, random.below(5) === 0);
-      if (random.below(10) === 0)
-        job.rehearse(runMs + HOUR / 2, random.pick(['default.etcd', nameAt('drill-%Y%m%d', runMs)]));
-      const runs = jobs.flatMap((each) => [...each.runs.values()]);
-      // A damaged file fails the check until it is deleted.
-      const isHealthy = failure === undefined && runs.every((run) => run.failure !== 'cut short');
-      // On its first day, the job of a twin looks like a job that has replaced the other job.
-      if (day === 0 || random.below(failure === undefined ? 5 : 2) > 0) continue;
-      const nowMs = runMs + HOUR + random.below(22 * HOUR);
+      for (const [at, each] of jobs.entries()) {
+        const [jobMs, ownFailure] = [runMs + at * 5 * MINUTE, each === failing ? failure : undefined];
+        each.run(jobMs, ownFailure, random.below(5) === 0);
+        advised[at]!.run(jobMs, ownFailure, false);
+      }
+      if (random.below(10) === 0) {
+        const name = random.pick(['default.etcd', nameAt('drill-%Y%m%d', runMs)]);
+        for (const each of [job, advised[0]!]) each.rehearse(runMs + HOUR / 2, name);
+      }
+      if (day > 0 && random.below(failure === undefined ? 5 : 2) > 0) continue;
+      // The half minute keeps every age away from the limit, where the seconds of a save would decide.
+      const waitMs = day === 0 ? 11 * HOUR : Math.floor(random.below(22 * HOUR) / MINUTE) * MINUTE;
+      const nowMs = runMs + HOUR + waitMs + MINUTE / 2;
+      const copiedAtMs = nowMs - 10 * MINUTE;
       const isStale = [...failing.runs.values()].every(({ dataMs = 0 }) => nowMs - dataMs > MAX_AGE_MS);
-      const hasFailed = isStale || WRONG_CLUSTERS.some((each) => each === failure);
-      if (!hasFailed && !isHealthy) continue;
+      const hasFailed = isStale || isWrongCluster({ failure });
+      // A job that has just begun to fail still has a recent backup, so either verdict is right.
+      if (!hasFailed && failure !== undefined) continue;
       judged[hasFailed ? 'failed' : 'healthy']++;
+      const hasDamage = jobs.some((each) => [...each.runs.values()].some((run) => run.failure === 'cut short'));
       const lastMs = [...failing.runs.values()].at(-1)?.dataMs ?? 0;
       const overlaps = jobs.every((each) => each === failing || ([...each.runs.values()][0]?.dataMs ?? 0) < lastMs);
-      const names = jobs.flatMap((each) => [...each.runs.keys()]).join(' ');
-      const story = `day ${day}, ${failure}, now ${new Date(nowMs).toString()}: ${names}`;
-      for (const copiedAtMs of [undefined, nowMs - 10 * 60_000]) {
-        const isCopied = copiedAtMs !== undefined;
-        const { ok, problems, warnings } = await checkAt(nowMs, hasZone ? otherZone : zone, jobs, copiedAtMs);
-        const told = `${isCopied ? 'copied' : 'with mtimes'}, ${story}`;
-        if (hasFailed) expect(ok, told).toBe(false);
-        else expect(problems, told).toEqual([]);
-        // The backups of an earlier failure cause warnings for as long as they are in the folder.
-        if (!hasFailed && runs.every((run) => run.failure === undefined)) {
-          const unavoidable = unavoidableWarnings(scheme, release, runs, isCopied);
-          expect(
-            warnings.filter(({ code }) => !unavoidable.includes(code)),
-            told,
-          ).toEqual([]);
-          expect(ok, told).toBe(warnings.length === 0);
-        }
+      const names = jobs.flatMap((each) => [...each.runs].map(([name, run]) => `${name} (${run.failure ?? 'good'})`));
+      const story = `day ${day}, ${failure}, now ${new Date(nowMs).toString()}: ${names.join(' ')}`;
+      let needsAdvice = false;
+      for (const { checkZone, isCopied } of routes) {
+        const check = await checkAt(nowMs, checkZone, folderOf(jobs, isCopied ? copiedAtMs : undefined));
+        const told = `${isCopied ? 'copied' : 'with mtimes'}, checked in ${checkZone}, ${story}`;
+        expect(check.ok, told).toBe(!hasFailed && findingsOf(check).length === 0);
         // These failures do not need --strict. But a job that is older than all backups of its twin may have been replaced.
-        if (!isCopied && (failure === 'wiped cluster' || (failure === 'stopped' && isStale && overlaps)))
-          expect(problems, told).not.toEqual([]);
+        const isPlain = failure === 'wiped cluster' || (failure === 'stopped' && overlaps);
+        if (isPlain && checkZone === routes[0]?.checkZone && !isCopied) expect(check.problems, told).not.toEqual([]);
+        if (hasFailed) continue;
+        // A damaged file is a fault of the folder, so it fails the check until it is deleted.
+        const damage = hasDamage ? [{ codes: ['damaged'], advice: /backups damaged/ }] : [];
+        const exceptions = exceptionsIn({ scheme, release, twin, jobs, nowMs, zone, checkZone, isCopied });
+        expect.soft(unexcused(check, [...exceptions, ...damage]), told).toEqual([]);
+        needsAdvice ||= !check.ok;
       }
-      if (hasZone) continue;
-      // If neither the names nor TZ have the zone of the job, a healthy job can fail, but only with a hint at TZ.
-      const { ok, problems } = await checkAt(nowMs, otherZone, jobs);
-      const told = `checked in ${otherZone}, ${story}`;
-      if (hasFailed) expect(ok, told).toBe(false);
-      else
-        expect(
-          problems.filter(({ message }) => !message.includes('set TZ')),
-          told,
-        ).toEqual([]);
+      for (const atMs of needsAdvice ? [undefined, copiedAtMs] : []) {
+        const check = await checkAt(nowMs, otherZone, ...advised.map((each) => folderOf([tidied(each)], atMs)));
+        expect(findingsOf(check), `with all advice followed, ${story}`).toEqual([]);
+      }
     }
     expect(Math.min(judged.failed, judged.healthy)).toBeGreaterThan(0);
   },
