@@ -42,14 +42,18 @@ export class Spool {
     return this.#chunks.length;
   }
 
-  /** The caller must not modify the chunk afterwards. @throws InputLimitError */
-  push(chunk: Uint8Array): void {
+  /**
+   * @returns whether the spool keeps the chunk in memory. In that case, the caller must not modify it afterwards.
+   * @throws InputLimitError
+   */
+  push(chunk: Uint8Array): boolean {
     const isFull = this.#heldBytes + chunk.length > this.#options.memoryBytes;
     const extent = isFull && this.#canSpill ? this.#spill(chunk) : undefined;
     if (extent === undefined) this.#heldBytes += chunk.length;
     const { maxMemoryBytes: maxBytes = Infinity, directory } = this.#options;
     checkLimit(this.#heldBytes, { name: `the input that cannot be written to ${directory} (TMPDIR)`, maxBytes });
     this.#chunks.push(extent ?? chunk);
+    return extent === undefined;
   }
 
   /** Removes the oldest chunk and returns it. @throws FileError */

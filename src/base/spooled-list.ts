@@ -73,6 +73,8 @@ export class SpooledList<Item> {
   #open = new Uint8Array(0);
   #openView = viewOf(this.#open);
   #openBytes = 0;
+  /** Whether the spool or a reader may refer to the open chunk, which then cannot be used again. */
+  #isOpenShared = false;
   #loaded: LoadedChunk | undefined;
   /** A list that is read backwards in runs returns to the previous chunk whenever a run crosses two chunks. */
   #loadedBefore: LoadedChunk | undefined;
@@ -116,10 +118,13 @@ export class SpooledList<Item> {
   #openChunk(size: number): void {
     if (this.#openBytes > 0) {
       this.#spoolIndexes.push(this.#spool.length);
-      this.#spool.push(this.#open.subarray(0, this.#openBytes));
+      if (this.#spool.push(this.#open.subarray(0, this.#openBytes))) this.#isOpenShared = true;
     }
     // A large item gets its own chunk. Otherwise items of half a chunk's size would leave the other half unused.
-    this.#open = new Uint8Array(size > CHUNK_BYTES / 8 ? size : CHUNK_BYTES);
+    const bytes = size > CHUNK_BYTES / 8 ? size : CHUNK_BYTES;
+    // Using a chunk again saves memory, because discarded chunks wait long for the garbage collector.
+    if (this.#isOpenShared || this.#open.length !== bytes) this.#open = new Uint8Array(bytes);
+    this.#isOpenShared = false;
     this.#openView = viewOf(this.#open);
     this.#openBytes = 0;
   }
@@ -143,7 +148,10 @@ export class SpooledList<Item> {
     if (chunk === this.#loaded?.chunk) return new FieldReader(this.#loaded.view, offset);
     if (chunk === this.#loadedBefore?.chunk) return new FieldReader(this.#loadedBefore.view, offset);
     const spoolIndex = this.#spoolIndexes[chunk];
-    if (spoolIndex === undefined) return new FieldReader(this.#openView, offset);
+    if (spoolIndex === undefined) {
+      this.#isOpenShared = true;
+      return new FieldReader(this.#openView, offset);
+    }
     if (isNeighbour) {
       this.#loadedBefore = this.#loaded;
       this.#loaded = { chunk, view: viewOf(this.#spool.read(spoolIndex)) };

@@ -12,6 +12,7 @@ import { hiddenChanges, managerText, valueLines } from '../printers/decoded/chan
 import { diffLines } from '../printers/decoded/line-diff.ts';
 import { decodedText } from '../printers/decoded/text.ts';
 import type { PrintedUpdate } from '../printers/index.ts';
+import { printTo } from '../printers/sink.ts';
 import { keyText, valueText } from '../printers/stored.ts';
 import { eventTypeName, hex16 } from '../printers/text.ts';
 import type { Context } from '../program/context.ts';
@@ -100,11 +101,7 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   };
   const decodeManagers = namesManagers ? (decode ?? (await decoderFor(pairsOf(events), encryption))) : undefined;
   const style = { decode, decodeManagers, isDiff, keysOnly, isHex: settings.hex };
-  if (isSimple)
-    printLines(
-      print,
-      events.map((event) => versionText(event, style)),
-    );
+  if (isSimple) printVersions(context, events, style);
   else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
   else print.watch(update);
   printNotes(context, options, found);
@@ -175,6 +172,31 @@ interface Style {
   readonly isDiff: boolean;
   readonly keysOnly: boolean;
   readonly isHex: boolean;
+}
+
+function printVersions({ io, print }: Context, events: List<Event>, style: Style): void {
+  if (io.stdout.isTty || style.decode !== undefined || style.isDiff || style.keysOnly || style.isHex) {
+    const texts = events.map((event) => versionText(event, style));
+    return printLines(print, texts);
+  }
+  // Most values need no formatting. Copying their bytes is faster, and leaves less garbage, than converting them to text.
+  printTo(io.stdout)((sink) => {
+    for (const event of events) {
+      const { kv } = event;
+      if (kv !== undefined && !isDeletion(kv) && isAsciiLine(kv.value)) {
+        sink.text(`${titleOf(event, kv, style)}\n  `);
+        sink.line(kv.value);
+      } else sink.text(`${versionText(event, style)}\n`);
+    }
+  });
+}
+
+function isAsciiLine(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] ?? 0;
+    if (byte < 0x20 || byte > 0x7e) return false;
+  }
+  return true;
 }
 
 /** Formats one event of a history: a title, and below it the value or its changed lines, indented. */

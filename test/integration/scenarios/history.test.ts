@@ -95,6 +95,14 @@ describeTogether('history', {}, (scene) => {
     expect((await history('w', { tty: true })).out).toContain('PUT w (version 1) by helm\n  {');
   });
 
+  it('history formats values in the same way for a pipe and for a terminal', async () => {
+    const values = ['', 'plain ~', 'two\nlines', 'tab\t', '\u007f', 'é', '\u202e', 'x'.repeat(70_000)];
+    await write(...values.map((value) => ['text', value] as const), ['text']);
+    const { out } = await live('history text');
+    expect(out).toContain('(version 3)\n  two\n  lines\n');
+    expect(out).toBe((await live('history text', { tty: true })).out);
+  });
+
   it('history --keys-only leaves the values out of JSON', async () => {
     await write(['json', 'secret']);
     const { Events } = JSON.parse((await live('history json --keys-only -w json')).out);

@@ -64,3 +64,12 @@ it('a spooled list writes the items that exceed its memory limit to a file', () 
   expect(spool.length).toBeGreaterThan(10);
   expect(list.items().at(2500)?.rank).toBe(2500n);
 });
+
+it('the bytes that were read from a spooled list stay valid while more items are pushed', () => {
+  const views: Packing<Uint8Array> = { pack: (bytes) => ({ bytes: [bytes], numbers: [] }), unpack: (at) => at.bytes() };
+  const list = new SpooledList(views, new Spool({ files: new MemoryFiles(), directory: '/', memoryBytes: 0 }));
+  list.push(Uint8Array.of(1, 2, 3));
+  const first = list.items().at(0);
+  for (let count = 0; count < 40; count++) list.push(new Uint8Array(5000));
+  expect(first).toEqual(Uint8Array.of(1, 2, 3));
+});
