@@ -1,3 +1,4 @@
+import { collectGarbage } from '../../base/garbage.ts';
 import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/spool.ts';
 import { SpooledList } from '../../base/spooled-list.ts';
@@ -6,6 +7,8 @@ import { eventPacking } from './event-packing.ts';
 
 export const PUT = 0;
 export const DELETE = 1;
+/** The messages that brought this many events take tens of megabytes, and are garbage once the events are stored. */
+const EVENTS_PER_COLLECTION = 65_536;
 const NO_VALUE = new Uint8Array(0);
 
 export interface HistoryOptions {
@@ -126,13 +129,14 @@ export class Collector {
     if (kv.mod_revision !== this.#inRevision[0]?.kv?.mod_revision) this.#endRevision();
     // etcd 3.3 also sends a previous version for a key that one transaction has deleted and created again.
     this.#inRevision.push({ type, kv, prev_kv: previous ?? (kv.version === 1n ? undefined : replaced) });
-    this.#count++;
+    if (++this.#count % EVENTS_PER_COLLECTION === 0) collectGarbage();
   }
 
   result(): { events: List<Event>; omitted: number } {
     this.#endRevision();
     for (const event of this.#newestPending()) this.#kept.push(event);
     this.#pending = [];
+    if (this.#count >= EVENTS_PER_COLLECTION) collectGarbage();
     const events = this.#kept.newestFirst();
     return { events, omitted: this.#count - events.length };
   }
