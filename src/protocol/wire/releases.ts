@@ -68,6 +68,10 @@ const SINCE = {
   /** Snapshot has `version`. */
   snapshotVersion: ['3.6.0'],
   rangeStream: ['3.7.0'],
+  /** Older servers include the leases in the response to a keys-only range request. */
+  keysOnlyWithoutLeases: ['3.7.0'],
+  /** An older member has no peer that omits these leases, because members are at most one minor version apart. */
+  peersWithKeysOnlyWithoutLeases: ['3.6.0'],
   /** Older servers refuse to add any member, even a learner, while a voting member is down. */
   addWhileDegraded: ['3.7.0'],
 } as const satisfies Record<string, readonly [string, ...string[]]>;

@@ -8,11 +8,19 @@ import { decodingPrinter, type PrintRange } from './print.ts';
 import { isPlain } from './printer.ts';
 import { warnOfUnknownKinds } from './unknown-kinds.ts';
 
-/** Runs a `get` that has --namespace, --kind or --manifest. Returns whether it found keys. */
-export async function printObjects(context: Context, source: ObjectSource, options: ObjectOptions): Promise<boolean> {
+/**
+ * Runs a `get` that has --namespace, --kind or --manifest. Returns whether it found keys.
+ * @param wrap can complete a response before it is printed
+ */
+export async function printObjects(
+  context: Context,
+  source: ObjectSource,
+  options: ObjectOptions,
+  wrap = (print: PrintRange): PrintRange => print,
+): Promise<boolean> {
   const { selection, values, limit, countOnly } = options;
   const encryption = await readEncryptionConfig(values.encryptionConfig);
-  const print = printerFor(context, source, options, encryption);
+  const print = wrap(printerFor(context, source, options, encryption));
   if (selection === undefined) {
     // Without a selection this is a plain --manifest, which throws if it finds no keys.
     await source.readRange(print);

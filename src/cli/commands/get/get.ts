@@ -141,8 +141,20 @@ async function run(context: Context, options: Options): Promise<void> {
   const found =
     options.selection !== undefined || options.values.form === 'manifest'
       ? await getObjects(context, options)
-      : await getRange(context, options, await rangePrinter(context, options.values, options));
+      : await getRange(
+          context,
+          options,
+          addingLeases(context, options, await rangePrinter(context, options.values, options)),
+        );
   if (options.mustExist && !found) throw noSuchKey();
+}
+
+/** Our own formats show each key's lease, which a keys-only response may lack. Go's formats print the response as it is. */
+function addingLeases(context: Context, { keysOnly, request, values }: Options, print: PrintRange): PrintRange {
+  const { format } = context.settings;
+  const showsLeases = format === 'table' || (values.form === 'decoded' && format !== 'simple');
+  if (!keysOnly || !showsLeases) return print;
+  return async (response) => print(await (await import('./leases.ts')).withLeases(context, request, response));
 }
 
 async function getRange(context: Context, options: Options, print: PrintRange): Promise<boolean> {
@@ -159,9 +171,12 @@ async function getObjects(context: Context, options: Options): Promise<boolean> 
   const { clusterSource, withBackupHint } = await import('./objects.ts');
   const { printObjects } = await import('../../command-parts/values/objects.ts');
   const source = clusterSource(context, options.request, options.typed, (print) => getRange(context, options, print));
-  return printObjects(context, source, { ...options, limit: options.request.limit ?? 0n }).catch((error: unknown) => {
-    throw withBackupHint(error, options.typed, options.values);
-  });
+  const limit = options.request.limit ?? 0n;
+  return printObjects(context, source, { ...options, limit }, (print) => addingLeases(context, options, print)).catch(
+    (error: unknown) => {
+      throw withBackupHint(error, options.typed, options.values);
+    },
+  );
 }
 
 export const command = defineCommand({

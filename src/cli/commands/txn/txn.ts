@@ -1,5 +1,5 @@
 import { atLeast, inputLimits, limited } from '../../../base/index.ts';
-import type { Compare, Init, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
+import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
@@ -55,7 +55,31 @@ async function run(context: Context, interactive: boolean): Promise<void> {
   prompt('failure requests (get, put, del):');
   const failure = await readOps(context, lines);
   const request: Init<TxnRequest> = { compare, success, failure };
-  context.print.txn(await kv.txn(request, context.bounds));
+  const send = (sent: Init<TxnRequest>): Promise<TxnResponse> => kv.txn(sent, context.bounds);
+  context.print.txn(await (settings.format === 'table' ? sendWithLeases(request, send) : send(request)));
+}
+
+/**
+ * A table shows the lease of each key, but etcd 3.7 omits it from a keys-only response. A later read could not see the
+ * keys as the transaction saw them. So the transaction asks for the values too, and they are removed from its response.
+ */
+async function sendWithLeases(
+  { compare = [], success = [], failure = [] }: Init<TxnRequest>,
+  send: (request: Init<TxnRequest>) => Promise<TxnResponse>,
+): Promise<TxnResponse> {
+  const withValues = (op: Init<RequestOp>): Init<RequestOp> =>
+    op.request_range ? { request_range: { ...op.request_range, keys_only: false } } : op;
+  const response = await send({ compare, success: success.map(withValues), failure: failure.map(withValues) });
+  const ops = response.succeeded ? success : failure;
+  const responses = response.responses.map((result, at) => {
+    const { response_range: range } = result;
+    if (range === undefined || ops[at]?.request_range?.keys_only !== true) return result;
+    return {
+      ...result,
+      response_range: { ...range, kvs: range.kvs.map((kv) => ({ ...kv, value: new Uint8Array(0) })) },
+    };
+  });
+  return { ...response, responses };
 }
 
 export const command = defineCommand({
