@@ -59,6 +59,11 @@ export class Activity {
       .reverse();
   }
 
+  /** The oldest change below a prefix that is still kept, and since which the watch has run without a break. */
+  firstOfWatch(prefix: string): Change | undefined {
+    return this.#changes.find(({ key, atMs }) => atMs >= this.#startMs && key.startsWith(prefix));
+  }
+
   /**
    * For each recently written entry (a key or a longer prefix) directly below `prefix`, returns its writes per second.
    */

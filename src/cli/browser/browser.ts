@@ -2,7 +2,10 @@ import type { FileSystem } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
 import { sleep } from '../../operations/cluster/index.ts';
 import { Activity, type Change } from './activity.ts';
+import { findFirstLevel, type FirstLevel } from './first-level.ts';
 import { fit, type Line, type Span, span, wrapLine } from './line.ts';
+import { whyUnused } from './shortcuts.ts';
+import { shorten } from './shorten.ts';
 import { Sizes } from './sizes.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
 import { openTerminal, type Terminal } from './terminal.ts';
@@ -24,6 +27,7 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 export interface BrowserOptions {
+  /** If it is empty, the browser starts at the level where the keys differ. */
   readonly prefix: Uint8Array;
   readonly encryption: EncryptionConfig | undefined;
   readonly encryptionConfig: string | undefined;
@@ -33,8 +37,26 @@ export interface BrowserOptions {
 }
 
 /** Runs the key browser on a cluster or a snapshot until the user quits or the abort signal fires. */
-export const browse = (source: Source, options: BrowserOptions): Promise<void> =>
-  new Browser(source, options).run(options.signal);
+export async function browse(source: Source, options: BrowserOptions): Promise<void> {
+  const given = { prefix: options.prefix, watchedPrefix: options.prefix, keysOutside: 0 };
+  // After an error the browser starts at the top level, whose screen shows the error if it lasts.
+  const start = options.prefix.length > 0 ? given : await findStart(source, options.signal).catch(() => given);
+  if (!options.signal.aborted) await new Browser(source, start, options).run(options.signal);
+}
+
+interface Start extends FirstLevel {
+  readonly watchedPrefix: Uint8Array;
+}
+
+/**
+ * The first screen stands for all keys, so it watches all keys if the user may read them. A client that creates and
+ * deletes keys may write outside the prefix that the current keys share.
+ */
+async function findStart(source: Source, signal: AbortSignal): Promise<Start> {
+  const all = new Uint8Array(0);
+  const [level, revision] = await Promise.all([findFirstLevel(source, signal), source.cluster?.ping(all)]);
+  return { ...level, watchedPrefix: revision === undefined ? level.prefix : all };
+}
 
 /** Holds the stack of views, handles the keystrokes that work in all views, and draws the header and footer. */
 class Browser implements Host {
@@ -52,13 +74,18 @@ class Browser implements Host {
   #view: View;
   /** The prefix of the key list that was shown last. */
   #prefix: Uint8Array;
+  #watchedPrefix: Uint8Array;
   #prompt: { readonly label: string; readonly typed: string[]; readonly onAnswer: (text: string) => void } | undefined;
   #notice: Span | undefined;
   #revision: bigint | undefined;
   #connectionError: string | undefined;
   #frame: NodeJS.Timeout | undefined;
 
-  constructor(source: Source, { prefix, encryption, encryptionConfig, files, hasColor }: BrowserOptions) {
+  constructor(
+    source: Source,
+    { prefix, watchedPrefix, keysOutside }: Start,
+    { encryption, encryptionConfig, files, hasColor }: BrowserOptions,
+  ) {
     this.source = source;
     this.encryption = encryption;
     this.encryptionConfig = encryptionConfig;
@@ -67,7 +94,12 @@ class Browser implements Host {
     this.activity = watched && new Activity(watched, (change) => this.#markStale(change));
     this.sizes = new Sizes(idOf(source.delimiter));
     this.#prefix = prefix;
-    this.#view = new LevelView(this, prefix);
+    this.#watchedPrefix = watchedPrefix;
+    this.#view = new LevelView(this, prefix, '', watchedPrefix);
+    if (keysOutside > 0) {
+      const keys = keysOutside === 1 ? '1 key is' : `${keysOutside} keys are`;
+      this.#notice = span(`${keys} outside this prefix. Press ← to go up.`, 'dim');
+    }
     this.#terminal = openTerminal(hasColor, {
       onKey: (key) => {
         this.#onKey(key);
@@ -123,14 +155,18 @@ class Browser implements Host {
   #show(view: View): View {
     this.#view = view;
     if (view instanceof LevelView) this.#prefix = view.prefix;
-    this.activity?.follow(this.#prefix);
+    this.#watchedPrefix = view.watchedPrefix ?? this.#watchedPrefix;
+    this.activity?.follow(this.#watchedPrefix);
     this.redraw();
     return view;
   }
 
+  get #canGoBack(): boolean {
+    return this.#parents.length > 0 || this.#prefix.length > 0;
+  }
+
   #back(): void {
     const parent = this.#parents.pop();
-    if (parent === undefined && this.#prefix.length === 0) return;
     this.#view.close();
     if (parent) this.#show(parent).resume();
     else this.#show(new LevelView(this, parentOf(this.#prefix, this.source.delimiter))).load();
@@ -147,11 +183,13 @@ class Browser implements Host {
       if (typed === 'return' && prompt.typed.length > 0) prompt.onAnswer(prompt.typed.join(''));
       if (typed === 'backspace') prompt.typed.pop();
       if (/^.$/u.test(typed)) prompt.typed.push(typed);
-    } else if (key === 'left') this.#back();
+    } else if (key === 'left' && this.#canGoBack) this.#back();
     else if (key === 'r') this.#view.reload();
-    else if (key === '?' && !(this.#view instanceof HelpView)) this.open(new HelpView(this));
+    else if (key === '?' && this.#view instanceof HelpView) this.#back();
+    else if (key === '?') this.open(new HelpView(this));
     else if (key === 'm' && cluster && !(this.#view instanceof MembersView)) this.open(new MembersView(this, cluster));
-    else this.#view.onKey(key);
+    // The terminal handles Ctrl-L, and reports a key that it does not know without a name.
+    else if (!this.#view.onKey(key) && key !== 'ctrl-l' && key !== '') this.#notice = span(whyUnused(key), 'yellow');
   }
 
   #markStale(change?: Change): void {
@@ -173,7 +211,7 @@ class Browser implements Host {
         // The cluster may have been restored meanwhile, and a resumed watch would then wait for a future revision.
         if (this.#connectionError !== undefined || (revision !== undefined && revision < (this.#revision ?? 0n))) {
           this.activity?.stop();
-          this.activity?.follow(this.#prefix);
+          this.activity?.follow(this.#watchedPrefix);
           this.#markStale();
         }
         this.#revision = revision;
@@ -194,8 +232,10 @@ class Browser implements Host {
     const { past } = this.source;
     const latest = this.#revision === undefined ? '' : ` ${past ? 'now ' : ''}r${this.#revision}`;
     const state = `${view.isLoading ? ' loading…' : ''}${past ? ` PAST r${past.revision}${latest && ','}` : ''}${latest} `;
-    const bar = [...fit([span(` ${this.source.name}`, 'inverse')], width - state.length), span(state)];
-    const header = [bar.map(({ text }) => span(text, 'inverse')), [span(view.title, 'bold')]];
+    const name = shorten(this.source.name, width - state.length - 1);
+    const bar = [...fit([span(` ${name}`, 'inverse')], width - state.length), span(state)];
+    const header = [bar.map(({ text }) => span(text, 'inverse')), [span(shorten(view.title, width), 'bold')]];
+    const hints = [view.hints.trim(), this.#canGoBack && '← back', !(view instanceof HelpView) && '? help', 'q quit'];
     const error =
       this.#connectionError === undefined
         ? view.error
@@ -206,7 +246,7 @@ class Browser implements Host {
       [span('$ ', 'dim'), span(view.command(), 'green')],
       this.#prompt
         ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)]
-        : [span(`${view.hints}  ← back  ? help  q quit`, 'dim')],
+        : [span(hints.filter(Boolean).join('  '), 'dim')],
     ].flatMap((line) => footerRows(line, width));
     const rows = Math.max(2, height - header.length - footer.length);
     const body = view.lines({ width, height: rows });

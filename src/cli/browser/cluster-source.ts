@@ -64,10 +64,10 @@ function liveSource(context: Context, client: Client): LiveSource {
       const { header } = await proveCurrent(client, { access: clusterAccess(context) }, prefixRange(prefix).key);
       return header?.revision;
     },
-    async *watch(prefix, signal) {
+    async *watch(prefix, signal, options) {
       const { key, range_end: rangeEnd } = prefixRange(prefix);
       for await (const { canceled, cancelReason, events } of client.watch.watch(
-        { key, rangeEnd },
+        { key, rangeEnd, ...options },
         { signal, yieldCreated: true },
       )) {
         if (canceled) throw new Error(cancelReason);

@@ -14,6 +14,7 @@ export function commandsOn({ source, encryptionConfig }: Host, key: Uint8Array) 
       all: etcdctl`ls -r ${{ rev }} ${key}`,
       get: etcdctl`get --decode ${{ rev, encryptionConfig }} ${key}`,
       history: etcdctl`history --diff ${{ encryptionConfig }} ${key}`,
+      prefixHistory: (limit: number) => etcdctl`history --prefix --keys-only ${{ limit }} ${key}`,
     };
   }
   return {
@@ -22,5 +23,6 @@ export function commandsOn({ source, encryptionConfig }: Host, key: Uint8Array) 
     all: etcdutl`snapshot ls ${file} -r ${{ rev }} ${key}`,
     get: etcdutl`snapshot get ${file} --decode ${{ rev, encryptionConfig }} ${key}`,
     history: etcdutl`snapshot history ${file} --diff ${{ encryptionConfig }} ${key}`,
+    prefixHistory: (limit: number) => etcdutl`snapshot history ${file} --prefix --keys-only ${{ limit }} ${key}`,
   };
 }

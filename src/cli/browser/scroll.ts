@@ -8,8 +8,8 @@ export class Scroll {
   #top = 0;
   #height = 1;
 
-  /** Handles the keys of less and vi, and ignores all others. */
-  move(key: string, length: number): void {
+  /** Handles the keys of less and vi. Returns false for all other keys. */
+  move(key: string, length: number): boolean {
     const page = this.#height;
     const steps: Readonly<Record<string, number>> = {
       up: -1,
@@ -25,6 +25,7 @@ export class Scroll {
       G: length,
     };
     this.#moveTo(this.position + (steps[key] ?? 0), length - 1);
+    return key in steps;
   }
 
   text(lines: readonly Line[], height: number): Line[] {
@@ -33,18 +34,25 @@ export class Scroll {
     return lines.slice(this.position, this.position + height);
   }
 
-  /** Returns the visible items. The selected item gets a marker, so that it can be recognized without colours. */
-  list<Item>(items: readonly Item[], { width, height }: Size, lineOf: (item: Item) => Line): Line[] {
+  /** Scrolls a list so that the selected item is visible, and returns the visible items. */
+  visible<Item>(items: readonly Item[], height: number): Item[] {
     this.#height = height;
     this.#moveTo(this.position, items.length - 1);
     this.#top = Math.max(0, this.position - height + 1, Math.min(this.#top, this.position, items.length - height));
-    return items
-      .slice(this.#top, this.#top + height)
-      .map((item, row) =>
-        this.#top + row === this.position
-          ? fit([span('> '), ...lineOf(item)], width).map(({ text }) => span(text, 'inverse'))
-          : [span('  '), ...lineOf(item)],
-      );
+    return items.slice(this.#top, this.#top + height);
+  }
+
+  /**
+   * Draws the visible items. The selected item gets a marker, so that it can be recognized without colours.
+   * @param lineOf receives the width that the marker leaves
+   */
+  list<Item>(items: readonly Item[], { width, height }: Size, lineOf: (item: Item, width: number) => Line): Line[] {
+    return this.visible(items, height).map((item, row) => {
+      const line = lineOf(item, width - 2);
+      return this.#top + row === this.position
+        ? fit([span('> '), ...line], width).map(({ text }) => span(text, 'inverse'))
+        : [span('  '), ...line];
+    });
   }
 
   #moveTo(position: number, last: number): void {

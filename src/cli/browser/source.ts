@@ -1,3 +1,4 @@
+import type { WatchSpec } from '../../client/index.ts';
 import type { MemberState } from '../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../operations/doctor/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
@@ -20,7 +21,12 @@ export interface Source {
 export interface LiveSource {
   /** Reads through the leader. Returns the revision; undefined if the user may not read below the prefix. */
   ping(prefix: Uint8Array): Promise<bigint | undefined>;
-  watch(prefix: Uint8Array, signal: AbortSignal): AsyncIterable<readonly Event[]>;
+  /** The first update has no events, and confirms that the server has created the watch. */
+  watch(
+    prefix: Uint8Array,
+    signal: AbortSignal,
+    options?: Pick<WatchSpec, 'startRevision' | 'prevKv'>,
+  ): AsyncIterable<readonly Event[]>;
   members(): Promise<readonly MemberWithQuota[]>;
   doctor(): Promise<DoctorReport>;
 }

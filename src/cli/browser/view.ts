@@ -2,7 +2,7 @@ import { type FileSystem, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { EncryptionConfig } from '../../kubernetes/index.ts';
 import type { Activity, Change } from './activity.ts';
-import { type Line, type Span, wrapLine } from './line.ts';
+import { type Line, type Span, span, wrapLine } from './line.ts';
 import { Scroll } from './scroll.ts';
 import type { Sizes } from './sizes.ts';
 import type { Source } from './source.ts';
@@ -61,8 +61,14 @@ export abstract class View {
   /** The command line that prints what the view shows. */
   abstract command(): string;
   abstract lines(size: Size): Line[];
-  abstract onKey(key: string): void;
+  /** Returns false if the key has no use in this view. */
+  abstract onKey(key: string): boolean;
   protected abstract fetch(signal: AbortSignal): Promise<void>;
+
+  /** The prefix whose changes the view needs. Undefined keeps the prefix of the previous view. */
+  get watchedPrefix(): Uint8Array | undefined {
+    return undefined;
+  }
 
   isAffectedBy(_change: Change): boolean {
     return false;
@@ -105,12 +111,19 @@ export abstract class View {
   }
 }
 
+const textOf = (line: Line): string => line.map(({ text }) => text).join('');
+
 /** A view of text, which is wrapped, scrolled and searched. */
 export abstract class TextView extends View {
   #text: readonly Line[] = [];
+  /** The rows of each line of the text. */
+  #wrapped: readonly (readonly Line[])[] = [];
   #rows: readonly Line[] = [];
   #wrappedWidth = 0;
   #search = '';
+  /** The rows in which the search text begins, in ascending order. */
+  #matches: readonly number[] = [];
+  #foundRow = -1;
 
   protected setText(text: readonly Line[]): void {
     this.#text = text;
@@ -119,33 +132,61 @@ export abstract class TextView extends View {
   }
 
   lines({ width, height }: Size): Line[] {
-    if (width !== this.#wrappedWidth) this.#rows = this.#text.flatMap((line) => [...wrapLine(line, width)]);
+    if (width !== this.#wrappedWidth) {
+      this.#wrapped = this.#text.map((line) => [...wrapLine(line, width)]);
+      this.#rows = this.#wrapped.flat();
+      this.#matches = matchingRows(this.#wrapped, this.#search);
+    }
     this.#wrappedWidth = width;
     return this.scroll
       .text(this.#rows, height)
-      .map((row) => (this.#matches(row) ? row.map(({ text }) => ({ text, style: 'inverse' })) : row));
+      .map((row, at) =>
+        this.#matches.includes(this.scroll.position + at) ? row.map(({ text }) => span(text, 'inverse')) : row,
+      );
   }
 
-  onKey(key: string): void {
-    if (key === '/') this.host.prompt('Find: ', (text) => this.#find(text.toLowerCase(), 0));
-    else if (key === 'n') this.#find(this.#search, this.scroll.position + 1);
-    else this.scroll.move(key, this.#rows.length);
+  onKey(key: string): boolean {
+    if (key === '/') this.host.prompt('Find: ', (text) => this.#find(text, 0));
+    else if (key === 'n' && this.#search !== '')
+      this.#find(this.#search, Math.max(this.#foundRow + 1, this.scroll.position));
+    else {
+      this.#foundRow = -1;
+      return this.scroll.move(key, this.#rows.length);
+    }
+    return true;
   }
 
+  /** After the last match, the search continues with the first match. */
   #find(search: string, from: number): void {
     this.#search = search;
-    const found = this.#rows.findIndex((row, at) => at >= from && this.#matches(row));
-    if (found >= 0) this.scroll.position = found;
-  }
-
-  #matches(row: Line): boolean {
-    return (
-      this.#search !== '' &&
-      row
-        .map(({ text }) => text)
-        .join('')
-        .toLowerCase()
-        .includes(this.#search)
+    this.#matches = matchingRows(this.#wrapped, search);
+    const at = Math.max(
+      0,
+      this.#matches.findIndex((row) => row >= from),
     );
+    const row = this.#matches[at];
+    if (row === undefined) return this.host.notify(span(`Not found: ${search}`, 'yellow'));
+    this.#foundRow = row;
+    this.scroll.position = row;
+    this.host.notify(span(`Match ${at + 1} of ${this.#matches.length}. Press n for the next match.`, 'green'));
   }
+}
+
+/** Returns the numbers of the rows in which a text begins, in any case. The text may continue in the line's next rows. */
+function matchingRows(lines: readonly (readonly Line[])[], search: string): number[] {
+  if (search === '') return [];
+  const wanted = search.toLowerCase();
+  const found: number[] = [];
+  let number = 0;
+  for (const rows of lines) {
+    const texts = rows.map((row) => textOf(row).toLowerCase());
+    const whole = texts.join('');
+    let start = 0;
+    for (const { length } of texts) {
+      if (whole.slice(start, start + length + wanted.length - 1).includes(wanted)) found.push(number);
+      start += length;
+      number++;
+    }
+  }
+  return found;
 }

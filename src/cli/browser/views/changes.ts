@@ -1,72 +1,140 @@
 import { etcdctl, printable } from '../../../base/index.ts';
+import { decoderForAny } from '../../../kubernetes/index.ts';
+import { describeWrite } from '../../../operations/writes/index.ts';
 import type { Activity, Change } from '../activity.ts';
 import { type Line, span } from '../line.ts';
-import { idOf } from '../source.ts';
+import { rankingLines } from '../ranking-lines.ts';
+import { idOf, type LiveSource } from '../source.ts';
 import type { Size } from '../terminal.ts';
-import { type Host, View } from '../view.ts';
-import { HistoryView, SIGN_STYLES } from './key.ts';
+import { errorText, type Host } from '../view.ts';
+import { type Grouping, WriteLog } from '../write-log.ts';
+import { ChangeListView } from './change-list.ts';
 
-const BUSIEST_ENTRIES = 3;
+/** The ranking leaves this many rows to the list of changes. */
+const MIN_CHANGE_ROWS = 4;
 
-const bytesOf = (id: string): Uint8Array => Buffer.from(id, 'latin1');
+/** The groupings in the order in which `b` shows them. `level` is the first level at which the written keys differ. */
+const GROUPINGS = ['prefix', 'manager', 'kind', 'namespace', 'key', 'level'] as const;
 
-const rateLine = (rate: number, name: string): Line => [
-  span(`${rate.toFixed(1).padStart(10)} writes/s  `),
-  span(name, 'cyan'),
-];
+const timeOf = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8);
 
-/** Shows the most frequently written entries below a prefix, and a live list of changes. */
-export class ChangesView extends View {
+/** Ranks the writes below a prefix, as `top --by=writes` does, above a live list of changes. */
+export class ChangesView extends ChangeListView<Change> {
   readonly title: string;
-  readonly hints = 'enter history';
+  readonly #cluster: LiveSource;
   readonly #activity: Activity;
   readonly #prefix: Uint8Array;
-  #changes: readonly Change[] = [];
+  #log: WriteLog;
+  #grouping: (typeof GROUPINGS)[number] = 'prefix';
+  /** The first count includes the changes that the browser had seen before this view was opened. */
+  #firstChange: Change | undefined;
+  /** The error that has ended the current count. */
+  #failure: string | undefined;
+  /** The error that ended the previous count. */
+  #restartReason: string | undefined;
 
-  constructor(host: Host, activity: Activity, prefix: Uint8Array) {
+  constructor(host: Host, cluster: LiveSource, activity: Activity, prefix: Uint8Array) {
     super(host);
     this.title = `Changes of ${printable(prefix) || 'all keys'}`;
+    this.#cluster = cluster;
     this.#activity = activity;
     this.#prefix = prefix;
+    this.#firstChange = activity.firstOfWatch(idOf(prefix));
+    this.#log = new WriteLog(prefix, host.source.delimiter, Date.now());
+  }
+
+  override get hints(): string {
+    return `b by ${this.#nextGrouping}  r count from now  ${super.hints}`;
+  }
+
+  override get watchedPrefix(): Uint8Array {
+    return this.#prefix;
   }
 
   command(): string {
-    return etcdctl`watch --prefix ${this.#prefix}`;
+    const { groupBy, depth } = this.#groupingOptions;
+    const { source, encryptionConfig } = this.host;
+    const delimiter = idOf(source.delimiter) === '/' ? undefined : Buffer.from(source.delimiter).toString();
+    const flags = {
+      groupBy: this.#grouping === 'prefix' ? undefined : groupBy.join(),
+      depth: depth || undefined,
+      delimiter: groupBy.includes('prefix') ? delimiter : undefined,
+      encryptionConfig,
+    };
+    return etcdctl`top --by=writes --for=30s ${flags} ${this.#prefix.length === 0 ? [] : [this.#prefix]}`;
   }
 
   lines({ width, height }: Size): Line[] {
-    const prefix = idOf(this.#prefix);
     const { problem } = this.#activity;
-    if (problem !== undefined) return [[span(`Cannot watch: ${problem}`, 'red')]];
+    if (problem !== undefined) {
+      this.changes = [];
+      return [[span(`Cannot watch: ${problem}`, 'red')]];
+    }
     // The list stops updating while an older change is selected.
     const isPaused = this.scroll.position > 0;
-    if (!isPaused) this.#changes = this.#activity.recent(prefix);
-    const rates = [...this.#activity.rates(prefix, idOf(this.host.source.delimiter))].sort(([, a], [, b]) => b - a);
-    const total = rates.reduce((sum, [, rate]) => sum + rate, 0);
+    if (!isPaused) this.changes = this.#activity.recent(idOf(this.#prefix));
+    const { sinceMs } = this.#log;
+    const seconds = Math.max(1, (Date.now() - sinceMs) / 1000);
+    const ranking = this.#log.ranking(this.#groupingOptions);
+    const { puts, deletes, unchanged } = ranking.total;
+    const writes = puts + deletes;
+    const summary = `${writes} ${writes === 1 ? 'write' : 'writes'} since ${timeOf(sinceMs)}, ${(writes / seconds).toFixed(1)} writes/s`;
+    const remarks = this.#restartReason ? [[span(`Counting again: ${this.#restartReason}`, 'yellow')]] : [];
     const head = [
-      rateLine(total, 'total'),
-      ...rates.slice(0, BUSIEST_ENTRIES).map(([name, rate]) => rateLine(rate, printable(bytesOf(name)))),
+      [span(summary + (unchanged > 0 ? `, ${unchanged} of them unchanged` : ''))],
+      ...remarks,
+      ...rankingLines(ranking, seconds, { width, height: height - 2 - remarks.length - MIN_CHANGE_ROWS }),
       [span(isPaused ? 'Paused. Press g to follow again.' : '', 'yellow')],
     ];
-    const list = this.scroll.list(
-      this.#changes,
-      { width, height: height - head.length },
-      ({ atMs, revision, sign, key }) => [
-        span(`${new Date(atMs).toTimeString().slice(0, 8)} r${revision} `, 'dim'),
-        span(`${sign} `, SIGN_STYLES[sign]),
-        span(printable(bytesOf(key))),
-      ],
-    );
-    return [...head, ...list];
+    return [...head, ...this.changeLines({ width, height: height - head.length }, ({ atMs }) => `${timeOf(atMs)} `)];
   }
 
-  onKey(key: string): void {
-    const selected = this.#changes[this.scroll.position];
-    if (key === 'return' && selected) this.host.open(new HistoryView(this.host, bytesOf(selected.key)));
-    else this.scroll.move(key, this.#changes.length);
+  override onKey(key: string): boolean {
+    if (key !== 'b') return super.onKey(key);
+    this.#grouping = this.#nextGrouping;
+    return true;
   }
 
-  protected async fetch(): Promise<void> {
-    this.#activity.follow(this.#prefix);
+  /** Leaves out the groupings that would put all writes into one nameless group. */
+  get #nextGrouping(): (typeof GROUPINGS)[number] {
+    const { hasObjects, hasKinds } = this.#log;
+    const isUseful = { prefix: true, manager: hasObjects, kind: hasKinds, namespace: hasKinds, key: true, level: true };
+    return GROUPINGS.slice(GROUPINGS.indexOf(this.#grouping) + 1).find((name) => isUseful[name]) ?? 'prefix';
+  }
+
+  get #groupingOptions(): Grouping {
+    const grouping = this.#grouping;
+    if (grouping === 'level') return { groupBy: ['prefix'], depth: this.#log.firstDepth };
+    return { groupBy: grouping === 'prefix' && this.#log.hasObjects ? ['manager', 'prefix'] : [grouping], depth: 0 };
+  }
+
+  /**
+   * Starts a new count, and returns when the server has created its watch. The count has a watch of its own, because
+   * finding a manager needs the previous value, which would double the traffic of all other screens.
+   */
+  protected async fetch(signal: AbortSignal): Promise<void> {
+    const first = this.#firstChange;
+    this.#firstChange = undefined;
+    this.#restartReason = this.#failure;
+    this.#failure = undefined;
+    const log = new WriteLog(this.#prefix, this.host.source.delimiter, first?.atMs ?? Date.now());
+    this.#log = log;
+    const decode = await decoderForAny(this.host.encryption);
+    const count = async (onUpdate: () => void): Promise<void> => {
+      const options = { startRevision: first?.revision ?? 0n, prevKv: true };
+      for await (const events of this.#cluster.watch(this.#prefix, signal, options)) {
+        for (const { kv, prev_kv } of events) if (kv) log.add(describeWrite(kv, prev_kv, decode), Date.now());
+        onUpdate();
+      }
+    };
+    await new Promise<void>((resolve, reject) => {
+      count(resolve).then(resolve, (error: unknown) => {
+        reject(error);
+        if (signal.aborted) return;
+        // Writes were missed, as after a compaction, so the count has to start again.
+        this.#failure = errorText(error);
+        this.isStale = true;
+      });
+    });
   }
 }

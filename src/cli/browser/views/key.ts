@@ -2,7 +2,7 @@ import { formatSize, messageOf, printable, singleKey } from '../../../base/index
 import { type DecodedValue, type Decoder, decoderFor } from '../../../kubernetes/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
-import { valueLines } from '../../printers/decoded/changes.ts';
+import { managerText, valueChanges } from '../../printers/decoded/changes.ts';
 import { diffLines } from '../../printers/decoded/line-diff.ts';
 import { decodedText } from '../../printers/decoded/text.ts';
 import { type Change, signOf } from '../activity.ts';
@@ -13,7 +13,7 @@ import { hasManagedFields, isSecret, shownValue } from '../shown-value.ts';
 import { idOf } from '../source.ts';
 import { type Host, TextView } from '../view.ts';
 
-const MAX_VERSIONS = 100;
+export const MAX_VERSIONS = 100;
 const HIDDEN: Line = [span('This value may be a secret. Press x to show it.', 'yellow')];
 const ACTIONS = { '+': 'created', '~': 'changed', '-': 'deleted' } as const;
 
@@ -49,11 +49,15 @@ abstract class KeyView extends TextView {
     return key === idOf(this.key);
   }
 
-  override onKey(key: string): void {
-    if (key === 'x') this.#showsSecret = !this.#showsSecret;
-    else if (key === 'f') this.showsManagedFields = !this.showsManagedFields;
-    else return super.onKey(key);
+  override onKey(key: string): boolean {
+    if (key === 'x' && this.has.secret) this.#showsSecret = !this.#showsSecret;
+    else if (key === 'f' && this.has.managedFields && !this.isHidden) {
+      this.showsManagedFields = !this.showsManagedFields;
+      // The lines that change may be outside the screen.
+      this.host.notify(span(`managedFields is ${this.showsManagedFields ? 'shown' : 'hidden'}.`, 'green'));
+    } else return super.onKey(key);
     this.setText(this.render());
+    return true;
   }
 
   protected showValues(values: readonly (readonly [KeyValue, DecodedValue])[]): void {
@@ -72,18 +76,20 @@ export class ValueView extends KeyView {
   #value: readonly [KeyValue, DecodedValue] | 'missing' | undefined;
 
   get hints(): string {
-    return `${this.toggleHints}${this.isHidden ? '' : 'y copy  S save  '}H history${this.has.secret ? '' : '  / find'}`;
+    const isShown = typeof this.#value === 'object' && !this.isHidden;
+    return `${this.toggleHints}${isShown ? 'y copy  S save  ' : ''}H history${this.has.secret ? '' : '  / find'}`;
   }
 
   command(): string {
     return commandsOn(this.host, this.key).get;
   }
 
-  override onKey(key: string): void {
+  override onKey(key: string): boolean {
     if (key === 'H') this.host.open(new HistoryView(this.host, this.key));
     else if (key === 'y') this.#report('Not copied', () => this.#copy());
     else if (key === 'S') this.#report('Not saved', () => this.#askForFile());
-    else super.onKey(key);
+    else return super.onKey(key);
+    return true;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
@@ -178,20 +184,24 @@ export class HistoryView extends KeyView {
     const { history, decode } = this.#loaded;
     const { events, omitted, compactRevision, warnings } = history;
     const shown: Decoder = (kv) => shownValue(decode(kv), true);
-    const versionLines = (kv: KeyValue | undefined): string[] =>
-      kv && this.showsManagedFields ? linesOf(shown(kv)) : valueLines(kv, shown);
+    const changedLines = (before: KeyValue | undefined, after: KeyValue): string[] => {
+      const all = this.showsManagedFields ? diffLines(before ? linesOf(shown(before)) : [], linesOf(shown(after))) : [];
+      const lines = all.length > 0 ? all : valueChanges(before, after, shown);
+      return lines.length === 0 && before ? ['# the value is the same'] : lines;
+    };
     const eventLines = (event: Event): Line[] => {
       const sign = signOf(event);
-      const changes =
-        this.isHidden || sign === '-' ? [] : diffLines(versionLines(event.prev_kv), versionLines(event.kv));
+      const changes = this.isHidden || sign === '-' || !event.kv ? [] : changedLines(event.prev_kv, event.kv);
+      const manager = managerText(event, decode);
       return [
-        [span(`r${event.kv?.mod_revision} ${ACTIONS[sign]}`, 'bold')],
+        [span(`r${event.kv?.mod_revision} ${ACTIONS[sign]}${manager === undefined ? '' : ` by ${manager}`}`, 'bold')],
         ...changes.map((line) => [span(`  ${line}`, SIGN_STYLES[line.charAt(0)])]),
       ];
     };
     return [
       ...warnings.map((warning) => [span(warning, 'yellow')]),
       ...(this.isHidden ? [HIDDEN] : []),
+      ...(events.length === 0 ? [[span('No changes.')]] : []),
       ...[...events].flatMap(eventLines),
       ...(omitted > 0 ? [[span(`${omitted} older versions are not shown.`, 'dim')]] : []),
       ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),

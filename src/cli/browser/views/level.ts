@@ -4,10 +4,12 @@ import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { fit, type Line, span } from '../line.ts';
+import { shorten } from '../shorten.ts';
 import { keySizes, type LevelSizes } from '../sizes.ts';
 import { idOf, type Source } from '../source.ts';
 import type { Size } from '../terminal.ts';
 import { type Host, View } from '../view.ts';
+import { PrefixHistoryView } from './change-list.ts';
 import { ChangesView } from './changes.ts';
 import { HistoryView, ValueView } from './key.ts';
 
@@ -21,7 +23,7 @@ const DELETED = ' (deleted)';
 /** Lists one level of the key tree, or the keys below a prefix that match a search text. */
 export class LevelView extends View {
   readonly prefix: Uint8Array;
-  readonly hints: string;
+  readonly #watchedPrefix: Uint8Array;
   readonly #search: string;
   #entries: readonly ListEntry[] = [];
   #nameWidth = NAME_WIDTH;
@@ -38,12 +40,22 @@ export class LevelView extends View {
    */
   #isChosen = false;
 
-  constructor(host: Host, prefix: Uint8Array, search = '') {
+  /** @param watchedPrefix the keys whose changes `w` shows */
+  constructor(host: Host, prefix: Uint8Array, search = '', watchedPrefix = prefix) {
     super(host);
     this.prefix = prefix;
     this.#search = search;
-    const live = `${host.activity ? '  w changes' : ''}${host.source.cluster ? '  m members' : ''}`;
-    this.hints = search ? 'H history' : `/ search  s sizes  H history${live}`;
+    this.#watchedPrefix = watchedPrefix;
+  }
+
+  override get watchedPrefix(): Uint8Array {
+    return this.#watchedPrefix;
+  }
+
+  get hints(): string {
+    const { activity, source } = this.host;
+    const live = `${activity ? '  w changes' : ''}${source.cluster ? '  m members' : ''}`;
+    return this.#search ? 'H history' : `/ search  s sizes  H history${live}`;
   }
 
   get title(): string {
@@ -95,9 +107,10 @@ export class LevelView extends View {
     ];
     const bytesOf = (entry: ListEntry | undefined): number => (entry && sizes?.get(idOf(entry.name))) ?? 0;
     const largest = Math.max(1, bytesOf(this.#entries[0]));
+    const names = this.scroll.visible(this.#entries, height - 1).map((entry) => this.#nameOf(entry));
     const rows = this.scroll.list(this.#entries, { width, height: height - 1 }, (entry) =>
       row(
-        this.#label(entry, nameWidth),
+        this.#label(entry, nameWidth, names),
         entry.isPrefix ? `${entry.keys ?? ''}` : '',
         sizes?.has(idOf(entry.name)) ? formatSize(BigInt(bytesOf(entry))) : '',
         bytesOf(entry) / largest,
@@ -116,32 +129,41 @@ export class LevelView extends View {
     return printable(name.subarray(this.prefix.length)) || printable(name);
   }
 
-  #label(entry: ListEntry, width: number): Line {
+  #label(entry: ListEntry, width: number, names: readonly string[]): Line {
     const name = this.#nameOf(entry);
-    if (!this.#deleted.has(idOf(entry.name))) return [span(name, entry.isPrefix ? 'cyan' : undefined)];
+    if (!this.#deleted.has(idOf(entry.name)))
+      return [span(shorten(name, width, names), entry.isPrefix ? 'cyan' : undefined)];
     // A long name is shortened so that "(deleted)" stays visible.
-    return [...fit([span(name, 'red')], Math.max(2, width - DELETED.length)), span(DELETED, 'red')];
+    const free = Math.max(2, width - DELETED.length);
+    return [...fit([span(shorten(name, free, names), 'red')], free), span(DELETED, 'red')];
   }
 
-  onKey(key: string): void {
+  onKey(key: string): boolean {
     const { host, prefix } = this;
+    const { activity, source } = host;
     const selected = this.#entries[this.scroll.position];
     this.#isChosen = key !== 's';
     if (key === 'return' && selected) host.open(new (selected.isPrefix ? LevelView : ValueView)(host, selected.name));
     else if (key === 'H' && selected?.isPrefix === false) host.open(new HistoryView(host, selected.name));
+    // A level without keys may still have a history.
+    else if (key === 'H') host.open(new PrefixHistoryView(host, selected?.name ?? prefix));
     else if (key === '/') host.prompt('Search keys: ', (text) => host.open(new LevelView(host, prefix, text)));
-    else if (key === 'w' && host.activity) host.open(new ChangesView(host, host.activity, prefix));
+    else if (key === 'w' && activity && source.cluster)
+      host.open(new ChangesView(host, source.cluster, activity, this.#watchedPrefix));
     else if (key === 's' && !this.#search) {
       host.showsSizes = !host.showsSizes;
       this.reload();
-    } else this.#move(key);
+    } else return this.#move(key);
+    return true;
   }
 
-  #move(key: string): void {
-    this.scroll.move(key, this.#entries.length);
-    if (!this.#hasMore || this.isLoading || this.scroll.position < this.#entries.length - 1) return;
-    this.#limit *= 2;
-    this.load();
+  #move(key: string): boolean {
+    if (!this.scroll.move(key, this.#entries.length)) return false;
+    if (this.#hasMore && !this.isLoading && this.scroll.position >= this.#entries.length - 1) {
+      this.#limit *= 2;
+      this.load();
+    }
+    return true;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {

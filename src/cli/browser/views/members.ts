@@ -4,10 +4,12 @@ import type { DoctorReport } from '../../../operations/doctor/report.ts';
 import { findingGroups, passedChecks, sentenceOf } from '../../command-parts/doctor-report.ts';
 import { wrap } from '../../printers/table/wrap.ts';
 import { fit, type Line, type Span, span, type Style } from '../line.ts';
+import { shorten } from '../shorten.ts';
 import type { LiveSource, MemberWithQuota } from '../source.ts';
 import { type Host, TextView } from '../view.ts';
 
-const WIDTHS = [22, 10, 8, 12, 22];
+const NAME_WIDTH = 22;
+const WIDTHS = [NAME_WIDTH, 10, 8, 12, 22];
 const TEXT_WIDTH = 74;
 const INDENT = span('     ');
 const LEVELS = {
@@ -36,9 +38,10 @@ export class MembersView extends TextView {
     // Clear the screen first, so that the "ok" of an earlier check does not stay visible if the new check fails.
     this.setText([]);
     const members = (await this.#cluster.members()).toSorted((a, b) => (a.member.name < b.member.name ? -1 : 1));
+    const names = members.map(({ member }) => memberName(member));
     const table = [
       row(['NAME', 'ROLE', 'VERSION', 'REVISION', 'SIZE OF QUOTA'].map((text) => span(text, 'dim'))),
-      ...members.map(memberLine),
+      ...members.map((state) => memberLine(state, names)),
     ];
     signal.throwIfAborted();
     this.setText(table);
@@ -55,13 +58,13 @@ export class MembersView extends TextView {
 
 const row = (cells: Line): Line => cells.flatMap((cell, at) => [...fit([cell], WIDTHS[at] ?? 0), span(' ')]);
 
-function memberLine(state: MemberWithQuota): Line {
+function memberLine(state: MemberWithQuota, names: readonly string[]): Line {
   const { member, status, quota = 0n } = state;
   if (status === undefined || status.leader === 0n) return [span(problemText(state), 'red')];
   const role = status.leader === member.ID ? span('leader', 'green') : span(member.isLearner ? 'learner' : 'follower');
   const share = quota > 0n ? ` of ${formatSize(quota)}, ${(100n * status.dbSize) / quota}%` : '';
   return row([
-    span(memberName(member)),
+    span(shorten(memberName(member), NAME_WIDTH, names)),
     role,
     span(status.version),
     span(`${status.header?.revision}`),

@@ -1,0 +1,44 @@
+import { displayWidth } from '../printers/table/width.ts';
+
+/**
+ * Shortens a name to at most `width` columns. It keeps the beginning, the end, and the text around each position at
+ * which the name differs from one of `others`. An ellipsis stands for each part that is left out.
+ * @param name has no control characters
+ * @param others the names that are shown beside it, which may include the name itself
+ */
+export function shorten(name: string, width: number, others: readonly string[] = []): string {
+  if (displayWidth(name) <= width) return name;
+  const differences = others.filter((other) => other !== name).map((other) => sharedLength(name, other));
+  const anchors = [...new Set([0, ...differences, name.length - 1])].sort((a, b) => a - b);
+  // If not even one character of each difference fits, the first differences give way.
+  for (let first = 0; first < anchors.length; first++) {
+    for (let radius = width; radius >= 0; radius--) {
+      const text = around(name, anchors.slice(first), radius);
+      if (displayWidth(text) <= width) return text;
+    }
+  }
+  return '…';
+}
+
+function sharedLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length - 1 && a[length] === b[length]) length++;
+  return length;
+}
+
+/** Keeps the characters that are at most `radius` away from an anchor. The anchors are in ascending order. */
+function around(name: string, anchors: readonly number[], radius: number): string {
+  let [text, end] = ['', 0];
+  for (const anchor of anchors) {
+    const start = Math.max(end, wholeCharacter(name, anchor - radius, -1));
+    // An ellipsis for a single character would save nothing.
+    text += start - end > 1 ? '…' : name.slice(end, start);
+    end = Math.max(start, wholeCharacter(name, anchor + radius + 1, 1));
+    text += name.slice(start, end);
+  }
+  return text;
+}
+
+/** Moves an index by `step` if it is between the two halves of a surrogate pair. */
+const wholeCharacter = (name: string, at: number, step: number): number =>
+  (name.codePointAt(at - 1) ?? 0) > 0xffff ? at + step : at;
