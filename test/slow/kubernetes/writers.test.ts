@@ -65,8 +65,8 @@ function suite(release: EtcdRelease): void {
     await plane.startApiServer(`http://${etcd.endpoints[0]}`);
     await plane.kubectl('create namespace shop');
     screen = new Screen([subject('etcdctl'), `--endpoints=${etcd.endpoints[0]}`, 'browse']);
-    await screen.shows('namespaces/');
-    await screen.type('w', /w(rites|ritten)/i);
+    await screen.shows('KEYS');
+    await screen.type('w', 'writes since');
 
     // One kubectl sends a whole list, so most writes share their second with the write before.
     const apply = (manager: string, items: object[]) =>

@@ -141,7 +141,7 @@ describe.each(Object.entries(readers))('the history in %s --manifest', (name, re
   });
 
   it(`${name} names no --rev for a namespace that never existed`, async () => {
-    expect((await read(oneByOne, '--namespace=other', '--manifest')).err).not.toContain('--rev=');
+    expect((await read(oneByOne, '--namespace=other', '--manifest')).err).not.toMatch(/--rev=\d/);
   });
 
   it(`${name} gives the command that frees the retained volume of a claim`, async () => {

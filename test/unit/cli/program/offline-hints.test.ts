@@ -13,7 +13,7 @@ describe('a failure of the offline commands', () => {
   it.each([
     [snapshot('digest-missing'), /--skip-hash-check/],
     [snapshot('digest-wrong'), /another copy of it, .*--skip-hash-check/],
-    [snapshot('exists'), /--data-dir or --wal-dir/],
+    [snapshot('exists'), /--data-dir=DIR or --wal-dir=DIR/],
     [bbolt('invalid'), /member\/snap\/db/],
     [bbolt('truncated'), /another copy/],
     [bbolt('corrupt'), /another copy.*etcdutl salvage/],

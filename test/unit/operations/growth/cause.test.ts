@@ -140,7 +140,7 @@ it.each<[string, Database]>([
 });
 
 it.each<[string, Database, RegExp]>([
-  ["etcd's retention", { flags: retention }, /, or shorten --auto-compaction-retention$/],
+  ["etcd's retention", { flags: retention }, /, or shorten --auto-compaction-retention; `etcdctl top /],
   [
     'the API server',
     { isKubernetes: true, metrics: compactions(12, 1) },
