@@ -105,7 +105,7 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  */
 const otherEntries = [
   // Files that `get` and other short commands do not need.
-  '^src/base/(file-lock|go-url|member-ids|peer-urls|rough-duration|search-domains)\\.ts$',
+  '^src/base/(file-lock|go-url|member-ids|member-urls|peer-urls|rough-duration|search-domains)\\.ts$',
   '^src/client/(discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
   '^src/(base/(garbage|list|spool|spooled-list)|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',

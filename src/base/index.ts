@@ -44,6 +44,7 @@ export {
   writeFullyAsync,
 } from './files.ts';
 export { formatDuration, formatMs, parseDuration } from './go-duration.ts';
+export { groupBy } from './group-by.ts';
 export { atTurnEnd, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
 export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go-number.ts';
@@ -86,5 +87,6 @@ export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './si-size.ts';
 export { readBytes, readText, replacePrivateText, writePrivateText } from './text-files.ts';
 export { messageOf, TextError } from './text-error.ts';
+export { timeInName } from './time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';

@@ -1,4 +1,5 @@
 import { Deadline } from '../../base/index.ts';
+import { withoutScheme } from '../../base/member-urls.ts';
 import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
@@ -71,7 +72,8 @@ async function askVoters(
   const ownUrls = (member: Member): string[] =>
     member.clientURLs.filter((url) => !members.some((other) => other !== member && other.clientURLs.includes(url)));
   const isKnown = (member: Member): boolean =>
-    member.ID === witness.id && ownUrls(member).some((url) => addressOf(url) === addressOf(witness.endpoint.text));
+    member.ID === witness.id &&
+    ownUrls(member).some((url) => withoutScheme(url) === withoutScheme(witness.endpoint.text));
   const [direct, others, samples] = await Promise.all([
     Promise.all(
       members.map(async (member) =>
@@ -90,8 +92,6 @@ async function askVoters(
   const isIndirect = !members.some((member, at) => direct[at]?.leader !== undefined && ownUrls(member).length > 0);
   return { witness: witness.endpoint.text, voters, isIndirect };
 }
-
-const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');
 
 /**
  * Whether the member `local` is connected to a peer. Undefined if the metrics belong to another member, or come from

@@ -1,4 +1,5 @@
 import { networkInterfaces } from 'node:os';
+import { isLoopback } from '../../base/member-urls.ts';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { ClientConfig } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
@@ -39,7 +40,7 @@ export function likelyMetricsUrls(clientUrl: string, config: ClientConfig): Metr
   const local = configured.flatMap((each) =>
     'problem' in each || each.address.kind !== 'tcp' || each.address.port !== CLIENT_PORT ? [] : each.address.host,
   );
-  const others = [...local.filter((each) => /^(localhost|127\.[\d.]+|::1)$/.test(each)), ...loopbackOf(host)];
+  const others = [...local.filter(isLoopback), ...loopbackOf(host)];
   const hosts = [...new Set([host, ...(tunnel === undefined ? others : [])])];
   const urls = (scheme: string, port: number): string[] =>
     hosts.map((each) => `${scheme}://${formatAddress({ kind: 'tcp', host: each, port })}`);

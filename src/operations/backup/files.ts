@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { type FileSystem, timeInName } from '../../base/index.ts';
 
 /** A snapshot that `snapshot save --dir` has saved, as its name describes it. */
 export interface BackupFile {
@@ -14,11 +14,8 @@ export interface BackupFile {
 
 type Description = Omit<BackupFile, 'path'>;
 
-/** Formats a time like `20261218T173159Z`. */
-const timeText = (time: Date): string => time.toISOString().replaceAll(/[-:]|\.\d+/g, '');
-
 export const backupName = ({ clusterId, history, savedAt, revision }: Description): string =>
-  `etcd-${clusterId}-${timeText(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}.db`;
+  `etcd-${clusterId}-${timeInName(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}.db`;
 
 const namePattern = /^etcd-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-h(\d{1,9}))?-r(\d{1,19})\.db$/;
 

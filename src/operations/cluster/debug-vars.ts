@@ -1,6 +1,7 @@
-/** Parses a member's page /debug/vars. */
-import { type JsonValue, parseJson } from '../../base/index.ts';
+/** Reads a member's page /debug/vars. */
+import { attempt, type JsonValue, parseJson } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
+import type { MetricsDependencies } from './member-metrics.ts';
 
 export interface DebugVars {
   /** Empty if the member does not publish it. It may contain secrets. */
@@ -15,13 +16,10 @@ const at = (json: JsonValue | undefined, ...path: readonly string[]): JsonValue 
     json,
   );
 
-export function parseDebugVars(text: string): DebugVars {
-  let json: JsonValue | undefined;
-  try {
-    json = parseJson(text);
-  } catch {
-    // The port serves only gRPC, or a proxy has answered.
-  }
+/** The result is empty if the port serves only gRPC, or if a proxy has answered. */
+export async function readDebugVars({ inspector, access }: MetricsDependencies, url: string): Promise<DebugVars> {
+  const page = await inspector.page(url, '/debug/vars', access.requestTimeoutMs).catch(() => undefined);
+  const json = page && attempt(() => parseJson(page.text));
   const words = at(json, 'cmdline');
   return {
     commandLine: Array.isArray(words) ? words.filter((word) => typeof word === 'string') : [],

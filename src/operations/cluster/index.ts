@@ -8,7 +8,7 @@ export { compactLatest, latestRevision } from './compact.ts';
 export { connectTo, connectToAny } from './connections.ts';
 export { pickCurrentMember, type SourceMember } from './current-member.ts';
 export { proveCurrent, reachesGrpcProxy, reachesSeveralMembers } from './current-connection.ts';
-export { parseDebugVars } from './debug-vars.ts';
+export { readDebugVars } from './debug-vars.ts';
 export { hasNoLeader, isDenied, isFromLearner, isTransient, lacksQuorum, requestFailure } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { versionWithoutLearners } from './learners.ts';

@@ -1,5 +1,6 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
+import { withoutScheme } from '../../base/member-urls.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -137,11 +138,9 @@ export function sharedUrls({ members }: Pick<MemberDirectory, 'members'>): strin
 
 /** The configured endpoints that no member advertises. */
 export function unlistedEndpoints({ endpoints }: ClusterAccess, { members }: MemberDirectory): string[] {
-  const advertised = new Set(members.flatMap(({ clientURLs }) => clientURLs.map(addressOf)));
-  return endpoints.filter((endpoint) => endpoint !== '' && !advertised.has(addressOf(endpoint)));
+  const advertised = new Set(members.flatMap(({ clientURLs }) => clientURLs.map(withoutScheme)));
+  return endpoints.filter((endpoint) => endpoint !== '' && !advertised.has(withoutScheme(endpoint)));
 }
-
-const addressOf = (url: string): string => url.replace(/^https?:\/\//, '');
 
 function problemOf(error: ClientError): UnaskedMember['problem'] {
   if (isDenied(error)) return 'denied';

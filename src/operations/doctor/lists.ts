@@ -1,4 +1,4 @@
-/** Groups and filters lists, and names their items in findings. */
+/** Filters and maps lists, and names their items in findings. */
 
 /** The maximum number of items that a finding names, and that a fix has commands for. */
 export const MAX_NAMED = 10;
@@ -9,16 +9,6 @@ export function listSome(names: readonly string[]): string {
 }
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
-export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, [Item, ...Item[]]> {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}
 
 export async function filterAsync<Item>(items: readonly Item[], keeps: (item: Item) => Promise<boolean>) {
   const kept = await Promise.all(items.map(keeps));

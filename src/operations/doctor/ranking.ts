@@ -1,9 +1,9 @@
 /** Merges the findings of all checks, so that a cause appears once, and puts causes before their symptoms. */
+import { groupBy } from '../../base/index.ts';
 import { ancestryOf } from './catalogue.ts';
 import type { Cause, Detection } from './cause.ts';
 import type { FindingCode } from './codes.ts';
 import { isSameSubject, overlaps } from './evidence/subject.ts';
-import { groupBy } from './lists.ts';
 import type { CheckName, Level } from './report.ts';
 
 export interface Found extends Detection {

@@ -13,9 +13,6 @@ export function atTime({ timeMs, clock }: Partial<Position> = {}): string {
   return ` at ${month} ${day} ${timeOfDay}`;
 }
 
-/** The time as a part of a file name, so that a printed command replaces no earlier file. */
-export const timeInName = (time: Date): string => timeText(time).replaceAll(/[-:]/g, '');
-
 /** Returns a phrase such as `in the 3 days since it started`. */
 export function sinceStart(hours: number): string {
   if (hours < 1) return 'since it started';

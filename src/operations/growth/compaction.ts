@@ -7,8 +7,8 @@ import {
   isDenied,
   type MetricsDependencies,
   metricValue,
+  readDebugVars,
   requestFailure,
-  parseDebugVars,
 } from '../cluster/index.ts';
 import { uptimeHours } from './uptime.ts';
 
@@ -85,15 +85,11 @@ async function holdsKubernetes({ access }: MetricsDependencies, { client }: Answ
  * compaction applies to the whole cluster. Without `--local`, `false` is not certain: etcd publishes its command line,
  * but not its environment variables or its configuration file.
  */
-async function hasRetentionSetting(
-  { access, inspector }: MetricsDependencies,
-  state: AnsweringMember,
-): Promise<boolean> {
+async function hasRetentionSetting(deps: MetricsDependencies, { endpoint }: AnsweringMember): Promise<boolean> {
   // A retention of 0 turns the compactor off.
-  if (/[1-9]/.test(inspector.localRetention ?? '')) return true;
-  // Some layouts serve no HTTP at the client URL.
-  const page = await inspector.page(state.endpoint, '/debug/vars', access.requestTimeoutMs).catch(() => undefined);
-  return / --?auto-compaction-retention[= ]\S*[1-9]/.test(parseDebugVars(page?.text ?? '').commandLine.join(' '));
+  if (/[1-9]/.test(deps.inspector.localRetention ?? '')) return true;
+  const { commandLine } = await readDebugVars(deps, endpoint);
+  return / --?auto-compaction-retention[= ]\S*[1-9]/.test(commandLine.join(' '));
 }
 
 /**

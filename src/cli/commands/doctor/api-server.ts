@@ -2,10 +2,10 @@
 import { basename, join, posix } from 'node:path';
 import type { ApiServer } from '../../../operations/doctor/index.ts';
 import { flagSettings, type Launch } from '../../connection/local/definition/definition.ts';
-import { commandOf, startTimeMs } from '../../connection/local/find/processes.ts';
+import { commandOf, processFolders, startTimeMs } from '../../connection/local/find/processes.ts';
 import { apiServerLaunch } from '../../connection/local/find/static-pods.ts';
 import { NamedFiles } from '../../connection/local/named-files.ts';
-import { below, isDenied, linkTarget, namesIn, statOf } from '../../connection/local/node-root.ts';
+import { below, isDenied, linkTarget, statOf } from '../../connection/local/node-root.ts';
 
 type Start = Pick<Launch, 'source' | 'args' | 'files' | 'pathOf'>;
 
@@ -46,14 +46,11 @@ function manifestStart(root: string): Start | undefined {
 function runningApiServer(root: string): string | undefined {
   const proc = below(root, '/proc');
   const ownNetwork = linkTarget(join(proc, '1/ns/net'));
-  return namesIn(proc)
-    .filter((name) => /^\d+$/.test(name))
-    .map((pid) => join(proc, pid))
-    .find(
-      (folder) =>
-        basename(commandOf(folder)[0] ?? '') === 'kube-apiserver' &&
-        (ownNetwork === undefined || (linkTarget(join(folder, 'ns/net')) ?? ownNetwork) === ownNetwork),
-    );
+  return processFolders(proc).find(
+    (folder) =>
+      basename(commandOf(folder)[0] ?? '') === 'kube-apiserver' &&
+      (ownNetwork === undefined || (linkTarget(join(folder, 'ns/net')) ?? ownNetwork) === ownNetwork),
+  );
 }
 
 /**

@@ -4,7 +4,7 @@ import {
   isAnswering,
   type MemberState,
   type MetricsDependencies,
-  parseDebugVars,
+  readDebugVars,
 } from '../../../operations/cluster/index.ts';
 import type { MemberAddResponse } from '../../../protocol/wire/index.ts';
 import type { MemberSetting } from '../../connection/local/definition/definition.ts';
@@ -19,7 +19,7 @@ export type SettingKind = MemberSetting['kind'];
  * @param old the member that is replaced. If it is down, another member is inspected instead.
  */
 export async function findSettingKind(
-  { inspector, access }: MetricsDependencies,
+  deps: MetricsDependencies,
   states: readonly MemberState[],
   old: MemberState,
   local: LocalMember | undefined,
@@ -27,9 +27,7 @@ export async function findSettingKind(
   const { settingKindOf } = await import('../../connection/local/advice.ts');
   const { definitionOfCommandLine } = await import('../../connection/local/definition/read-definition.ts');
   const asked = [old, ...states].find(isAnswering);
-  const page =
-    asked && (await inspector.page(asked.endpoint, '/debug/vars', access.requestTimeoutMs).catch(() => undefined));
-  const seen = definitionOfCommandLine(parseDebugVars(page?.text ?? '').commandLine);
+  const seen = definitionOfCommandLine(asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : []);
   const own = local?.nextStart ?? local?.running;
   // The best evidence is the command line of the replaced member. If that member did not report it, go by the settings
   // of this node's member.

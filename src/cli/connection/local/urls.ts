@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { TextError } from '../../../base/index.ts';
+import { isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
 import { type MemberDefinition, settingOf, valueOf } from './definition/definition.ts';
 
 /** How this process can reach a member. */
@@ -22,10 +23,7 @@ interface Address {
 const DEFAULT_URL = 'http://localhost:2379';
 const USUAL_LOOPBACK = ['127.0.0.1', '::1'];
 
-const isLoopback = ({ host }: Address): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
-const isWildcard = ({ host }: Address): boolean => ['', '0.0.0.0', '::'].includes(host);
-const format = ({ scheme, host, port }: Address): string =>
-  `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+const format = ({ scheme, host, port }: Address): string => urlOf(scheme, host, port);
 
 const urlsOf = (definition: MemberDefinition, flag: string): string[] =>
   (valueOf(definition, flag) ?? '').split(',').flatMap((url) => url.trim() || []);
@@ -77,7 +75,9 @@ export function metricsUrls(vantage: Vantage): string[] {
   const hosts = addressesIn(urlsOf(definition, 'advertise-client-urls')).map(({ host }) => host);
   return ['listen-metrics-urls', 'listen-client-http-urls'].flatMap((flag) => {
     const listened = addressesIn(urlsOf(definition, flag));
-    const others = listened.filter(isWildcard).flatMap((address) => hosts.map((host) => ({ ...address, host })));
+    const others = listened
+      .filter(({ host }) => isWildcard(host))
+      .flatMap((address) => hosts.map((host) => ({ ...address, host })));
     return best(listened, others, vantage) ?? [];
   });
 }
@@ -89,16 +89,16 @@ export function metricsUrls(vantage: Vantage): string[] {
 function best(listened: Address[], advertised: Address[], { isIsolated, certificate }: Vantage): string | undefined {
   const all = listened.flatMap((address) => {
     // With either `0.0.0.0` or `::`, Go listens on both IPv4 and IPv6.
-    const hosts = isWildcard(address) ? USUAL_LOOPBACK : [address.host];
+    const hosts = isWildcard(address.host) ? USUAL_LOOPBACK : [address.host];
     const hasAlias = hosts.some((host) => USUAL_LOOPBACK.includes(host));
     return [...hosts, ...(hasAlias ? ['localhost'] : [])].map((host) => ({ ...address, host }));
   });
   const reachable = [
     ...all.filter(({ host }) => USUAL_LOOPBACK.includes(host)),
-    ...all.filter(isLoopback),
+    ...all.filter(({ host }) => isLoopback(host)),
     ...all,
     ...advertised,
-  ].filter((address) => !isWildcard(address) && !(isIsolated && isLoopback(address)));
+  ].filter(({ host }) => !isWildcard(host) && !(isIsolated && isLoopback(host)));
   const isNamed = ({ scheme, host }: Address): boolean =>
     scheme === 'http' || (isIP(host) === 0 ? certificate?.checkHost(host) : certificate?.checkIP(host)) !== undefined;
   const address = (certificate && reachable.find(isNamed)) ?? reachable[0];

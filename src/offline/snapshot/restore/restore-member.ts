@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { NOT_LOCKED } from '../../../base/file-lock.ts';
-import { etcdctl, type FileSystem, formatSize, nodeFiles, quote } from '../../../base/index.ts';
+import { etcdctl, type FileSystem, formatSize, nodeFiles, quote, timeInName } from '../../../base/index.ts';
 import { compareText } from '../../../base/peer-urls.ts';
 import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
@@ -165,13 +165,10 @@ function revisionWarnings(revision: bigint, bump: bigint, old: OldRevision | und
 
 /** Returns `.old-<time>`. Uses a later time if an earlier restore has already used that suffix. */
 function unusedSuffix(files: FileSystem, paths: DataDirPaths, time: Date): string {
-  const suffix = `.old-${timeText(time)}`;
+  const suffix = `.old-${timeInName(time)}`;
   const isUsed = [paths.dataDir, paths.memberDir, paths.walDir].some((path) => files.stat(resolve(path) + suffix));
   return isUsed ? unusedSuffix(files, paths, new Date(time.getTime() + 1000)) : suffix;
 }
-
-/** `20261217T193000Z` */
-const timeText = (time: Date): string => time.toISOString().replace(/[-:]|\.\d+/g, '');
 
 /**
  * Refuses a wrong member name before gigabytes are copied. Any other problem with the file is detected during the copy.

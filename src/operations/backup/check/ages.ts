@@ -1,10 +1,11 @@
 /** Decides when the data of each backup was saved. */
 import { join, resolve, sep } from 'node:path';
+import { groupBy } from '../../../base/index.ts';
 import { canCountersFollow, isMemberDatabase } from '../../../offline/snapshot/index.ts';
 import { EARLIEST_MS } from './dates.ts';
 import type { BackupState } from './examine.ts';
 import { isOtherCluster } from './lineages.ts';
-import { groupBy, timesInNames } from './name-times.ts';
+import { timesInNames } from './name-times.ts';
 import type { CheckedBackup, ExaminedFile } from './results.ts';
 
 export type UndatedBackup = ExaminedFile & { readonly state: BackupState };
@@ -12,7 +13,7 @@ export type UndatedBackup = ExaminedFile & { readonly state: BackupState };
 /** Returns the backups with their times, the newest first. */
 export function withAges(backups: readonly UndatedBackup[], nowMs: number): CheckedBackup[] {
   const dated = groupBy(withOwnTimes(backups, nowMs).toSorted(newestFirst), ({ root }) => root);
-  return withTimesOfOriginals(dated.flatMap(withoutTimesOfRestores)).toSorted(newestFirst);
+  return withTimesOfOriginals([...dated.values()].flatMap(withoutTimesOfRestores)).toSorted(newestFirst);
 }
 
 const newestFirst = (a: CheckedBackup, b: CheckedBackup): number =>
@@ -99,7 +100,7 @@ function withTimesOfOriginals(backups: readonly CheckedBackup[]): CheckedBackup[
     ({ fingerprint, savedAtMs }) => fingerprint !== undefined && savedAtMs !== undefined,
   );
   const copies = new Map<CheckedBackup, CheckedBackup>();
-  for (const equal of groupBy(comparable.toSorted(newestFirst), ({ fingerprint = '' }) => fingerprint)) {
+  for (const equal of groupBy(comparable.toSorted(newestFirst), ({ fingerprint = '' }) => fingerprint).values()) {
     // Identical encrypted files count as copies although their content is unknown, because encrypting the same data
     // twice gives different bytes.
     const isUnique = equal.every(({ identity }) => identity?.isUnique ?? true);

@@ -3,7 +3,7 @@
  * recent.
  */
 import { basename, dirname } from 'node:path';
-import { ifReadable } from '../../../base/index.ts';
+import { groupBy, ifReadable } from '../../../base/index.ts';
 import { localDisk } from '../disk.ts';
 import { isNamedItself, type UndatedBackup, withAges } from './ages.ts';
 import { checksumPathsOf, compareChecksums, namesChecksumFile } from './checksums.ts';
@@ -11,7 +11,6 @@ import { jobKeyOf } from './clusters.ts';
 import { findDate, WRITING_MS } from './dates.ts';
 import { examine, LOST_DIGEST } from './examine.ts';
 import { type Found, findFiles } from './find.ts';
-import { groupBy } from './name-times.ts';
 import { formOf, hasSnapshotExtension, jobOf, withoutDates, withoutPacking } from './names.ts';
 import {
   ageText,
@@ -110,7 +109,7 @@ function splitIntoSeries(backups: readonly CheckedBackup[]): CheckedBackup[][] {
     const undated = withoutDates(name);
     keys.set(root, undated === name && path === root ? `${jobOf(name)}\0${identity?.memberIds[0]}` : undated);
   }
-  return groupBy(backups, ({ root }) => keys.get(root) ?? root);
+  return [...groupBy(backups, ({ root }) => keys.get(root) ?? root).values()];
 }
 
 async function examineAll(
@@ -211,7 +210,7 @@ function missingProblems(
   files: readonly ExaminedFile[],
   hasBackups: boolean,
 ): BackupProblem[] {
-  const byRoot = new Map(groupBy(files, ({ root }) => root).map((group) => [group[0]?.root, group]));
+  const byRoot = groupBy(files, ({ root }) => root);
   return roots.flatMap((root): BackupProblem[] => {
     const found = byRoot.get(root) ?? [];
     const only = found.length === 1 ? found[0] : undefined;

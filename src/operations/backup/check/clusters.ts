@@ -1,9 +1,9 @@
 /** Sorts the backups of one folder by the cluster that they come from, so that each cluster is judged on its own. */
 import { dirname } from 'node:path';
+import { groupBy } from '../../../base/index.ts';
 import { isDirectory } from './ages.ts';
 import { WRITING_MS } from './dates.ts';
 import { COPY_WINDOW_MS, gapMsOf, type Lineages, type Relation } from './lineages.ts';
-import { groupBy } from './name-times.ts';
 import { formOf, jobOf } from './names.ts';
 import type { CheckedBackup, ExaminedFile } from './results.ts';
 
@@ -57,7 +57,7 @@ export async function splitIntoClusters(
  * not show that.
  */
 function splitByJob(backups: readonly CheckedBackup[], isRecent: (backup: CheckedBackup) => boolean): Chain[] {
-  const [job = [], ...others] = groupBy(backups, jobKeyOf);
+  const [job = [], ...others] = groupBy(backups, jobKeyOf).values();
   const first = job.at(-1);
   const concurrent = others.filter((other) => {
     const [last] = other;

@@ -2,6 +2,7 @@
  * Reads the times in the names of a folder's backups. Names of the same form are read together, to decide whether an
  * ambiguous date such as 05-06 is in May or in June.
  */
+import { groupBy } from '../../../base/index.ts';
 import { DAY_MS, findDate, type Reading, type Times, WRITING_MS } from './dates.ts';
 import { formOf } from './names.ts';
 
@@ -34,7 +35,7 @@ const SIX_DIGITS_MS = 3 * 365 * DAY_MS;
 export function timesInNames(files: readonly NamedFile[]): (NameTime | undefined)[] {
   const dated = files.map((file): Dated => ({ ...file, readings: possibleReadings(file) }));
   const times = new Map<Dated, NameTime | undefined>();
-  for (const group of groupBy(dated, ({ name }) => formOf(name))) {
+  for (const group of groupBy(dated, ({ name }) => formOf(name)).values()) {
     const orders = settle(group);
     for (const file of group) {
       // If no order of fields fits all names, the job has changed its date format, or the digits are not dates.
@@ -43,15 +44,6 @@ export function timesInNames(files: readonly NamedFile[]): (NameTime | undefined
     }
   }
   return dated.map((file) => times.get(file));
-}
-
-export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return [...groups.values()];
 }
 
 /** Returns the plausible readings of the date in a name. One day of tolerance allows for different time zones. */

@@ -1,13 +1,12 @@
 /** Judges the backups of one path as a series: does a restore of the newest backup give recent data? */
 import { basename } from 'node:path';
-import { formatMs, messageOf } from '../../../base/index.ts';
+import { formatMs, groupBy, messageOf } from '../../../base/index.ts';
 import { jobKeyOf, splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';
 import { DAY_MS, WRITING_MS } from './dates.ts';
 import { doubtsAbout } from './doubts.ts';
 import type { BackupState, ExamineOptions } from './examine.ts';
 import { Lineages } from './lineages.ts';
-import { groupBy } from './name-times.ts';
 import { withoutPacking } from './names.ts';
 import {
   ageText,
@@ -70,7 +69,7 @@ async function judgeClusters(all: readonly CheckedBackup[], nowMs: number, optio
   const warnings: BackupWarning[] = [];
   const strays: CheckedBackup[] = [];
   for (const { newest, chains, isProven } of clusters) {
-    const [job = []] = groupBy(chains[0] ?? [], jobKeyOf);
+    const [job = []] = groupBy(chains[0] ?? [], jobKeyOf).values();
     warnings.push(...doubtsAbout({ newest, job, all, nowMs, maxAgeMs }));
     for (const chain of chains) {
       const findings = await compareWithEarlier(chain, { ...options, lineages, isStale });

@@ -1,6 +1,6 @@
 /** The fixes that bring a member into the cluster of the other members. None of them deletes data. */
 import { join } from 'node:path';
-import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
+import { etcdctl, flagWord, systemCommand, timeInName } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
@@ -9,7 +9,6 @@ import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../evidence/node/settings.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems } from '../evidence/urls.ts';
-import { timeInName } from '../times.ts';
 import { inTurn } from './restart.ts';
 
 /**

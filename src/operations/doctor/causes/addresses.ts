@@ -1,5 +1,6 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
 import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
+import { isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
@@ -10,7 +11,7 @@ import { hasStarted } from '../evidence/node/identity.ts';
 import { listOf } from '../evidence/node/settings.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { idOf } from '../evidence/subject.ts';
-import { addressOf, hostOf, isLocalhost, isLoopback, isWildcard, urlOf } from '../evidence/urls.ts';
+import { addressOf, hostOf, isLocalhost } from '../evidence/urls.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
 function moveFix({ node: { settings, advice }, isRunning }: Situation, { host, candidates }: Move): string {

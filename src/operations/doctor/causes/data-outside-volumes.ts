@@ -1,7 +1,6 @@
-import { etcdctl, systemCommand } from '../../../base/index.ts';
+import { etcdctl, systemCommand, timeInName } from '../../../base/index.ts';
 import { failure, forEach } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
-import { timeInName } from '../times.ts';
 
 export const dataOutsideVolumes = failure('data-outside-volumes', {
   summary: "The data directory is outside every volume of etcd's container, so the next restart erases it.",

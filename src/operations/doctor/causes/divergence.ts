@@ -1,11 +1,11 @@
 /** Members whose data is behind the other members' data, or differs from it. */
+import { groupBy } from '../../../base/index.ts';
 import { type Detections, failure, forEach, warning, when } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
 import { levelOf } from '../evidence/latency.ts';
 import { LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidence/progress.ts';
 import { isSameSubject, memberName } from '../evidence/subject.ts';
-import { groupBy } from '../lists.ts';
 
 type Gap = Awaited<ReturnType<typeof revisionGaps>>[number];
 

@@ -1,6 +1,7 @@
 /** The causes that end etcd from outside, or keep it from being started. etcd's own log says little about them. */
 import { formatSize, shellWord } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
+import { isLoopback, urlOf } from '../../../base/member-urls.ts';
 import { endFix, endText, runSystemctl, thenStart } from '../advice/endings.ts';
 import { failedStepOf } from '../advice/systemd-steps.ts';
 import { type Detections, failure, forEach } from '../cause.ts';
@@ -9,7 +10,6 @@ import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
 import type { Kubelet, MemoryLimit, Probe, StopReason } from '../evidence/records.ts';
 import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
-import { isLoopback, urlOf } from '../evidence/urls.ts';
 import { atTime } from '../times.ts';
 
 const HOUR_MS = 3600_000;

@@ -3,6 +3,7 @@
  * peer URLs, so all hosts that were restored or started with the default flags have the same IDs. --force-new-cluster
  * keeps the IDs too.
  */
+import { withoutScheme } from '../../../base/member-urls.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
@@ -17,7 +18,6 @@ import {
   readStatus,
   requestFailure,
 } from '../../cluster/index.ts';
-import { withoutScheme } from './urls.ts';
 
 /** What one endpoint says about itself and its cluster. */
 export interface EndpointView {

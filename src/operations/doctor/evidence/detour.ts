@@ -2,13 +2,14 @@
  * Finds other members to ask if the given endpoints run, but do not return the member list. A learner refuses that
  * request, and from etcd 3.6 on a member that is being defragmented does not answer it.
  */
+import { withoutScheme } from '../../../base/member-urls.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import { isFromLearner, type MetricsDependencies } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
 import { isDefragmenting, isUnanswered } from './metrics.ts';
 import type { LocalNode } from './node/local-node.ts';
 import { listOf } from './node/settings.ts';
-import { usualPeerUrls, withoutScheme } from './urls.ts';
+import { usualPeerUrls } from './urls.ts';
 
 /**
  * @param error the reason why the endpoints have not returned the member list

@@ -18,7 +18,7 @@ import {
   type MemberDirectory,
   type MemberState,
   type MemberStatus,
-  parseDebugVars,
+  readDebugVars,
   readLinearizable,
   readStatus,
   requestFailure,
@@ -255,11 +255,6 @@ export async function hasQuorumIn(facts: Facts): Promise<boolean> {
   const voters = await voterStates(facts);
   if (voters.filter(followsLeader).length >= majorityOf(voters.length)) return true;
   return (await facts.reads()).some(({ error }) => error === undefined);
-}
-
-async function readDebugVars({ inspector, access }: DoctorDependencies, endpoint: string) {
-  const page = await inspector.page(endpoint, '/debug/vars', access.requestTimeoutMs).catch(() => undefined);
-  return parseDebugVars(page?.text ?? '');
 }
 
 /** The voting members that answer. */

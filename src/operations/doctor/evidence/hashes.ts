@@ -1,7 +1,7 @@
 /** Reads the hashes of the members' data at the latest revision that all of them have. */
+import { groupBy } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import { followsLeader, sleep } from '../../cluster/index.ts';
-import { groupBy } from '../lists.ts';
 import { answeringVoters, derived, type Facts } from './facts.ts';
 import { revisionGaps, revisionOf } from './progress.ts';
 

@@ -1,9 +1,9 @@
 /** What a member's log proposes, after the present state has confirmed or refuted it. */
 import { isIP } from 'node:net';
 import { formatId } from '../../../base/member-ids.ts';
+import { groupBy } from '../../../base/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { type Assessment, assess, type LogCode, type LogEvent, type LogLine, type Run } from '../../etcd-log/index.ts';
-import { groupBy } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';
 import type { KnownMember } from './reach.ts';

@@ -1,6 +1,7 @@
 /** Compares the kubelet's probes with the addresses at which etcd listens. */
+import { isLoopback, isWildcard } from '../../../base/member-urls.ts';
 import type { Listeners, Probe } from './records.ts';
-import { addressOf, isLoopback, isWildcard } from './urls.ts';
+import { addressOf } from './urls.ts';
 
 export type ProbeMismatch =
   | { readonly kind: 'no-listener' }

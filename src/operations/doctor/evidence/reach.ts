@@ -2,6 +2,7 @@
  * Distinguishes a member that is down from a member that only this host cannot reach, for example through a tunnel or
  * on k0s.
  */
+import { withoutScheme } from '../../../base/member-urls.ts';
 import {
   type AnsweringMember,
   followsLeader,
@@ -14,7 +15,6 @@ import {
 } from '../../cluster/index.ts';
 import { isAutoTls } from './certificates/chains.ts';
 import { isDefragmenting, isUnanswered, type MemberMetrics } from './metrics.ts';
-import { withoutScheme } from './urls.ts';
 
 /**
  * The state of a member. If the member could not be queried, `connection` may say whether another member is connected

@@ -1,6 +1,5 @@
 /** Parses member URLs and endpoints. */
-
-export const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, '');
+import { urlOf } from '../../../base/member-urls.ts';
 
 export interface Address {
   /** Undefined for an endpoint without a scheme. */
@@ -20,13 +19,6 @@ export function addressOf(url: string): Address | undefined {
 /** Also accepts a URL without a port, or with a path. Returns an empty text for a Unix socket. */
 export const hostOf = (url: string): string =>
   addressOf(url.replace(/^(https?:\/\/[^/]*?)(:\d+)?(\/.*)?$/, '$1:0'))?.host ?? '';
-
-export const urlOf = (scheme: string, host: string, port: string): string =>
-  `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
-
-export const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host);
-
-export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
 
 /**
  * Whether a URL means a different machine on each host. Other loopback addresses do not count, because they stand for

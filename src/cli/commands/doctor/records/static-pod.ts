@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../../base/index.ts';
+import { processFolders } from '../../../connection/local/find/processes.ts';
 import type { Kubelet, SupervisedRun } from '../../../../operations/doctor/index.ts';
 import { quoteLine } from '../../../../operations/etcd-log/index.ts';
 import { valueOf } from '../../../connection/local/definition/definition.ts';
@@ -120,9 +121,7 @@ const cgroupsOf = (process: string): string => attempt(() => readFileSync(join(p
  * takes these words for a path. All containers show the difference, so etcd need not be running.
  */
 function differingDrivers({ root, running }: LocalMember): Kubelet['differingDrivers'] {
-  const proc = below(root, '/proc');
-  const all = (): string[] => namesIn(proc).flatMap((pid) => (/^\d+$/.test(pid) ? join(proc, pid) : []));
-  const cgroups = (running ? [running.source] : all())
+  const cgroups = (running ? [running.source] : processFolders(below(root, '/proc')))
     .map(cgroupsOf)
     .find((text) => text.includes('.slice:cri-containerd:'));
   return cgroups === undefined ? undefined : { cgroupVersion: /^[1-9]/m.test(cgroups) ? 1 : 2 };

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { splitAssignment } from '../../contexts/shell/builtins.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, valueOf, type Variables } from '../definition/definition.ts';
@@ -9,6 +9,9 @@ import { below, exists, inodeOf, linkTarget, namesIn, readBytes } from '../node-
 import { type NodeUser, userWithId } from '../users.ts';
 import { attempt, type Candidate, purposeIn } from './candidate.ts';
 
+export const processFolders = (proc: string): string[] =>
+  namesIn(proc).flatMap((pid) => (/^\d+$/.test(pid) ? join(proc, pid) : []));
+
 /**
  * Finds the running members, oldest first. k0s, kops and Bitnami's image keep no settings file, so only the process
  * shows their settings.
@@ -16,15 +19,14 @@ import { attempt, type Candidate, purposeIn } from './candidate.ts';
 export function processes(root: string): Candidate[] {
   const proc = below(root, '/proc');
   const ownNetwork = linkTarget(join(proc, 'self/ns/net'));
-  const found = namesIn(proc).flatMap((pid) => {
-    const source = join(proc, pid);
-    const [program = '', ...args] = /^\d+$/.test(pid) ? commandOf(source) : [];
+  const found = processFolders(proc).flatMap((source) => {
+    const [program = '', ...args] = commandOf(source);
     if (!isEtcdProgram(program) || !startsMember(args)) return [];
     const network = linkTarget(join(source, 'ns/net'));
     const isIsolated = network !== undefined && ownNetwork !== undefined && network !== ownNetwork;
     return attempt('process', source, () => [ofProcess(source, root)]).map((each) => ({
       ...each,
-      pid,
+      pid: basename(source),
       unit: unitOf(source),
       isIsolated,
       isFallback: isIsolated || each.distribution === 'process',

@@ -2,17 +2,18 @@
 import {
   formatJson,
   formatMs,
+  groupBy,
   isConnectedThroughKubectl,
   type JsonObject,
   kubectl,
   shellQuote,
   shellWord,
+  timeInName,
 } from '../../../../base/index.ts';
 import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';
-import { counted, groupBy, listSome, MAX_NAMED } from '../../lists.ts';
-import { timeInName } from '../../times.ts';
+import { counted, listSome, MAX_NAMED } from '../../lists.ts';
 
 /** Even a healthy deletion can take minutes, for example while a cloud provider removes a load balancer. */
 const STUCK_AFTER_MS = 5 * 60_000;

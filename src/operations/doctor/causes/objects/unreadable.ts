@@ -1,12 +1,11 @@
 /** Findings about values that the API server cannot read. One such value makes every list of its resource fail. */
-import { etcdctl, kubectl, rawText } from '../../../../base/index.ts';
+import { etcdctl, groupBy, kubectl, rawText, timeInName } from '../../../../base/index.ts';
 import { commandLine } from './namespaces.ts';
 import { isCompacted } from '../../../../client/pages.ts';
 import type { Detection } from '../../cause.ts';
 import type { Survey, Suspect } from '../../evidence/objects.ts';
-import { counted, groupBy, listSome, MAX_NAMED } from '../../lists.ts';
+import { counted, listSome, MAX_NAMED } from '../../lists.ts';
 import type { Values } from '../../report.ts';
-import { timeInName } from '../../times.ts';
 
 /** How many earlier versions of a key are searched for a readable version. */
 const MAX_VERSIONS = 20;

@@ -1,9 +1,10 @@
 /** Compares the node's addresses with the addresses in the member's settings and in the member list. */
 import { isIP } from 'node:net';
+import { isLoopback, isWildcard } from '../../../../base/member-urls.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified } from '../facts.ts';
-import { addressOf, haveSameItems, hostOf, isLoopback, isWildcard, withOtherScheme } from '../urls.ts';
+import { addressOf, haveSameItems, hostOf, withOtherScheme } from '../urls.ts';
 import type { MemberSettings, NodeNetwork } from './local-node.ts';
 import { listOf } from './settings.ts';
 import { type Situation, situations } from './situation.ts';

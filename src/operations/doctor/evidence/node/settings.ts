@@ -1,5 +1,6 @@
 /** Reads a member's settings with etcd's defaults. */
-import { addressOf, isWildcard } from '../urls.ts';
+import { isWildcard } from '../../../../base/member-urls.ts';
+import { addressOf } from '../urls.ts';
 import type { MemberSettings, PairFiles } from './local-node.ts';
 
 const DEFAULTS: Readonly<Record<string, string>> = {
