@@ -1,4 +1,4 @@
-import { printable } from '../../base/index.ts';
+import { groupBy, printable } from '../../base/index.ts';
 import {
   type CheckResult,
   type DoctorReport,
@@ -64,17 +64,13 @@ const kindOf = ({ check, level, code }: FindingGroup): string => `${check} ${lev
 
 /** Replaces the findings of one kind after the first few with their number. */
 function summarised(groups: readonly FindingGroup[]): FindingGroup[] {
-  const totals = new Map<string, number>();
-  const ranks = groups.map((group) => {
-    const rank = totals.get(kindOf(group)) ?? 0;
-    totals.set(kindOf(group), rank + 1);
-    return rank;
-  });
-  return groups.flatMap((group, at) => {
-    const [rank = 0, count] = [ranks[at], (totals.get(kindOf(group)) ?? 0) - MAX_SHOWN];
-    if (rank < MAX_SHOWN || count === 1) return group;
+  const byKind = groupBy(groups, kindOf);
+  return groups.flatMap((group) => {
+    const ofKind = byKind.get(kindOf(group)) ?? [group];
+    const count = ofKind.length - MAX_SHOWN;
+    if (count <= 1 || ofKind.slice(0, MAX_SHOWN).includes(group)) return group;
     const text = `${count} more findings have the code ${group.code}; --write-out=json lists all of them`;
-    return rank === MAX_SHOWN ? { ...group, members: [], text, fix: undefined, count } : [];
+    return group === ofKind[MAX_SHOWN] ? { ...group, members: [], text, fix: undefined, count } : [];
   });
 }
 

@@ -4,7 +4,9 @@
  */
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
-import { type DataDirPaths, isSnapFileName, type MemberRecord } from '../../storage/schema/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
+import { toInfo } from '../../server/member/offline.ts';
+import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
 import { logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
@@ -31,7 +33,7 @@ export function readStoredIdentity(
 }
 
 interface StoredMembers {
-  readonly members: readonly MemberRecord[];
+  readonly members: readonly Member[];
   readonly isRemoved: boolean;
   /** Whether the member has applied only the cluster's bootstrap entries. */
   readonly isBlank: boolean;
@@ -56,7 +58,7 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
   });
   const own = members.find(({ id }) => id === memberId);
   return {
-    members,
+    members: members.map(toInfo),
     isRemoved: own === undefined && (wasRemoved || logged.pendingRemovals.includes(memberId)),
     lastIndex: logged.lastIndex,
     isBlank: hasDatabase && index <= BigInt(members.length) && !own?.clientUrls.length,

@@ -59,14 +59,10 @@ export async function diagnose(facts: Facts, options: DoctorOptions, startMs: nu
 }
 
 /** Judges only the logs of `deps.records`, and contacts no cluster. The report has no overview. */
-export async function diagnoseLog(
-  deps: DoctorDependencies,
-  { isStrict }: DoctorOptions,
-  startMs: number,
-): Promise<DoctorReport> {
-  const examined = await examine(factsWithoutCluster(deps), ['log']);
-  const isOk = examined.results.every((result) => passes(result, isStrict));
-  return { ...examined, isOk, tookMs: performance.now() - startMs };
+export async function diagnoseLog(deps: DoctorDependencies, options: DoctorOptions, startMs: number) {
+  const onlyLog = { checks: ['log'], isStrict: options.isStrict } as const;
+  const { overview: _, ...report } = await diagnose(factsWithoutCluster(deps), onlyLog, startMs);
+  return report;
 }
 
 /** The report of a run that failed before it had the settings for a connection, so that there is no evidence at all. */
@@ -128,7 +124,8 @@ async function run(facts: Facts, check: CheckName): Promise<CheckRun> {
       ),
   );
   const found = Promise.all(detecting).then((all) => distinct(all.flat()));
-  const observations = await orError(() => observe(facts, check, async () => (await found).length > 0));
+  const hasFindings = found.then(({ length }) => length > 0);
+  const observations = await orError(() => observe(facts, check, hasFindings));
   return { check, found: await found, observations: distinct([...observations, ...errors]) };
 }
 

@@ -45,6 +45,9 @@ export interface UpgradeRequest {
  */
 const HEALTH_CHECKS = ['members', 'leader', 'alarms', 'versions', 'lag'] as const;
 
+/** The members that answer, and the means to ask them more. */
+type Cluster = DoctorDependencies & { readonly facts: Facts; readonly members: readonly MemberMetrics[] };
+
 /** Assesses the upgrade of a cluster that `doctor` has examined. The returned report is ok only if both pass. */
 export async function checkUpgrade(
   deps: DoctorDependencies,
@@ -55,14 +58,15 @@ export async function checkUpgrade(
   if (facts.listError !== undefined)
     return { report, upgrade: upgradeWithoutAnswer('a login needs a leader', request.target) };
   const members = await facts.metrics();
+  const cluster = { ...deps, facts, members };
   const [clusterVersion, isAuthEnabled, obstacles, live] = await Promise.all([
-    readClusterVersion(deps, members),
-    readAuth(deps, members),
+    readClusterVersion(cluster),
+    readAuth(cluster),
     healthObstacles(facts, report),
-    Promise.all(members.map((member) => readMember(deps, facts, member, request))),
+    Promise.all(members.map((member) => readMember(cluster, member, request))),
   ]);
   const size = facts.members.length + ((await facts.hiddenPeers())?.length ?? 1);
-  const all = withLocal(members, live, request.local);
+  const all = withLocal(cluster, live, request.local);
   const upgrade = assessUpgrade({ clusterVersion, isAuthEnabled, size, members: all, obstacles }, request.target);
   return { report: { ...report, isOk: report.isOk && hasPassed(upgrade, request.isStrict) }, upgrade };
 }
@@ -70,21 +74,19 @@ export async function checkUpgrade(
 export const upgradeWithoutAnswer = (error: string, target: string): UpgradeReport =>
   assessUpgrade({ clusterVersion: { error }, isAuthEnabled: { error }, size: 0, members: [], obstacles: [] }, target);
 
+const notChecked = (why: string): Obstacle => ({ level: 'unknown', code: 'not-checked', text: `not checked: ${why}` });
+
 /** The health checks affect the upgrade verdict even if `--only` or `--skip` has left them out of the report. */
 async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obstacle[]> {
   const health = await examine(facts, HEALTH_CHECKS);
   const findings = [...health.findings, ...report.findings.filter(({ check }) => check === 'hash')];
   const failure = findings.find(({ level, code }) => level === 'fail' || code === 'downgrade-in-progress');
   const unasked = (await facts.states()).filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
-  const obstacles: Obstacle[] = unasked.map((member) => ({
-    level: 'unknown',
-    code: 'not-checked',
-    member,
-    text: 'not checked: its etcd version is unknown, because it could not be queried',
-  }));
+  const withoutVersion = notChecked('its etcd version is unknown, because it could not be queried');
+  const obstacles: Obstacle[] = unasked.map((member) => ({ ...withoutVersion, member }));
   if (facts.isBehindProxy && (await facts.hiddenPeers())?.length !== 0) {
     const fix = "give the members' own addresses as --endpoints=URLS";
-    obstacles.push({ level: 'unknown', code: 'not-checked', text: 'not checked: the members behind the proxy', fix });
+    obstacles.push({ ...notChecked('the members behind the proxy'), fix });
   }
   const { member, text, fix } = failure ?? findings.find(({ level }) => level === 'unknown') ?? {};
   if (text === undefined || (failure === undefined && obstacles.length > 0)) return obstacles;
@@ -107,11 +109,8 @@ interface Page {
  * Fetches an HTTP page from a member's client URL. If `--listen-client-http-urls` has moved HTTP away from the client
  * URL, tries the metrics URL. Returns undefined if neither URL answers.
  */
-async function readPage(
-  { inspector, access }: DoctorDependencies,
-  { state, metrics }: MemberMetrics,
-  path: string,
-): Promise<Page | undefined> {
+async function readPage(cluster: Cluster, { state, metrics }: MemberMetrics, path: string): Promise<Page | undefined> {
+  const { inspector, access } = cluster;
   const get = (url: string, at: string) => inspector.page(url, at, access.requestTimeoutMs).catch(() => undefined);
   for (const url of new Set([state.endpoint, ...(metrics.error === undefined ? [metrics.url] : [])])) {
     // Check /version first. A metrics-only port answers 404 to every other path, which would look like a disabled API.
@@ -126,29 +125,25 @@ async function readPage(
 const isText = (json: JsonValue | undefined): json is string => typeof json === 'string';
 
 /** Returns the lowest cluster version that any member reports. */
-async function readClusterVersion(
-  deps: DoctorDependencies,
-  members: readonly MemberMetrics[],
-): Promise<string | Unread> {
+async function readClusterVersion(cluster: Cluster): Promise<string | Unread> {
   const read = async (member: MemberMetrics): Promise<JsonValue | undefined> =>
-    valueAt((await readPage(deps, member, '/version'))?.json, 'etcdcluster') ??
+    valueAt((await readPage(cluster, member, '/version'))?.json, 'etcdcluster') ??
     member.metrics.samples
       ?.find(({ name, value }) => name === 'etcd_cluster_version' && value === 1)
       ?.labels.get('cluster_version');
-  const versions = (await Promise.all(members.map(read))).filter(isText).filter((text) => /^\d+\.\d+/.test(text));
+  const versions = (await Promise.all(cluster.members.map(read)))
+    .filter(isText)
+    .filter((text) => /^\d+\.\d+/.test(text));
   const [lowest] = versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const error = "no member reports it; add --metrics-urls=URL with a member's --listen-metrics-urls";
-  return lowest ?? (await askClusterVersion(deps, members)) ?? { error };
+  return lowest ?? (await askClusterVersion(cluster)) ?? { error };
 }
 
 /**
  * If HTTP is unavailable, find the cluster version by asking etcd to validate downgrades. Validation changes nothing,
  * and succeeds for exactly one target version.
  */
-async function askClusterVersion(
-  { access }: DoctorDependencies,
-  members: readonly MemberMetrics[],
-): Promise<string | undefined> {
+async function askClusterVersion({ access, members }: Cluster): Promise<string | undefined> {
   const state = members.find((member) => supports(member.state.status.version, 'downgrade'))?.state;
   if (state === undefined) return undefined;
   const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
@@ -166,7 +161,7 @@ async function askClusterVersion(
  * etcd 3.4 has no AuthStatus request. Instead, log in without a name: the error shows whether authentication is
  * enabled.
  */
-async function readAuth({ access }: DoctorDependencies, members: readonly MemberMetrics[]): Promise<boolean | Unread> {
+async function readAuth({ access, members }: Cluster): Promise<boolean | Unread> {
   const old = members.find(({ state }) => !supports(state.status.version, 'authStatus'));
   if (old === undefined) return false;
   const { auth } = await import('../../protocol/wire/services/auth.ts');
@@ -177,18 +172,17 @@ async function readAuth({ access }: DoctorDependencies, members: readonly Member
   return failedWith(answer, 'auth-disabled') ? false : { error: messageOf(answer) };
 }
 
-async function readMember(
-  deps: DoctorDependencies,
-  facts: Facts,
-  member: MemberMetrics,
-  { readCommandLine }: UpgradeRequest,
-): Promise<MemberFacts> {
+async function readMember(cluster: Cluster, member: MemberMetrics, request: UpgradeRequest): Promise<MemberFacts> {
   const { state } = member;
   const known = { name: memberName(state.member), version: state.status.version };
-  if (await isShared(facts, state)) return known;
-  const [v2, vars] = await Promise.all(['/v2/keys/', '/debug/vars'].map((path) => readPage(deps, member, path)));
+  if (await isShared(cluster.facts, state)) return known;
+  const [v2, vars] = await Promise.all(['/v2/keys/', '/debug/vars'].map((path) => readPage(cluster, member, path)));
   const words = valueAt(vars?.json, 'cmdline');
-  return { ...known, v2Api: v2 && v2ApiOf(v2), ...(Array.isArray(words) && readCommandLine(words.filter(isText))) };
+  return {
+    ...known,
+    v2Api: v2 && v2ApiOf(v2),
+    ...(Array.isArray(words) && request.readCommandLine(words.filter(isText))),
+  };
 }
 
 /**
@@ -207,11 +201,7 @@ function v2ApiOf({ url, status, json }: Page): V2Api | undefined {
 }
 
 /** Adds the facts that were read from this host's files to the member that runs on this host. */
-function withLocal(
-  members: readonly MemberMetrics[],
-  live: readonly MemberFacts[],
-  local: LocalMember | undefined,
-): readonly MemberFacts[] {
+function withLocal({ members }: Cluster, live: MemberFacts[], local: LocalMember | undefined): MemberFacts[] {
   if (local === undefined) return live;
   const { name, stored, ...ofNode } = local;
   const at = members.findIndex(({ state: { member, status } }) =>

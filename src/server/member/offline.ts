@@ -12,6 +12,7 @@ import { Quota } from './requests/quota.ts';
 import { State } from './state.ts';
 
 export { decodeRequest, isStoreRequest } from './apply/store-request.ts';
+export { toInfo } from './membership/record.ts';
 export { applyMemberChange, customPathsOf, emptyRoster, pathsOf, rosterOf } from './membership/stored-members.ts';
 
 /** The minimum lease TTL with etcd's default election timeout. A server raises TTLs to its own minimum when it starts. */

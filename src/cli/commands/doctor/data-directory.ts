@@ -55,15 +55,7 @@ export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirec
     readList: () =>
       (list ??= checked(() => {
         const memberId = readStoredIdentity(nodeFiles, paths)?.memberId ?? 0n;
-        const { members, ...state } = readStoredMembers(nodeFiles, paths, memberId);
-        const listed = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => ({
-          ID: id,
-          name,
-          peerURLs: [...peerUrls],
-          clientURLs: [...clientUrls],
-          isLearner,
-        }));
-        return { kind: 'list', members: listed, ...state };
+        return { kind: 'list', ...readStoredMembers(nodeFiles, paths, memberId) };
       })),
     // These two drop the error for an unreadable file, because `read` and `readList` report such files.
     databaseGap: () => attempt(() => permitted(() => findDatabaseGap(nodeFiles, paths))),

@@ -81,6 +81,9 @@ async function withGivenLog(context: Context, { logs, skip }: Options): Promise<
   return async () => ((await found?.()) ?? []).flatMap((own) => (isUsable ? { ...own, log, sources } : [own, given]));
 }
 
+const readEncryption = async (path: string) =>
+  (await import('../../command-parts/values/encryption-config.ts')).readEncryptionConfig(path);
+
 async function runOnLog(context: Context, options: Options): Promise<number> {
   const startMs = performance.now();
   const given = await (await import('./given-log.ts')).givenRecords(context.io, options.logs);
@@ -108,12 +111,7 @@ async function run(context: Context, options: Options): Promise<number> {
     inspector: createInspector(client),
     node: local && (await import('./local-node.ts')).localNode(local, client, access.requestTimeoutMs),
     records: await withGivenLog(context, options),
-    encryption:
-      options.encryptionConfig === ''
-        ? undefined
-        : await (await import('../../command-parts/values/encryption-config.ts')).readEncryptionConfig(
-            options.encryptionConfig,
-          ),
+    encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
   };
   progress.show('checking the members');
   const facts = await gatherFacts(deps);
@@ -137,14 +135,12 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
   const isNamed = report.findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
-  const details = isNamed
-    ? explanationLines(
-        failure.explanations.map(({ endpoint, cause }) => ({ cause, ...(endpoint !== undefined && { endpoint }) })),
-      )
-    : [
-        ...failure.lines(),
-        ...(failure.obstacle === 'connection' ? [`hint: if etcd has stopped: ${findOutWhyDown()}`] : []),
-      ];
+  const causes = failure.explanations.map(({ endpoint, cause }) => ({
+    cause,
+    ...(endpoint !== undefined && { endpoint }),
+  }));
+  const ifStopped = failure.obstacle === 'connection' ? [`hint: if etcd has stopped: ${findOutWhyDown()}`] : [];
+  const details = isNamed ? explanationLines(causes) : [...failure.lines(), ...ifStopped];
   return new CliError(ExitCode.BadConnection, failure.message, { details, cause: failure });
 }
 

@@ -9,6 +9,7 @@ import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import { accessProblem } from '../../../offline/snapshot/index.ts';
 import {
   type AccessProblem,
+  createFolderCommand,
   dialingPair,
   type LocalNode,
   type MemberSettings,
@@ -170,6 +171,7 @@ function writeProblem({ user, running }: LocalMember, definition: MemberDefiniti
   // The parent folder is checked only outside containers, and only if its name contains "etcd". The suggested fix must
   // never give etcd's user a shared folder such as /var/lib.
   const parent = dirname(dataDir);
+  const owner = user.name ?? String(user.uid);
   const isOnNode = kind !== 'pod' && running === undefined;
   const parents = isOnNode && basename(parent).includes('etcd') ? [parent] : [];
   return ifReadable(() => {
@@ -177,9 +179,6 @@ function writeProblem({ user, running }: LocalMember, definition: MemberDefiniti
     if (problem !== undefined) return { text: problem.message, fix: problem.command };
     const above = isOnNode && statOf(dataDir) === undefined ? statOf(parent) : undefined;
     if (above === undefined || above.uid === user.uid || (above.mode & 0o022) !== 0) return undefined;
-    return {
-      text: `${userText(user)} cannot create ${dataDir}`,
-      fix: systemCommand('install', '-d', '-m', '700', '-o', user.name ?? String(user.uid), dataDir),
-    };
+    return { text: `${userText(user)} cannot create ${dataDir}`, fix: createFolderCommand(dataDir, owner) };
   });
 }

@@ -43,16 +43,11 @@ export function startOrRemove({ members }: Facts, member: Member, canChangeList:
  * Returns the steps that make a member on another host join again without its current data. A member that has run
  * before must be replaced, because it cannot come back under its old ID without its log.
  */
-export function rejoinThere(
-  { node }: Facts,
-  members: readonly Member[],
-  member: Member,
-  canChangeList: boolean,
-): string {
+export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, mayReplace: boolean): string {
   if (node?.advice.rejoin !== undefined) return `on its host: ${node.advice.rejoin}`;
   const clear = 'on its host, stop etcd and move its data directory away';
   if (!hasStarted(member)) return `${clear}. Then start etcd with ${joinFlags(members, member)}`;
-  return canChangeList
+  return mayReplace
     ? `${clear}. Then run this command, and start etcd with the settings that it prints: ${replaceCommand(member)}`
     : `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
 }

@@ -32,17 +32,13 @@ function withoutUnit({ flag, value = '' }: Setting): string | undefined {
   return factor ? String(Math.round(Number(number) * factor)) : undefined;
 }
 
+export const createFolderCommand = (path: string, owner: string | undefined): string =>
+  systemCommand('install', '-d', '-m', '700', ...(owner ? ['-o', owner] : []), path);
+
 /** Returns undefined for a mistake with which etcd starts. */
 export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refusal | undefined {
   if (mistake.kind === 'missing-folder') {
-    const install = systemCommand(
-      'install',
-      '-d',
-      '-m',
-      '700',
-      ...(mistake.owner ? ['-o', mistake.owner] : []),
-      mistake.path,
-    );
+    const install = createFolderCommand(mistake.path, mistake.owner);
     return {
       text: `its WorkingDirectory ${mistake.folder} does not exist, so systemd fails with "status=200/CHDIR"`,
       fix: `if that folder is on a disk that is not mounted, mount the disk; otherwise run \`${install}\``,

@@ -14,12 +14,12 @@ export const dataNotWritable = failure('data-not-writable', {
   explains: ['member-stopped'],
   node: forEach(situations, ({ node, isRunning }) => {
     const problem = node.writeProblem();
-    return (
-      problem && {
-        text: `${problem.text}, so ${isRunning ? 'its next start fails' : 'etcd does not start'}`,
-        fix: isRunning ? problem.fix : `run \`${problem.fix}\`; then ${node.advice.start}`,
-      }
-    );
+    if (problem === undefined) return false;
+    if (isRunning) return { text: `${problem.text}, so its next start fails`, fix: problem.fix };
+    return {
+      text: `${problem.text}, so etcd does not start`,
+      fix: `run \`${problem.fix}\`; then ${node.advice.start}`,
+    };
   }),
 });
 

@@ -13,12 +13,8 @@ import { type Situation, situations } from '../evidence/node/situation.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;
-  return (
-    refused.length > 0 && {
-      text,
-      fix: inTurn(...refused.map(({ fix }) => fix), node.advice.reload, isRunning ? undefined : node.advice.start),
-    }
-  );
+  const steps = [...refused.map(({ fix }) => fix), node.advice.reload, isRunning ? undefined : node.advice.start];
+  return refused.length > 0 && { text, fix: inTurn(...steps) };
 }
 
 /** The running process shows that etcd accepts the settings that it has, so only other settings can be refused. */
@@ -44,10 +40,8 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
   const all = situation === undefined || situation.node.isGenerated ? [] : situation.node.refusedSettings;
   const since = all.find((each) => each.flag === flag)?.since;
   if (situation === undefined || since === undefined) return undefined;
-  const found = refusals(
-    { ...situation, isRunning: false },
-    all.filter((each) => stepsAhead(each, since) <= 0),
-  );
+  const refused = all.filter((each) => stepsAhead(each, since) <= 0);
+  const found = refusals({ ...situation, isRunning: false }, refused);
   return listed(found).map((each) => ({ ...each, subject: situation.subject }));
 }
 

@@ -4,10 +4,8 @@ import { type Detections, failure, forEach, warning, when } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
 import { levelOf } from '../evidence/latency.ts';
-import { LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidence/progress.ts';
+import { type Gap, LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidence/progress.ts';
 import { isSameSubject, memberName } from '../evidence/subject.ts';
-
-type Gap = Awaited<ReturnType<typeof revisionGaps>>[number];
 
 const DIFFERENT_DATA_FIX =
   'save a snapshot of each member; then remove the member that differs from the majority, and add it again without data';

@@ -168,22 +168,18 @@ export const memberNotServing = failure('member-not-serving', {
   learners: forEach(learnerConditions, notServing),
 });
 
-const SEE_LEADER = 'see the "leader" check';
+const LEADERLESS = { text: 'is running, but has no leader', fix: 'see the "leader" check' };
 
 const waiting = (member: MemberCondition): Detection => ({
+  ...LEADERLESS,
   level: levelFor(member),
   text: waits(member),
-  fix: SEE_LEADER,
 });
 
 export const memberWithoutLeader = failure('member-without-leader', {
   summary: 'A member runs, but has no leader.',
   members: [
-    forEach(
-      voterStates,
-      (state) =>
-        isLeaderless(state) && { text: 'is running, but has no leader', fix: SEE_LEADER, values: idOf(state.member) },
-    ),
+    forEach(voterStates, (state) => isLeaderless(state) && { ...LEADERLESS, values: idOf(state.member) }),
     when(voterConditions, 'waits-for-quorum', waiting),
   ],
   learners: when(learnerConditions, 'waits-for-quorum', waiting),

@@ -108,14 +108,10 @@ export const memberCutOff = failure('member-cut-off', {
 export const readFailed = failure('read-failed', {
   summary: 'A voter reports a leader, but fails a linearizable read.',
   leader: async (facts) =>
-    (await facts.reads()).map(
-      ({ member, error }) =>
-        error !== undefined && {
-          subject: member,
-          text: `reports a leader, but cannot serve a linearizable read: ${error}`,
-          fix: `see the "lag" and "alarms" checks; ${PEER_FIX}`,
-        },
-    ),
+    (await facts.reads()).map(({ member: subject, error }) => {
+      const text = `reports a leader, but cannot serve a linearizable read: ${error}`;
+      return error !== undefined && { subject, text, fix: `see the "lag" and "alarms" checks; ${PEER_FIX}` };
+    }),
 });
 
 /**
@@ -189,10 +185,7 @@ export const evenVoters = warning('even-voters', {
     const count = facts.isBehindProxy ? 0 : votersOf(facts).length;
     if (count === 0 || count % 2 === 1) return false;
     const text = `${count} voting members tolerate the loss of ${count / 2 - 1}, the same as a cluster of ${count - 1}`;
-    return {
-      text,
-      fix: 'use an odd number of voting members: add one, or remove one',
-      values: { voting_members: count },
-    };
+    const fix = 'use an odd number of voting members: add one, or remove one';
+    return { text, fix, values: { voting_members: count } };
   },
 });

@@ -10,6 +10,8 @@ import { sinceStart } from '../times.ts';
 
 const DISK_FIX = 'give etcd a disk (SSD) of its own, and restart it there';
 const CPU_FIX = 'give etcd more CPU: raise or remove its CPU limit, or move other work off its host';
+const NETWORK_FIX =
+  'check the network between these two members with ping, and their --heartbeat-interval. If ping is fast, one of them is short of CPU, which delays these probes too';
 const explains = ['slow-requests', 'frequent-elections', 'member-lagging'] as const;
 
 function tooSlow(latency: Latency | undefined, what: string, fix: string): Detections {
@@ -27,15 +29,13 @@ export const slowWalFsync = warning('slow-wal-fsync', {
   explains,
   disk: [
     forEach(disks, (disk) => tooSlow(disk.syncs, DISK_PARTS.syncs, diskFix(disk))),
-    forEach(
-      disks,
-      ({ recent }) =>
-        recent && {
-          text: `${recent.slow} of its latest ${recent.count} syncs took longer than ${recent.aboveMs}ms (${recent.goodMs}ms is good)`,
-          fix: `its disk used to be faster: stop any other program that is using the disk, or ${DISK_FIX}`,
-          values: { slow: recent.slow, count: recent.count },
-        },
-    ),
+    forEach(disks, ({ recent }) => {
+      if (recent === undefined) return false;
+      const { slow, count, aboveMs, goodMs } = recent;
+      const text = `${slow} of its latest ${count} syncs took longer than ${aboveMs}ms (${goodMs}ms is good)`;
+      const fix = `its disk used to be faster: stop any other program that is using the disk, or ${DISK_FIX}`;
+      return { text, fix, values: { slow, count } };
+    }),
   ],
 });
 
@@ -51,14 +51,11 @@ export const diskStalls = warning('disk-stalls', {
   disk: forEach(disks, (disk) => {
     // One stall of the disk delays both the write-ahead log and the database, so only one of them is reported.
     const stalls = disk.stalls.find(({ areFrequent }) => areFrequent);
+    if (stalls === undefined) return false;
     const fix = `${FIND_STALLS}, and stop the program that used the disk at those times, such as a backup; or ${DISK_FIX}`;
-    return (
-      stalls && {
-        text: `${stallsText(stalls, disk.hours)}; a stall causes timeouts, elections and lost leases`,
-        fix: diskFix(disk, fix),
-        values: { stalls: stalls.count, longest_above_ms: stalls.longestAboveMs, count: stalls.total },
-      }
-    );
+    const text = `${stallsText(stalls, disk.hours)}; a stall causes timeouts, elections and lost leases`;
+    const values = { stalls: stalls.count, longest_above_ms: stalls.longestAboveMs, count: stalls.total };
+    return { text, fix: diskFix(disk, fix), values };
   }),
 });
 
@@ -66,11 +63,7 @@ export const slowNetwork = warning('slow-network', {
   summary: 'Most round trips to a peer take over 50 ms, or 1% take over 200 ms. Ten times as long is a failure.',
   explains,
   network: forEach(roundTrips, ({ peer, latency }) =>
-    tooSlow(
-      latency,
-      `the round trips to ${memberName(peer)}`,
-      'check the network between these two members with ping, and their --heartbeat-interval. If ping is fast, one of them is short of CPU, which delays these probes too',
-    ),
+    tooSlow(latency, `the round trips to ${memberName(peer)}`, NETWORK_FIX),
   ),
 });
 

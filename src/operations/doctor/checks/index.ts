@@ -52,15 +52,10 @@ export const checks: Readonly<Record<CheckName, Check>> = {
   objects: { observe: objects, keepsFigures: true, isDefault: () => false },
 };
 
-export async function observe(
-  facts: Facts,
-  name: CheckName,
-  hasFindings: () => Promise<boolean>,
-): Promise<Observation[]> {
-  const { needsEveryMember, needsList, decidesWithoutList } = checks[name];
-  if (checks[name].needsNoCluster) return [...(await checks[name].observe(facts))];
-  if (facts.listError !== undefined)
-    return decidesWithoutList && (await hasFindings()) ? [] : [withoutMemberList(facts.listError, name)];
+export async function observe(facts: Facts, name: CheckName, hasFindings: Promise<boolean>): Promise<Observation[]> {
+  const { needsEveryMember, needsList, decidesWithoutList, needsNoCluster } = checks[name];
+  if (facts.listError !== undefined && !needsNoCluster)
+    return decidesWithoutList && (await hasFindings) ? [] : [withoutMemberList(facts.listError, name)];
   const observed = [...(await checks[name].observe(facts))];
   if (needsEveryMember) observed.push(...(await facts.states()).flatMap(notChecked));
   if (!facts.isBehindProxy) return observed;

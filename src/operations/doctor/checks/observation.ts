@@ -56,21 +56,12 @@ export const measured = (values: Values, subject?: Subject, load: number = 0): O
   load,
 });
 
-export const unknown = (code: keyof typeof GAPS, text: string, subject?: Subject, fix?: string): Observation => ({
-  level: 'unknown',
-  code,
-  subject,
-  text,
-  fix,
-});
+const remark =
+  <Level, Code>(level: Level) =>
+  (code: Code, text: string, subject?: Subject, fix?: string) => ({ level, code, subject, text, fix });
 
-export const skipped = (code: keyof typeof SKIPS, text: string, subject?: Subject, fix?: string): Observation => ({
-  level: 'skipped',
-  code,
-  subject,
-  text,
-  fix,
-});
+export const unknown = remark<'unknown', keyof typeof GAPS>('unknown');
+export const skipped = remark<'skipped', keyof typeof SKIPS>('skipped');
 
 /**
  * Reports a member that could not be queried. A member that was never started is not reported, as it has nothing to
@@ -80,16 +71,17 @@ export function notChecked(state: KnownMember): Observation[] {
   const { member, problem, error, connection, defragmentation } = state;
   if (problem === undefined || problem === 'not-started') return [];
   const skip = (code: keyof typeof SKIPS, text: string, fix?: string) => [skipped(code, text, member, fix)];
-  const gap = (code: keyof typeof GAPS, why: string, fix?: string) => [
-    unknown(code, `not checked: ${why}`, member, fix),
-  ];
-  if (defragmentation === 'alone') return gap('not-checked', 'it is being defragmented');
+  const gap = (why: string) => [unknown('not-checked', `not checked: ${why}`, member)];
+  if (defragmentation === 'alone') return gap('it is being defragmented');
   if (defragmentation) return skip('defragmenting', 'is being defragmented, and answers again when that has finished');
   if (isOutOfReach(state))
     return skip('out-of-reach', `cannot be reached from here, but is connected to ${connection?.witness}`, REACH_FIX);
-  if (problem === 'denied') return gap('permission-denied', error.message, 'run doctor as a user with the role root');
-  if (problem === 'unreachable') return gap('not-checked', 'it does not answer');
-  return gap('not-checked', problem === 'no-leader' ? 'a login needs a leader' : error.message);
+  if (problem === 'denied')
+    return [
+      unknown('permission-denied', `not checked: ${error.message}`, member, 'run doctor as a user with the role root'),
+    ];
+  if (problem === 'unreachable') return gap('it does not answer');
+  return gap(problem === 'no-leader' ? 'a login needs a leader' : error.message);
 }
 
 /**

@@ -3,44 +3,39 @@
  * request, and from etcd 3.6 on a member that is being defragmented does not answer it.
  */
 import { withoutScheme } from '../../../base/member-urls.ts';
+import { filterAsync } from '../lists.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
-import { isFromLearner, type MetricsDependencies } from '../../cluster/index.ts';
+import { isFromLearner, type MetricsDependencies, readDebugVars } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
 import { isDefragmenting, isUnanswered } from './metrics.ts';
 import type { LocalNode } from './node/local-node.ts';
 import { listOf } from './node/settings.ts';
 import { usualPeerUrls } from './urls.ts';
 
+type Dependencies = MetricsDependencies & { readonly node?: LocalNode | undefined };
+
 /**
  * @param error the reason why the endpoints have not returned the member list
- * @param commandLineAt reads the command line that the member at an endpoint publishes
  * @returns access with the same endpoints, whose main client leads to other voters. Undefined if none are found.
  */
-export async function findDetour(
-  deps: MetricsDependencies & { readonly node?: LocalNode | undefined },
-  error: unknown,
-  commandLineAt: (endpoint: string) => Promise<readonly string[]>,
-): Promise<ClusterAccess | undefined> {
+export async function findDetour(deps: Dependencies, error: unknown): Promise<ClusterAccess | undefined> {
   const { access, inspector, node } = deps;
   if (!(error instanceof ClientError)) return undefined;
-  const areBlocked = await Promise.all(
-    access.endpoints.map(async (each) => isFromLearner(error) || (isUnanswered(error) && isDefragmenting(deps, each))),
+  const blocked = await filterAsync(
+    access.endpoints,
+    async (each) => isFromLearner(error) || (isUnanswered(error) && isDefragmenting(deps, each)),
   );
-  const blocked = access.endpoints.filter((_, at) => areBlocked[at]);
   const [first] = blocked;
   if (first === undefined) return undefined;
   const votersAtPeerPort = async (): Promise<string[]> => {
     const own = node ? listOf(node.process ?? node.settings, 'initial-advertise-peer-urls') : [];
-    const published = / --?initial-advertise-peer-urls[= ](\S+)/
-      .exec((await commandLineAt(first)).join(' '))?.[1]
-      ?.split(',');
+    const { commandLine } = await readDebugVars(deps, first);
+    const published = / --?initial-advertise-peer-urls[= ](\S+)/.exec(commandLine.join(' '))?.[1]?.split(',');
     const lists = await Promise.all([
       ...own.map(async (url) => node?.askPeer(url)),
       ...(published ?? usualPeerUrls(first)).map((url) => inspector.peer(url, access.requestTimeoutMs)),
     ]);
-    const [members = []] = lists.flatMap((list) =>
-      typeof list === 'object' && 'members' in list ? [list.members] : [],
-    );
+    const members = lists.find((list) => typeof list === 'object' && 'members' in list)?.members ?? [];
     const urls = members.flatMap(({ isLearner, clientURLs }) => (isLearner ? [] : clientURLs));
     return urls.filter((url) => !blocked.map(withoutScheme).includes(withoutScheme(url)));
   };

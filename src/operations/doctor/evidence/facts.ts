@@ -159,7 +159,7 @@ export async function gatherFacts(deps: DoctorDependencies): Promise<Facts> {
     const { directory, states } = await surveyBehindProxy(deps.access);
     return collectFacts(deps, directory, states);
   } catch (error) {
-    const access = await findDetour(deps, error, async (url) => (await readDebugVars(deps, url)).commandLine);
+    const access = await findDetour(deps, error);
     const listed = access && (await knownMembers(access).catch(() => undefined));
     if (access && listed) return collectFacts({ ...deps, access }, listed);
     const listError = error instanceof Error ? error : new Error(messageOf(error));
@@ -216,7 +216,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     ),
     states: memoize(async () => withDefragmentations(deps, await withConnections(deps, await survey(), metrics))),
     reads: memoize(async () =>
-      askEach(answeringVoters(await survey()).filter(followsLeader), ({ client }) =>
+      askEach(answeringVoters(await survey()).filter(followsLeader), (client) =>
         readLinearizable(client, access.freshBounds()),
       ),
     ),
@@ -240,7 +240,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     files: memoize(() => inspector.certificateFiles()),
     statusOf: ({ client }) => readStatus(client, access.freshBounds()),
     hashes: async (revision) =>
-      askEach(await answering(), ({ client }) => client.maintenance.hashKV({ revision }, access.freshBounds())),
+      askEach(await answering(), (client) => client.maintenance.hashKV({ revision }, access.freshBounds())),
     objects: memoize(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
   };
 }
@@ -261,10 +261,8 @@ export async function hasQuorumIn(facts: Facts): Promise<boolean> {
 export const answeringVoters = (states: readonly MemberState[]): AnsweringMember[] =>
   states.filter(isAnswering).filter(({ member }) => !member.isLearner);
 
-const askEach = <Value>(
-  states: readonly AnsweringMember[],
-  ask: (state: AnsweringMember) => Promise<Value>,
-): Promise<Answer<Value>[]> => Promise.all(states.map((state) => answerOf(state.member, ask(state))));
+const askEach = <Value>(states: readonly AnsweringMember[], ask: (client: Client) => Promise<Value>) =>
+  Promise.all(states.map(({ member, client }) => answerOf(member, ask(client))));
 
 export const answerOf = <Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> =>
   asked.then(

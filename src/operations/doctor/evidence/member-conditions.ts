@@ -22,7 +22,8 @@ type Outcome =
   /** `down` is confirmed by another member. `down-or-hidden` is seen through a tunnel or a balancer. */
   | { readonly kind: 'down' | 'down-or-hidden' | 'unreachable' };
 
-type Diagnosis = Outcome & {
+/** What the ports of a member show, after its status could not be read. */
+interface Symptoms {
   readonly values: Values;
   readonly error: ClientError;
   readonly peer: AnswerAt;
@@ -31,9 +32,9 @@ type Diagnosis = Outcome & {
   /** Without a quorum, the member list cannot be changed. */
   readonly hasQuorum: boolean;
   readonly isIndirect: boolean;
-};
+}
 
-export type MemberCondition = MemberItem & Diagnosis;
+export type MemberCondition = MemberItem & Symptoms & Outcome;
 
 export const isLeaderless = ({ status, problem }: KnownMember): boolean =>
   status?.leader === 0n || problem === 'no-leader';
@@ -48,7 +49,7 @@ export const isUnasked = (state: KnownMember): boolean =>
 export const voterConditions = classified(voterStates, diagnose);
 export const learnerConditions = classified(learnerStates, diagnose);
 
-async function diagnose(state: KnownMember, facts: Facts): Promise<Diagnosis[]> {
+async function diagnose(state: KnownMember, facts: Facts): Promise<(Symptoms & Outcome)[]> {
   const { member, endpoint, error } = state;
   if (error === undefined || followsLeader(state) || isLeaderless(state) || isUnasked(state)) return [];
   const hasQuorum = !facts.isBehindProxy && (await hasQuorumIn(facts));
@@ -59,33 +60,24 @@ async function diagnose(state: KnownMember, facts: Facts): Promise<Diagnosis[]> 
     isDirect ? facts.peer(endpoint) : undefined,
   ]);
   const failure = atClientUrl && failureOf(atClientUrl);
-  const running = await runningOutcome(facts, state, peer, hasQuorum);
-  const outcome = member.isLearner ? ofLearner(state, running) : ofVoter(state, error, running, isIndirect);
-  return [{ ...outcome, values: idOf(member), error, peer, failure, hasQuorum, isIndirect }];
+  const symptoms = { values: idOf(member), error, peer, failure, hasQuorum, isIndirect };
+  const running = await runningOutcome(facts, state, symptoms);
+  return [{ ...symptoms, ...(member.isLearner ? ofLearner(state, running) : ofVoter(state, symptoms, running)) }];
 }
 
-async function runningOutcome(
-  facts: Facts,
-  { endpoint, error }: KnownMember,
-  peer: AnswerAt,
-  hasQuorum: boolean,
-): Promise<Running | undefined> {
+async function runningOutcome(facts: Facts, state: KnownMember, symptoms: Symptoms): Promise<Running | undefined> {
+  const [{ endpoint }, { error, peer, hasQuorum }] = [state, symptoms];
   if (peer.kind === 'etcd' && peer.clusterId !== facts.clusterId) return { kind: 'in-other-cluster', cluster: peer };
   if (!showsRunningMember(peer)) return undefined;
   if (peer.kind === 'locked' && endpoint === undefined) return { kind: 'locked' };
   const atClientUrl = endpoint === undefined ? 'hangs' : (await facts.peer(endpoint)).kind;
   // The client port answers HTTP requests, but the request for the status, which needs the database, got no answer.
-  if (atClientUrl === 'other-service' && error !== undefined && isUnanswered(error)) return { kind: 'busy' };
+  if (atClientUrl === 'other-service' && isUnanswered(error)) return { kind: 'busy' };
   if (atClientUrl !== 'hangs') return { kind: 'client-port-closed' };
   return { kind: hasQuorum ? 'stalled' : 'waits-for-quorum' };
 }
 
-function ofVoter(
-  { problem, connection }: KnownMember,
-  error: ClientError,
-  running: Running | undefined,
-  isIndirect: boolean,
-): Outcome {
+function ofVoter({ problem, connection }: KnownMember, { error, isIndirect }: Symptoms, running?: Running): Outcome {
   if (error.obstacle === 'certificate') return { kind: 'certificate-refused' };
   // etcd loads its certificate and key for each handshake, and sends the TLS alert "internal error" if it cannot load
   // them. These words come from the TLS library.

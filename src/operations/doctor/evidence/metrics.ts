@@ -19,10 +19,7 @@ export interface MemberMetrics {
  * Members behind the same balancer are read one at a time. With parallel requests, a round-robin balancer could miss a
  * member in every attempt.
  */
-export function readMetricsOfEach(
-  deps: MetricsDependencies,
-  states: readonly AnsweringMember[],
-): Promise<MemberMetrics[]> {
+export function readMetricsOfEach(deps: MetricsDependencies, states: AnsweringMember[]): Promise<MemberMetrics[]> {
   const previous = new Map<string, Promise<unknown>>();
   return Promise.all(
     states.map(async (state) => {

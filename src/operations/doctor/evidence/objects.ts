@@ -38,23 +38,6 @@ export interface Leftover {
   readonly deleteAtMs: number;
 }
 
-export interface Survey {
-  /** The number of keys that belong to the API server. */
-  readonly objects: number;
-  readonly suspects: readonly Suspect[];
-  /** The number of Secrets for each `provider:key`. Unencrypted Secrets are counted under `identity`. */
-  readonly secrets: ReadonlyMap<string, number>;
-  /** The numbers of values that only the API server can decrypt. */
-  readonly notDecrypted: { readonly kms: number; readonly ofOtherServers: number; readonly others: number };
-  /** The Namespace objects by name. A namespace whose value cannot be read is an empty object. */
-  readonly namespaces: ReadonlyMap<string, JsonObject>;
-  /** The leftover objects, by the name of their namespace. */
-  readonly leftovers: ReadonlyMap<string, readonly Leftover[]>;
-  readonly apiServices: readonly JsonObject[];
-  readonly check: Checker;
-  readonly store: Store;
-}
-
 type Checker = Awaited<ReturnType<typeof readabilityChecker>>;
 
 /** Returns undefined if etcd holds no Kubernetes objects. @throws ClientError without a quorum, OperationError */
@@ -79,11 +62,7 @@ async function surveyObjects(store: Store, encryption: EncryptionConfig | undefi
   return openShift ?? own;
 }
 
-async function surveyRoots(
-  store: Store,
-  roots: readonly string[],
-  encryption: EncryptionConfig | undefined,
-): Promise<Survey | undefined> {
+async function surveyRoots(store: Store, roots: readonly string[], encryption: EncryptionConfig | undefined) {
   async function* under(path: string, keysOnly = false): AsyncGenerator<[KeyValue, RegistryKey]> {
     for (const root of roots) {
       const request = { ...prefixRange(utf8Encode(root + path)), revision: store.revision, keys_only: keysOnly };
@@ -95,12 +74,11 @@ async function surveyRoots(
   }
   const customResources = new Set<string>();
   for await (const [, { name }] of under(definitionsPath, true)) customResources.add(name);
-  const tally = new Tally(await readabilityChecker(encryption, customResources), customResources);
+  const survey = new Survey(store, await readabilityChecker(encryption, customResources), customResources);
   // Read the namespaces first, because other objects are remembered only if their namespace is terminating or missing.
-  for await (const [kv, place] of under('namespaces/')) tally.add(kv, place);
-  for await (const [kv, place] of under('')) if (place.kind !== 'namespaces') tally.add(kv, place);
-  const survey = tally.result();
-  return survey && { ...survey, store };
+  for await (const [kv, place] of under('namespaces/')) survey.add(kv, place);
+  for await (const [kv, place] of under('')) if (place.kind !== 'namespaces') survey.add(kv, place);
+  return survey.finish();
 }
 
 function placeOf(key: string, root: string): RegistryKey | undefined {
@@ -109,55 +87,62 @@ function placeOf(key: string, root: string): RegistryKey | undefined {
   return place?.kind === 'services' && !key.startsWith(`${root}services/specs/`) ? undefined : place;
 }
 
-class Tally {
-  readonly #check: Checker;
+export class Survey {
+  /** The number of keys that belong to the API server. */
+  objects = 0;
+  suspects: Suspect[] = [];
+  /** The number of Secrets for each `provider:key`. Unencrypted Secrets are counted under `identity`. */
+  readonly secrets = new Map<string, number>();
+  /** The numbers of values that only the API server can decrypt. */
+  readonly notDecrypted = { kms: 0, ofOtherServers: 0, others: 0 };
+  /** The Namespace objects by name. A namespace whose value cannot be read is an empty object. */
+  readonly namespaces = new Map<string, JsonObject>();
+  /** The leftover objects, by the name of their namespace. */
+  readonly leftovers = new Map<string, Leftover[]>();
+  readonly apiServices: JsonObject[] = [];
+  readonly store: Store;
+  readonly check: Checker;
   readonly #customResources: ReadonlySet<string>;
   /** The resources that have at least one value in a format of the API server. */
   readonly #storedResources = new Set<string>();
-  readonly #suspects: Suspect[] = [];
-  readonly #secrets = new Map<string, number>();
-  readonly #notDecrypted = { kms: 0, ofOtherServers: 0, others: 0 };
-  readonly #namespaces = new Map<string, JsonObject>();
-  readonly #leftovers = new Map<string, Leftover[]>();
-  readonly #apiServices: JsonObject[] = [];
-  #objects = 0;
 
-  constructor(check: Checker, customResources: ReadonlySet<string>) {
-    this.#check = check;
+  constructor(store: Store, check: Checker, customResources: ReadonlySet<string>) {
+    this.store = store;
+    this.check = check;
     this.#customResources = customResources;
   }
 
   add({ key, value, mod_revision: modRevision }: KeyValue, place: RegistryKey): void {
     const resource = place.kind;
-    const readability = this.#check(key, value, resource);
+    const readability = this.check(key, value, resource);
     const { state, encryptedBy } = readability;
     const object = readability.state === 'readable' ? readability.object : undefined;
-    if (resource === 'namespaces') this.#namespaces.set(place.name, object ?? {});
-    if (readability.state === 'not-decrypted' && readability.isOfOtherServer) this.#notDecrypted.ofOtherServers++;
-    else if (state === 'not-decrypted') this.#notDecrypted[encryptedBy?.provider === 'kms' ? 'kms' : 'others']++;
-    else if (state !== 'readable') this.#suspects.push({ key: Buffer.from(key), resource, modRevision, readability });
+    if (resource === 'namespaces') this.namespaces.set(place.name, object ?? {});
+    if (readability.state === 'not-decrypted' && readability.isOfOtherServer) this.notDecrypted.ofOtherServers++;
+    else if (state === 'not-decrypted') this.notDecrypted[encryptedBy?.provider === 'kms' ? 'kms' : 'others']++;
+    else if (state !== 'readable') this.suspects.push({ key: Buffer.from(key), resource, modRevision, readability });
     if (state === 'foreign' || !isKubernetes(value)) return;
-    this.#objects++;
+    this.objects++;
     this.#storedResources.add(resource);
     if (resource === 'secrets') {
       const provider = encryptedBy === undefined ? 'identity' : `${encryptedBy.provider}:${encryptedBy.key}`;
-      this.#secrets.set(provider, (this.#secrets.get(provider) ?? 0) + 1);
+      this.secrets.set(provider, (this.secrets.get(provider) ?? 0) + 1);
     }
-    if (resource === 'apiservices.apiregistration.k8s.io' && object !== undefined) this.#apiServices.push(object);
+    if (resource === 'apiservices.apiregistration.k8s.io' && object !== undefined) this.apiServices.push(object);
     this.#noteLeftover(place, object);
   }
 
   #noteLeftover({ kind: resource, namespace, name }: RegistryKey, object: JsonObject | undefined): void {
     // Kubernetes Events expire by themselves, so they are never reported as left over.
     if (namespace === undefined || resource === 'events') return;
-    const owner = this.#namespaces.get(namespace);
+    const owner = this.namespaces.get(namespace);
     if (owner !== undefined && textAt(owner, 'metadata', 'deletionTimestamp') === '') return;
     // Confirm the namespace from the object's metadata. The key alone can mislead: with an --etcd-prefix such as
     // /registry/tenant, another part of the key would be taken for the namespace.
     if (object === undefined ? !this.#isDeclared(resource) : textAt(object, 'metadata', 'namespace') !== namespace)
       return;
-    const leftovers = this.#leftovers.get(namespace) ?? [];
-    this.#leftovers.set(namespace, leftovers);
+    const leftovers = this.leftovers.get(namespace) ?? [];
+    this.leftovers.set(namespace, leftovers);
     leftovers.push({
       resource,
       name,
@@ -171,28 +156,22 @@ class Tally {
     return builtInGroupOf(resource) !== undefined || this.#customResources.has(resource);
   }
 
-  result(): Omit<Survey, 'store'> | undefined {
-    if (this.#objects === 0) return undefined;
+  /** Returns undefined if no value belongs to the API server. */
+  finish(): this | undefined {
+    if (this.objects === 0) return undefined;
     // Other programs keep keys under /registry/ too, so an unrecognised value is suspect only under a resource of the
     // API server.
     const hasNamespaces = this.#storedResources.has('namespaces');
-    const suspects = this.#suspects.filter(
+    this.suspects = this.suspects.filter(
       ({ resource, readability }) =>
         readability.state !== 'foreign' ||
         this.#storedResources.has(resource) ||
         (hasNamespaces && this.#isDeclared(resource)),
     );
-    return {
-      objects: this.#objects + suspects.filter(({ readability }) => readability.state === 'foreign').length,
-      suspects,
-      secrets: this.#secrets,
-      notDecrypted: this.#notDecrypted,
-      namespaces: this.#namespaces,
-      // If this etcd stores no Namespace objects at all, do not report objects whose namespace is missing. Such an etcd
-      // holds only some resources (--etcd-servers-overrides), or serves an extension API server.
-      leftovers: hasNamespaces ? this.#leftovers : new Map(),
-      apiServices: this.#apiServices,
-      check: this.#check,
-    };
+    this.objects += this.suspects.filter(({ readability }) => readability.state === 'foreign').length;
+    // If this etcd stores no Namespace objects at all, do not report objects whose namespace is missing. Such an etcd
+    // holds only some resources (--etcd-servers-overrides), or serves an extension API server.
+    if (!hasNamespaces) this.leftovers.clear();
+    return this;
   }
 }

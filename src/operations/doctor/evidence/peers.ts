@@ -4,7 +4,7 @@ import type { ConnectFailure, PeerAnswer } from '../../../client/inspect/index.t
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering } from '../../cluster/index.ts';
 import { flatMapAsync } from '../lists.ts';
-import { derived, type Facts } from './facts.ts';
+import { answeringStates, classified, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
 import { addressOf, hostOf, isLocalhost, usualPeerUrls, withBothSchemes } from './urls.ts';
 
@@ -35,36 +35,33 @@ const isDirect = ({ member, endpoint }: AnsweringMember): boolean => member.clie
 
 const isHere = (state: AnsweringMember): boolean => isLocalhost(state.endpoint) && isDirect(state);
 
-type PeerUrlFault = { readonly subject: Member } & (
+type PeerUrlFault =
   | { readonly kind: 'listens-elsewhere'; readonly actualUrl: string }
-  | { readonly kind: 'unreachable'; readonly answer: AnswerAt; readonly hasLeader: boolean }
-);
+  | { readonly kind: 'unreachable'; readonly answer: AnswerAt; readonly hasLeader: boolean };
 
 /** The members that serve clients, but not at the peer URLs that the member list has for them. */
-export const peerUrlFaults = derived(async (facts) => {
-  const states = facts.isBehindProxy ? [] : (await facts.states()).filter(isAnswering);
-  return (await Promise.all(states.map((state) => peerUrlFault(facts, state)))).flatMap((fault) => fault ?? []);
-});
+export const peerUrlFaults = classified(answeringStates, peerUrlFault);
 
 /**
  * A member with a wrong peer URL may keep working, because it opens its own connections to the other members. But it
  * cannot receive a snapshot, and two such members cannot talk to each other. A firewall may hide a correct peer URL
  * from this client, so a URL that does not answer counts only if there is other evidence.
  */
-async function peerUrlFault(facts: Facts, state: AnsweringMember): Promise<PeerUrlFault | undefined> {
+async function peerUrlFault(state: AnsweringMember, facts: Facts): Promise<PeerUrlFault[]> {
+  if (facts.isBehindProxy) return [];
   const { member } = state;
   const answer = await askMember(facts, member);
-  if (answer.kind === 'locked' || (answer.kind === 'etcd' && answer.clusterId === facts.clusterId)) return undefined;
+  if (answer.kind === 'locked' || (answer.kind === 'etcd' && answer.clusterId === facts.clusterId)) return [];
   const isDialled = isDialledByOthers(member, await facts.metrics());
-  if (isDialled === true) return undefined;
+  if (isDialled === true) return [];
   const isRefused = answer.kind !== 'unknown' && answer.kind !== 'hangs';
   const isAtLocalhost = member.peerURLs.length > 0 && member.peerURLs.every(isLocalhost);
-  if (isDialled === undefined && !(isDirect(state) && (isRefused || isAtLocalhost))) return undefined;
+  if (isDialled === undefined && !(isDirect(state) && (isRefused || isAtLocalhost))) return [];
   const actualUrl = await actualPeerUrl(facts, state);
-  if (actualUrl !== undefined) return { kind: 'listens-elsewhere', subject: member, actualUrl };
+  if (actualUrl !== undefined) return [{ kind: 'listens-elsewhere', actualUrl }];
   const hasLeader = followsLeader(state);
   const isConfirmed = isDialled === false || (isRefused && !hasLeader);
-  return isConfirmed && isDirect(state) ? { kind: 'unreachable', subject: member, answer, hasLeader } : undefined;
+  return isConfirmed && isDirect(state) ? [{ kind: 'unreachable', answer, hasLeader }] : [];
 }
 
 /**

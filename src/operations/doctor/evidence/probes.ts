@@ -11,26 +11,8 @@ import {
   requestFailure,
   sleep,
 } from '../../cluster/index.ts';
-import { explainGrowth, type Growth } from '../../growth/index.ts';
+import { explainGrowth } from '../../growth/index.ts';
 import { memoize } from '../memoize.ts';
-
-export interface SampledLease {
-  readonly grantedTtlSeconds: number;
-  readonly hasKeys: boolean;
-}
-
-export interface Probes {
-  /** The member's metrics after another half second, or undefined if they cannot be read again. */
-  laterMetrics(state: AnsweringMember): Promise<readonly Sample[] | undefined>;
-  /** The share of the time in which the member's process does not run, from 0 to 1. */
-  pausedShare(state: AnsweringMember): Promise<number>;
-  /** Whether the member answers a read with "invalid auth token", even after a new login. */
-  refusesToken(state: AnsweringMember): Promise<boolean>;
-  growth(state: AnsweringMember, samples: readonly Sample[]): Promise<Growth>;
-  leaseIds(state: AnsweringMember): Promise<readonly bigint[]>;
-  /** Reads the given leases, and leaves out the leases that have expired meanwhile. */
-  leases(state: AnsweringMember, ids: readonly bigint[]): Promise<readonly SampledLease[]>;
-}
 
 /** A member that is paused for at least this share of the time is short of CPU. */
 export const STARVED_SHARE = 0.4;
@@ -39,27 +21,34 @@ const OBSERVATION_MS = 500;
 const PAUSE_MS = 30;
 const PING_GAP_MS = 5;
 
-export function createProbes(deps: MetricsDependencies): Probes {
+export type Probes = ReturnType<typeof createProbes>;
+
+export function createProbes(deps: MetricsDependencies) {
   const { access } = deps;
   return {
+    /** The member's metrics after another half second, or undefined if they cannot be read again. */
     laterMetrics: oncePerMember(async (state) => {
       await sleep(OBSERVATION_MS, access.freshBounds().signal);
       return (await findMetrics(deps, state)).samples;
     }),
+    /** The share of the time in which the member's process does not run, from 0 to 1. */
     pausedShare: oncePerMember(async (state) => {
       const share = await measurePauses(deps, state);
       // One lost network packet also looks like a pause of the process, so a second measurement must confirm the
       // pauses.
       return share < STARVED_SHARE ? share : Math.min(share, await measurePauses(deps, state));
     }),
-    refusesToken: async ({ client }) => {
+    /** Whether the member answers a read with "invalid auth token", even after a new login. */
+    refusesToken: async ({ client }: AnsweringMember): Promise<boolean> => {
       const request = { key: Buffer.from('health'), count_only: true };
       const answer = await client.kv.range(request, access.freshBounds()).catch(requestFailure);
       return answer instanceof ClientError && failedWith(answer, 'invalid-token');
     },
     growth: oncePerMember((state, samples: readonly Sample[]) => explainGrowth(deps, state, samples, new Date())),
-    leaseIds: async ({ client }) => (await client.lease.leaseLeases(access.freshBounds())).leases.map(({ ID }) => ID),
-    leases: async ({ client }, ids) => {
+    leaseIds: async ({ client }: AnsweringMember): Promise<readonly bigint[]> =>
+      (await client.lease.leaseLeases(access.freshBounds())).leases.map(({ ID }) => ID),
+    /** Reads the given leases, and leaves out the leases that have expired meanwhile. */
+    leases: async ({ client }: AnsweringMember, ids: readonly bigint[]) => {
       const asked = ids.map((ID) => client.lease.leaseTimeToLive({ ID, keys: true }, access.freshBounds()));
       return (await Promise.all(asked))
         .filter(({ TTL }) => TTL >= 0n)

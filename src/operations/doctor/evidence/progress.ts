@@ -1,7 +1,7 @@
 /** How far each member has applied the log, and whether the same log has led to the same revision. */
 import { Deadline } from '../../../base/index.ts';
-import { type AnsweringMember, isAnswering, type MemberStatus, sleep } from '../../cluster/index.ts';
-import { answeringVoters, derived, type Facts } from './facts.ts';
+import { type AnsweringMember, type MemberStatus, sleep } from '../../cluster/index.ts';
+import { answeringStates, answeringVoters, classified, type Facts } from './facts.ts';
 import { isExcused } from './reach.ts';
 
 /** Thresholds for how many log entries a member is behind. etcd refuses requests when it is 5,000 entries behind. */
@@ -25,49 +25,44 @@ export async function leaderApplied(facts: Facts): Promise<bigint | undefined> {
 }
 
 /** The number of entries by which each voter is behind the leader. It is undefined for a voter without a leader. */
-export const lags = derived(async (facts) => {
+export const lags = classified(answeringStates, async (state, facts): Promise<{ lag: number | undefined }[]> => {
+  const { member, status } = state;
   const reached = await leaderApplied(facts);
-  if (reached === undefined) return [];
-  const found = answeringVoters(await facts.states()).map(async (state) => {
-    const { member: subject, status } = state;
-    if (status.leader === 0n) return { subject, lag: undefined };
-    // Under load, the member may only seem behind because the leader answered later. So ask the member again, now that
-    // the leader has answered.
-    const isClose = reached - status.raftAppliedIndex < LAG_LIMITS.warn;
-    const { raftAppliedIndex } = isClose ? status : await facts.statusOf(state);
-    return { subject, lag: Math.max(0, Number(reached - raftAppliedIndex)) };
-  });
-  return Promise.all(found);
+  if (reached === undefined || member.isLearner) return [];
+  if (status.leader === 0n) return [{ lag: undefined }];
+  // Under load, the member may only seem behind because the leader answered later. So ask the member again, now that
+  // the leader has answered.
+  const isClose = reached - status.raftAppliedIndex < LAG_LIMITS.warn;
+  const { raftAppliedIndex } = isClose ? status : await facts.statusOf(state);
+  return [{ lag: Math.max(0, Number(reached - raftAppliedIndex)) }];
 });
 
 export const revisionOf = ({ header }: MemberStatus): bigint => header?.revision ?? 0n;
+
+export type Gap = { readonly kind: 'same-log' | 'behind'; readonly revision: bigint; readonly newest: AnsweringMember };
 
 /**
  * The members that do not reach the highest revision. A member that has applied the same log and still has a lower
  * revision has different data. A hash comparison can miss this, because all members may have the same data up to that
  * lower revision.
  */
-export const revisionGaps = derived(async (facts) => {
-  const states = (await facts.states()).filter(isAnswering);
-  const [newest] = states.toSorted((a, b) => Number(revisionOf(b.status) - revisionOf(a.status)));
-  return newest ? (await Promise.all(states.map((state) => compare(facts, state, newest)))).flat() : [];
-});
-
-async function compare(facts: Facts, state: AnsweringMember, newest: AnsweringMember) {
+export const revisionGaps = classified(answeringStates, async (state, facts): Promise<Gap[]> => {
+  const states = await answeringStates(facts);
+  const [newest = state] = states.toSorted((a, b) => Number(revisionOf(b.status) - revisionOf(a.status)));
   const deadline = Deadline.after(CATCH_UP_MS);
   let { status } = state;
   let hasApplied = false;
   while (revisionOf(status) < revisionOf(newest.status)) {
-    const gap = { subject: state.member, revision: revisionOf(status), newest };
-    if (hasApplied) return [{ ...gap, kind: 'same-log' as const }];
+    const gap = { revision: revisionOf(status), newest };
+    if (hasApplied) return [{ ...gap, kind: 'same-log' }];
     // etcd builds a status by reading the revision first and the applied index second. So the revision in this status
     // may be older than the applied index, and only the next status can prove a difference.
     hasApplied = status.raftAppliedIndex >= newest.status.raftIndex;
     if (!hasApplied) {
-      if (deadline.hasPassed || status.leader === 0n) return [{ ...gap, kind: 'behind' as const }];
+      if (deadline.hasPassed || status.leader === 0n) return [{ ...gap, kind: 'behind' }];
       await sleep(POLL_MS);
     }
     status = await facts.statusOf(state);
   }
   return [];
-}
+});

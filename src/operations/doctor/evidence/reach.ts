@@ -45,10 +45,7 @@ export function isRouteIndirect(states: readonly MemberState[]): boolean {
 }
 
 /** Marks the members that do not answer because they are being defragmented. */
-export function withDefragmentations(
-  deps: MetricsDependencies,
-  states: readonly KnownMember[],
-): Promise<KnownMember[]> {
+export function withDefragmentations(deps: MetricsDependencies, states: readonly KnownMember[]) {
   const othersServe = states.some((state) => !state.member.isLearner && followsLeader(state));
   return Promise.all(
     states.map(async (state): Promise<KnownMember> => {
@@ -96,11 +93,8 @@ export function bestWitness(all: readonly MemberMetrics[]): (Witness & { readonl
  * if the user named it as an endpoint.
  * @param isPinned whether this client trusts only one member's auto-TLS certificate, which no other member can present
  */
-function mayBeOutOfReach(
-  { member, problem, error }: MemberState,
-  endpoints: readonly string[],
-  isPinned: boolean,
-): boolean {
+function mayBeOutOfReach(state: MemberState, endpoints: readonly string[], isPinned: boolean): boolean {
+  const { member, problem, error } = state;
   if (problem === 'other-member' || problem === 'other-cluster') return true;
   if (problem !== 'unreachable') return false;
   if (error.obstacle !== 'connection' && !(isPinned && error.obstacle === 'certificate')) return false;

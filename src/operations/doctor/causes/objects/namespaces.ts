@@ -183,11 +183,8 @@ function idleController(namespace: JsonObject, objects: readonly Leftover[]): Ob
   const content = objects.length === 0 ? 'it is empty' : `it still has ${namesOf(objects)}`;
   if (failures.length > 0) {
     const text = `${content}, and the namespace controller reports: ${failures.join('; ')}`;
-    return {
-      text,
-      advice: 'remove the cause of that error, such as a webhook that is down or an unreadable object',
-      commands: [],
-    };
+    const advice = 'remove the cause of that error, such as a webhook that is down or an unreadable object';
+    return { text, advice, commands: [] };
   }
   const advice =
     "start kube-controller-manager, which deletes namespaces, or read its log. Do not delete the namespace's key, because its objects would stay behind";

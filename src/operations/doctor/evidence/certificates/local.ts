@@ -55,19 +55,21 @@ export const localRoles = derived(async (facts) => {
   return { node, peers, checked, inProcess: node.process ? rolesOf(node, node.process, known) : [] };
 });
 
+type Local = NonNullable<Awaited<ReturnType<typeof localRoles>>>;
+
 export const certificateFiles = derived(async (facts) => {
   const local = await localRoles(facts);
   if (local === undefined) return [];
-  const { node, checked, inProcess, peers } = local;
+  const { node, checked } = local;
   const has = (part: Role['part']): boolean => checked.some(({ role }) => role.part === part);
   const authorityFiles = [
     has('etcd-server') ? authorityFileOf(node.settings, '') : undefined,
     has('etcd-peer') ? authorityFileOf(node.settings, 'peer-') : undefined,
   ];
   const trials = await Promise.all([
-    ...checked.map((each) => compareWithProcess(each, inProcess, facts, node)),
-    ...checked.map((each) => tryAtMember(each, facts, node)),
-    tryAtPeers(checked, peers.others, facts, node),
+    ...checked.map((each) => compareWithProcess(each, local, facts)),
+    ...checked.map((each) => tryAtMember(each, local, facts)),
+    tryAtPeers(local, facts),
   ]);
   const all: (FileFact | Trial)[] = [
     ...checked.flatMap(({ found }) => found),
@@ -87,9 +89,8 @@ const isSound = ({ found }: CheckedRole, now: Date): boolean =>
  */
 async function compareWithProcess(
   { role, chain }: CheckedRole,
-  inProcess: readonly Role[],
+  { node, inProcess }: Local,
   facts: Facts,
-  node: LocalNode,
 ): Promise<Trial[]> {
   if (chain === undefined || !role.isOfMember || node.isStopped) return [];
   const processFile = inProcess.find(({ name }) => name === role.name)?.cert;
@@ -103,7 +104,7 @@ async function compareWithProcess(
  * Finds client certificates that the running member refuses although its CA file now accepts them. etcd reads the CA
  * file only when it starts.
  */
-async function tryAtMember(checked: CheckedRole, { now }: Facts, node: LocalNode): Promise<Trial[]> {
+async function tryAtMember(checked: CheckedRole, { node }: Local, { now }: Facts): Promise<Trial[]> {
   const { role, chain } = checked;
   const [verifier] = role.verifiers;
   if (role.isOfMember || !chain || !verifier || !isSound(checked, now)) return [];
@@ -116,14 +117,14 @@ async function tryAtMember(checked: CheckedRole, { now }: Facts, node: LocalNode
  * Finds the other members that refuse this member's peer certificate. It connects to them with the certificate, because
  * only they know which authorities they trust.
  */
-async function tryAtPeers(checked: readonly CheckedRole[], peers: readonly string[], facts: Facts, node: LocalNode) {
+async function tryAtPeers({ node, checked, peers }: Local, facts: Facts): Promise<Trial[]> {
   const cert = dialingPair(node.settings)?.cert;
   const dialing = checked.findLast(({ role }) => role.cert === cert && role.isOfMember);
   if (dialing?.chain === undefined || !isSound(dialing, facts.now)) return [];
   const tried = { role: dialing.role, leaf: dialing.chain[0] };
   // Skip URLs that did not serve a certificate earlier, because a second connection would just time out too.
   const shown = await shownCertificates(facts);
-  const asked = peers.filter((url) => shown.some((each) => each.url === url));
+  const asked = peers.others.filter((url) => shown.some((each) => each.url === url));
   return flatMapAsync(asked, async (url): Promise<Trial[]> => {
     const reception = await node.tryCertificate(url, tried.role);
     if (reception === 'closed') return compareSourceAddress(tried, url, node);

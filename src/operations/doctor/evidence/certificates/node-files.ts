@@ -19,12 +19,7 @@ type Loaded<Value> =
   | { readonly value: Value; readonly fault?: undefined }
   | { readonly value?: undefined; readonly fault: Unloaded };
 
-function load<Value>(
-  node: LocalNode,
-  path: string,
-  role: Role | undefined,
-  parse: (pem: Uint8Array) => Value,
-): Loaded<Value> {
+function load<Value>(node: LocalNode, path: string, parse: (pem: Uint8Array) => Value, role?: Role): Loaded<Value> {
   try {
     return { value: parse(node.readFile(path)) };
   } catch (error) {
@@ -34,23 +29,22 @@ function load<Value>(
   }
 }
 
-export const loadCertificates = (node: LocalNode, path: string, role?: Role): Loaded<Chain> =>
-  load(node, path, role, (pem) => {
-    const [first, ...rest] = certificatesOf(pem);
-    if (first === undefined) throw new Error('it has no certificate in PEM format');
-    return [first, ...rest];
-  });
+function parseChain(pem: Uint8Array): Chain {
+  const [first, ...rest] = certificatesOf(pem);
+  if (first === undefined) throw new Error('it has no certificate in PEM format');
+  return [first, ...rest];
+}
 
-/** Returns whether the key belongs to the certificate. */
-const loadKey = (node: LocalNode, role: Role, leaf: X509Certificate): Loaded<boolean> =>
-  load(node, role.key, role, (pem) => {
-    try {
-      // Pass an empty passphrase, or OpenSSL would prompt for a passphrase on the terminal.
-      return leaf.checkPrivateKey(createPrivateKey({ key: standardKey(pem), passphrase: '' }));
-    } catch (cause) {
-      throw new Error('it has no unencrypted private key in PEM format', { cause });
-    }
-  });
+export const loadCertificates = (node: LocalNode, path: string): Loaded<Chain> => load(node, path, parseChain);
+
+function isKeyOf(leaf: X509Certificate, pem: Uint8Array): boolean {
+  try {
+    // Pass an empty passphrase, or OpenSSL would prompt for a passphrase on the terminal.
+    return leaf.checkPrivateKey(createPrivateKey({ key: standardKey(pem), passphrase: '' }));
+  } catch (cause) {
+    throw new Error('it has no unencrypted private key in PEM format', { cause });
+  }
+}
 
 export interface OfRole {
   readonly role: Role;
@@ -88,11 +82,11 @@ export interface CheckedRole {
 }
 
 export function checkRole(role: Role, node: LocalNode): CheckedRole {
-  const { value: chain, fault } = loadCertificates(node, role.cert, role);
+  const { value: chain, fault } = load(node, role.cert, parseChain, role);
   if (chain === undefined) return { role, chain, found: [fault] };
   const [leaf] = chain;
   const found: FileFact[] = [{ kind: 'dated', certificate: leaf, path: role.cert, role }];
-  const key = loadKey(node, role, leaf);
+  const key = load(node, role.key, (pem) => isKeyOf(leaf, pem), role);
   if (!key.value) found.push(key.fault ?? { kind: 'key-mismatch', role, leaf });
   // etcd reads the certificate and the key at each handshake. If root has renewed them and etcd's user cannot read the
   // new files, a running member breaks.

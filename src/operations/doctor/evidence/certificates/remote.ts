@@ -16,21 +16,16 @@ import { loadCertificates } from './node-files.ts';
 import { authorityFileOf } from './roles.ts';
 import { chainOf, partOf, type Shown, shownCertificates } from './served.ts';
 
-type Authorities = readonly X509Certificate[];
+type Trusted = { readonly authorities: readonly X509Certificate[] };
 
 type ServedFact =
   | { readonly kind: 'dated' | 'lacks-server-auth' | 'wrong-host' }
-  | { readonly kind: 'refused-here'; readonly authorities: Authorities }
+  | ({ readonly kind: 'refused-here' } & Trusted)
   /** `isCertain` is false if the member may have a separate certificate for its own connections. */
   | { readonly kind: 'lacks-client-auth'; readonly isCertain: boolean }
   /** The member on this node will refuse the certificate, unless doctor has missed an intermediate certificate. */
-  | {
-      readonly kind: 'foreign';
-      readonly caFile: string;
-      readonly authorities: Authorities;
-      readonly isCertain: boolean;
-    }
-  | { readonly kind: 'odd-authority'; readonly others: readonly Shown[]; readonly authorities: Authorities };
+  | ({ readonly kind: 'foreign'; readonly caFile: string; readonly isCertain: boolean } & Trusted)
+  | ({ readonly kind: 'odd-authority'; readonly others: readonly Shown[] } & Trusted);
 
 export const servedCertificates = classified(shownCertificates, judge);
 
@@ -57,7 +52,7 @@ async function judge(shown: Shown, facts: Facts): Promise<ServedFact[]> {
     return isForeign ? [...found, { kind: 'refused-here', authorities }] : found;
   }
   const peers = (await shownCertificates(facts)).filter((each) => each.use === 'peer');
-  const ofAuthority = (facts.node && verifyAsNode(shown, facts.node)) ?? oddAuthority(shown, peers, authorities);
+  const ofAuthority = (facts.node && verifyAsNode(shown, facts.node)) ?? oddAuthority(shown, peers, { authorities });
   return [...found, ...(await clientUse(shown, peers, facts)), ...ofAuthority];
 }
 
@@ -101,7 +96,7 @@ async function usesItAsClientCertificate({ state }: Shown, facts: Facts): Promis
  * Finds a peer certificate whose authority differs from the other members' authority.
  * @param authorities the authorities that this client trusts, which may differ from the authorities for peers
  */
-function oddAuthority(shown: Shown, peers: readonly Shown[], authorities: Authorities): ServedFact[] {
+function oddAuthority(shown: Shown, peers: readonly Shown[], { authorities }: Trusted): ServedFact[] {
   const authorityOf = (each: Shown): string | undefined => {
     const chain = chainOf(each);
     return pathToAuthority(chain, authorities) === undefined ? chain.at(-1)?.issuer : 'trusted';

@@ -66,13 +66,13 @@ export function ownServers({ servers }: ApiServer, settings: MemberSettings): st
 }
 
 export function rolesOf(node: LocalNode, settings: MemberSettings, known: Circumstances): Role[] {
-  return [
-    ...(usesTls(settings, 'listen-client-urls')
-      ? [...serverRoles(node, settings, known), ...clientRoles(node, settings, known)]
-      : []),
-    ...(usesTls(settings, 'listen-peer-urls') ? peerRoles(settings, known) : []),
-  ];
+  const forPeers = usesTls(settings, 'listen-peer-urls') ? peerRoles(settings, known) : [];
+  if (!usesTls(settings, 'listen-client-urls')) return forPeers;
+  return [...serverRoles(node, settings, known), ...clientRoles(node, settings, known), ...forPeers];
 }
+
+/** The defaults for a client certificate that etcd itself presents. */
+const OF_MEMBER = { isOfMember: true, verifiers: [], hosts: [] };
 
 function serverRoles({ apiServer }: LocalNode, settings: MemberSettings, known: Circumstances): Role[] {
   const pair = pairOf(settings, '');
@@ -93,7 +93,7 @@ function serverRoles({ apiServer }: LocalNode, settings: MemberSettings, known: 
     hosts: [...hostsIn(listOf(settings, 'advertise-client-urls'), 'client-url'), ...hostsIn(servers, 'etcd-servers')],
   };
   if (gatewayPair === undefined) return [server];
-  return [server, { ...gatewayPair, name: 'gateway', isOfMember: true, uses: gatewayUses, verifiers: [], hosts: [] }];
+  return [server, { ...gatewayPair, ...OF_MEMBER, name: 'gateway', uses: gatewayUses }];
 }
 
 function clientRoles({ apiServer, toolPairs }: LocalNode, settings: MemberSettings, known: Circumstances): Role[] {
@@ -137,17 +137,6 @@ function peerRoles(settings: MemberSettings, known: Circumstances): Role[] {
     verifiers,
     hosts: hostsIn(known.peers.own, 'peer-url'),
   };
-  if (isOnePair) return [peer];
-  return [
-    peer,
-    {
-      ...dialing,
-      ...allowed,
-      name: 'peer-client',
-      isOfMember: true,
-      uses: asClient,
-      verifiers: isVerified ? verifiers : [],
-      hosts: [],
-    },
-  ];
+  const peerClient: Role = { ...dialing, ...allowed, ...OF_MEMBER, name: 'peer-client', uses: asClient };
+  return isOnePair ? [peer] : [peer, { ...peerClient, verifiers: isVerified ? verifiers : [] }];
 }

@@ -91,11 +91,7 @@ const read = async (facts: Facts, member: Member, source: Source): Promise<Readi
  * Drops the certificates from client URLs that do not lead to this member. Adds the certificate from the endpoint at
  * which the member answered.
  */
-async function ownAnswers(
-  facts: Facts,
-  state: KnownMember,
-  advertised: readonly Reading[],
-): Promise<readonly Reading[]> {
+async function ownAnswers(facts: Facts, state: KnownMember, advertised: Reading[]): Promise<Reading[]> {
   const { member, problem, endpoint } = state;
   const peers = advertised.filter(({ use }) => use === 'peer');
   if (problem === 'other-member' || problem === 'other-cluster') return peers;

@@ -11,10 +11,11 @@ import { type Situation, situations } from './situation.ts';
 
 const LISTEN_FLAGS = ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
 const ADVERTISE_FLAGS = [
-  ['initial-advertise-peer-urls', 'listen-peer-urls'],
-  ['advertise-client-urls', 'listen-client-urls'],
-] as const;
-export const URL_FLAGS = [...LISTEN_FLAGS, ...ADVERTISE_FLAGS.map(([flag]) => flag)];
+  { flag: 'initial-advertise-peer-urls', listenFlag: 'listen-peer-urls' },
+  { flag: 'advertise-client-urls', listenFlag: 'listen-client-urls' },
+];
+type UrlFlags = (typeof ADVERTISE_FLAGS)[number];
+export const URL_FLAGS = [...LISTEN_FLAGS, ...ADVERTISE_FLAGS.map(({ flag }) => flag)];
 
 /** An address that the node no longer has, and the node's addresses that may have replaced it. */
 export interface Move {
@@ -25,13 +26,7 @@ export interface Move {
 type Fault =
   | ({ readonly kind: 'cannot-listen' } & Move)
   | { readonly kind: 'port-taken'; readonly url: string }
-  | {
-      readonly kind: 'advertised-dead';
-      readonly flag: string;
-      readonly listenFlag: string;
-      readonly url: string;
-      readonly move: Move | undefined;
-    }
+  | ({ readonly kind: 'advertised-dead'; readonly url: string; readonly move: Move | undefined } & UrlFlags)
   /** `size` is the number of members in the list. */
   | { readonly kind: 'listed-elsewhere'; readonly entry: Member; readonly size: number };
 
@@ -66,10 +61,8 @@ async function moveOf(settings: MemberSettings, network: NodeNetwork, host: stri
 async function takenPorts({ node, isRunning }: Situation, network: NodeNetwork): Promise<Fault[]> {
   if (isRunning || !node.isStopped) return [];
   const urls = LISTEN_FLAGS.flatMap((flag) => listOf(node.settings, flag)).filter((url) => addressOf(url));
-  return (await filterAsync(urls, (url) => network.acceptsConnections(url))).map((url) => ({
-    kind: 'port-taken',
-    url,
-  }));
+  const taken = await filterAsync(urls, (url) => network.acceptsConnections(url));
+  return taken.map((url) => ({ kind: 'port-taken', url }));
 }
 
 /** Whether the member listens at a URL. Undefined if its host cannot be resolved here. */
@@ -93,7 +86,7 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
   const { settings, isRunning, node } = situation;
   if (!isRunning) return [];
   const listed = ownEntry(situation)?.entry.peerURLs;
-  const found = ADVERTISE_FLAGS.flatMap(([flag, listenFlag]) =>
+  const found = ADVERTISE_FLAGS.flatMap(({ flag, listenFlag }) =>
     (settings.flags.has(flag) ? listOf(settings, flag) : []).map(async (url): Promise<Fault[]> => {
       // After the first start, only the member list decides where the peers connect.
       if (flag !== 'advertise-client-urls' && !listed?.includes(url)) return [];

@@ -10,11 +10,13 @@ export const currentSettings = ({ process, settings }: LocalNode): MemberSetting
 
 /** The node's member as the subject of findings. */
 export function localSubject({ members }: Facts, node: LocalNode): Subject {
-  const settings = currentSettings(node);
+  return { ID: entryOf(node, members)?.ID, name: valueOf(currentSettings(node), 'name') ?? 'this member' };
+}
+
+function entryOf(node: LocalNode, members: readonly Member[]): Member | undefined {
   const stored = node.data?.read();
-  const entry =
-    members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId) ?? claimedEntry(settings, members);
-  return { ID: entry?.ID, name: valueOf(settings, 'name') ?? 'this member' };
+  const byId = members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
+  return byId ?? claimedEntry(currentSettings(node), members);
 }
 
 /**
@@ -44,12 +46,9 @@ export interface PeerUrls {
  */
 export function peerUrlsOf({ members }: Facts, node: LocalNode): PeerUrls {
   const settings = currentSettings(node);
-  const stored = node.data?.read();
-  const storedList = members.length === 0 && stored?.kind === 'member' ? node.data?.readList() : undefined;
+  const storedList = members.length === 0 && node.data?.read().kind === 'member' ? node.data.readList() : undefined;
   const listed = storedList?.kind === 'list' ? storedList.members : members;
-  const entry =
-    listed.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId) ?? claimedEntry(settings, listed);
-  const own = entry?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
+  const own = entryOf(node, listed)?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
   const all =
     listed.length > 0 ? listed.flatMap(({ peerURLs }) => peerURLs) : initialCluster(settings).map(({ url }) => url);
   return { own, others: all.filter((url) => !own.includes(url)) };

@@ -13,6 +13,8 @@ interface Compared {
   readonly entry: Member | undefined;
 }
 
+type Listed = Compared & { readonly entry: Member };
+
 type Fault =
   /** The member runs, but its open files are no longer in its data directory. */
   | { readonly kind: 'data-gone' }
@@ -22,14 +24,9 @@ type Fault =
   | { readonly kind: 'removed'; readonly stored: StoredMember; readonly entry: Member | undefined }
   /** The data directory belongs to another cluster than the other members. */
   | ({ readonly kind: 'foreign' | 'founded-differently' | 'founded-anew'; readonly stored: StoredMember } & Compared)
-  | ({ readonly kind: 'data-lost'; readonly entry: Member } & Compared)
+  | ({ readonly kind: 'data-lost' } & Listed)
   /** The member's log ends before an entry that the member has acknowledged to the leader. */
-  | ({
-      readonly kind: 'reverted';
-      readonly entry: Member;
-      readonly lastIndex: bigint;
-      readonly acknowledged: bigint;
-    } & Compared)
+  | ({ readonly kind: 'reverted'; readonly lastIndex: bigint; readonly acknowledged: bigint } & Listed)
   | ({ readonly kind: 'not-added' | 'would-found-anew' } & Compared)
   | ({ readonly kind: 'list-differs' } & ListDifferences & Compared)
   /** `ownUrls` are the URLs that `--initial-cluster` has for the member's name. */
@@ -59,11 +56,8 @@ function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Sit
   return [{ kind: 'own-cluster', strangers, other, entry }];
 }
 
-async function withData(
-  { other, storedList: list, settings, isRunning }: Situation,
-  stored: StoredMember,
-  facts: Facts,
-): Promise<Fault[]> {
+async function withData(situation: Situation, stored: StoredMember, facts: Facts): Promise<Fault[]> {
+  const { other, storedList: list, settings, isRunning } = situation;
   if (other === undefined) return list?.isRemoved ? [{ kind: 'removed', stored, entry: undefined }] : [];
   const entry = claimedEntry(settings, other.members);
   if (other.clusterId !== stored.clusterId) {

@@ -49,6 +49,13 @@ interface PeerReport {
   readonly list: ClusterList;
 }
 
+/** What identifies the node's member in a member list. */
+interface Self {
+  readonly node: LocalNode;
+  readonly stored: StoredData | undefined;
+  readonly advertised: readonly string[];
+}
+
 /** The list has one item with `--local`, and is empty otherwise. */
 export const situations = derived(async (facts) => (facts.node ? [await surveyNode(facts, facts.node)] : []));
 
@@ -56,16 +63,17 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const { now, clusterId, members } = facts;
   const settings = currentSettings(node);
   const stored = node.data?.read();
+  const advertised = listOf(settings, 'initial-advertise-peer-urls');
+  const self = { node, stored, advertised };
   const answering = (await facts.states()).filter(isAnswering);
   const cluster = { clusterId, members };
-  const ownState = answering.find((state) => isOwn(state, cluster, stored, node));
+  const ownState = answering.find((state) => isOwn(self, state, cluster));
   const own = ownState && { ...ownState, cluster };
   const list = own === undefined && stored?.kind === 'member' ? node.data?.readList() : undefined;
   const storedList = list?.kind === 'list' ? list : undefined;
   const unread = [stored, list].find((each) => each !== undefined && 'error' in each);
   const known = own?.cluster.members ?? storedList?.members ?? [];
   const ownId = own?.member.ID ?? (stored?.kind === 'member' ? stored.memberId : undefined);
-  const advertised = listOf(settings, 'initial-advertise-peer-urls');
   const ownUrls = [...advertised, ...(known.find(({ ID }) => ID === ownId)?.peerURLs ?? [])];
   const named = [...initialCluster(settings).map(({ url }) => url), ...known.flatMap(({ peerURLs }) => peerURLs)];
   // If the member already shares a leader with other members, do not contact the peers in its --initial-cluster,
@@ -73,38 +81,33 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const isSettled = own !== undefined && followsLeader(own) && known.length > 1;
   const [{ asked, failures, accounts }, isRunning] = await Promise.all([
     askPeers(node, isSettled ? [] : named, ownUrls),
-    own !== undefined || node.process !== undefined || answersAt(node, advertised, stored),
+    own !== undefined || node.process !== undefined || answersAsPeer(self),
   ]);
   // With --endpoints, the other checks have already queried other members, so reuse their answers.
   const given = own ? [] : answering.map(({ member }) => ({ url: member.peerURLs[0] ?? '', list: cluster }));
-  const related = given.filter(({ list }) => rankOf(list, stored, advertised) > 0 || stored?.kind === 'empty');
-  const other = chooseCluster([...accounts, ...related], stored, advertised);
+  const related = given.filter(({ list }) => rankOf(self, list) > 0 || stored?.kind === 'empty');
+  const other = chooseCluster(self, [...accounts, ...related]);
   const subject = localSubject(facts, node);
   return { subject, node, now, settings, stored, storedList, unread, own, isRunning, asked, failures, other };
 }
 
-function isOwn(
-  { member, endpoint }: AnsweringMember,
-  cluster: ClusterList,
-  stored: StoredData | undefined,
-  node: LocalNode,
-): boolean {
-  if (isStranger(node, cluster, stored)) return false;
+function isOwn(self: Self, { member, endpoint }: AnsweringMember, cluster: ClusterList): boolean {
+  const { node, stored, advertised } = self;
+  if (isStranger(self, cluster)) return false;
   if (endpoint === node.clientUrl) return true;
   if (stored?.kind === 'member' && stored.memberId === member.ID && stored.clusterId === cluster.clusterId) return true;
   // On k0s every member advertises the same client URL, but no two members have the same peer URL.
-  const advertised = listOf(currentSettings(node), 'initial-advertise-peer-urls');
   return member.peerURLs.some((url) => advertised.includes(url));
 }
 
 /** Whether the answer comes from an unrelated etcd, which may have taken the ports of the stopped member. */
-const isStranger = (node: LocalNode, { clusterId }: ClusterList, stored: StoredData | undefined): boolean =>
+const isStranger = ({ node, stored }: Self, { clusterId }: ClusterList): boolean =>
   node.isStopped && stored?.kind === 'member' && stored.clusterId !== clusterId;
 
-const answersAt = async (node: LocalNode, urls: readonly string[], stored: StoredData | undefined): Promise<boolean> =>
-  (await Promise.all(urls.map((url) => node.askPeer(url)))).some(
-    (list) => typeof list === 'object' && !isStranger(node, list, stored),
-  );
+async function answersAsPeer(self: Self): Promise<boolean> {
+  const lists = await Promise.all(self.advertised.map((url) => self.node.askPeer(url)));
+  return lists.some((list) => typeof list === 'object' && !isStranger(self, list));
+}
 
 /** Asks the given peer URLs, and then any further peer URLs that appear in their answers. */
 async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: readonly string[]) {
@@ -126,7 +129,7 @@ async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: reado
 }
 
 /** How closely a cluster is related to this member; 0 if nothing relates them. */
-function rankOf({ clusterId, members }: ClusterList, stored: StoredData | undefined, advertised: readonly string[]) {
+function rankOf({ stored, advertised }: Self, { clusterId, members }: ClusterList): number {
   if (stored?.kind === 'member' && stored.clusterId === clusterId)
     return members.some(({ ID }) => ID === stored.memberId) ? 3 : 2;
   return members.some(({ peerURLs }) => peerURLs.some((url) => advertised.includes(url))) ? 1 : 0;
@@ -136,12 +139,8 @@ function rankOf({ clusterId, members }: ClusterList, stored: StoredData | undefi
  * Picks the answer from the cluster that is most closely related to this member. It is enough if one peer lists this
  * member, because other peers may lag behind.
  */
-function chooseCluster(
-  accounts: readonly PeerReport[],
-  stored: StoredData | undefined,
-  advertised: readonly string[],
-): OtherCluster | undefined {
-  const [best] = accounts.toSorted((a, b) => rankOf(b.list, stored, advertised) - rankOf(a.list, stored, advertised));
+function chooseCluster(self: Self, accounts: readonly PeerReport[]): OtherCluster | undefined {
+  const [best] = accounts.toSorted((a, b) => rankOf(self, b.list) - rankOf(self, a.list));
   if (best === undefined) return undefined;
   const { clusterId, members } = best.list;
   const urls = [...new Set(accounts.flatMap(({ url, list }) => (list.clusterId === clusterId ? url : [])))];
