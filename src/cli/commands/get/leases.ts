@@ -1,5 +1,5 @@
 /** etcd 3.7 answers a keys-only request from its index, which has no leases. This file reads the missing leases. */
-import { type KeyRange, singleKey } from '../../../base/index.ts';
+import { compareBytes, type KeyRange, singleKey } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { eachKey, keyAfter, readPages } from '../../../client/pages.ts';
 import { requestFailure } from '../../../operations/cluster/index.ts';
@@ -41,7 +41,7 @@ async function mayLackLeases(context: Context, { header, kvs }: RangeResponse): 
 }
 
 function rangesOf(kvs: readonly KeyValue[]): KeyRange[] {
-  const keys = kvs.map(({ key }) => key).sort(Buffer.compare);
+  const keys = kvs.map(({ key }) => key).sort(compareBytes);
   const [first, last] = [keys[0], keys.at(-1)];
   return first && last && keys.length > FEW_KEYS
     ? [{ key: first, range_end: keyAfter(last) }]

@@ -59,6 +59,9 @@ async function run(context: Context, interactive: boolean): Promise<void> {
   context.print.txn(await (settings.format === 'table' ? sendWithLeases(request, send) : send(request)));
 }
 
+const withValues = (op: Init<RequestOp>): Init<RequestOp> =>
+  op.request_range ? { request_range: { ...op.request_range, keys_only: false } } : op;
+
 /**
  * A table shows the lease of each key, but etcd 3.7 omits it from a keys-only response. A later read could not see the
  * keys as the transaction saw them. So the transaction asks for the values too, and they are removed from its response.
@@ -67,8 +70,6 @@ async function sendWithLeases(
   { compare = [], success = [], failure = [] }: Init<TxnRequest>,
   send: (request: Init<TxnRequest>) => Promise<TxnResponse>,
 ): Promise<TxnResponse> {
-  const withValues = (op: Init<RequestOp>): Init<RequestOp> =>
-    op.request_range ? { request_range: { ...op.request_range, keys_only: false } } : op;
   const response = await send({ compare, success: success.map(withValues), failure: failure.map(withValues) });
   const ops = response.succeeded ? success : failure;
   const responses = response.responses.map((result, at) => {
