@@ -1,4 +1,5 @@
 /** Selects the figures for docs/benchmarks.md and the README. */
+import { groupBy } from '../../src/base/index.ts';
 import { amount, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 
@@ -111,7 +112,12 @@ export function pageFigures(results: Results): string {
     ['', 'build', 'ours', 'peer', 'ratio', 'CPU ratio', 'goal', 'memory', 'the peer is'],
     rows.map(({ cells, goal, memory, peer }) => [...cells, goal, memory, peer]),
   );
-  const notes = [`Measured on ${[...new Set(rows.map(({ run }) => conditionsOf(run)))].join(', and on ')}.`];
+  const [usual, ...others] = groupBy(rows, ({ run }) => conditionsOf(run));
+  const notes = [`Measured on ${usual?.[0]}.`];
+  for (const [conditions, own] of others)
+    notes.push(
+      `These rows were measured on ${conditions}: ${[...new Set(own.map(({ cells }) => cells[0]))].join('; ')}.`,
+    );
   if (missing.length > 0) notes.push(`No result is kept for: ${missing.join('; ')}.`);
   return `${figures}\n${notes.join('\n\n')}\n`;
 }
