@@ -174,10 +174,11 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
       JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'app' }, spec }),
     );
     await node.until('kubectl apply -f /root/pod.json');
-    await node.until('kubectl get pod app -o json | jq -e ".status.containerStatuses[0].restartCount >= 2"');
+    // A loop needs three ends. After two restarts, the status may still show the third run as running.
+    await node.until('kubectl get pod app -o json | jq -e ".status.containerStatuses[0].restartCount >= 3"');
     const { text, report } = await diagnosis(node, 'setting-refused', '--kube-pod=default/app');
     expect(text).toContain('snapshot-cuont');
-    expect(report.checks.map(({ code }) => code)).toContain('restart-loop');
+    expect(report.checks).toContainEqual(expect.objectContaining({ code: 'restart-loop' }));
     await node.must('kubectl delete pod app --now');
   });
 
