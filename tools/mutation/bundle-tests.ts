@@ -1,19 +1,31 @@
 // Runs in Stryker's sandbox, and bundles the unit tests of the mutated code into one file for mocha. Stryker's vitest
 // runner reloads all modules for each of the thousands of mutants, whereas its mocha runner loads them once.
 import { readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { matchesGlob, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin, transform } from 'esbuild';
 
-const TESTS =
-  /^test\/unit\/(operations\/|cli\/contexts\/|cli\/commands\/context\/|offline\/snapshot\/(restore|bootstrap)|offline\/rescue\/decide-).*\.test\.ts$/;
-const SOURCES = /^src\/((operations|offline\/snapshot\/restore|cli\/contexts)\/|offline\/rescue\/.*\/decide-).*\.ts$/;
+const SOURCES: string[] = JSON.parse(readFileSync('tools/mutation/stryker.config.json', 'utf8')).mutate;
+const TESTS = [
+  // The simulation of months of backups takes over a minute, which is too long to repeat for each mutant.
+  // The tests of the manual compare the text of a source file, which Stryker rewrites.
+  'test/unit/operations/**/!(months|manual).test.ts',
+  'test/unit/offline/snapshot/{restore,bootstrap}*.test.ts',
+  'test/unit/offline/rescue/decide-*.test.ts',
+  'test/unit/cli/connection/contexts/*.test.ts',
+];
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
 
-const filesIn = (directory: string, pattern: RegExp): string[] =>
-  readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .map((name) => `${directory}/${name}`)
-    .filter((path) => pattern.test(path));
+const files = ['src', 'test/unit'].flatMap((directory) =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => `${directory}/${name}`),
+);
+
+/** Throws if nothing matches, so that a folder which has moved does not drop out unnoticed. */
+function matching(pattern: string): string[] {
+  const found = files.filter((path) => matchesGlob(path, pattern));
+  if (found.length === 0) throw new Error(`no file matches ${pattern}`);
+  return found;
+}
 
 const forMocha: Plugin = {
   name: 'for-mocha',
@@ -33,10 +45,10 @@ const forMocha: Plugin = {
 };
 
 const entry = [
-  `import { describe } from 'vitest';`,
+  `import { describeFile } from 'vitest';`,
   // Load all sources before the first test, so that Stryker can identify the code that runs only at load time.
-  ...filesIn('src', SOURCES).map((path) => `import './${path}';`),
-  ...filesIn('test/unit', TESTS).map((path) => `describe('${path}', () => void require('./${path}'));`),
+  ...SOURCES.flatMap(matching).map((path) => `import './${path}';`),
+  ...TESTS.flatMap(matching).map((path) => `await describeFile('${path}', () => import('./${path}'));`),
 ];
 
 await build({

@@ -11,6 +11,24 @@ Object.assign(globalThis, { __vitest_worker__: { config: {}, metaEnv: process.en
 
 export { expect, vi } from 'vitest';
 
+/** While a file is loading, the suites, tests and hooks that it has defined. */
+let postponed: (() => void)[] | undefined;
+
+/**
+ * Puts the tests and hooks of a file into a suite of their own. mocha does not wait for the body of a suite, and a file
+ * may have a top-level await, so the suite is defined only after the file has loaded.
+ */
+export async function describeFile(path: string, load: () => Promise<unknown>): Promise<void> {
+  const definitions: (() => void)[] = (postponed = []);
+  await load();
+  postponed = undefined;
+  mocha.describe(path, () => definitions.forEach((define) => define()));
+}
+
+function inFile<Args extends unknown[]>(define: (...args: Args) => void): (...args: Args) => void {
+  return (...args) => void (postponed === undefined ? define(...args) : postponed.push(() => define(...args)));
+}
+
 let defined = 0;
 
 function withVariants(define: Define) {
@@ -32,11 +50,13 @@ mocha.afterEach(async () => {
 });
 
 export const onTestFinished: Hook = (cleanUp) => void cleanUps.push(cleanUp);
-export const describe = withVariants(mocha.describe);
-export const it = withVariants(mocha.it);
-export const { before: beforeAll, after: afterAll, afterEach } = mocha;
+export const describe = withVariants(inFile(mocha.describe));
+export const it = withVariants(inFile(mocha.it));
+export const beforeAll = inFile(mocha.before);
+export const afterAll = inFile(mocha.after);
+export const afterEach = inFile(mocha.afterEach);
 export const beforeEach: Hook = (body) =>
-  mocha.beforeEach(async () => {
+  inFile(mocha.beforeEach)(async () => {
     const cleanUp = await body();
     if (typeof cleanUp === 'function') onTestFinished(cleanUp as Body);
   });
