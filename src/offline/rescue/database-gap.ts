@@ -4,17 +4,25 @@ import { type DataDirPaths, snapDatabaseName } from '../../storage/schema/index.
 import { readSnapshotMarks } from '../../storage/wal/index.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 
+export interface DatabaseGap {
+  /** The database's consistent index. Undefined if the database is missing or empty. */
+  readonly index: bigint | undefined;
+  /** The index of the Raft snapshot at which the log replay starts. */
+  readonly start: bigint;
+}
+
 /**
- * Explains why etcd exits with "failed to find database snapshot file". That happens if the database is older than the
- * Raft snapshot at which the log replay starts, for example after a power failure. Returns undefined if the database is
- * recent enough. Reads no keys.
+ * Finds out whether the database is older than the Raft snapshot at which the log replay starts, for example after a
+ * power failure. etcd then exits with "failed to find database snapshot file". Reads no keys.
  * @throws Error if the files are damaged or cannot be read
  */
-export function findDatabaseGap(files: FileSystem, { database, snapDir, walDir }: DataDirPaths): string | undefined {
+export function findDatabaseGap(
+  files: FileSystem,
+  { database, snapDir, walDir }: DataDirPaths,
+): DatabaseGap | undefined {
   const start = readSnapshotMarks(files, walDir).at(-1)?.index ?? 0n;
   const index = files.stat(database)?.size ? readBuckets(files, database).index : undefined;
   // An old database is no problem if the leader has sent a newer database, because etcd then switches to that file.
   if ((index ?? 0n) >= start || files.stat(join(snapDir, snapDatabaseName(start)))) return undefined;
-  const state = index === undefined ? 'missing or empty' : `at index ${index}`;
-  return `the database is ${state}, but the log continues from a snapshot at index ${start}`;
+  return { index, start };
 }

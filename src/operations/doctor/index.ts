@@ -1,6 +1,5 @@
 /** doctor/: checks all members of a cluster and changes nothing. What could not be checked is reported, and is not ok. */
 export { findOutWhyDown } from './advice/reach.ts';
-export { createFolderCommand } from './advice/settings.ts';
 export {
   connectionFailure,
   diagnose,

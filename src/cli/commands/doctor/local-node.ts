@@ -1,20 +1,11 @@
 /** Collects the facts about this node that `doctor` checks. Loaded only with `--local`. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, posix } from 'node:path';
-import { attempt, ifReadable, nodeFiles, systemCommand } from '../../../base/index.ts';
+import { join, posix } from 'node:path';
+import { attempt, ifReadable } from '../../../base/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { askPeer, tryCertificate } from '../../../client/inspect/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
-import { dataDirPaths } from '../../../offline/rescue/index.ts';
-import { accessProblem } from '../../../offline/snapshot/index.ts';
-import {
-  type AccessProblem,
-  createFolderCommand,
-  dialingPair,
-  type LocalNode,
-  type MemberSettings,
-  type PairFiles,
-} from '../../../operations/doctor/index.ts';
+import { dialingPair, type LocalNode, type MemberSettings, type PairFiles } from '../../../operations/doctor/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
 import { refusedSettings } from '../../../upgrade/index.ts';
 import { serverCertificate } from '../../connection/local/certificates.ts';
@@ -23,7 +14,7 @@ import type { LocalMember } from '../../connection/local/local-member.ts';
 import type { NamedFiles } from '../../connection/local/named-files.ts';
 import { below, linkTarget, statOf } from '../../connection/local/node-root.ts';
 import { clientUrl } from '../../connection/local/urls.ts';
-import { userText } from '../../connection/local/users.ts';
+import { deniedReader, writeProblem } from './access.ts';
 import { findApiServer } from './api-server.ts';
 import { replacedProgram, unmountedData } from './container.ts';
 import { dataDirectoryOf } from './data-directory.ts';
@@ -85,7 +76,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
     openFiles: () => running && attempt(() => openFilesOf(running.source)),
     proxyVariable: (url) => running && proxyVariable(running.env, url),
     readFile,
-    readProblem: (path) => readProblem(local, path),
+    deniedReader: (path) => deniedReader(local, path),
     writeProblem: () => writeProblem(local, next),
     tryCertificate: async (url, pair) => tryCertificate(url, load(pair), reach, timeoutMs),
     async askPeer(url) {
@@ -149,36 +140,4 @@ function toolPairs(
       );
       return cert && key && ifReadable(() => statOf(cert)) ? { cert, key } : [];
     });
-}
-
-function readProblem({ user, running }: LocalMember, path: string): AccessProblem | undefined {
-  const stats = ifReadable(() => statOf(path));
-  if (user === undefined || user.uid === 0 || stats === undefined) return undefined;
-  // An access control list may let etcd's user read the file, and the group bits then show the list's mask. To avoid a
-  // false alarm, count the group bits for any running member, even if its user is not in the file's group.
-  const mayUseGroup = running !== undefined || [user.gid, ...user.groups].includes(stats.gid);
-  const readBits = stats.uid === user.uid ? 0o400 : mayUseGroup ? 0o044 : 0o004;
-  if ((stats.mode & readBits) !== 0) return undefined;
-  return {
-    text: `${userText(user)} cannot read ${path}, which etcd needs for its connections`,
-    fix: `${systemCommand('chown', user.name ?? String(user.uid), path)} && ${systemCommand('chmod', 'u+r', path)}`,
-  };
-}
-
-function writeProblem({ user, running }: LocalMember, definition: MemberDefinition): AccessProblem | undefined {
-  const { dataDir, walDir, kind } = definition;
-  if (user === undefined || user.uid === 0 || dataDir === undefined) return undefined;
-  // The parent folder is checked only outside containers, and only if its name contains "etcd". The suggested fix must
-  // never give etcd's user a shared folder such as /var/lib.
-  const parent = dirname(dataDir);
-  const owner = user.name ?? String(user.uid);
-  const isOnNode = kind !== 'pod' && running === undefined;
-  const parents = isOnNode && basename(parent).includes('etcd') ? [parent] : [];
-  return ifReadable(() => {
-    const problem = accessProblem(nodeFiles, dataDirPaths(dataDir, walDir), user, parents);
-    if (problem !== undefined) return { text: problem.message, fix: problem.command };
-    const above = isOnNode && statOf(dataDir) === undefined ? statOf(parent) : undefined;
-    if (above === undefined || above.uid === user.uid || (above.mode & 0o022) !== 0) return undefined;
-    return { text: `${userText(user)} cannot create ${dataDir}`, fix: createFolderCommand(dataDir, owner) };
-  });
 }

@@ -2,6 +2,7 @@
 import { etcdutl, formatSize, printable, systemCommand } from '../../../base/index.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
+import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
 import type { SpaceUser, Volume } from '../evidence/node/local-node.ts';
@@ -15,11 +16,15 @@ export const dataNotWritable = failure('data-not-writable', {
   node: forEach(situations, ({ node, isRunning }) => {
     const problem = node.writeProblem();
     if (problem === undefined) return false;
-    if (isRunning) return { text: `${problem.text}, so its next start fails`, fix: problem.fix };
-    return {
-      text: `${problem.text}, so etcd does not start`,
-      fix: `run \`${problem.fix}\`; then ${node.advice.start}`,
-    };
+    const [text, command] =
+      'missingDir' in problem
+        ? [
+            `user ${problem.user} cannot create ${problem.missingDir}`,
+            createFolderCommand(problem.missingDir, problem.user),
+          ]
+        : [problem.message, problem.command];
+    if (isRunning) return { text: `${text}, so its next start fails`, fix: command };
+    return { text: `${text}, so etcd does not start`, fix: `run \`${command}\`; then ${node.advice.start}` };
   }),
 });
 
@@ -35,9 +40,10 @@ export const dataUnreadable = failure('data-unreadable', {
       return { text: `its data is damaged: ${unread.error}`, fix: `while etcd is stopped: ${inspect}` };
     const gap = !isRunning && storedList !== undefined ? data.databaseGap() : undefined;
     if (gap === undefined) return false;
+    const state = gap.index === undefined ? 'missing or empty' : `at index ${gap.index}`;
     const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
     return {
-      text: `its data is damaged: ${gap}, so etcd does not start with "snapshot file doesn't exist"`,
+      text: `its data is damaged: the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`,
       fix:
         other && entry && hasQuorum(other)
           ? rejoinHere(situation, other, entry)

@@ -145,8 +145,8 @@ describe('the certificate files of a node', () => {
   });
 
   it("doctor fails if etcd's user cannot read a renewed key", async () => {
-    const readProblem = (path: string) => (path === 'peer.key' ? { text: 'cannot read', fix: 'chown' } : undefined);
-    expect(await onNode({}, { node: { readProblem } })).toMatchObject(about('peer.key', 'certificate-invalid'));
+    const deniedReader = (path: string) => (path === 'peer.key' ? 'etcd' : undefined);
+    expect(await onNode({}, { node: { deniedReader } })).toMatchObject(about('peer.key', 'certificate-invalid'));
   });
 
   it("doctor fails if another member refuses this node's peer certificate", async () => {

@@ -88,7 +88,7 @@ export const nodeOf = (
   },
   openFiles: () => undefined,
   proxyVariable: () => undefined,
-  readProblem: () => undefined,
+  deniedReader: () => undefined,
   writeProblem: () => undefined,
   tryCertificate: async () => 'accepted',
   askPeer: async () => undefined,

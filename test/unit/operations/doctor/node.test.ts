@@ -153,9 +153,13 @@ describe('a member that does not run', () => {
   });
 
   it('doctor prints the chown command if a stopped member cannot write its files', async () => {
-    const writeProblem = () => ({ text: 'user etcd cannot write db', fix: 'chown -R etcd: /var/lib/etcd' });
+    const writeProblem = () => ({
+      path: 'db',
+      message: 'user etcd cannot write db',
+      command: 'chown -R etcd: /var/lib/etcd',
+    });
     expect(await stopped({ writeProblem })).toMatchObject([
-      { code: 'data-not-writable', fix: `run \`${writeProblem().fix}\`; then start` },
+      { code: 'data-not-writable', fix: `run \`${writeProblem().command}\`; then start` },
     ]);
   });
 

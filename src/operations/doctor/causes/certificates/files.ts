@@ -1,4 +1,5 @@
 /** Certificate files that etcd cannot load, or does not use. */
+import { systemCommand } from '../../../../base/index.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
 import { failure, forEach, when } from '../../cause.ts';
@@ -14,7 +15,11 @@ export const certificateInvalid = failure('certificate-invalid', {
   summary: "A certificate or key file is missing, is not in PEM format, or cannot be read by etcd's user.",
   explains: ['certificate-unreadable', 'certificate-refused', 'member-stopped'],
   certificates: forEach(certificateFiles, (fault) => {
-    if (fault.kind === 'no-access') return fault.problem;
+    if (fault.kind === 'no-access')
+      return {
+        text: `user ${fault.user} cannot read ${fault.path}, which etcd needs for its connections`,
+        fix: `${systemCommand('chown', fault.user, fault.path)} && ${systemCommand('chmod', 'u+r', fault.path)}`,
+      };
     if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
     return {
       text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,

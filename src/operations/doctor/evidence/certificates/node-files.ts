@@ -2,7 +2,7 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { FileError, messageOf } from '../../../../base/index.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
-import type { AccessProblem, LocalNode } from '../node/local-node.ts';
+import type { LocalNode } from '../node/local-node.ts';
 import { allows, certificatesOf, type Chain, isFor, pathToAuthority, type Use } from './chains.ts';
 import type { Role, Verifier } from './roles.ts';
 
@@ -63,7 +63,7 @@ export interface DatedFile {
 export type FileFact =
   | Unloaded
   | DatedFile
-  | { readonly kind: 'no-access'; readonly path: string; readonly problem: AccessProblem }
+  | { readonly kind: 'no-access'; readonly path: string; readonly user: string }
   | (OfRole &
       (
         | { readonly kind: 'key-mismatch' }
@@ -101,8 +101,8 @@ export function checkRole(role: Role, node: LocalNode): CheckedRole {
 }
 
 function accessFaults(node: LocalNode, path: string): FileFact[] {
-  const problem = node.readProblem(path);
-  return problem ? [{ kind: 'no-access', path, problem }] : [];
+  const user = node.deniedReader(path);
+  return user === undefined ? [] : [{ kind: 'no-access', path, user }];
 }
 
 /**

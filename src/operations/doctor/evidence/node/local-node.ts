@@ -2,6 +2,8 @@
  * The types for the information that `doctor --local` reads on a member's node. The CLI provides it. Nothing here
  * changes the node.
  */
+import type { AccessProblem } from '../../../../offline/snapshot/index.ts';
+import type { DatabaseGap } from '../../../../offline/rescue/index.ts';
 import type { RenewalRequest } from '../../../../distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../../../client/inspect/index.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
@@ -105,11 +107,8 @@ export interface DataDirectory {
   read(): StoredData;
   /** Reads the member list from the whole log, which can take seconds. Asking a running member is faster. */
   readList(): StoredList | UnreadData;
-  /**
-   * Describes why the database is too old to match the write-ahead log. Returns undefined if the two match or cannot be
-   * read. Reads the whole log.
-   */
-  databaseGap(): string | undefined;
+  /** Returns undefined if the database matches the write-ahead log, or if they cannot be read. Reads the whole log. */
+  databaseGap(): DatabaseGap | undefined;
   /** The cluster version in the database; undefined if it has none, or cannot be read. Reads the whole log. */
   clusterVersion(): string | undefined;
   /**
@@ -158,11 +157,8 @@ export interface NodeAdvice {
   readonly rejoin: string | undefined;
 }
 
-/** A path that the member's user cannot access, with the command that fixes it. */
-export interface AccessProblem {
-  readonly text: string;
-  readonly fix: string;
-}
+/** The member's user, by name or ID, cannot open a file of the data or cannot create the data directory. */
+export type WriteProblem = AccessProblem | { readonly user: string; readonly missingDir: string };
 
 /** A setting in the member's manifest, unit or configuration file that no etcd release takes as it was meant. */
 export type SettingMistake =
@@ -225,10 +221,9 @@ export interface LocalNode {
   proxyVariable(url: string): string | undefined;
   /** @throws FileError */
   readFile(path: string): Uint8Array;
-  /** Returns why the member's user cannot read a file. */
-  readProblem(path: string): AccessProblem | undefined;
-  /** Returns why the member's user cannot write its data. */
-  writeProblem(): AccessProblem | undefined;
+  /** Returns the name or ID of the member's user, if that user cannot read a file. */
+  deniedReader(path: string): string | undefined;
+  writeProblem(): WriteProblem | undefined;
   tryCertificate(url: string, pair: PairFiles): Promise<Reception>;
   /**
    * Requests the member list from a peer URL, using the member's peer certificate. Returns `locked` if a TLS server

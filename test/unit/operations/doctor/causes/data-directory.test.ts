@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import type { LocalNode, Volume } from '../../../../../src/operations/doctor/evidence/node/local-node.ts';
 import { now, up } from '../facts.ts';
 import { dataOf, settingsOf } from '../node-facts.ts';
@@ -5,11 +6,18 @@ import { describeCause } from './describe-cause.ts';
 import { clientUrl, emptyData, fails, servingNode, silentNode, stoppedNode, warns } from './scenes.ts';
 
 const MB = 1_000_000;
-const problem = () => ({ text: 'user etcd cannot open db', fix: 'chown -R etcd: /var/lib/etcd' });
+const problem = () => ({ path: 'db', message: 'user etcd cannot open db', command: 'chown -R etcd: /var/lib/etcd' });
 
 describeCause('data-not-writable', {
   reports: {
     'a stopped member that cannot write its files': [stoppedNode({ writeProblem: problem }), fails('m1')],
+    'a member that cannot create its data directory': [
+      stoppedNode({ writeProblem: () => ({ user: 'etcd', missingDir: '/srv/etcd data' }) }),
+      {
+        text: 'user etcd cannot create /srv/etcd data, so etcd does not start',
+        fix: expect.stringMatching(/install -d .*-o etcd '\/srv\/etcd data'`; then start/),
+      },
+    ],
     'a running member that could not open its files again': [servingNode({ writeProblem: problem }), fails('m1')],
   },
   ignores: {
@@ -21,12 +29,18 @@ describeCause('data-not-writable', {
 
 const withLog = (kind: 'damaged' | 'denied') =>
   stoppedNode({ data: dataOf(0n, { readList: () => ({ kind, error: 'no' }) }) });
-const oldDatabase = dataOf(0n, { databaseGap: () => 'the database is older than the snapshot' });
+const oldDatabase = dataOf(0n, { databaseGap: () => ({ index: 7n, start: 10n }) });
 
 describeCause('data-unreadable', {
   reports: {
     'a damaged write-ahead log': [withLog('damaged'), fails('m1')],
-    'a stopped member whose database is too old for its log': [stoppedNode({ data: oldDatabase }), fails('m1')],
+    'a stopped member whose database is too old for its log': [
+      stoppedNode({ data: oldDatabase }),
+      {
+        ...fails('m1'),
+        text: expect.stringContaining('is at index 7, but the log continues from a snapshot at index 10'),
+      },
+    ],
   },
   ignores: {
     'a write-ahead log that doctor may not read': withLog('denied'),

@@ -9,11 +9,12 @@ describeCause('certificate-invalid', {
     'a missing file': [withFiles({ 'peer.crt': undefined }), fails('m1', { path: 'peer.crt' })],
     'a file that is not in PEM format': [withFiles({ 'peer.crt': 'text' }), fails('m1', { path: 'peer.crt' })],
     'a key that the user of etcd cannot read': [
-      withFiles(
-        {},
-        { readProblem: (path) => (path === 'peer.key' ? { text: 'cannot read', fix: 'chown' } : undefined) },
-      ),
-      fails('m1', { path: 'peer.key' }),
+      withFiles({}, { deniedReader: (path) => (path === 'peer.key' ? 'etcd' : undefined) }),
+      {
+        ...fails('m1', { path: 'peer.key' }),
+        text: 'user etcd cannot read peer.key, which etcd needs for its connections',
+        fix: 'chown etcd peer.key && chmod u+r peer.key',
+      },
     ],
   },
   ignores: {
