@@ -83,3 +83,15 @@ it('restore --replace keeps the log that a killed restore has saved if the membe
   await restoreAs(bench.files, { replace: true });
   expect(bench.made()).toContain(saved[1]);
 });
+
+it.each([[['snap/db']], [['snap/db', 'snap/db.part']], [[]]])(
+  'restore --replace keeps the member that an earlier restore has moved aside, with its log and the files %j',
+  async (names) => {
+    const bench = new RestoreBench(snapshotOf(MEMBERS));
+    await restoreAs(bench.files);
+    const saved = [...names, 'wal/1.wal'].map((name) => `${DATA}.old-20260101T000000Z/member/${name}`);
+    for (const path of saved) bench.files.put(path, Uint8Array.of(7));
+    await restoreAs(bench.files, { replace: true });
+    expect(bench.made()).toEqual(expect.arrayContaining(saved));
+  },
+);

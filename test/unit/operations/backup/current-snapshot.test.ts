@@ -1,6 +1,9 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
+import { downloadCurrent } from '../../../../src/operations/backup/current-snapshot.ts';
 import { download } from '../../../../src/operations/backup/index.ts';
+import { PartFile } from '../../../../src/operations/backup/part-file.ts';
+import type { SourceMember } from '../../../../src/operations/cluster/index.ts';
 import { fakeClient, stream } from '../../../support/fake-client.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
 
@@ -91,4 +94,47 @@ it('snapshot save avoids a file name that a concurrent run may be about to remov
   await bench.save('a=1', 1);
   bench.nowMs -= 60_000;
   expect((await bench.save('a=1')).path).toBe('/b/etcd-abc-20270101T000102Z-r2.db');
+});
+
+/** A member whose every snapshot is the answer. By default, it is a current member of cluster 1 at revision 3. */
+function memberOf(endpoint: string, answer: Uint8Array | Error, more: object = {}): SourceMember {
+  const snapshot = () => stream([answer instanceof Error ? answer : { blob: answer }]);
+  const [client, header] = [fakeClient({ maintenance: { snapshot } }), { cluster_id: 1n, revision: 3n }];
+  return { endpoint, client, header, isCurrent: true, warnings: [], ...more } as unknown as SourceMember;
+}
+
+function downloadFrom(first: SourceMember, next: SourceMember) {
+  const { files } = bench;
+  const createPart = () => PartFile.create(files, '/b/new.db');
+  return downloadCurrent({ files, createPart, pickAgain: async () => next, bounds: {}, stallMs: 60_000 }, first);
+}
+
+const lostConnection = new ClientError('rpc', 'connection lost', { code: 14 });
+
+it.each([
+  ['breaks off', lostConnection],
+  ['stays behind', snapshotAfter('a=1')],
+])('if the download from a member %s, snapshot save turns to another current member', async (_, answer) => {
+  const snapshot = await downloadFrom(memberOf('first', answer), memberOf('next', snapshotAfter('a=1 a=2')));
+  expect(snapshot).toMatchObject({ source: { endpoint: 'next' }, doubt: undefined });
+});
+
+it.each([
+  ['belongs to another cluster', { header: { cluster_id: 2n, revision: 3n } }],
+  ['is behind the first member', { header: { cluster_id: 1n, revision: 2n } }],
+  ['is not known to be current', { isCurrent: false }],
+])('snapshot save does not turn to a member that %s', async (_, more) => {
+  const next = memberOf('next', snapshotAfter('a=1 a=2'), more);
+  await expect(downloadFrom(memberOf('first', lostConnection), next)).rejects.toBe(lostConnection);
+  expect(await downloadFrom(memberOf('first', snapshotAfter('a=1')), next)).toMatchObject({
+    source: { endpoint: 'first' },
+    doubt: 'it has revision 2, but the cluster had 3',
+  });
+});
+
+it('snapshot save does not repeat a download that etcd has refused', async () => {
+  const denied = new ClientError('rpc', 'etcdserver: permission denied', { code: 7 });
+  await expect(downloadFrom(memberOf('first', denied), memberOf('next', snapshotAfter('a=1 a=2')))).rejects.toBe(
+    denied,
+  );
 });
