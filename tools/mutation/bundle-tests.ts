@@ -10,9 +10,13 @@ const TESTS = [
   // The simulation of months of backups takes over a minute, which is too long to repeat for each mutant.
   // The tests of the manual compare the text of a source file, which Stryker rewrites.
   'test/unit/operations/**/!(months|manual).test.ts',
-  'test/unit/offline/snapshot/{restore,bootstrap}*.test.ts',
+  'test/unit/offline/snapshot/{restore*,bootstrap*,failing-disk,membership}.test.ts',
   'test/unit/offline/rescue/decide-*.test.ts',
   'test/unit/cli/connection/contexts/*.test.ts',
+  // Much of the code is tested through its commands. These tests are slower, so they come last.
+  'test/unit/cli/commands/snapshot/*.test.ts',
+  'test/unit/cli/commands/offline/{*backup*,restore*,verify}.test.ts',
+  'test/unit/cli/commands/{doctor*,du,export-import,*objects,rollback*}.test.ts',
 ];
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
 

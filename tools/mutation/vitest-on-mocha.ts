@@ -29,11 +29,17 @@ function inFile<Args extends unknown[]>(define: (...args: Args) => void): (...ar
   return (...args) => void (postponed === undefined ? define(...args) : postponed.push(() => define(...args)));
 }
 
+/** Gives a test or hook vitest's context, whose `skip` takes a reason, or a condition and a reason. */
+const withContext = (body: Body) =>
+  function (this: { skip(): void }) {
+    return body({ skip: (condition: unknown) => void (condition !== false && this.skip()) });
+  };
+
 let defined = 0;
 
 function withVariants(define: Define) {
   // Stryker selects tests by name, so names have to be unique.
-  const plain: Define = (name, body) => define(`${name} #${defined++}`, () => body());
+  const plain: Define = (name, body) => define(`${name} #${defined++}`, withContext(body));
   const each =
     (table: readonly unknown[]): Define =>
     (name, body) => {
@@ -56,7 +62,9 @@ export const beforeAll = inFile(mocha.before);
 export const afterAll = inFile(mocha.after);
 export const afterEach = inFile(mocha.afterEach);
 export const beforeEach: Hook = (body) =>
-  inFile(mocha.beforeEach)(async () => {
-    const cleanUp = await body();
-    if (typeof cleanUp === 'function') onTestFinished(cleanUp as Body);
-  });
+  inFile(mocha.beforeEach)(
+    withContext(async (context) => {
+      const cleanUp = await body(context);
+      if (typeof cleanUp === 'function') onTestFinished(cleanUp as Body);
+    }),
+  );
