@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { NOT_LOCKED } from '../../../../src/base/file-lock.ts';
 import { FileError } from '../../../../src/base/index.ts';
 import {
   isRestoreUnfinished,
@@ -164,6 +165,28 @@ describe('a member that is in the way', () => {
       hint: 'another restore is running there or was killed; if it was killed, remove /out/new/member.restoring',
     });
     expect(files.bytes('/out/new/member.restoring/snap/db')).toEqual(old);
+  });
+
+  it('restore --replace warns if the file system has no locks, and stops if taking a lock fails', async () => {
+    const lock: typeof machine.lock = (path, timeoutMs) =>
+      path === DATA ? Promise.reject(new FileError('lock', path, 'EIO', 'failed')) : machine.lock(path, timeoutMs);
+    await expect(restore('m1', { replace: true, machine: { ...machine, lock } })).rejects.toMatchObject({
+      code: 'EIO',
+    });
+    expect(files.bytes(DATABASE)).toEqual(old);
+    const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
+    expect((await restore('m1', { replace: true, machine: withoutLocks })).warnings).toContain(NOT_LOCKED);
+  });
+
+  it('restore --replace keeps the old database without copying it if a copy would fill the disk', async () => {
+    const opened: string[] = [];
+    files.fault = (operation, path) => void (operation === 'open' && opened.push(path));
+    // The room suffices at the start, and is used up once the snapshot has been copied.
+    let free = 1e12;
+    const onProgress = () => void (free = 0);
+    await restore('m1', { replace: true, onProgress, machine: { ...machine, freeBytes: () => free } });
+    expect(files.bytes(`${OLD}/member/snap/db`)).toEqual(old);
+    expect(opened.filter((path) => path.endsWith('.part'))).toEqual([]);
   });
 
   it('restore --replace keeps the old member inside the data directory if that directory is a mount point', async () => {

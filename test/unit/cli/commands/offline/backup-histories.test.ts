@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { tarOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { ClusterModel } from '../../../operations/backup/cluster-model.ts';
 import { ago, clusterOf, named, stamp, useBackupChecks } from './backup-checks.ts';
@@ -31,6 +32,42 @@ describe('a cluster that has lost keys', () => {
     for (let write = 0; write < 30; write++) wiped.write('new/0', String(write));
     const folder = seriesOf(filled('app', 20).snapshot(), wiped.snapshot(), wiped.snapshot());
     expect(await verdict(folder)).toEqual(['lost', 'history?']);
+  });
+
+  it('snapshot verify fails for a wiped cluster that has other keys now, even if they are more than half as many', async () => {
+    expect(await verdict(seriesOf(filled('app', 20).snapshot(), filled('new', 15).snapshot()))).toEqual([
+      'lost',
+      'history?',
+    ]);
+  });
+
+  it('snapshot verify finds a wiped cluster although the job was renamed', async () => {
+    const folder = folderOf({
+      [named(10)]: filled('app', 20).snapshot(),
+      [`new-${stamp(9)}.db`]: filled('new', 3).snapshot(),
+    });
+    expect(await verdict(folder)).toEqual(['lost', 'history?']);
+  });
+
+  it('keys with a lease count neither as lost nor as kept', async () => {
+    const withLeases = (cluster: ClusterModel, name: string): ClusterModel => {
+      for (let key = 0; key < 20; key++) cluster.write(`${name}/${key}`, '', 1n);
+      return cluster;
+    };
+    const before = withLeases(filled('app', 10), 'events').snapshot();
+    expect(await verdict(seriesOf(before, filled('app', 8).snapshot()))).toEqual(['history?']);
+    const { err } = await run([seriesOf(before, withLeases(filled('app', 2), 'later').snapshot())]);
+    expect(err).toContain("has lost 8 of that backup's 10 keys without a lease.");
+  });
+
+  it('snapshot verify fails if a cluster that had only keys with a lease was wiped', async () => {
+    const before = new ClusterModel('3.5').write('a', '', 1n).snapshot();
+    expect(await verdict(seriesOf(before, new ClusterModel('3.5').snapshot()))).toEqual(['empty', 'history?']);
+  });
+
+  it('snapshot verify compares the snapshots of one archive with each other', async () => {
+    const snapshots = { [named(10)]: filled('app', 20).snapshot(), [named(9)]: filled('app', 3).snapshot() };
+    expect(await verdict(folderOf({ 'all.tar': tarOf(snapshots) }))).toEqual(['lost', 'history?']);
   });
 
   it('snapshot verify only warns after a restore that has kept most keys, or has repaired a loss', async () => {

@@ -9,6 +9,7 @@ import { ago, clusterOf, named, stamp, useBackupChecks } from './backup-checks.t
 
 const { scratch, folderOf, run, verdict } = useBackupChecks();
 const encrypted = (bytes = 5000): Buffer => Buffer.concat([Buffer.from('age-encryption.org/v1\n'), randomBytes(bytes)]);
+const md5Of = (bytes: Buffer): string => createHash('md5').update(bytes).digest('hex');
 
 describe('copies', () => {
   const nightly = (snapshot: () => Buffer): string =>
@@ -32,6 +33,8 @@ describe('copies', () => {
     const cluster = clusterOf().write('/registry/leases/kube-system/kube-scheduler', '1');
     expect(await verdict(nightly(() => cluster.snapshot()))).toEqual(['unchanged?']);
     expect(await verdict(nightly(() => cluster.write('a', '2').snapshot()))).toEqual([]);
+    // Two snapshots in quick succession may well have the same revision.
+    expect(await verdict(folderOf({ [named(1.01)]: cluster.snapshot(), [named(1)]: cluster.snapshot() }))).toEqual([]);
   });
 });
 
@@ -185,6 +188,17 @@ describe('companions', () => {
     }
   });
 
+  it('snapshot verify accepts a checksum of the compressed file', async () => {
+    const packed = gzipSync(snapshot);
+    expect(await verdict(folderOf({ [`${name}.gz`]: packed, [`${name}.gz.md5`]: md5Of(packed) }))).toEqual([]);
+  });
+
+  it('a checksum file among the arguments is no backup, and is an error only without a backup', async () => {
+    const path = join(folderOf({ [name]: snapshot, [`${name}.md5`]: md5Of(snapshot) }), name);
+    expect(await verdict(path, `${path}.md5`)).toEqual([]);
+    expect(await verdict(`${path}.md5`)).toEqual(['none']);
+  });
+
   it('snapshot verify uses the checksum file next to a snapshot, and warns if that file is empty', async () => {
     expect(await verdict(join(folderOf({ [name]: snapshot, [`${name}.md5`]: '0'.repeat(32) }), name))).toEqual([
       'damaged',
@@ -238,6 +252,26 @@ describe('encrypted backups', () => {
       err: '',
     });
     expect(await accepted({ [named(1, '.db.enc')]: Buffer.alloc(999, 0xfe) })).toEqual([]);
+  });
+
+  it('with --accept-encrypted, an encrypted backup fails if it differs from its checksum', async () => {
+    const [name, bytes] = [named(1, '.db.age'), encrypted()];
+    expect(await accepted({ [name]: bytes, [`${name}.md5`]: md5Of(bytes) })).toEqual([]);
+    const folder = folderOf({ [name]: bytes, [`${name}.md5`]: md5Of(encrypted()) });
+    for (const path of [folder, join(folder, name)])
+      expect(await verdict(path, '--accept-encrypted')).toEqual(['damaged']);
+  });
+
+  it('--accept-encrypted does not accept a backup that cannot be checked for another reason', async () => {
+    const archive = Buffer.concat([Buffer.from('377abcaf271c', 'hex'), randomBytes(5000)]);
+    expect(await accepted({ [named(1, '.db.7z')]: archive })).toEqual(['unchecked', 'unchecked?']);
+  });
+
+  it('an encrypted file with another name fails the check only if it is much newer than the sound backup', async () => {
+    const withOther = (hours: number) =>
+      verdict(folderOf({ [named(5)]: clusterOf().snapshot(), [`backup-${stamp(hours)}.age`]: encrypted() }));
+    expect(await withOther(4.99)).toEqual(['unchecked?']);
+    expect(await withOther(1)).toEqual(['unchecked', 'unchecked?']);
   });
 
   it('with --accept-encrypted, old, copied or empty backups still fail, and shrinking backups give a warning', async () => {
