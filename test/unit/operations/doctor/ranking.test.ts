@@ -43,6 +43,20 @@ describe('a cause that two checks find', () => {
     ]);
   });
 
+  it.each([
+    ['fail', 'warn', 'fail'],
+    ['unknown', 'warn', 'unknown'],
+    ['warn', 'unknown', 'unknown'],
+    ['fail', 'unknown', 'fail'],
+  ] as const)('the levels %s and %s of one cause merge into %s', (exact, other, merged) => {
+    const found = { code: 'data-differ', subject: memberOf(1), text: '' };
+    const findings = [
+      { ...found, check: 'hash', level: exact },
+      { ...found, check: 'lag', level: other },
+    ] as Found[];
+    expect(merge(findings)).toMatchObject([{ check: 'hash', level: merged }]);
+  });
+
   it('a check does not count as passed if another check reports its finding', async () => {
     const facts = factsOf([up(1), up(2), up(3, { header: { member_id: 3n, revision: 499n } })]);
     const { findings, results } = await examine(facts, ['lag', 'hash']);

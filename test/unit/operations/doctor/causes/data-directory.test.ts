@@ -1,16 +1,29 @@
 import { expect } from 'vitest';
 import type { LocalNode, Volume } from '../../../../../src/operations/doctor/evidence/node/local-node.ts';
 import { now, up } from '../facts.ts';
-import { dataOf, settingsOf } from '../node-facts.ts';
+import { dataOf, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
-import { clientUrl, emptyData, fails, servingNode, silentNode, stoppedNode, warns } from './scenes.ts';
+import {
+  clientUrl,
+  emptyData,
+  fails,
+  noPeerAnswers,
+  peerUrl,
+  servingNode,
+  silentNode,
+  stoppedNode,
+  warns,
+} from './scenes.ts';
 
 const MB = 1_000_000;
 const problem = () => ({ path: 'db', message: 'user etcd cannot open db', command: 'chown -R etcd: /var/lib/etcd' });
 
 describeCause('data-not-writable', {
   reports: {
-    'a stopped member that cannot write its files': [stoppedNode({ writeProblem: problem }), fails('m1')],
+    'a stopped member that cannot write its files': [
+      stoppedNode({ writeProblem: problem }),
+      { ...fails('m1'), fix: 'run `chown -R etcd: /var/lib/etcd`; then start' },
+    ],
     'a member that cannot create its data directory': [
       stoppedNode({ writeProblem: () => ({ user: 'etcd', missingDir: '/srv/etcd data' }) }),
       {
@@ -18,7 +31,10 @@ describeCause('data-not-writable', {
         fix: expect.stringMatching(/install -d .*-o etcd '\/srv\/etcd data'`; then start/),
       },
     ],
-    'a running member that could not open its files again': [servingNode({ writeProblem: problem }), fails('m1')],
+    'a running member that could not open its files again': [
+      servingNode({ writeProblem: problem }),
+      { ...fails('m1'), fix: 'chown -R etcd: /var/lib/etcd' },
+    ],
   },
   ignores: {
     'files that only doctor may not read': stoppedNode({
@@ -29,6 +45,7 @@ describeCause('data-not-writable', {
 
 const withLog = (kind: 'damaged' | 'denied') =>
   stoppedNode({ data: dataOf(0n, { readList: () => ({ kind, error: 'no' }) }) });
+const keepsFiles = { fix: expect.stringMatching(/^keep its files/) };
 const oldDatabase = dataOf(0n, { databaseGap: () => ({ index: 7n, start: 10n }) });
 
 describeCause('data-unreadable', {
@@ -40,6 +57,21 @@ describeCause('data-unreadable', {
         ...fails('m1'),
         text: expect.stringContaining('is at index 7, but the log continues from a snapshot at index 10'),
       },
+    ],
+    'an old database, which may be given up because the other members have a quorum': [
+      stoppedNode({ data: oldDatabase }),
+      { fix: expect.stringContaining('member replace 1 ') },
+    ],
+    'an old database, which must be kept because no other member answers': [
+      stoppedNode({ data: oldDatabase, ...noPeerAnswers }),
+      keepsFiles,
+    ],
+    'an old database, which must be kept because the only other member that answers has no quorum': [
+      stoppedNode({
+        data: oldDatabase,
+        askPeer: async (url) => (url === peerUrl(2) ? { clusterId: 0n, members: three } : undefined),
+      }),
+      keepsFiles,
     ],
   },
   ignores: {

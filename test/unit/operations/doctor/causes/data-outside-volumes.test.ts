@@ -10,6 +10,7 @@ import { describeCause } from './describe-cause.ts';
 
 const onNode = (changes: Partial<LocalNode>) => factsOf(undefined, { node: nodeOf({ data: dataOf(0n), ...changes }) });
 const inLayer = { unmountedData: { path: '/data', isInUse: true } };
+const atNextStart = { unmountedData: { path: '/data', isInUse: false } };
 
 describeCause('data-outside-volumes', {
   reports: {
@@ -17,10 +18,17 @@ describeCause('data-outside-volumes', {
       () => onNode(inLayer),
       { fix: expect.stringMatching(/^before you restart.*snapshot save/) },
     ],
-    'a manifest whose next start has no volume for the data': () =>
-      onNode({ unmountedData: { path: '/data', isInUse: false } }),
+    'a manifest whose next start has no volume for the data': [
+      () => onNode(atNextStart),
+      { fix: expect.stringMatching(/^mount the node's folder/) },
+    ],
+    "data in the container's own layer, with generated settings": () => onNode({ ...inLayer, isGenerated: true }),
   },
-  ignores: { 'data on a volume': () => onNode({}) },
+  ignores: {
+    'data on a volume': () => onNode({}),
+    'a manifest without a volume that is generated again at each start': () =>
+      onNode({ ...atNextStart, isGenerated: true }),
+  },
 });
 
 it("the fix that saves the container's data comes first, and no fix applies the definition by a restart", async () => {

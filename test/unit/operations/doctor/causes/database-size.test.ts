@@ -42,6 +42,7 @@ function filledWith(holds: Growth['holds'], megabytes: number, compaction: Parti
 }
 
 const compacted = { isAutomatic: true, revision: 5n, runs: 1 };
+const byJob = { ...compacted, isAutomatic: false };
 
 describeCause('keys-fill-quota', {
   reports: {
@@ -72,9 +73,11 @@ describeCause('no-auto-compaction', {
       filledWith('history', 105),
       warns(undefined, { in_use: 105 * MB }),
     ],
+    'a history that a job compacts, but that takes half of the quota': filledWith('history', 1000, byJob),
   },
   ignores: {
     'a history of under 100 MiB that was never compacted': filledWith('history', 104),
+    'a history of over 100 MiB that a job compacts': filledWith('history', 105, byJob),
     'a large history that is compacted automatically': filledWith('history', 1000, compacted),
   },
 });

@@ -55,7 +55,7 @@ describeCause('restart-loop', {
     ),
     'a pod whose sandbox is replaced again and again': [
       under(pod(runsOf(times(5, SIGNAL)), { stopReason: { kind: 'sandbox', timeMs: ago(5), message: '' } })),
-      { fix: matching(/cgroup driver/) },
+      { fix: matching(/replaced the pod's sandbox.*cgroup driver/) },
     ],
     'a log alone, in which three runs end without a farewell': [
       given(logOf(...repeated(4, READY))),
@@ -112,6 +112,14 @@ describeCause('memory-limit', {
     'one kill for lack of memory, hours ago': [
       under(pod(runsOf([OUT_OF_MEMORY], { since: 3 * HOUR }), limitOf(200))),
       { level: 'warn' },
+    ],
+    'two kills for lack of memory that are hours apart': [
+      under(pod(runsOf(times(2, OUT_OF_MEMORY), { period: 3 * HOUR }), limitOf(200))),
+      { level: 'warn' },
+    ],
+    'a kill for lack of memory under a generous limit': [
+      under(pod(runsOf([OUT_OF_MEMORY]), limitOf(4096))),
+      { fix: matching(/^set MemoryMax to 8Gi .*whether the node itself ran out of memory$/) },
     ],
     'a kill of unknown origin under a small limit, as a guess': [
       under(unit(runsOf([KILLED], { isUp: false }), limitOf(200))),
@@ -237,6 +245,10 @@ describeCause('cgroup-drivers-differ', {
       under(pod(runsOf([SIGNAL]), { differingDrivers: { cgroupVersion: 2 } })),
       { level: 'fail', fix: matching(/SystemdCgroup = true/) },
     ],
+    'a pod that has run for hours since it was ended': [
+      under(pod(runsOf([SIGNAL], { since: 3 * HOUR }), { differingDrivers: { cgroupVersion: 2 } })),
+      { level: 'warn' },
+    ],
     'a pod that has not been ended yet': [
       under(pod(runsOf([]), { differingDrivers: { cgroupVersion: 2 } })),
       { level: 'warn' },
@@ -264,6 +276,12 @@ it('a log that is not found is a skip, which does not fail a strict run', async 
     isOk: true,
     results: [{ skipped: [{ code: 'no-log', text: 'no log of etcd was found in /var/log/etcd.log' }] }],
   });
+});
+
+it('the overview calls only a member with a leader a leader or a follower', async () => {
+  const states = [up(1), up(2), up(3, { leader: 0n }), up(4, {}, { isLearner: true })];
+  const { overview } = await diagnose(factsOf(states), { checks: [] }, 0);
+  expect(overview?.members.map(({ role }) => role)).toEqual(['leader', 'follower', 'voter', 'learner']);
 });
 
 it("the overview gives a member's uptime if its metrics can be read", async () => {

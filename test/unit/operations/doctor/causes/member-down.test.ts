@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import { up } from '../facts.ts';
 import { dataOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
@@ -5,6 +6,7 @@ import {
   clientUrl,
   closed,
   cluster,
+  emptyData,
   etcdOf,
   failing,
   fails,
@@ -12,6 +14,7 @@ import {
   isUnknown,
   locked,
   neverStarted,
+  noPeerAnswers,
   peerUrl,
   ports,
   silentNode,
@@ -22,7 +25,16 @@ import {
 } from './scenes.ts';
 
 describeCause('member-stopped', {
-  reports: { 'a stopped member with sound files': [stoppedNode(), fails('m1')] },
+  reports: {
+    'a stopped member with sound files': [
+      stoppedNode(),
+      { ...fails('m1'), fix: expect.stringContaining('inspect /var/lib/etcd') },
+    ],
+    'a stopped member without data, whose disk may not be mounted': [
+      stoppedNode({ data: emptyData, ...noPeerAnswers }),
+      { fix: expect.stringMatching(/^if it has had data, check that its disk is mounted/) },
+    ],
+  },
   ignores: {
     'a member that runs, and serves no clients': silentNode({ process: settingsOf() }),
     'a stopped member whose files show the cause': stoppedNode({ data: dataOf(8n) }),

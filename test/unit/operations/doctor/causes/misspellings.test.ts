@@ -53,6 +53,12 @@ describeCause('setting-refused', {
     ],
   },
   ignores: {
+    'a misspelt flag in settings that are generated again at each start': unit(
+      '--snapshot-cuont=5000',
+      '',
+      {},
+      { isGenerated: true },
+    ),
     'flags that only some releases have': unit(
       '--enable-v2 --experimental-initial-corrupt-check=true --log-package-levels=a=DEBUG --feature-gates=New=true',
     ),

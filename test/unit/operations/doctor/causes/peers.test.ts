@@ -36,7 +36,11 @@ describeCause('peer-url-differs', {
   reports: {
     'a node whose member is listed with an old address': [
       listedAs(peerUrl(9)),
-      { ...fails('m1', { peer_url: peerUrl(1) }), check: 'node' },
+      {
+        ...fails('m1', { peer_url: peerUrl(1) }),
+        check: 'node',
+        fix: `etcdctl member update 1 --peer-urls=${peerUrl(1)}`,
+      },
     ],
     'a single member that is listed with localhost': [listedAs('http://localhost:2380', []), warns('m1')],
     'a member that listens elsewhere, and that its peers cannot reach': [
@@ -76,7 +80,7 @@ describeCause('peer-url-unreachable', {
   },
 });
 
-function withoutNames(unresolved: RegExp) {
+function withoutNames(unresolved: RegExp, changes: Partial<LocalNode> = {}) {
   const members = [memberOf(1), ...[2, 3].map((id) => memberOf(id, { peerURLs: [`https://etcd-${id}:2380`] }))];
   const settings = settingsOf({ 'initial-cluster': undefined });
   return silentNode({
@@ -84,12 +88,19 @@ function withoutNames(unresolved: RegExp) {
     process: settings,
     data: dataOf(0n, { readList: () => ({ kind: 'list', members, isRemoved: false, isBlank: false }) }),
     network: networkOf({ resolve: async (host) => (unresolved.test(host) ? [] : [host]) }),
+    ...changes,
   });
 }
 
 describeCause('peer-name-unresolved', {
   reports: { 'a node that resolves no name of a peer': [withoutNames(/^etcd-/), fails('m1')] },
-  ignores: { 'a node that resolves the name of one peer': withoutNames(/^etcd-3/) },
+  ignores: {
+    'a node that resolves the name of one peer': withoutNames(/^etcd-3/),
+    'a stopped member, which the names have not stopped': withoutNames(/^etcd-/, {
+      process: undefined,
+      isStopped: true,
+    }),
+  },
 });
 
 const proxying = (...urls: string[]): Partial<LocalNode> => ({

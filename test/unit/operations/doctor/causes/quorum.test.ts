@@ -9,6 +9,7 @@ import {
   metrics,
   peerUrl,
   uptime,
+  viewOf,
   warns,
   withoutService,
   withThird,
@@ -61,7 +62,12 @@ describeCause('token-refused', {
 
 describeCause('leaders-differ', {
   reports: { 'a voter that names another leader': [withThird(up(3, { leader: 3n })), fails()] },
-  ignores: { 'a voter that names no leader': withThird(leaderless(3)) },
+  ignores: {
+    'a voter that names no leader': withThird(leaderless(3)),
+    'the leaders of separate clusters': withThird(up(3, { leader: 3n }), {
+      clusters: async () => [[viewOf(1)], [viewOf(3)]],
+    }),
+  },
 });
 
 describeCause('terms-differ', {
@@ -77,7 +83,14 @@ const elections = (count: number, hours: number) =>
 
 describeCause('frequent-elections', {
   reports: { '11 elections in 10 hours': [elections(11, 10), warns('m1', { leader_changes: 11 })] },
-  ignores: { '10 elections in an hour': elections(10, 1), '11 elections in 11 hours': elections(11, 11) },
+  ignores: {
+    '10 elections in an hour': elections(10, 1),
+    '11 elections in 11 hours': elections(11, 11),
+    'the elections of a cluster that has no leader now': () => ({
+      ...elections(11, 10)(),
+      states: async () => [1, 2, 3].map(leaderless),
+    }),
+  },
 });
 
 describeCause('even-voters', {
