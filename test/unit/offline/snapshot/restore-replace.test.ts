@@ -65,6 +65,12 @@ describe('a member that is in the way', () => {
     expect(Object.keys(contentOf(files, DATABASE).members ?? {})).toHaveLength(3);
   });
 
+  it("restore --replace keeps the old member's temporary database, which a killed defragmentation may have left", async () => {
+    files.put(`${DATABASE}.tmp.7`, old);
+    await restore('m1', { replace: true });
+    expect(files.bytes(`${OLD}/member/snap/db.tmp.7`)).toEqual(old);
+  });
+
   it('restore --replace also moves a separate WAL directory aside', async () => {
     files.put('/logs/wal/1.wal', old);
     const { movedAside } = await restore('m1', { replace: true, walDir: '/logs/wal' });
