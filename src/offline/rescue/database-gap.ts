@@ -4,7 +4,7 @@ import { type DataDirPaths, snapDatabaseName } from '../../storage/schema/index.
 import { readSnapshotMarks } from '../../storage/wal/index.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 
-export interface DatabaseGap {
+interface DatabaseGap {
   /** The database's consistent index. Undefined if the database is missing or empty. */
   readonly index: bigint | undefined;
   /** The index of the Raft snapshot at which the log replay starts. */

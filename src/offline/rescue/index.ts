@@ -8,7 +8,7 @@
  */
 export { type DataDirPaths, dataDirPaths } from '../../storage/schema/index.ts';
 export { compact, type Compacted, type CompactOptions } from './compact/compact.ts';
-export { type DatabaseGap, findDatabaseGap } from './database-gap.ts';
+export { findDatabaseGap } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
 export { type ListedEntry, listEntries, type ListOptions } from './log/list.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';

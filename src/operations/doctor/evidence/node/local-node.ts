@@ -3,7 +3,6 @@
  * changes the node.
  */
 import type { AccessProblem } from '../../../../offline/snapshot/index.ts';
-import type { DatabaseGap } from '../../../../offline/rescue/index.ts';
 import type { RenewalRequest } from '../../../../distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../../../client/inspect/index.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
@@ -107,8 +106,11 @@ export interface DataDirectory {
   read(): StoredData;
   /** Reads the member list from the whole log, which can take seconds. Asking a running member is faster. */
   readList(): StoredList | UnreadData;
-  /** Returns undefined if the database matches the write-ahead log, or if they cannot be read. Reads the whole log. */
-  databaseGap(): DatabaseGap | undefined;
+  /**
+   * If the database is too old to match the write-ahead log, returns its consistent index and the index at which the log
+   * starts. Returns undefined if the two match or cannot be read. Reads the whole log.
+   */
+  databaseGap(): { readonly index: bigint | undefined; readonly start: bigint } | undefined;
   /** The cluster version in the database; undefined if it has none, or cannot be read. Reads the whole log. */
   clusterVersion(): string | undefined;
   /**
