@@ -106,7 +106,7 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
 const otherEntries = [
   // Files that `get` and other short commands do not need.
   '^src/base/(file-lock|go-url|member-ids|member-urls|peer-urls|rough-duration|search-domains)\\.ts$',
-  '^src/client/(discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
+  '^src/client/(certificate-contents|discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
   '^src/(base/(garbage|list|spool|spooled-list)|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
@@ -124,6 +124,8 @@ const otherEntries = [
   '^src/server/member/offline\\.ts$',
   // `doctor` compares a member's settings with the table of etcd's flags, without loading the server.
   '^src/server/process/flags/(check-value|table)\\.ts$',
+  // The printers name members as doctor's findings do, without loading its causes.
+  '^src/operations/doctor/lists\\.ts$',
   // Imported directly, because the library's published declarations include every file that they import.
   '^src/operations/doctor/report\\.ts$',
   '^src/base/(log-event|operation-error)\\.ts$',

@@ -1,4 +1,5 @@
 import { groupBy, printable } from '../../base/index.ts';
+import { listSome } from '../../operations/doctor/lists.ts';
 import {
   type CheckResult,
   type DoctorReport,
@@ -32,7 +33,7 @@ interface FindingGroup {
   readonly isRoutine: boolean;
 }
 
-/** Text and tables show this many findings of one kind, and this many members of one finding. JSON has all of them. */
+/** Text and tables show this many findings of one kind. JSON has all of them. */
 const MAX_SHOWN = 10;
 
 /** Joins the findings that several members have in common, in the order of the report. The skips come last. */
@@ -47,15 +48,13 @@ export function findingGroups({ findings, results }: DoctorReport): FindingGroup
     }),
   );
   const remarks: Remark[] = [...findings, ...skips];
-  const groups = new Map<string, Omit<FindingGroup, 'members'> & { members: Set<string> }>();
-  for (const { check, member, level, code, text, fix, isAdvice = false } of remarks) {
-    const key = JSON.stringify([check, level, text, fix]);
-    const shown = { check, level, code, text: printable(text), fix: fix && printable(fix), isRoutine: isAdvice };
-    const group = groups.get(key) ?? { ...shown, members: new Set<string>(), count: 1 };
-    if (member !== undefined) group.members.add(printable(member));
-    groups.set(key, group);
-  }
-  return summarised([...groups.values()].map((group) => ({ ...group, members: [...group.members].toSorted() })));
+  const alike = groupBy(remarks, ({ check, level, text, fix }) => JSON.stringify([check, level, text, fix]));
+  const groups = [...alike.values()].map((group): FindingGroup => {
+    const [{ check, level, code, text, fix, isAdvice: isRoutine = false }] = group;
+    const members = [...new Set(group.flatMap(({ member }) => member ?? []).map(printable))].toSorted();
+    return { check, level, code, members, text: printable(text), fix: fix && printable(fix), count: 1, isRoutine };
+  });
+  return summarised(groups);
 }
 
 type Remark = Omit<Finding, 'level' | 'code'> & Pick<FindingGroup, 'check' | 'level' | 'code'>;
@@ -74,9 +73,7 @@ function summarised(groups: readonly FindingGroup[]): FindingGroup[] {
   });
 }
 
-const membersOf = ({ members }: FindingGroup): string =>
-  members.slice(0, MAX_SHOWN).join(', ') +
-  (members.length > MAX_SHOWN ? ` and ${members.length - MAX_SHOWN} more` : '');
+const membersOf = ({ members }: FindingGroup): string => listSome(members);
 
 /** A check with advice has passed too, but a reader would take its two entries for a contradiction. */
 export const passedChecks = ({ results }: DoctorReport): string[] =>

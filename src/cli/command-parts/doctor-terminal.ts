@@ -2,6 +2,7 @@
 import { formatSize, printable } from '../../base/index.ts';
 import { roughDuration } from '../../base/rough-duration.ts';
 import type { Overview } from '../../operations/doctor/report.ts';
+import { alignColumns } from '../printers/report.ts';
 import { displayWidth } from '../printers/table/width.ts';
 import { wrapAdvice, wrapWords } from '../printers/wrap-advice.ts';
 
@@ -13,6 +14,7 @@ export interface Paragraph {
   readonly fix?: string | undefined;
 }
 
+const HEAD = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'DB SIZE', 'UPTIME'];
 const INDENT = ' '.repeat(6);
 const FIX_LABEL = 'fix: ';
 /** On a narrower terminal, long lines are easier to read than a column of single words. */
@@ -29,18 +31,8 @@ export function* overviewLines({ time, clusterId, members }: Overview): Generato
     dbSize === undefined ? '-' : formatSize(dbSize),
     uptimeMs === undefined ? '-' : roughDuration(uptimeMs),
   ]);
-  if (rows.length > 0) yield* aligned([['MEMBER', 'ID', 'ROLE', 'VERSION', 'DB SIZE', 'UPTIME'], ...rows]);
+  if (rows.length > 0) yield* alignColumns([HEAD, ...rows], { widthOf: displayWidth });
   yield '';
-}
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widthOf = (column: number): number => Math.max(...rows.map((row) => displayWidth(row[column] ?? '')));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => cell + ' '.repeat(widthOf(column) - displayWidth(cell)))
-      .join('  ')
-      .trimEnd(),
-  );
 }
 
 /** Prints each fix only once, below the first finding to which it applies. */

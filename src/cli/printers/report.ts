@@ -93,11 +93,26 @@ export function writeFields<Row>(page: Page, columns: readonly Column<Row>[], ro
 export function linesOf({ head, rows }: Listing, view: View): string[] {
   const cells = [...rows];
   if (view.columns === undefined || cells.length === 0) return cells.map((row) => row.join(', '));
-  const all = [head, ...cells];
-  const widths = head.map((_, at) => all.reduce((width, row) => Math.max(width, row[at]?.length ?? 0), 0));
-  return all.map((row) =>
-    row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell)).join('  '),
-  );
+  return alignColumns([head, ...cells]);
+}
+
+interface Alignment {
+  /** The number of leading columns that are aligned to the right. */
+  readonly rightAligned?: number;
+  /** Measures a cell. The default counts characters, which spares a command from loading the table of widths. */
+  readonly widthOf?: (cell: string) => number;
+}
+
+/** Returns one line for each row, with two spaces between the columns. */
+export function alignColumns(rows: readonly (readonly string[])[], alignment: Alignment = {}): string[] {
+  const { rightAligned = 0, widthOf = (cell) => cell.length } = alignment;
+  const widths = rows[0]?.map((_, at) => rows.reduce((width, row) => Math.max(width, widthOf(row[at] ?? '')), 0));
+  const pad = (cell: string, at: number, row: readonly string[]): string => {
+    const gap = ''.padEnd((widths?.[at] ?? 0) - widthOf(cell));
+    if (at < rightAligned) return gap + cell;
+    return at < row.length - 1 ? cell + gap : cell;
+  };
+  return rows.map((row) => row.map(pad).join('  '));
 }
 
 /** The report for one batch of a list of unlimited length. Its JSON has one object per line for each row. */

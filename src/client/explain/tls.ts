@@ -1,13 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
+import { allows } from '../certificate-contents.ts';
 import type { Endpoint } from '../endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { readForeignPem } from '../foreign-pem.ts';
 import { readTlsFile } from '../tls-file.ts';
 import type { Situation } from './situation.ts';
 
-const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
-const ANY_USAGE = '2.5.29.37.0';
 const EXPIRED = 'it has expired on';
 
 /**
@@ -18,13 +17,11 @@ const EXPIRED = 'it has expired on';
 export function certificateProblem(file: string, now: Date = new Date()): string | undefined {
   const certificate = read(file);
   if (certificate === undefined) return undefined;
-  const { validFrom, validTo, keyUsage: usages } = certificate;
+  const { validFrom, validTo } = certificate;
   if (new Date(validFrom) > now) return `it is not valid yet: its validity begins on ${day(validFrom)}`;
   if (new Date(validTo) < now) return `${EXPIRED} ${day(validTo)}`;
-  // Node's `keyUsage` holds the extended key usages. A certificate without that extension allows all of them.
-  const isForClients =
-    usages === undefined || usages.length === 0 || usages.some((usage) => usage === CLIENT_AUTH || usage === ANY_USAGE);
-  return isForClients ? undefined : 'it is not meant for clients (its extended key usage lacks clientAuth)';
+  if (allows(certificate, 'clientAuth')) return undefined;
+  return 'it is not meant for clients (its extended key usage lacks clientAuth)';
 }
 
 const day = (date: string): string => new Date(date).toISOString().replace('.000Z', 'Z');

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { OwnFailureCode, presentedOn } from '../../protocol/grpc/index.ts';
+import { certificatesOf } from '../certificate-contents.ts';
 import type { Reach } from '../config.ts';
 import { readEndpoints } from '../endpoints.ts';
 import { readForeignPem } from '../foreign-pem.ts';
@@ -96,9 +97,7 @@ function receptionOf(error: unknown): Reception {
 export function readCertificateFile(path: string): X509Certificate[] {
   try {
     const pem = readForeignPem(readTlsFile(path), 'certificate');
-    const text = pem instanceof Uint8Array ? Buffer.from(pem).toString('latin1') : '';
-    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-    return blocks.map((block) => new X509Certificate(block));
+    return pem instanceof Uint8Array ? certificatesOf(pem) : [];
   } catch {
     return [];
   }

@@ -1,5 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import { messageOf } from '../../base/index.ts';
+import { certificatesOf } from '../../client/certificate-contents.ts';
 import { type ClientConfig, within } from '../../client/index.ts';
 import { createInspector, type FileCertificate } from '../../operations/cluster/index.ts';
 import { checkNames, loadEncryptionConfig, optionalChecks, runDoctor } from '../../operations/doctor/index.ts';
@@ -82,9 +82,5 @@ const ownCertificates = ({ tls }: ClientConfig): FileCertificate[] => [
   ...certificatesIn('--cacert', 'tls.ca', tls?.loaded?.ca),
 ];
 
-function certificatesIn(flag: FileCertificate['flag'], path: string, pem: string | Uint8Array = ''): FileCertificate[] {
-  const blocks = Buffer.from(pem)
-    .toString('latin1')
-    .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  return (blocks ?? []).map((block) => ({ flag, path, certificate: new X509Certificate(block) }));
-}
+const certificatesIn = (flag: FileCertificate['flag'], path: string, pem: string | Uint8Array = '') =>
+  certificatesOf(pem).map((certificate) => ({ flag, path, certificate }));

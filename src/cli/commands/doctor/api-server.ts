@@ -1,18 +1,20 @@
 /** Finds how the API server of this node connects to etcd. */
 import { basename, join, posix } from 'node:path';
+import { ifReadable } from '../../../base/index.ts';
 import type { ApiServer } from '../../../operations/doctor/index.ts';
 import { flagSettings, type Launch } from '../../connection/local/definition/definition.ts';
 import { commandOf, processFolders, startTimeMs } from '../../connection/local/find/processes.ts';
 import { apiServerLaunch } from '../../connection/local/find/static-pods.ts';
 import { NamedFiles } from '../../connection/local/named-files.ts';
-import { below, isDenied, linkTarget, statOf } from '../../connection/local/node-root.ts';
+import { below, linkTarget, statOf } from '../../connection/local/node-root.ts';
 
 type Start = Pick<Launch, 'source' | 'args' | 'files' | 'pathOf'>;
 
 /** @returns `files` reads the files that the API server names */
 export function findApiServer(root: string): (ApiServer & { readonly files: NamedFiles }) | undefined {
   const process = runningApiServer(root);
-  const start = manifestStart(root) ?? (process === undefined ? undefined : processStart(process, root));
+  const ofManifest = ifReadable(() => apiServerLaunch(root));
+  const start = ofManifest ?? (process === undefined ? undefined : processStart(process, root));
   if (start === undefined) return undefined;
   const settings = flagSettings(start);
   const valueOf = (flag: string): string | undefined => settings.findLast((each) => each.flag === flag)?.value;
@@ -28,15 +30,6 @@ export function findApiServer(root: string): (ApiServer & { readonly files: Name
     startedAt: startMs === undefined ? undefined : new Date(startMs),
     files: start.files,
   };
-}
-
-function manifestStart(root: string): Start | undefined {
-  try {
-    return apiServerLaunch(root);
-  } catch (error) {
-    if (isDenied(error)) return undefined;
-    throw error;
-  }
 }
 
 /**

@@ -2,6 +2,7 @@
 import { formatMs, formatSize } from '../../../base/index.ts';
 import type { CountedWrites, WriteGroup, WriteGrouping, WriteRanking } from '../../../operations/writes/index.ts';
 import {
+  alignColumns,
   cellOf,
   type Column,
   type Report,
@@ -85,10 +86,7 @@ function alignedLines(names: readonly Column<WriteGroup>[], rows: readonly Write
   if (rows.length === 0) return [];
   const columns = [...counts, ...names];
   const lines = [columns.map(titleOf), ...rows.map((row) => columns.map((column) => cellOf(column, row, view)))];
-  const widths = columns.map((_, at) => lines.reduce((width, cells) => Math.max(width, cells[at]?.length ?? 0), 0));
-  const pad = (cell: string, at: number): string =>
-    at < counts.length ? cell.padStart(widths[at] ?? 0) : at < columns.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell;
-  return lines.map((cells) => cells.map(pad).join('  '));
+  return alignColumns(lines, { rightAligned: counts.length });
 }
 
 /** Says what was counted, and explains the columns that need it. */

@@ -1,6 +1,7 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { basename, dirname, join, posix } from 'node:path';
 import { FileError, TextError } from '../../../base/index.ts';
+import { allows, certificatesOf } from '../../../client/certificate-contents.ts';
 import { type MemberDefinition, valueOf } from './definition/definition.ts';
 import { type Distribution, kopsFolders, recordOf } from '../../../distributions/index.ts';
 import { apiServerPair } from './find/static-pods.ts';
@@ -12,17 +13,11 @@ interface Pair {
   readonly key: string;
 }
 
-const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
-
 /** Returns an empty list if the file is missing or not PEM, because the client reports those errors more clearly. */
 function certificatesIn({ files }: MemberDefinition, path: string | undefined): X509Certificate[] {
   if (path === undefined) return [];
   try {
-    const blocks = files
-      .read(path)
-      .toString('latin1')
-      .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-    return (blocks ?? []).map((block) => new X509Certificate(block));
+    return certificatesOf(files.read(path));
   } catch (error) {
     if (isDenied(error) || error instanceof RightsError) throw error;
     return [];
@@ -92,7 +87,7 @@ export function clientPair(definition: MemberDefinition, distribution: Distribut
       const chain = certificatesIn(definition, pair.cert);
       const [leaf] = chain;
       const isForeign = leaf !== undefined && authorities.length > 0 && !isSignedBy(chain, authorities);
-      if (leaf?.keyUsage?.includes(CLIENT_AUTH) === false) continue;
+      if (leaf !== undefined && !allows(leaf, 'clientAuth')) continue;
       if (isForeign) foreign ??= pair;
       else if (leaf !== undefined && new Date(leaf.validTo) > new Date()) return pair;
       else second ??= pair;

@@ -2,25 +2,11 @@
  * The certificate rules that every etcd release applies. The stricter rules of newer releases are left out, because
  * they would raise false alarms on older clusters.
  */
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { pemBlocks } from '../../../../protocol/grpc/index.ts';
 
 /** A certificate, followed by its issuers. */
 export type Chain = readonly [X509Certificate, ...X509Certificate[]];
-
-export type Use = 'serverAuth' | 'clientAuth';
-
-const USES: Readonly<Record<Use, string>> = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' };
-const ANY_USE = '2.5.29.37.0';
-
-/** @throws Error if a PEM block is damaged */
-export const certificatesOf = (pem: Uint8Array): X509Certificate[] =>
-  pemBlocks(pem).flatMap(({ label, der }) => (label === 'CERTIFICATE' ? new X509Certificate(der) : []));
-
-/** A certificate without extended key usages allows all uses. Node.js calls that extension `keyUsage`. */
-export const allows = ({ keyUsage }: X509Certificate, use: Use): boolean =>
-  !keyUsage?.length || keyUsage.includes(USES[use]) || keyUsage.includes(ANY_USE);
 
 export const isFor = (certificate: X509Certificate, host: string): boolean =>
   (isIP(host) === 0 ? certificate.checkHost(host, { subject: 'never' }) : certificate.checkIP(host)) !== undefined;

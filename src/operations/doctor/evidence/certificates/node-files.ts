@@ -1,9 +1,10 @@
 /** Checks a node's certificate files in the same way as clients and peers will check them at their next connection. */
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { FileError, messageOf } from '../../../../base/index.ts';
+import { allows, certificatesOf, type Use } from '../../../../client/certificate-contents.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
 import type { LocalNode } from '../node/local-node.ts';
-import { allows, certificatesOf, type Chain, isFor, pathToAuthority, type Use } from './chains.ts';
+import { type Chain, isFor, pathToAuthority } from './chains.ts';
 import type { Role, Verifier } from './roles.ts';
 
 /** A file that this process may not read, that does not exist, or that etcd could not load. */

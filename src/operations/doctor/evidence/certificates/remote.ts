@@ -3,6 +3,7 @@
  * open, so a cluster with an unacceptable peer certificate works until a member restarts.
  */
 import type { X509Certificate } from 'node:crypto';
+import { allows } from '../../../../client/certificate-contents.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { followsLeader, isAnswering } from '../../../cluster/index.ts';
 import { classified, derived, type Facts } from '../facts.ts';
@@ -10,7 +11,7 @@ import type { LocalNode } from '../node/local-node.ts';
 import { dialingPair } from '../node/settings.ts';
 import { isExcused } from '../reach.ts';
 import { isSameSubject } from '../subject.ts';
-import { allows, type Chain, isAutoTls, isFor, isSame, isSelfSigned, pathToAuthority } from './chains.ts';
+import { type Chain, isAutoTls, isFor, isSame, isSelfSigned, pathToAuthority } from './chains.ts';
 import { localRoles } from './local.ts';
 import { loadCertificates } from './node-files.ts';
 import { authorityFileOf } from './roles.ts';

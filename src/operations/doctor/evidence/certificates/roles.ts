@@ -1,10 +1,10 @@
 /** Lists the certificate files of a node, and what the clients or peers that see each certificate require of it. */
 import { isLoopback } from '../../../../base/member-urls.ts';
+import type { Use } from '../../../../client/certificate-contents.ts';
 import { dialingPair, fileOf, isOn, listOf, pairOf, tlsHosts, valueOf } from '../node/settings.ts';
 import { addressOf } from '../urls.ts';
 import type { PeerUrls } from '../node/identity.ts';
 import type { ApiServer, LocalNode, MemberSettings, PairFiles } from '../node/local-node.ts';
-import type { Use } from './chains.ts';
 
 /**
  * kubeadm's names for a member's server certificate and peer certificate. A certificate's content does not show whether

@@ -1,4 +1,7 @@
+import 'reflect-metadata';
+import { webcrypto } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import * as x509 from '@peculiar/x509';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as limitedInput from '../../../../../src/base/limited-input.ts';
 import { suggestLocal } from '../../../../../src/cli/connection/local/suggestion.ts';
@@ -169,6 +172,19 @@ describe('a node that differs from the defaults', () => {
     const command = ['kube-apiserver', `--etcd-certfile=${cert}`, `--etcd-keyfile=${key}`];
     root.put('/etc/kubernetes/manifests/kube-apiserver.yaml', manifest('kube-apiserver', [{ command }]));
     expect((await connect(root)).config?.tls?.certFile).toBe(root.at(cert));
+  });
+
+  it.each([
+    ['anyExtendedKeyUsage', '2.5.29.37.0', true],
+    ['serverAuth', '1.3.6.1.5.5.7.3.1', false],
+  ])('--local judges a client certificate that has only %s as etcd does', async (_, usage, isChosen) => {
+    const root = await node('kubeadm');
+    const keys = await webcrypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, ['sign', 'verify']);
+    const extensions = [new x509.ExtendedKeyUsageExtension([usage])];
+    const own = await x509.X509CertificateGenerator.createSelfSigned({ name: 'CN=a', keys, extensions }, webcrypto);
+    for (const name of ['ca', 'healthcheck-client']) root.put(`${PKI}/${name}.crt`, own.toString('pem'));
+    const { config } = await connect(root);
+    expect(config?.tls?.certFile === root.at(`${PKI}/healthcheck-client.crt`)).toBe(isChosen);
   });
 });
 
