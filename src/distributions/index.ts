@@ -3,8 +3,7 @@
  * record in `records/`.
  */
 export { type Distribution, distributions, distributionsByPrecedence, recordOf } from './catalogue.ts';
-export { distributionOfLog, distributionOfMember } from './recognize.ts';
+export { distributionOfLog, distributionOfManifest, distributionOfMember } from './recognize.ts';
 export type { DistributionRecord, LogPlace } from './record.ts';
-export { kopsFolders } from './records/kops.ts';
 export { ownRestoreHelp, ownRestoreSteps } from './restore.ts';
 export { isRenewedOnlyAtRestart, renewalAdvice, type RenewalRequest } from './renewal.ts';

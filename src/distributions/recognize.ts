@@ -30,6 +30,10 @@ export function distributionOfMember(member: MemberTraits): Distribution | undef
   return found === 'rke2' ? k3sOrRke2(dataDir, runsApart) : found;
 }
 
+/** Recognizes a distribution by the file name of a static pod. Most static pods of etcd come from kubeadm. */
+export const distributionOfManifest = (fileName: string): Distribution =>
+  firstWith(({ manifestName }) => manifestName === fileName) ?? 'kubeadm';
+
 /**
  * Recognizes a distribution by a line of a log.
  * @param known the result for the earlier lines. Only a more specific distribution replaces it.

@@ -10,6 +10,14 @@ export interface DistributionRecord {
   readonly controls?: { readonly stop: string; readonly start: string; readonly restart: string };
   /** Whether the distribution adds and removes members itself, so that doing it by hand would conflict with it. */
   readonly managesMembers: boolean;
+  /** Whether a node runs several clusters, and a member's name shows its cluster, as `etcd-events-a` does. */
+  readonly hasPurposeInName?: boolean;
+  /** The variable in etcd's environment that lists the endpoints of all members. */
+  readonly endpointsVariable?: string;
+  /** Whether its image removes root's password from etcd's environment, so that only a shell in the container has it. */
+  readonly hidesPassword?: boolean;
+  /** Where the distribution leaves copies of the data directory that it never deletes. */
+  readonly dataCopies?: { readonly folder: string; readonly prefix: string };
   /** Undefined if no program generates the member's manifest, unit or configuration file. */
   readonly settings?: GeneratedSettings;
   readonly certificates?: Certificates;
@@ -31,6 +39,8 @@ export interface Signs {
   readonly certFile?: RegExp;
   /** Matches a line that its own programs log. In the journal, the line begins with the program's name. */
   readonly logLine?: RegExp;
+  /** The file name of etcd's static pod. It counts only if the manifest's content shows no distribution. */
+  readonly manifestName?: string;
   /** The files with etcd's settings, and the systemd units that read them. */
   readonly settingsFiles?: readonly { readonly unit: string; readonly path: string }[];
   /** Recognizes the data directory when only its path on the node is known. */
@@ -64,6 +74,8 @@ export interface GeneratedSettings {
    * in both places.
    */
   readonly regenerated: 'at-upgrades' | 'at-each-start';
+  /** Whether it generates only a manifest. A systemd unit that uses its certificates was then written by hand. */
+  readonly isOnlyManifest?: boolean;
   /** Writes a flag as the place for flags takes it. Undefined if it takes the same form as etcd's definition. */
   readonly spell?: (flag: string, value: string) => string;
   /** Matches the flags that the distribution sets itself, and that the place for flags cannot change. */
@@ -75,6 +87,8 @@ export interface GeneratedSettings {
 export interface Certificates {
   /** The client certificates near the server's certificate, relative to its folder and without their extension. */
   readonly clientNames?: readonly string[];
+  /** Returns the names of a client's files in the same folder, if they follow from the name of the server's file. */
+  readonly clientFilesOf?: (serverFile: string) => { readonly cert: string; readonly key: string };
   /** Where a client finds its files by default. The names have no extension. */
   readonly usual?: {
     /** The folders of different releases, with the current folder first. */
@@ -83,6 +97,8 @@ export interface Certificates {
     readonly client: string;
     /** The client port, if it is not 2379. */
     readonly port?: number;
+    /** Whether etcd's settings do not lead to these files, so that they are tried even if the settings are known. */
+    readonly areApart?: boolean;
   };
   /**
    * Whether only the certificates remain of a stopped member: there is no process, and the manifest has been moved away

@@ -9,6 +9,7 @@ export const bitnami: DistributionRecord = {
     dataOnNode: { path: /^(.*)\/bitnami\/etcd\/data$/ },
   },
   managesMembers: true,
+  hidesPassword: true,
   settings: {
     flags: "extraEnvVars of the chart's values",
     release: "image.tag of the chart's values",

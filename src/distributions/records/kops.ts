@@ -1,10 +1,5 @@
 import type { DistributionRecord } from '../record.ts';
 
-/**
- * The folders in which kops keeps the API server's files: first the current folder, then the folder of older releases.
- */
-export const kopsFolders = ['/srv/kubernetes/kube-apiserver', '/etc/kubernetes/pki/kube-apiserver'] as const;
-
 export const kops: DistributionRecord = {
   title: 'kops',
   signs: {
@@ -20,13 +15,20 @@ export const kops: DistributionRecord = {
     restart: "restart etcd by stopping etcd-manager's container, which the kubelet starts again",
   },
   managesMembers: true,
+  hasPurposeInName: true,
   settings: {
     flags: "etcdClusters[].manager.env of the cluster's spec",
     release: "etcdClusters[].version of the cluster's spec",
     regenerated: 'at-each-start',
   },
   certificates: {
-    usual: { folders: kopsFolders, authority: 'etcd-ca', client: 'etcd-client', port: 4001 },
+    usual: {
+      folders: ['/srv/kubernetes/kube-apiserver', '/etc/kubernetes/pki/kube-apiserver'],
+      authority: 'etcd-ca',
+      client: 'etcd-client',
+      port: 4001,
+      areApart: true,
+    },
     areAllThatRemains: true,
     renewal: {
       isIssuer: ({ certificate }) => /^CN=etcd-(clients|peers)-ca(-[a-z]+)?$/.test(certificate.issuer),

@@ -16,6 +16,10 @@ export const kubespray: DistributionRecord = {
     regenerated: 'at-upgrades',
   },
   certificates: {
+    clientFilesOf(serverFile) {
+      const admin = serverFile.replace(/^member-/, 'admin-').replace(/\.pem$/, '');
+      return { cert: `${admin}.pem`, key: `${admin}-key.pem` };
+    },
     renewal: {
       isIssuer: ({ certificate: { issuer, subject = '' } }) =>
         issuer === 'CN=etcd-ca' && /^CN=etcd-(member|admin|node)-.+$/.test(subject),

@@ -4,9 +4,11 @@ export const openshift: DistributionRecord = {
   title: 'OpenShift',
   signs: {
     certFile: /^\/etc\/kubernetes\/static-pod-certs\//,
+    manifestName: 'etcd-pod.yaml',
     dataOnNode: { path: /^(.*)\/var\/lib\/etcd$/, marker: 'etc/kubernetes/static-pod-resources/etcd-certs' },
   },
   managesMembers: true,
+  endpointsVariable: 'ETCDCTL_ENDPOINTS',
   settings: {
     flags: "OpenShift's resource etcd/cluster, which offers only a few settings",
     regenerated: 'at-each-start',

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits, limited, readLimited } from '../../../base/index.ts';
 import { type Connection, connectionFlags, targetFlags } from '../../connection/contexts/connection.ts';
-import { distributions } from '../../../distributions/index.ts';
+import { distributions, recordOf } from '../../../distributions/index.ts';
 import { readPastedText } from '../../connection/contexts/pasted-text.ts';
 import type { Context } from '../../program/context.ts';
 import { globalFlags, readEnvironment, variableName } from '../../connection/index.ts';
@@ -53,8 +53,9 @@ export async function connectionOfNode(
   }
   const { metricsUrls: _, ...withoutMetrics } = connection;
   if (targetFlags.some((flag) => typed[flag] !== undefined)) return withoutMetrics;
-  // A context describes the whole cluster, so it takes the endpoints of all members, which OpenShift provides.
-  const all = distribution === 'openshift' ? definition?.env.get('ETCDCTL_ENDPOINTS') : undefined;
+  // A context describes the whole cluster, so it takes the endpoints of all members if the distribution lists them.
+  const { endpointsVariable } = recordOf(distribution);
+  const all = endpointsVariable && definition?.env.get(endpointsVariable);
   return all === undefined ? connection : { ...connection, endpoints: all.split(',') };
 }
 

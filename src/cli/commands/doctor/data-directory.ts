@@ -2,6 +2,7 @@
 import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { attempt, FileError, messageOf, nodeFiles } from '../../../base/index.ts';
+import { distributions, recordOf } from '../../../distributions/index.ts';
 import {
   type DataDirPaths,
   dataDirPaths,
@@ -14,8 +15,6 @@ import type { DataDirectory, SpaceUser, UnreadData, Volume } from '../../../oper
 import { type MemberDefinition, valueOf } from '../../connection/local/definition/definition.ts';
 import { below, isDenied, isSameFile } from '../../connection/local/node-root.ts';
 
-/** `kubeadm upgrade` copies the whole data directory to this folder, and never deletes the copy. */
-const KUBEADM_BACKUPS = '/etc/kubernetes/tmp';
 /** A temporary file newer than this may belong to a defragmentation or snapshot that is still running. */
 const LEFTOVER_AGE_MS = 60 * 60 * 1000;
 /** Smaller files are not reported, because deleting them would free too little space. */
@@ -155,6 +154,10 @@ function oldCopies({ dataDir, memberDir }: DataDirPaths, root: string): string[]
   return [
     ...pathsIn(dataDir).filter((path) => path !== memberDir && (hasData(path) || path.endsWith('.db'))),
     ...pathsIn(dirname(dataDir)).filter((path) => path !== dataDir && isNamedAsCopy(path) && hasData(path)),
-    ...pathsIn(below(root, KUBEADM_BACKUPS)).filter((path) => basename(path).startsWith('kubeadm-backup-etcd-')),
+    ...distributions
+      .flatMap((name) => recordOf(name).dataCopies ?? [])
+      .flatMap(({ folder, prefix }) =>
+        pathsIn(below(root, folder)).filter((path) => basename(path).startsWith(prefix)),
+      ),
   ];
 }

@@ -1,9 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
-import { basename, dirname, join, posix } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { FileError, TextError } from '../../../base/index.ts';
 import { allows, certificatesOf } from '../../../client/certificate-contents.ts';
 import { type MemberDefinition, valueOf } from './definition/definition.ts';
-import { type Distribution, kopsFolders, recordOf } from '../../../distributions/index.ts';
+import { type Distribution, recordOf } from '../../../distributions/index.ts';
 import { apiServerPair } from './find/static-pods.ts';
 import { below, exists, isDenied } from './node-root.ts';
 import { RightsError } from './open-as.ts';
@@ -49,13 +49,19 @@ export function serverCertificate(definition: MemberDefinition): X509Certificate
   }
 }
 
+/** Returns the possible paths, without an extension, of a file that etcd's settings do not lead to. */
+function filesApart(distribution: Distribution, root: string, kind: 'authority' | 'client'): string[] {
+  const usual = recordOf(distribution).certificates?.usual;
+  return usual?.areApart ? usual.folders.map((folder) => below(root, `${folder}/${usual[kind]}`)) : [];
+}
+
 /** Returns the CA file that verifies the server's certificate, or undefined to use the system's CAs. */
 export function authorityFile(definition: MemberDefinition, distribution: Distribution, root: string) {
   const declared = definition.env.get('ETCDCTL_CACERT');
   const server = serverFile(definition);
   const named = [
     declared && definition.pathOf(declared),
-    ...(distribution === 'kops' ? kopsFolders.map((folder) => below(root, `${folder}/etcd-ca.crt`)) : []),
+    ...filesApart(distribution, root, 'authority').map((stem) => `${stem}.crt`),
     fileOf(definition, 'trusted-ca-file') ?? fileOf(definition, 'ca-file'),
   ].filter((path) => path !== undefined);
   if (server === undefined || serverCertificate(definition) === undefined) return named.find(exists) ?? named.at(-1);
@@ -116,15 +122,15 @@ function* pairsOf(definition: MemberDefinition, distribution: Distribution, root
   yield* seen(definition.env.get('ETCDCTL_CERT'), definition.env.get('ETCDCTL_KEY'));
 
   const server = valueOf(definition, 'cert-file') ?? '';
-  for (const name of recordOf(distribution).certificates?.clientNames ?? []) {
-    const { cert, key } = pairAt(posix.join(posix.dirname(server), name));
+  const beside = (name: string): string => posix.join(posix.dirname(server), name);
+  const { clientNames = [], clientFilesOf } = recordOf(distribution).certificates ?? {};
+  for (const name of clientNames) {
+    const { cert, key } = pairAt(beside(name));
     yield* seen(cert, key);
   }
-  if (distribution === 'kops') yield* kopsFolders.map((folder) => pairAt(below(root, `${folder}/etcd-client`)));
-  if (distribution === 'kubespray') {
-    const admin = posix.join(posix.dirname(server), basename(server, '.pem').replace(/^member-/, 'admin-'));
-    yield* seen(`${admin}.pem`, `${admin}-key.pem`);
-  }
+  yield* filesApart(distribution, root, 'client').map(pairAt);
+  const named = clientFilesOf?.(posix.basename(server));
+  if (named !== undefined) yield* seen(beside(named.cert), beside(named.key));
   const ofApiServer = apiServerPair(root);
   if (ofApiServer !== undefined) yield ofApiServer;
   for (const prefix of ['client-', '', 'peer-']) {

@@ -9,7 +9,7 @@ import { adviceFor } from './advice.ts';
 import { authorityFile, clientPair, fileOf, serverCertificate } from './certificates.ts';
 import { type MemberDefinition, valueOf } from './definition/definition.ts';
 import { type Difference, differencesOf, editedConfig } from './differences.ts';
-import type { Distribution } from '../../../distributions/index.ts';
+import { type Distribution, recordOf } from '../../../distributions/index.ts';
 import { type Candidate, nameOf } from './find/candidate.ts';
 import { candidatesOf, choose, type Search } from './find/choose.ts';
 import { NamedFiles } from './named-files.ts';
@@ -200,15 +200,17 @@ function connectionOf(
   const hasTls = vantage.certificate !== undefined || fileOf(definition, 'cert-file') !== undefined;
   const usesTls = hasTls && endpoints.some((url) => !/^(http|unix):/.test(url));
   const cacert = usesTls && given.cacert === undefined ? authorityFile(definition, distribution, root) : undefined;
+  const { hidesPassword, signs } = recordOf(distribution);
   // If root found a process of an unprivileged user, send the password from root's environment only inside Bitnami's
   // image. Elsewhere, any user could imitate Bitnami's etcd to obtain the password.
-  const isInImage = !definition.files.isRestricted || io.env['BITNAMI_APP_NAME'] !== undefined;
+  const isInImage =
+    !definition.files.isRestricted || (signs.variable !== undefined && io.env[signs.variable] !== undefined);
   const hasUser = given.user !== undefined || given.authJwtToken !== undefined;
   return {
     endpoints,
     ...(cacert !== undefined && { cacert }),
     ...(usesTls && given.cert === undefined && clientPair(definition, distribution, root)),
-    ...(!hasUser && userOf(definition, distribution === 'bitnami' && !isIsolated && isInImage ? io.env : {})),
+    ...(!hasUser && userOf(definition, hidesPassword && !isIsolated && isInImage ? io.env : {})),
     ...(metrics.length > 0 && { metricsUrls: metrics }),
   };
 }

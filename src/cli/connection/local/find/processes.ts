@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { recordOf } from '../../../../distributions/index.ts';
 import { splitAssignment } from '../../contexts/shell/builtins.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, valueOf, type Variables } from '../definition/definition.ts';
@@ -110,7 +111,7 @@ function userOf(folder: string, root: string): NodeUser {
 function ofProcess(source: string, root: string): Candidate {
   const running = runningView(source, root, undefined);
   const distribution = distributionOf(running) ?? 'process';
-  const purpose = distribution === 'kops' ? purposeIn(valueOf(running, 'name') ?? '') : undefined;
+  const purpose = recordOf(distribution).hasPurposeInName ? purposeIn(valueOf(running, 'name') ?? '') : undefined;
   return { distribution, source, running, purpose };
 }
 

@@ -1,4 +1,5 @@
 import { basename, join, resolve } from 'node:path';
+import { distributionOfManifest } from '../../../../distributions/index.ts';
 import { definitionOf, flagSettings, type Launch, valueOf } from '../definition/definition.ts';
 import { containersOf, podLaunch } from '../definition/static-pod.ts';
 import { mappingOf, parseMapping, textOf } from '../definition/yaml.ts';
@@ -71,11 +72,11 @@ function readPod(file: string, root: string): { pod: string; candidate: Candidat
     if (launch === undefined) return undefined;
     const pod = textOf(mappingOf(manifest['metadata'])['name']) || 'etcd';
     const definition = definitionOf(launch);
-    const distribution = distributionOf(definition) ?? (name === 'etcd-pod.yaml' ? 'openshift' : 'kubeadm');
+    const distribution = distributionOf(definition) ?? distributionOfManifest(name);
     return { pod, candidate: { distribution, source: file, nextStart: definition, purpose: purposeIn(pod) } };
   } catch (error) {
     if (!usualNames.test(name)) return undefined;
-    const distribution = name === 'etcd-pod.yaml' ? 'openshift' : 'kubeadm';
+    const distribution = distributionOfManifest(name);
     const purpose = purposeIn(name);
     return { pod: purpose ? `etcd-${purpose}` : 'etcd', candidate: { distribution, source: file, error, purpose } };
   }
