@@ -44,12 +44,12 @@ export function startOrRemove({ members }: Facts, member: Member, canChangeList:
  * before must be replaced, because it cannot come back under its old ID without its log.
  */
 export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, mayReplace: boolean): string {
+  if (hasStarted(member) && !mayReplace)
+    return `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
   if (node?.advice.rejoin !== undefined) return `on its host: ${node.advice.rejoin}`;
   const clear = 'on its host, stop etcd and move its data directory away';
   if (!hasStarted(member)) return `${clear}. Then start etcd with ${joinFlags(members, member)}`;
-  return mayReplace
-    ? `${clear}. Then run this command, and start etcd with the settings that it prints: ${replaceCommand(member)}`
-    : `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
+  return `${clear}. Then run this command, and start etcd with the settings that it prints: ${replaceCommand(member)}`;
 }
 
 /**
@@ -90,11 +90,12 @@ function setDataAside({ node, stored, now }: Situation): string | undefined {
  */
 export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): string {
   const { advice, settings } = situation.node;
+  const isAwaited = entry !== undefined && !hasStarted(entry);
+  if (!isAwaited && !hasQuorum(other))
+    return `the other members have no quorum, so the member list cannot be changed: start those that are down, or else see \`${etcdctl`help recovery`}\``;
   if (advice.rejoin !== undefined) return advice.rejoin;
   const aside = setDataAside(situation);
-  if (entry !== undefined && !hasStarted(entry)) return inTurn(aside, startJoining(situation, other, entry));
-  if (!hasQuorum(other))
-    return `the other members have no quorum, so the member list cannot be changed: start those that are down, or else see \`${etcdctl`help recovery`}\``;
+  if (isAwaited) return inTurn(aside, startJoining(situation, other, entry));
   const peerUrls = listOf(settings, 'initial-advertise-peer-urls').join(',') || 'URL';
   const endpoints = endpointsOf(other);
   if (entry === undefined) {

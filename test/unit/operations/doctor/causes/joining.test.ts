@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import { memberOf } from '../facts.ts';
 import { dataOf, type Flags, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
@@ -5,6 +6,7 @@ import {
   emptyData,
   etcdOf,
   fails,
+  managed,
   noPeerAnswers,
   peersList,
   peerUrl,
@@ -27,6 +29,18 @@ const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: bool
 
 describeCause('foreign-data', {
   reports: {
+    "a distribution's node, which may be removed because the other members have a quorum": [
+      stoppedNode({ ...managed, data: dataOf(8n) }),
+      { fix: expect.stringMatching(/remove the node$/) },
+    ],
+    "a distribution's node, which must stay because the other members have no quorum": [
+      stoppedNode({
+        ...managed,
+        data: dataOf(8n),
+        askPeer: async (url) => (url === peerUrl(2) ? { clusterId: 0n, members: three } : undefined),
+      }),
+      { fix: expect.stringContaining('the other members have no quorum') },
+    ],
     'a stopped member with the data of another cluster': [stoppedNode({ data: dataOf(8n) }), fails('m1')],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
   },

@@ -1,11 +1,14 @@
+import { expect } from 'vitest';
 import { down, up } from '../facts.ts';
-import { three } from '../node-facts.ts';
+import { nodeOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   clientUrl,
+  cluster,
   etcdOf,
   failing,
   fails,
+  managed,
   noPeerAnswers,
   peersList,
   peerUrl,
@@ -40,8 +43,18 @@ const thirdIn = (clusterId: bigint, isLearner = false) =>
   withThird(down(3, clientUrl(3), { isLearner }), ports({ [peerUrl(3)]: etcdOf(clusterId) }));
 const secondIn = (clusterId: bigint) => withoutService({ [peerUrl(1)]: etcdOf(0n), [peerUrl(2)]: etcdOf(clusterId) });
 
+const fromManagedNode = { node: nodeOf(managed), ...ports({ [peerUrl(3)]: etcdOf(8n) }) };
+
 describeCause('wrong-cluster', {
   reports: {
+    "a distribution's other node, which may be removed because there is a quorum": [
+      withThird(failing(3), fromManagedNode),
+      { fix: expect.stringMatching(/on its host: remove the node$/) },
+    ],
+    "a distribution's other node, which must stay because there is no quorum": [
+      cluster([up(1, { leader: 0n }), failing(2), failing(3)], { ...fromManagedNode, reads: async () => [] }),
+      { fix: expect.stringContaining('start it with its own data directory') },
+    ],
     'a voter whose peer port shows another cluster ID': [thirdIn(8n), fails('m3', { id: '3' })],
     'a learner whose peer port shows another cluster ID': [thirdIn(8n, true), { ...warns('m3'), check: 'learners' }],
     'a client URL at which another cluster answers': [withThird(failing(3, { problem: 'other-cluster' })), fails('m3')],

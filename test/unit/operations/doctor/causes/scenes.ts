@@ -73,6 +73,9 @@ export const peersList = (members: readonly Member[] = three, clusterId = 0n): P
   askPeer: async (url) => ([peerUrl(2), peerUrl(3)].includes(url) ? { clusterId, members } : undefined),
 });
 
+/** A distribution such as k3s adds and removes the members. */
+export const managed: Partial<LocalNode> = { advice: { ...nodeOf({}).advice, rejoin: 'remove the node' } };
+
 export const noPeerAnswers: Partial<LocalNode> = { askPeer: async () => undefined };
 
 /** The node of m1, which serves no clients. Unless the changes say otherwise, m2 and m3 run. */
