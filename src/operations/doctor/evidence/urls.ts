@@ -24,7 +24,8 @@ export const hostOf = (url: string): string =>
  * Whether a URL means a different machine on each host. Other loopback addresses do not count, because they stand for
  * separate hosts in clusters on one machine.
  */
-export const isLocalhost = (url: string): boolean => ['localhost', '127.0.0.1', '::1', '0.0.0.0'].includes(hostOf(url));
+export const isLocalhost = (url: string): boolean =>
+  ['localhost', '127.0.0.1', '::1', '0.0.0.0', '::'].includes(hostOf(url));
 
 /** The same address with TLS if the URL has none, and without TLS otherwise. */
 export const withOtherScheme = (url: string): string =>

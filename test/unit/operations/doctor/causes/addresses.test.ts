@@ -58,7 +58,10 @@ const advertises = (clientURLs: string[], endpoint = clientUrl(1)) =>
 const LOCAL = 'https://localhost:2379';
 
 describeCause('client-url-local', {
-  reports: { 'a remote member that advertises only localhost': [advertises([LOCAL]), warns('m1', { id: '1' })] },
+  reports: {
+    'a remote member that advertises only localhost': [advertises([LOCAL]), warns('m1', { id: '1' })],
+    "a remote member that advertises only IPv6's wildcard": [advertises(['https://[::]:2379']), warns('m1')],
+  },
   ignores: {
     'a member that also advertises its address': advertises([LOCAL, clientUrl(1)]),
     'a member that was reached at localhost': advertises([LOCAL], LOCAL),

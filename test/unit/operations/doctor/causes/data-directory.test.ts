@@ -133,6 +133,13 @@ describeCause('disk-nearly-full', {
     'less room than a log file needs': [withFree(63 * MB), fails('m1', { free_bytes: 63 * MB })],
     'a file system without free inodes': [withFree(5000 * MB, { hasFreeInodes: false }), fails('m1')],
     'a disk of which under 5% are free': [withFree(499 * MB), warns('m1', { total_bytes: 10_000 * MB })],
+    'a very large disk of which 2% are free, if the database has no quota': [
+      servingNode({
+        ...dataOn({ freeBytes: 20_000 * MB, totalBytes: 1_000_000 * MB }),
+        settings: settingsOf({ 'quota-backend-bytes': '-1' }),
+      }),
+      warns('m1'),
+    ],
   },
   ignores: {
     'a disk of which 5% are free': withFree(500 * MB),
