@@ -27,6 +27,9 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
 export const replaceCommand = ({ ID, peerURLs }: Member): string =>
   etcdctl`member replace ${formatId(ID)} --peer-urls=${peerURLs.join(',')}`;
 
+const regainQuorum = (): string =>
+  `the other members have no quorum, so the member list cannot be changed: start those that are down, or else see \`${etcdctl`help recovery`}\``;
+
 /** The fix for a member that was added and has not joined. */
 export function startOrRemove({ members }: Facts, member: Member, canChangeList: boolean): string {
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
@@ -46,7 +49,7 @@ export function startOrRemove({ members }: Facts, member: Member, canChangeList:
 export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, mayReplace: boolean): string {
   if (hasStarted(member) && !mayReplace)
     return `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
-  if (node?.advice.rejoin !== undefined) return `on its host: ${node.advice.rejoin}`;
+  if (node?.advice.rejoin !== undefined) return mayReplace ? `on its host: ${node.advice.rejoin}` : regainQuorum();
   const clear = 'on its host, stop etcd and move its data directory away';
   if (!hasStarted(member)) return `${clear}. Then start etcd with ${joinFlags(members, member)}`;
   return `${clear}. Then run this command, and start etcd with the settings that it prints: ${replaceCommand(member)}`;
@@ -90,12 +93,11 @@ function setDataAside({ node, stored, now }: Situation): string | undefined {
  */
 export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): string {
   const { advice, settings } = situation.node;
-  const isAwaited = entry !== undefined && !hasStarted(entry);
-  if (!isAwaited && !hasQuorum(other))
-    return `the other members have no quorum, so the member list cannot be changed: start those that are down, or else see \`${etcdctl`help recovery`}\``;
-  if (advice.rejoin !== undefined) return advice.rejoin;
+  // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
+  if (advice.rejoin !== undefined) return hasQuorum(other) ? advice.rejoin : regainQuorum();
   const aside = setDataAside(situation);
-  if (isAwaited) return inTurn(aside, startJoining(situation, other, entry));
+  if (entry !== undefined && !hasStarted(entry)) return inTurn(aside, startJoining(situation, other, entry));
+  if (!hasQuorum(other)) return regainQuorum();
   const peerUrls = listOf(settings, 'initial-advertise-peer-urls').join(',') || 'URL';
   const endpoints = endpointsOf(other);
   if (entry === undefined) {

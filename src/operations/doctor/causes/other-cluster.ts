@@ -10,6 +10,7 @@ import { type Detection, type Detections, failure, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
+import { hasStarted } from '../evidence/node/identity.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
@@ -113,7 +114,9 @@ function withoutClients(
       fix: `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --endpoints=${serving}`}`,
     };
   const askThem = `ask the other members: ${etcdctl`doctor --endpoints=${serving}`}`;
-  const fix = listed.clientURLs.length === 0 ? rejoinThere(facts, theirs.members, listed, true) : askThem;
+  // Only the other members can tell whether they have the quorum that a change of the member list needs.
+  const changesList = hasStarted(listed) || facts.node?.advice.rejoin !== undefined;
+  const fix = changesList ? askThem : rejoinThere(facts, theirs.members, listed, false);
   return {
     text: otherClusterText(cluster, theirs.members, listed),
     fix: mayBeRestoring(listed, cluster) ? unlessRestoring(fix) : fix,

@@ -41,6 +41,14 @@ describeCause('foreign-data', {
       }),
       { fix: expect.stringContaining('the other members have no quorum') },
     ],
+    "a distribution's node that was added and cannot be removed, because the other members have no quorum": [
+      stoppedNode({
+        ...managed,
+        data: dataOf(8n),
+        ...peersList([memberOf(1, { name: '', clientURLs: [] }), memberOf(2)]),
+      }),
+      { fix: expect.stringContaining('the other members have no quorum') },
+    ],
     'a stopped member with the data of another cluster': [stoppedNode({ data: dataOf(8n) }), fails('m1')],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
   },

@@ -9,6 +9,7 @@ import {
   failing,
   fails,
   managed,
+  neverStarted,
   noPeerAnswers,
   peersList,
   peerUrl,
@@ -42,6 +43,10 @@ describeCause('separate-clusters', {
 const thirdIn = (clusterId: bigint, isLearner = false) =>
   withThird(down(3, clientUrl(3), { isLearner }), ports({ [peerUrl(3)]: etcdOf(clusterId) }));
 const secondIn = (clusterId: bigint) => withoutService({ [peerUrl(1)]: etcdOf(0n), [peerUrl(2)]: etcdOf(clusterId) });
+const addedElsewhere = withoutService({
+  [peerUrl(1)]: etcdOf(0n),
+  [peerUrl(2)]: etcdOf(8n, [neverStarted(1).member, ...three.slice(1)]),
+});
 
 const fromManagedNode = { node: nodeOf(managed), ...ports({ [peerUrl(3)]: etcdOf(8n) }) };
 
@@ -54,6 +59,18 @@ describeCause('wrong-cluster', {
     "a distribution's other node, which must stay because there is no quorum": [
       cluster([up(1, { leader: 0n }), failing(2), failing(3)], { ...fromManagedNode, reads: async () => [] }),
       { fix: expect.stringContaining('start it with its own data directory') },
+    ],
+    "a distribution's other node that was added and cannot be removed, because there is no quorum": [
+      cluster([up(1, { leader: 0n }), neverStarted(3)], { ...fromManagedNode, reads: async () => [] }),
+      { fix: expect.stringContaining('the other members have no quorum') },
+    ],
+    'a silent endpoint that was added, and can join without a change of the member list': [
+      addedElsewhere,
+      { fix: expect.stringContaining('Then start etcd with --initial-cluster-state=existing') },
+    ],
+    "a distribution's silent endpoint that was added, while the quorum of the other members is unknown": [
+      () => ({ ...addedElsewhere(), node: nodeOf(managed) }),
+      { fix: expect.stringContaining('ask the other members') },
     ],
     'a voter whose peer port shows another cluster ID': [thirdIn(8n), fails('m3', { id: '3' })],
     'a learner whose peer port shows another cluster ID': [thirdIn(8n, true), { ...warns('m3'), check: 'learners' }],
