@@ -65,7 +65,7 @@ export const portInUse = failure('port-in-use', {
 
 /** Patroni and other clients replace their endpoints with the client URLs from the member list. */
 export const clientUrlLocal = warning('client-url-local', {
-  summary: 'A member advertises only `localhost` or `0.0.0.0` to clients on other hosts.',
+  summary: 'A member advertises only `localhost`, `0.0.0.0` or `[::]` to clients on other hosts.',
   members: forEach(answeringStates, ({ member, endpoint }) => {
     const { clientURLs } = member;
     const reached = addressOf(endpoint);

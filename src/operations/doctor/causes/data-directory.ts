@@ -141,6 +141,10 @@ export const diskNearlyFull = failure('disk-nearly-full', {
       ...lowSpace(found, ', so the disk can fill up before the database reaches its quota'),
       level: 'warn',
     })),
+    when(volumes, 'low-without-quota', (found) => ({
+      ...lowSpace(found, ', and the database has no quota, so it can fill the disk'),
+      level: 'warn',
+    })),
   ],
 });
 

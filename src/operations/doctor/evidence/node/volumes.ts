@@ -30,9 +30,11 @@ function classify({ settings }: Situation, volume: Volume, copyBytes: number) {
   if (!hasFreeInodes) return 'no-inodes' as const;
   if (freeBytes < SEGMENT_BYTES) return 'full' as const;
   if (freeBytes < copyBytes + SEGMENT_BYTES) return 'no-room-for-copy' as const;
+  if (freeBytes >= totalBytes * LOW_SHARE) return 'enough' as const;
   // A low percentage of free space is not a problem by itself. On a large disk, it can still be more than etcd could
   // ever fill, unless a negative quota has turned the limit off.
   const quota = Number(valueOf(settings, 'quota-backend-bytes')) || DEFAULT_QUOTA_BYTES;
-  const growthBytes = quota < 0 ? Number.POSITIVE_INFINITY : Math.max(quota - databaseBytes, 0) + USUAL_WAL_BYTES;
-  return freeBytes < totalBytes * LOW_SHARE && freeBytes < growthBytes ? ('low' as const) : ('enough' as const);
+  if (quota < 0) return 'low-without-quota' as const;
+  const growthBytes = Math.max(quota - databaseBytes, 0) + USUAL_WAL_BYTES;
+  return freeBytes < growthBytes ? ('low' as const) : ('enough' as const);
 }

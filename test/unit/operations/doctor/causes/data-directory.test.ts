@@ -138,7 +138,7 @@ describeCause('disk-nearly-full', {
         ...dataOn({ freeBytes: 20_000 * MB, totalBytes: 1_000_000 * MB }),
         settings: settingsOf({ 'quota-backend-bytes': '-1' }),
       }),
-      warns('m1'),
+      { ...warns('m1'), text: expect.stringContaining('the database has no quota') },
     ],
   },
   ignores: {
