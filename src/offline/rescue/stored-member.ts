@@ -8,6 +8,7 @@ import type { Member } from '../../protocol/wire/index.ts';
 import { toInfo } from '../../server/member/offline.ts';
 import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
 import { logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
+import { max } from './ranges.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
 
@@ -35,7 +36,7 @@ export function readStoredIdentity(
 interface StoredMembers {
   readonly members: readonly Member[];
   readonly isRemoved: boolean;
-  /** Whether the member has applied only the cluster's bootstrap entries. */
+  /** Whether the member's log and database have only the cluster's bootstrap entries. */
   readonly isBlank: boolean;
   readonly lastIndex: bigint;
 }
@@ -61,6 +62,7 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
     members: members.map(toInfo),
     isRemoved: own === undefined && (wasRemoved || logged.pendingRemovals.includes(memberId)),
     lastIndex: logged.lastIndex,
-    isBlank: hasDatabase && index <= BigInt(members.length) && !own?.clientUrls.length,
+    // The database alone does not show this, because etcd commits it later than the log.
+    isBlank: hasDatabase && max(index, logged.lastIndex) <= BigInt(members.length) && !own?.clientUrls.length,
   };
 }

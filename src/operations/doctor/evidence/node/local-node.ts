@@ -62,7 +62,7 @@ export interface StoredList {
   readonly members: readonly Member[];
   /** Whether the member has learned of its own removal. */
   readonly isRemoved: boolean;
-  /** Whether the member has applied only the bootstrap entries of a new cluster. */
+  /** Whether the member's log and database have only the bootstrap entries of a new cluster. */
   readonly isBlank: boolean;
   /** The index of the last entry in the write-ahead log. */
   readonly lastIndex?: bigint;

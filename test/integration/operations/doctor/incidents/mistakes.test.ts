@@ -1,8 +1,10 @@
 /** Mistakes on a member's node that etcd's own error does not explain well. */
 import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { describeIncidents } from './incident.ts';
 import { failsToStart, follow, onNode } from './on-node.ts';
+import { initialCluster } from './scene.ts';
 
 describeIncidents("a mistake on the member's node", [
   {
@@ -52,6 +54,30 @@ describeIncidents("a mistake on the member's node", [
     cure: (scene, fix) => {
       expect(fix).toMatch(/^if the disk with its latest data still exists/);
       return follow(scene, scene.host(3), fix);
+    },
+  },
+  {
+    cause: 'a member that was killed before its first entries reached its database',
+    code: 'member-stopped',
+    build: async (scene) => {
+      const third = scene.host(3);
+      const database = join(third.dataDir, 'member/snap/db');
+      const blank = join(scene.directory, 'blank.db');
+      // Without its peers, the member can apply only the bootstrap entries.
+      third.start({ 'initial-cluster': initialCluster([scene.host(1), scene.host(2), third]) });
+      await third.logs(/publish error|failed to publish/);
+      await third.stop();
+      cpSync(database, blank);
+      await scene.three();
+      await third.go('put', 'only', 'in the log');
+      await third.stop();
+      cpSync(blank, database);
+      return onNode(scene, third);
+    },
+    cure: async (scene, fix) => {
+      const args = await follow(scene, scene.host(3), fix);
+      expect(await scene.host(3).go('get', 'only')).toContain('in the log');
+      return args;
     },
   },
 ]);
