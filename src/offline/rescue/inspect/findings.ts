@@ -3,7 +3,7 @@ import { printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
-import { isSnapFileName, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { isSnapFileName, KEY_BUCKET, snapDatabaseName } from '../../../storage/schema/index.ts';
 import {
   EMPTY_SNAPSHOT,
   isFinalHardState,
@@ -55,7 +55,7 @@ export function* findProblems(subject: Subject): Steps<Finding[]> {
 }
 
 function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Finding[]> {
-  const { cut, pages } = yield* checkPages(work, database.path);
+  const { cut, pages } = yield* checkPages(work, database);
   if (cut && (pages || !isIntact(database))) return [finding('database', 'fatal', cut)];
   if (pages) return [pages];
   const { records } = work;
@@ -98,7 +98,10 @@ function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Findin
 }
 
 /** A truncated file is checked as if it were padded with zeros, because it may have lost only free pages. */
-function* checkPages(work: Workspace, path: string): Steps<{ cut: string | undefined; pages: Finding | undefined }> {
+function* checkPages(
+  work: Workspace,
+  { path, keyTree }: Remains,
+): Steps<{ cut: string | undefined; pages: Finding | undefined }> {
   const { file } = work.open(path);
   let cut: string | undefined;
   try {
@@ -112,6 +115,12 @@ function* checkPages(work: Workspace, path: string): Steps<{ cut: string | undef
     }
     const checker = new Checker(database);
     const { count, messages } = yield* checker.run();
+    // The other checks read the newest root page that has keys, but etcd opens only the root page of its meta page.
+    if (count === 0 && keyTree && !database.bucket(KEY_BUCKET))
+      return {
+        cut,
+        pages: finding('database', 'unsafe', "the root page lacks the bucket 'key', so etcd finds no keys"),
+      };
     // Every bbolt release panics on a page with a wrong id. How bbolt reacts to other damage depends on its release.
     const fatal = checker.wrongPageId;
     const message = `${fatal ?? messages[0]}${count > 1 ? `, and ${count - 1} more` : ''}`;

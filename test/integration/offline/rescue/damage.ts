@@ -146,3 +146,11 @@ export function damaged(history: History, random: Random, database: Damage, log:
   }
   return tree;
 }
+
+/** Leaves a valid root page without buckets, as in a copy during which etcd reused that page. */
+export const emptyRoot: Damage = (bytes) => {
+  const [rootAt, txidAt, countAt] = [32, 64, 10];
+  const meta = bytes.readBigUInt64LE(txidAt) > bytes.readBigUInt64LE(PAGE + txidAt) ? 0 : PAGE;
+  bytes.writeUInt16LE(0, bytes.readUInt32LE(meta + rootAt) * PAGE + countAt);
+  return bytes;
+};

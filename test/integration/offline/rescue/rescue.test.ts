@@ -14,6 +14,7 @@ import {
   damaged,
   DATABASE_DAMAGES,
   destroyFreelist,
+  emptyRoot,
   firstInLog,
   LOG_DAMAGES,
   recordBefore,
@@ -222,6 +223,7 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
     const snaps = [...plain.tree.keys()].filter((name) => name.endsWith('.snap'));
     cases.push(
       ['restored', restored.tree, restored],
+      ['empty root page', damaged(kubernetes, new Random(SEED), emptyRoot, LOG_DAMAGES.none), kubernetes],
       ['broken .snap', new Map(plain.tree).set(snaps.at(-1)!, Buffer.from('broken'))],
       ['no .snap', new Map([...plain.tree].filter(([name]) => !snaps.includes(name)))],
     );
