@@ -11,7 +11,7 @@ import type { Steps, Workspace } from '../workspace.ts';
 import { guessBucket } from './buckets.ts';
 import { LeafReader } from './leaf-reader.ts';
 import { findMigratedRevision } from './migration.ts';
-import { findRoot, type Root } from './roots.ts';
+import { findRoot, openedRoot, type Root } from './roots.ts';
 
 const ALL_REVISIONS: RevisionRange = { from: 1n, to: maxInt64 };
 
@@ -45,13 +45,15 @@ export interface Remains extends Root {
 export const isIntact = ({ origin, digest, holes, damaged, isAhead }: Remains): boolean =>
   origin === 'newest' && !isAhead && digest !== 'differs' && holes.length + damaged.size === 0;
 
-/** What other files reveal about a database. */
+/** What other files reveal about a database, and which commit to read. */
 export interface DatabaseContext {
   /** Revisions that the B+tree is known to lack, although it may look complete. */
   readonly lost?: readonly RevisionRange[];
   /** The files that hold the member's v2 store. */
   readonly log?: SurvivingLog;
   readonly snapDir?: string | undefined;
+  /** Whether to read the commit that etcd opens, instead of searching for the last commit. */
+  readonly asEtcdOpens?: boolean;
 }
 
 /**
@@ -63,7 +65,7 @@ export function* readRemains(work: Workspace, path: string, context: DatabaseCon
   const { records } = work;
   const input = work.open(path);
   const file = new DamagedFile(input.file, input.cache);
-  const root = yield* findRoot(work, file);
+  const root = context.asEtcdOpens ? openedRoot(file) : yield* findRoot(work, file);
   const leaves = new LeafReader(records, input, file.pageSize);
   const reached = new PageSet(file.pageCount);
   let history: Row[] = [];

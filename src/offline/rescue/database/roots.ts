@@ -13,8 +13,8 @@ import { Buckets, isValidRecord } from './buckets.ts';
 /** The state of the database at one commit, as reached from a root page. */
 export interface Root {
   /**
-   * Where the root was found. `newest`: in the newer of two valid meta pages. `meta`: in any other valid meta page.
-   * `scan`: by scanning the file.
+   * Where the root was found. `newest`: in the newer of two valid meta pages, or by `openedRoot`. `meta`: in any other
+   * valid meta page. `scan`: by scanning the file.
    */
   readonly origin: 'newest' | 'meta' | 'scan';
   readonly buckets: Buckets;
@@ -40,6 +40,9 @@ export function* findRoot(work: Workspace, file: DamagedFile): Steps<Root> {
   }
   return best ?? readRoot(file, 0, 'scan');
 }
+
+/** Returns the root that etcd opens. etcd treats that root as the newest, even if the file holds a later commit. */
+export const openedRoot = (file: DamagedFile): Root => readRoot(file, file.metas[0]?.rootPage ?? 0, 'newest');
 
 /**
  * Whether `root` is from a later commit than `other`. A root page has no transaction id, so this compares counters in

@@ -3,7 +3,7 @@ import { printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
-import { isSnapFileName, KEY_BUCKET, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { CLUSTER, isSnapFileName, KEY_BUCKET, snapDatabaseName } from '../../../storage/schema/index.ts';
 import {
   EMPTY_SNAPSHOT,
   isFinalHardState,
@@ -15,7 +15,7 @@ import {
   WalError,
 } from '../../../storage/wal/index.ts';
 import { evidenceOf } from '../database/checked.ts';
-import { isIntact, type Remains } from '../database/remains.ts';
+import { isIntact, readRemains, type Remains } from '../database/remains.ts';
 import { contradictedKeys } from '../log/evidence.ts';
 import { formerMembers } from '../log/v2-store.ts';
 import { Flag, type Row } from '../records.ts';
@@ -29,8 +29,26 @@ const finding = (part: Finding['part'], severity: Finding['severity'], message: 
   message,
 });
 
+const isDamage = ({ severity }: Finding): boolean => severity !== 'notice';
+
 /** Checks the files as etcd reads them at startup, and checks that they are consistent with each other. */
 export function* findProblems(subject: Subject): Steps<Finding[]> {
+  const { work, log, paths, database } = subject;
+  const findings = yield* checkFiles(subject);
+  if (database?.origin !== 'scan' || database.validMetaPages !== 1 || findings.some(isDamage)) return findings;
+  // The last commit is whole, but its meta page is damaged. etcd opens the previous commit, which must pass too.
+  const opened = yield* readRemains(work, database.path, { log, snapDir: paths.snapDir, asEtcdOpens: true });
+  // The checks depend on the release that wrote the files, which only the last commit may show.
+  const version = database.buckets.get('cluster', CLUSTER.version);
+  if (version) opened.buckets.put('cluster', CLUSTER.version, version);
+  const damage = (yield* checkFiles({ ...subject, database: opened })).filter(isDamage);
+  return [
+    ...findings,
+    ...damage.map((each) => ({ ...each, message: `etcd opens the previous commit: ${each.message}` })),
+  ];
+}
+
+function* checkFiles(subject: Subject): Steps<Finding[]> {
   const { log, paths, database } = subject;
   const killedRestore = checkRestore(subject);
   if (killedRestore) return [killedRestore];

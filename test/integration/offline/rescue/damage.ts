@@ -28,8 +28,8 @@ function flip(bytes: Buffer, random: Random, at: number): Buffer {
   return bytes;
 }
 
-const rootOf = (bytes: Buffer): number =>
-  bytes.readUInt32LE((bytes.readUInt32LE(64) > bytes.readUInt32LE(PAGE + 64) ? 0 : PAGE) + 32);
+const newerMetaAt = (bytes: Buffer): number => (bytes.readUInt32LE(64) > bytes.readUInt32LE(PAGE + 64) ? 0 : PAGE);
+const rootOf = (bytes: Buffer): number => bytes.readUInt32LE(newerMetaAt(bytes) + 32);
 
 const databaseOf = (bytes: Buffer): Database => {
   const files = new MemoryFiles();
@@ -149,8 +149,12 @@ export function damaged(history: History, random: Random, database: Damage, log:
 
 /** Leaves a valid root page without buckets, as in a copy during which etcd reused that page. */
 export const emptyRoot: Damage = (bytes) => {
-  const [rootAt, txidAt, countAt] = [32, 64, 10];
-  const meta = bytes.readBigUInt64LE(txidAt) > bytes.readBigUInt64LE(PAGE + txidAt) ? 0 : PAGE;
-  bytes.writeUInt16LE(0, bytes.readUInt32LE(meta + rootAt) * PAGE + countAt);
+  const countAt = 10;
+  bytes.writeUInt16LE(0, rootOf(bytes) * PAGE + countAt);
   return bytes;
 };
+
+export function destroyNewerMeta(bytes: Buffer): void {
+  const at = newerMetaAt(bytes);
+  bytes.fill(0, at, at + PAGE);
+}

@@ -22,7 +22,11 @@ export function writeTree({ members, directory }: EtcdCluster, tree: Tree): void
 }
 
 /** Starts etcd and kills it. Returns its data if it served a read and a write. */
-export async function serve(cluster: EtcdCluster, { kind }: History, timeoutMs = 30_000): Promise<Model | undefined> {
+export async function serve(
+  cluster: EtcdCluster,
+  { kind }: Pick<History, 'kind'>,
+  timeoutMs = 30_000,
+): Promise<Model | undefined> {
   const member = cluster.members[0]!;
   // etcd 3.4 does not answer a request with a token from before a restore.
   const gateway = new Gateway(cluster.endpoints[0]!);
@@ -52,7 +56,10 @@ export async function serve(cluster: EtcdCluster, { kind }: History, timeoutMs =
  * Runs `inspect`, then the first command that it suggests, then the last command that this second command suggests.
  * Returns both suggested commands.
  */
-export async function followAdvice({ members, directory }: EtcdCluster, { backup }: History): Promise<string[]> {
+export async function followAdvice(
+  { members, directory }: EtcdCluster,
+  { backup }: Pick<History, 'backup'>,
+): Promise<string[]> {
   const run = async (command: string, codes: readonly number[]): Promise<string[]> => {
     // The suggested output path is in the working directory, which all tests share.
     const args = printedArguments(command).map((word) =>
