@@ -205,9 +205,10 @@ describeIncidents('memory grows', [
     },
     cure: async (scene, fix) => {
       await scene.paste(printedCommands(fix)[0]?.replace(' ID', ' 1') ?? '');
-      await withClient(scene.host(1), ({ lease }) =>
-        times(1009, (turn) => lease.leaseRevoke({ ID: BigInt(turn + 2) })),
-      );
+      // etcd commits each revocation separately. If all were sent at once, the last would time out on a busy machine.
+      await withClient(scene.host(1), async ({ lease }) => {
+        for (let ID = 2n; ID <= 1010n; ID++) await lease.leaseRevoke({ ID });
+      });
     },
   },
   {
