@@ -28,8 +28,6 @@ jobs:
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory '*'
-      # .ci/run fails if a test is skipped because one of these is missing.
-      - run: apt-get update && apt-get install --yes --no-install-recommends groff-base iproute2 lz4 strace systemd zip zstd
       - if: env.IS_FULL != 'true'
         run: bash .ci/run
       - if: env.IS_FULL == 'true'
