@@ -35,11 +35,27 @@ const mayUse = {
     'distributions',
     'embed',
     'kubernetes',
+    'node',
     'operations',
     'process',
+    'shell',
     'upgrade',
   ],
-  operations: ['client', 'distributions', 'grpc', 'kubernetes', 'snapshot', 'upgrade', 'wire'],
+  operations: ['client', 'distributions', 'grpc', 'kubernetes', 'node', 'snapshot', 'upgrade', 'wire'],
+  node: [
+    'client',
+    'distributions',
+    'grpc',
+    'kubernetes',
+    'operations',
+    'process',
+    'rescue',
+    'shell',
+    'snapshot',
+    'upgrade',
+    'wire',
+  ],
+  shell: [],
   kubernetes: [],
   distributions: [],
   upgrade: [],
@@ -105,10 +121,11 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  */
 const otherEntries = [
   // Files that `get` and other short commands do not need.
-  '^src/base/(file-lock|go-url|member-ids|member-urls|peer-urls|rough-duration|search-domains)\\.ts$',
+  '^src/base/(as-user|file-lock|go-url|member-ids|member-urls|peer-urls|rough-duration|search-domains|suggest)\\.ts$',
   '^src/client/(certificate-contents|discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
   '^src/(base/(garbage|list|spool|spooled-list)|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
+  '^src/node/(examine|facts)/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
   '^src/(client/tls-file|protocol/grpc/tunnel|kubernetes/fields)\\.ts$',
@@ -153,19 +170,6 @@ const cliRules = cliLayers.map((layer, index) => ({
   to: { path: '^src/cli/', pathNot: `^src/cli/((${cliLayers.slice(0, index + 1).join('|')})/|version\\.ts$)` },
 }));
 
-/**
- * These files may import the code for stored contexts and node files directly. Exporting it from the index would load
- * it for every command.
- */
-const usersOfConnectionSources = [
-  // A restore compares its target with the definition of this node's member.
-  '^src/cli/commands/snapshot/restore-(on-node|target)\\.ts$',
-  '^src/cli/commands/(context/|doctor|help/topics\\.ts$)',
-  '^src/cli/command-parts/upgrade/',
-  '^src/cli/commands/member/start-settings\\.ts$',
-  '^src/cli/program/(guard|complete)\\.ts$',
-];
-
 /** The packages that the source may use, and where. They are the `dependencies` of package.json. */
 const packagesOf = {
   '@bufbuild/protobuf': ['wire'],
@@ -175,9 +179,9 @@ const packagesOf = {
   'log-update': ['cli/browser'],
   'ansi-escapes': ['cli/browser'],
   'string-width': ['cli'],
-  unbash: ['cli'],
+  unbash: ['node', 'shell'],
   'cli-table3': ['cli'],
-  'js-yaml': ['cli', 'embed', 'kubernetes', 'process'],
+  'js-yaml': ['cli', 'embed', 'kubernetes', 'node', 'process'],
   etcd3: ['client', 'embed'],
   '@noble/ciphers': ['kubernetes'],
   diff: ['cli'],
@@ -230,6 +234,20 @@ module.exports = {
     },
     ...Object.entries(packagesOf).map(([name, modules]) => onlyIn(name, modules)),
     ...moduleRules,
+    {
+      name: 'operations-get-node-facts',
+      comment: 'An operation gets the facts about a node from its caller, and does not read the node itself',
+      severity: 'error',
+      from: { path: '^src/operations/' },
+      to: { path: '^src/node/', pathNot: '^src/node/facts/' },
+    },
+    {
+      name: 'node-runs-no-operation',
+      comment: "Of operations/, node/ may import only the parser of etcd's log",
+      severity: 'error',
+      from: { path: '^src/node/' },
+      to: { path: '^src/operations/', pathNot: '^src/operations/etcd-log/' },
+    },
     ...cliRules,
     {
       name: 'cli-folders-are-layers',
@@ -241,8 +259,8 @@ module.exports = {
     {
       name: 'import-connection-by-index',
       severity: 'error',
-      from: { path: '^src/cli/', pathNot: ['^src/cli/connection/', ...usersOfConnectionSources] },
-      to: { path: '^src/cli/connection/', pathNot: '^src/cli/connection/index\\.ts$' },
+      from: { path: '^src/cli/', pathNot: '^src/cli/connection/' },
+      to: { path: '^src/cli/connection/', pathNot: '^src/cli/connection/(index|[^/]+/index)\\.ts$' },
     },
   ],
   options: {

@@ -8,3 +8,18 @@ export const urlOf = (scheme: string, host: string, port: string): string =>
 export const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host);
 
 export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
+
+export interface Address {
+  /** Undefined for an endpoint without a scheme. */
+  readonly scheme: string | undefined;
+  /** An IPv6 address is given without its brackets. */
+  readonly host: string;
+  readonly port: string;
+}
+
+/** Returns undefined for a Unix socket, and for a URL that etcd refuses. */
+export function addressOf(url: string): Address | undefined {
+  const [, scheme, bracketed, plain = '', port] =
+    /^(?:(https?):\/\/)?(?:[^/]*@)?(?:\[([^\]]+)\]|([\w.-]*)):(\d+)\/?$/i.exec(url) ?? [];
+  return port ? { scheme: scheme?.toLowerCase(), host: (bracketed ?? plain).toLowerCase(), port } : undefined;
+}

@@ -1,14 +1,28 @@
 /**
  * connection/: answers which cluster a command talks to, and with which credentials. The sources are flags, variables,
  * contexts, the member on this node and kubectl. Every command loads this file, so it exports only what is cheap to load.
+ * Each subfolder has an index.ts of its own for the rest.
  */
-export { bypassedContext } from './contexts/choose.ts';
-export { accessFlags } from './contexts/connection.ts';
+export { type BypassedContext, bypassedContext, configFolder } from './contexts/choose.ts';
+export {
+  accessFlags,
+  type Connection,
+  connectionFlags,
+  type FileContents,
+  fileFlags,
+  isInCluster,
+  kubeFlags,
+  type StoredContext,
+  targetFlags,
+  textFlags,
+  withoutOverridden,
+} from './contexts/connection.ts';
 export { readCredentials } from './credentials.ts';
 export { apiTwo, expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 export { hostsOf, includesEndpoint } from './hosts.ts';
-export { defaultSettings, formatOf, isDocument, type Settings } from './settings.ts';
+export { printedConnection } from './printed-connection.ts';
+export { defaultSettings, formatOf, isDocument, type Settings, type SettingsSource } from './settings.ts';
 
 /** Loads the code that merges the sources into `Settings`. Offline commands do not need it. */
 export const loadResolver = (): Promise<typeof import('./resolve-settings.ts')> => import('./resolve-settings.ts');

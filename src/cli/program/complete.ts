@@ -103,7 +103,7 @@ async function candidatesOf(
 
 async function contextNames(io: Io): Promise<readonly string[]> {
   try {
-    const { ContextStore } = await import('../connection/contexts/store.ts');
+    const { ContextStore } = await import('../connection/contexts/index.ts');
     return new ContextStore(io).names();
   } catch {
     return []; // Without contexts there is nothing to complete.

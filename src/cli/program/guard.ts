@@ -3,14 +3,20 @@ import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
 import type { Context } from './context.ts';
-import { hostsOf, includesEndpoint, variableName } from '../connection/index.ts';
+import {
+  accessFlags,
+  type BypassedContext,
+  configFolder,
+  hostsOf,
+  includesEndpoint,
+  type StoredContext,
+  targetFlags,
+  variableName,
+} from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
-import { type BypassedContext, configFolder } from '../connection/contexts/choose.ts';
-import { accessFlags, type StoredContext, targetFlags } from '../connection/contexts/connection.ts';
-import { readAnyEntry } from '../connection/contexts/entry.ts';
-import { ContextStore } from '../connection/contexts/store.ts';
+import { ContextStore, readAnyEntry } from '../connection/contexts/index.ts';
 
 interface Guarded {
   readonly mutation: Mutation;

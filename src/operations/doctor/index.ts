@@ -9,10 +9,6 @@ export {
   runDoctor,
 } from './engine.ts';
 export { type DoctorDependencies, type Facts, gatherFacts } from './evidence/facts.ts';
-export type * from './evidence/node/local-node.ts';
-export type * from './evidence/records.ts';
-export { dialingPair } from './evidence/node/settings.ts';
-export { addressOf } from './evidence/urls.ts';
 export { loadEncryptionConfig } from './load-encryption-config.ts';
 export { checkNames, type DoctorReport, type OptionalCheckName, optionalChecks, requiredChecks } from './report.ts';
 export { checkUpgrade, type UpgradeRequest, upgradeWithoutAnswer } from './upgrade.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readPastedText } from '../../../src/cli/connection/contexts/pasted-text.ts';
+import { readPastedText } from '../../../src/cli/connection/pasted/pasted-text.ts';
 import { pastedForms } from '../../support/pasted-forms.ts';
 
 /** A fake etcdctl that records the connection settings that it receives. */

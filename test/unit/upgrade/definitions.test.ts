@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readDefinition } from '../../../src/cli/connection/local/definition/read-definition.ts';
+import { readDefinition } from '../../../src/node/definition/read-definition.ts';
 import { assessUpgrade } from '../../../src/upgrade/index.ts';
 import { STEPS } from '../../../src/upgrade/rules.ts';
 import { NodeRoot } from '../../support/node-root.ts';

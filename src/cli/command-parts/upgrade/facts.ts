@@ -11,11 +11,16 @@ import {
   type Unread,
   type UpgradeReport,
 } from '../../../upgrade/index.ts';
-import { adviceFor } from '../../connection/local/advice.ts';
-import { type MemberDefinition, valueOf } from '../../connection/local/definition/definition.ts';
-import { definitionOfCommandLine, readDefinition } from '../../connection/local/definition/read-definition.ts';
-import { distributionByPaths, distributionOfFile } from '../../connection/local/distributions.ts';
-import type { LocalMember } from '../../connection/local/local-member.ts';
+import {
+  adviceFor,
+  definitionOfCommandLine,
+  distributionByPaths,
+  distributionOfFile,
+  type LocalMember,
+  type MemberDefinition,
+  readDefinition,
+  valueOf,
+} from '../../../node/index.ts';
 
 /** @param local this host's member, with `--local` */
 export const upgradeRequest = (target: string, local: LocalMember | undefined): UpgradeRequest => ({

@@ -3,17 +3,20 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import {
-  withoutOverridden,
   type Connection,
   connectionFlags,
+  connectionSpecs,
+  homeDirectory,
+  hostsOf,
   isInCluster,
   kubeFlags,
+  localSpecs,
+  readEnvironment,
   targetFlags,
   textFlags,
-} from '../../connection/contexts/connection.ts';
-import { completed } from '../../connection/contexts/context-file.ts';
-import { connectionSpecs, homeDirectory, hostsOf, localSpecs, readEnvironment } from '../../connection/index.ts';
-import { ContextStore } from '../../connection/contexts/store.ts';
+  withoutOverridden,
+} from '../../connection/index.ts';
+import { completed, ContextStore } from '../../connection/contexts/index.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, flagName, type FlagValues, string } from '../../flags/index.ts';

@@ -1,12 +1,11 @@
 import type { Context } from '../../program/context.ts';
-import { globalFlags } from '../../connection/index.ts';
-import { settingsOf } from '../../connection/resolve-settings.ts';
-import type { Connection } from '../../connection/contexts/connection.ts';
+import { type Connection, globalFlags, loadResolver } from '../../connection/index.ts';
 
 const loopback = /^\w+:\/\/(localhost|127\.|\[::1\])/;
 
 /** Asks the cluster for one client URL of each voting member. A URL that is not loopback is preferred. */
 export async function discoverMembers(context: Context, connection: Connection): Promise<readonly string[]> {
+  const { settingsOf } = await loadResolver();
   const defaults = Object.fromEntries(Object.entries(globalFlags).map(([flag, spec]) => [flag, spec.default]));
   const notices = { add: (line: string) => context.inform(line), release: () => undefined };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has the default of each global flag

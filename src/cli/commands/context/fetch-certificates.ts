@@ -2,14 +2,18 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { printable } from '../../../base/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
-import { type Connection, type FileContents, fileFlags, isInCluster } from '../../connection/contexts/connection.ts';
+import { type Connection, type FileContents, fileFlags, isInCluster } from '../../connection/index.ts';
 import { badArgs, type CliError } from '../../errors/errors.ts';
-import { readSource, suggestedFiles } from '../../connection/kubectl/certificates.ts';
-import { routeError } from '../../connection/kubectl/errors.ts';
-import type { Kubectl } from '../../connection/kubectl/kubectl.ts';
-import type { Pod } from '../../connection/kubectl/pod.ts';
-import { imagesOnNode, readFromNode } from '../../connection/kubectl/reader-pod.ts';
-import { locate } from '../../connection/kubectl/route.ts';
+import {
+  imagesOnNode,
+  type Kubectl,
+  locate,
+  type Pod,
+  readFromNode,
+  readSource,
+  routeError,
+  suggestedFiles,
+} from '../../connection/kubectl/index.ts';
 
 interface Request {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { printable } from '../../../base/index.ts';
-import { type Connection, fileFlags } from '../../connection/contexts/connection.ts';
+import { type Connection, fileFlags } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 

@@ -1,5 +1,4 @@
-import { readAnyEntry } from '../../connection/contexts/entry.ts';
-import { ContextStore } from '../../connection/contexts/store.ts';
+import { ContextStore, readAnyEntry } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { exactly } from '../../command-parts/arguments.ts';
 import { contextListReport } from './report.ts';

@@ -1,6 +1,6 @@
 import { printable } from '../../../base/index.ts';
-import { connectionFlags } from '../../connection/contexts/connection.ts';
-import type { ContextEntry } from '../../connection/contexts/entry.ts';
+import { connectionFlags } from '../../connection/index.ts';
+import type { ContextEntry } from '../../connection/contexts/index.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Report } from '../../printers/report.ts';
 import { type Field, type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';

@@ -1,4 +1,4 @@
-import { ContextStore } from '../../connection/contexts/store.ts';
+import { ContextStore } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { only } from '../../command-parts/arguments.ts';
 

@@ -1,6 +1,5 @@
 import { etcdctl } from '../../../base/index.ts';
-import { readEntry } from '../../connection/contexts/entry.ts';
-import { ContextStore } from '../../connection/contexts/store.ts';
+import { ContextStore, readEntry } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';

@@ -1,10 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inputLimits, limited, readLimited } from '../../../base/index.ts';
-import { type Connection, connectionFlags, targetFlags } from '../../connection/contexts/connection.ts';
+import {
+  type Connection,
+  connectionFlags,
+  globalFlags,
+  readEnvironment,
+  targetFlags,
+  variableName,
+} from '../../connection/index.ts';
 import { distributions, recordOf } from '../../../distributions/index.ts';
-import { readPastedText } from '../../connection/contexts/pasted-text.ts';
+import { readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
-import { globalFlags, readEnvironment, variableName } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { LineReader } from '../../io/input.ts';
@@ -40,10 +46,10 @@ export async function connectionOfNode(
   node: { member: string; root: string; isAskedFor: boolean },
   typed: Connection,
 ): Promise<Connection> {
-  const { findLocalMember, rootOf } = await import('../../connection/local/local-member.ts');
+  const { localMemberOf, rootOf } = await import('../../connection/local/index.ts');
   const prefers = node.isAskedFor ? [] : controlPlanes;
   const search = { root: rootOf(node.root), member: node.member, acceptsCertificates: true, prefers };
-  const { connection, definition, distribution, summary, warnings } = findLocalMember(context.io, search, typed);
+  const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
   for (const warning of warnings) context.inform(`Warning: ${warning}`);
   if (/\/proc\/\d+\/root\//.test([connection.cacert, connection.cert].join())) {

@@ -3,15 +3,19 @@ import { delimiter, join, resolve } from 'node:path';
 import { etcdctlAt, fileError, printable, shellWord } from '../../../base/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { Context } from '../../program/context.ts';
-import { withoutOverridden, type Connection, fileFlags, isInCluster } from '../../connection/contexts/connection.ts';
-import { expandHome, homeDirectory, includesEndpoint } from '../../connection/index.ts';
-import type { KubectlExec } from '../../connection/contexts/kubectl-exec.ts';
+import {
+  type Connection,
+  expandHome,
+  fileFlags,
+  homeDirectory,
+  includesEndpoint,
+  isInCluster,
+  withoutOverridden,
+} from '../../connection/index.ts';
+import type { KubectlExec } from '../../connection/pasted/index.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
-import { readCertificates } from '../../connection/kubectl/certificates.ts';
-import { Kubectl } from '../../connection/kubectl/kubectl.ts';
-import { locate } from '../../connection/kubectl/route.ts';
-import { targetOf } from '../../connection/kubectl/target.ts';
+import { Kubectl, locate, readCertificates, targetOf } from '../../connection/kubectl/index.ts';
 
 /**
  * Stores kubectl's current context, kubeconfig and namespace in the connection, so that it always refers to the same

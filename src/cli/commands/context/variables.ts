@@ -1,6 +1,5 @@
-import { connectionFlags } from '../../connection/contexts/connection.ts';
+import { connectionFlags, variableName } from '../../connection/index.ts';
 import type { Context } from '../../program/context.ts';
-import { variableName } from '../../connection/index.ts';
 
 /** On a terminal, warns if environment variables override the current context. */
 export function informOfVariables(context: Pick<Context, 'io' | 'inform'>): void {

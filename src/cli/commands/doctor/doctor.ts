@@ -66,8 +66,8 @@ function failureReport(examined: DoctorReport, { target }: Options): Report {
 }
 
 function recordsReader({ settings: { local, route } }: Context): DoctorDependencies['records'] {
-  if (local) return async () => [await (await import('./records/node.ts')).nodeRecords(local)];
-  return route && (async () => (await import('./records/pods.ts')).podRecords(route.kubectl, route.pods));
+  if (local) return async () => [await (await import('../../../node/examine/index.ts')).nodeRecords(local)];
+  return route && (async () => (await import('./pod-records.ts')).podRecords(route.kubectl, route.pods));
 }
 
 /** With `--local`, the log of `--log` takes the place of the log that is found on the node. */
@@ -109,7 +109,7 @@ async function run(context: Context, options: Options): Promise<number> {
   const deps = {
     access,
     inspector: createInspector(client),
-    node: local && (await import('./local-node.ts')).localNode(local, client, access.requestTimeoutMs),
+    node: local && (await import('../../../node/examine/index.ts')).localNode(local, client, access.requestTimeoutMs),
     records: await withGivenLog(context, options),
     encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
   };

@@ -1,6 +1,6 @@
 /** Reads the log that `--log` names. */
 import { checkLimit, inputLimits, nodeFiles } from '../../../base/index.ts';
-import type { MemberRecords } from '../../../operations/doctor/index.ts';
+import type { MemberRecords } from '../../../node/facts/index.ts';
 import { readLog } from '../../../operations/etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';

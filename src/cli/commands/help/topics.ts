@@ -1,8 +1,7 @@
 import { etcdctlAt, etcdutl, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
 import { ownRestoreHelp } from '../../../distributions/index.ts';
-import { findInstallation, type Installation } from '../../connection/local/installed-member.ts';
-import { localDistribution } from '../../connection/local/suggestion.ts';
-import { supervisionOf } from '../../connection/local/supervisor.ts';
+import { findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
+import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
 
 export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId'>) => string;

@@ -7,8 +7,7 @@ import {
   readDebugVars,
 } from '../../../operations/cluster/index.ts';
 import type { MemberAddResponse } from '../../../protocol/wire/index.ts';
-import type { MemberSetting } from '../../connection/local/definition/definition.ts';
-import type { LocalMember } from '../../connection/local/local-member.ts';
+import type { LocalMember, MemberSetting } from '../../../node/index.ts';
 
 export type SettingKind = MemberSetting['kind'];
 
@@ -24,8 +23,7 @@ export async function findSettingKind(
   old: MemberState,
   local: LocalMember | undefined,
 ): Promise<SettingKind> {
-  const { settingKindOf } = await import('../../connection/local/advice.ts');
-  const { definitionOfCommandLine } = await import('../../connection/local/definition/read-definition.ts');
+  const { definitionOfCommandLine, settingKindOf } = await import('../../../node/index.ts');
   const asked = [old, ...states].find(isAnswering);
   const seen = definitionOfCommandLine(asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : []);
   const own = local?.nextStart ?? local?.running;

@@ -2,10 +2,14 @@
 import { join, resolve, sep } from 'node:path';
 import { etcdutl, printable } from '../../../base/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
-import { adviceFor } from '../../connection/local/advice.ts';
-import { settingOf } from '../../connection/local/definition/definition.ts';
-import type { Installation, InstalledMember } from '../../connection/local/installed-member.ts';
-import { isSameFile, resolveLinks } from '../../connection/local/node-root.ts';
+import {
+  adviceFor,
+  type Installation,
+  type InstalledMember,
+  isSameFile,
+  resolveLinks,
+  settingOf,
+} from '../../../node/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';

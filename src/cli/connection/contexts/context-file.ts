@@ -12,7 +12,7 @@ import { expandHome } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { flagName, parseCsvLine } from '../../flags/index.ts';
-import { nearestFlag } from '../../flags/suggest.ts';
+import { nearestFlag } from '../../../base/suggest.ts';
 import {
   type Connection,
   connectionFlags,

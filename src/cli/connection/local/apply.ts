@@ -1,4 +1,5 @@
 import { etcdutl, setPrintedConnection } from '../../../base/index.ts';
+import { type LocalMember, valueOf } from '../../../node/index.ts';
 import { localFlagsOf } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -9,8 +10,7 @@ import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { printedConnection } from '../printed-connection.ts';
 import type { Settings, SettingsSource } from '../settings.ts';
-import { valueOf } from './definition/definition.ts';
-import { findLocalMember, type LocalMember, rootOf } from './local-member.ts';
+import { localMemberOf, rootOf } from './member.ts';
 
 interface Applied extends SettingsSource {
   readonly local: LocalMember;
@@ -49,7 +49,7 @@ export function applyLocal(
 
   setPrinted(io, { flags, set: new Set(own) });
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
-  const local = findLocalMember(io, { root: rootOf(flags.localRoot), member: flags.localMember }, given);
+  const local = localMemberOf(io, { root: rootOf(flags.localRoot), member: flags.localMember }, given);
   notices.add(local.summary);
   for (const warning of local.warnings) notices.add(`Warning: ${warning}`);
   // Leave out the local member's metrics URLs, because --metrics-urls is taken as the list for all members of the

@@ -1,8 +1,7 @@
 import { includesEndpoint } from '../hosts.ts';
 import type { Distribution } from '../../../distributions/index.ts';
-import { valueOf } from './definition/definition.ts';
-import { candidatesOf, choose } from './find/choose.ts';
-import { findLocalMember, rootOf } from './local-member.ts';
+import { candidatesOf, choose, findLocalMember, valueOf } from '../../../node/index.ts';
+import { rootOf } from './member.ts';
 
 /**
  * Returns a hint to use `--local` after a failed connection, if `--local` would connect differently.

@@ -6,7 +6,7 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { initialCluster, listOf, valueOf } from '../evidence/node/settings.ts';
+import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { inTurn } from './restart.ts';

@@ -1,8 +1,7 @@
 /** Describes the settings that make every release of etcd exit at its start, and how to correct them. */
 import { systemCommand } from '../../../base/index.ts';
 import type { Setting } from '../../../upgrade/index.ts';
-import type { LocalNode, SettingMistake } from '../evidence/node/local-node.ts';
-import { isOn, valueOf } from '../evidence/node/settings.ts';
+import { isOn, type LocalNode, type SettingMistake, valueOf } from '../../../node/facts/index.ts';
 
 export interface Refusal {
   readonly text: string;

@@ -8,7 +8,7 @@ import { answeringStates } from '../evidence/facts.ts';
 import { voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { listOf } from '../evidence/node/settings.ts';
+import { listOf } from '../../../node/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { idOf } from '../evidence/subject.ts';
 import { addressOf, hostOf, isLocalhost } from '../evidence/urls.ts';

@@ -7,8 +7,7 @@ import { advisory, type Detections, failure, forEach, listed, warning } from '..
 import type { Facts } from '../evidence/facts.ts';
 import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
-import type { SettingMistake } from '../evidence/node/local-node.ts';
-import { isOn } from '../evidence/node/settings.ts';
+import { isOn, type SettingMistake } from '../../../node/facts/index.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {

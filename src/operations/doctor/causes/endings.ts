@@ -8,7 +8,7 @@ import { type Detections, failure, forEach } from '../cause.ts';
 import { type History, histories, memoryKillsOf, neededBytes } from '../evidence/histories.ts';
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
-import type { Kubelet, MemoryLimit, Probe, StopReason } from '../evidence/records.ts';
+import type { Kubelet, MemoryLimit, Probe, StopReason } from '../../../node/facts/index.ts';
 import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 import { atTime } from '../times.ts';
 

@@ -7,7 +7,7 @@ import { startOthersFix, withFailure } from '../advice/reach.ts';
 import { inTurn } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
-import { listOf } from '../evidence/node/settings.ts';
+import { listOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
 import { memberClocks, peerUrlFaults } from '../evidence/peers.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';

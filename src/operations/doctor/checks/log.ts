@@ -2,7 +2,7 @@
 import { ownLogAdvice } from '../advice/log-places.ts';
 import { quoted } from '../advice/logged.ts';
 import { type LoggedMember, loggedMembers } from '../evidence/logged.ts';
-import type { MemberRecords } from '../evidence/records.ts';
+import type { MemberRecords } from '../../../node/facts/index.ts';
 import { counted } from '../lists.ts';
 import { atTime } from '../times.ts';
 import { measured, type Observation, type Observer, skipped, unknown } from './observation.ts';

@@ -8,8 +8,7 @@ import { type Client, ClientError } from '../../../client/index.ts';
 import { isFromLearner, type MetricsDependencies, readDebugVars } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
 import { isDefragmenting, isUnanswered } from './metrics.ts';
-import type { LocalNode } from './node/local-node.ts';
-import { listOf } from './node/settings.ts';
+import { listOf, type LocalNode } from '../../../node/facts/index.ts';
 import { usualPeerUrls } from './urls.ts';
 
 type Dependencies = MetricsDependencies & { readonly node?: LocalNode | undefined };

@@ -32,11 +32,10 @@ import { memoize } from '../memoize.ts';
 import { type ClusterGroup, groupByCluster } from './clusters.ts';
 import { findDetour } from './detour.ts';
 import { isDefragmenting, type MemberMetrics, readLeaderGauges, readMetricsOfEach } from './metrics.ts';
-import type { LocalNode } from './node/local-node.ts';
+import type { LocalNode, MemberRecords } from '../../../node/facts/index.ts';
 import type { Survey } from './objects.ts';
 import { createProbes, type Probes } from './probes.ts';
 import { findHiddenPeers, type HiddenPeer, surveyBehindProxy } from './proxy.ts';
-import type { MemberRecords } from './records.ts';
 import { type KnownMember, withConnections, withDefragmentations } from './reach.ts';
 
 /**

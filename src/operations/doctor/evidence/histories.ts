@@ -3,7 +3,7 @@ import type { MemberLog } from '../../etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
 import { endedWithoutRecord, type PastRun, pastRuns } from './past-runs.ts';
-import type { MemberRecords, MemoryLimit } from './records.ts';
+import type { MemberRecords, MemoryLimit } from '../../../node/facts/index.ts';
 import { type EndedRun, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
 import type { Subject } from './subject.ts';
 

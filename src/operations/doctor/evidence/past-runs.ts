@@ -1,6 +1,6 @@
 /** Combines etcd's log with its supervisor's records, to tell how each run of a member ended. */
 import type { Position, Run } from '../../etcd-log/index.ts';
-import type { SupervisedEnd, SupervisedRun, Supervisor } from './records.ts';
+import type { SupervisedEnd, SupervisedRun, Supervisor } from '../../../node/facts/index.ts';
 
 export type End =
   | Exclude<SupervisedEnd, { readonly kind: 'exited' }>

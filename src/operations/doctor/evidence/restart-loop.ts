@@ -1,6 +1,6 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
 import type { End, PastRun } from './past-runs.ts';
-import type { Kubelet, Supervisor } from './records.ts';
+import type { Kubelet, Supervisor } from '../../../node/facts/index.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
 

@@ -1,20 +1,7 @@
 /** Parses member URLs and endpoints. */
-import { urlOf } from '../../../base/member-urls.ts';
+import { addressOf, urlOf } from '../../../base/member-urls.ts';
 
-export interface Address {
-  /** Undefined for an endpoint without a scheme. */
-  readonly scheme: string | undefined;
-  /** An IPv6 address is given without its brackets. */
-  readonly host: string;
-  readonly port: string;
-}
-
-/** Returns undefined for a Unix socket, and for a URL that etcd refuses. */
-export function addressOf(url: string): Address | undefined {
-  const [, scheme, bracketed, plain = '', port] =
-    /^(?:(https?):\/\/)?(?:[^/]*@)?(?:\[([^\]]+)\]|([\w.-]*)):(\d+)\/?$/i.exec(url) ?? [];
-  return port ? { scheme: scheme?.toLowerCase(), host: (bracketed ?? plain).toLowerCase(), port } : undefined;
-}
+export { addressOf };
 
 /** Also accepts a URL without a port, or with a path. Returns an empty text for a Unix socket. */
 export const hostOf = (url: string): string =>

@@ -1,11 +1,6 @@
 /** Builds a fake node for the tests. By default it is the healthy node of m1 in a cluster of three members. */
 import { FileError } from '../../../../src/base/index.ts';
-import type {
-  DataDirectory,
-  LocalNode,
-  MemberSettings,
-  NodeNetwork,
-} from '../../../../src/operations/doctor/evidence/node/local-node.ts';
+import type { DataDirectory, LocalNode, MemberSettings, NodeNetwork } from '../../../../src/node/facts/local-node.ts';
 import { memberOf } from './facts.ts';
 
 export type Flags = Readonly<Record<string, string | undefined>>;

@@ -1,9 +1,9 @@
-import { settingsOf } from '../../../../src/cli/commands/doctor/local-node.ts';
-import { settingMistakes } from '../../../../src/cli/commands/doctor/setting-mistakes.ts';
-import { adviceFor } from '../../../../src/cli/connection/local/advice.ts';
-import { definitionOf } from '../../../../src/cli/connection/local/definition/definition.ts';
-import { unitLaunch } from '../../../../src/cli/connection/local/definition/systemd-unit.ts';
-import type { LocalNode } from '../../../../src/operations/doctor/index.ts';
+import { settingsOf } from '../../../../src/node/examine/local-node.ts';
+import { settingMistakes } from '../../../../src/node/examine/setting-mistakes.ts';
+import { adviceFor } from '../../../../src/node/member/advice.ts';
+import { definitionOf } from '../../../../src/node/definition/definition.ts';
+import { unitLaunch } from '../../../../src/node/supervisors/systemd/unit.ts';
+import type { LocalNode } from '../../../../src/node/facts/index.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
 import { nodeOf } from './node-facts.ts';
 

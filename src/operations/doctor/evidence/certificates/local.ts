@@ -6,8 +6,7 @@ import { flatMapAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
-import type { LocalNode } from '../node/local-node.ts';
-import { dialingPair, isOn } from '../node/settings.ts';
+import { dialingPair, isOn, type LocalNode } from '../../../../node/facts/index.ts';
 import { hostOf } from '../urls.ts';
 import { isCurrent, isFor, isSame } from './chains.ts';
 import {

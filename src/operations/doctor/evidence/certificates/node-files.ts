@@ -3,7 +3,7 @@ import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { FileError, messageOf } from '../../../../base/index.ts';
 import { allows, certificatesOf, type Use } from '../../../../client/certificate-contents.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
-import type { LocalNode } from '../node/local-node.ts';
+import type { LocalNode } from '../../../../node/facts/index.ts';
 import { type Chain, isFor, pathToAuthority } from './chains.ts';
 import type { Role, Verifier } from './roles.ts';
 

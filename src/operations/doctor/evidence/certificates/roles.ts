@@ -1,10 +1,21 @@
 /** Lists the certificate files of a node, and what the clients or peers that see each certificate require of it. */
 import { isLoopback } from '../../../../base/member-urls.ts';
 import type { Use } from '../../../../client/certificate-contents.ts';
-import { dialingPair, fileOf, isOn, listOf, pairOf, tlsHosts, valueOf } from '../node/settings.ts';
+import {
+  type ApiServer,
+  dialingPair,
+  fileOf,
+  isOn,
+  listOf,
+  type LocalNode,
+  type MemberSettings,
+  type PairFiles,
+  pairOf,
+  tlsHosts,
+  valueOf,
+} from '../../../../node/facts/index.ts';
 import { addressOf } from '../urls.ts';
 import type { PeerUrls } from '../node/identity.ts';
-import type { ApiServer, LocalNode, MemberSettings, PairFiles } from '../node/local-node.ts';
 
 /**
  * kubeadm's names for a member's server certificate and peer certificate. A certificate's content does not show whether

@@ -5,8 +5,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified } from '../facts.ts';
 import { addressOf, haveSameItems, hostOf, withOtherScheme } from '../urls.ts';
-import type { MemberSettings, NodeNetwork } from './local-node.ts';
-import { listOf } from './settings.ts';
+import { listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 
 const LISTEN_FLAGS = ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];

@@ -1,7 +1,6 @@
 /** Works out whether a member serves etcd's JSON gateway, which clients that cannot use gRPC depend on. */
 import { supports } from '../../../../protocol/wire/releases.ts';
-import type { MemberSettings } from './local-node.ts';
-import { isOn } from './settings.ts';
+import { isOn, type MemberSettings } from '../../../../node/facts/index.ts';
 
 export const GATEWAY_FLAG = 'enable-grpc-gateway';
 

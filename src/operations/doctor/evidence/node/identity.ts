@@ -2,8 +2,7 @@
 import type { Member } from '../../../../protocol/wire/index.ts';
 import type { Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
-import type { LocalNode, MemberSettings } from './local-node.ts';
-import { initialCluster, listOf, valueOf } from './settings.ts';
+import { initialCluster, listOf, type LocalNode, type MemberSettings, valueOf } from '../../../../node/facts/index.ts';
 
 /** The settings in effect. If the member is running, these are the settings of its process. */
 export const currentSettings = ({ process, settings }: LocalNode): MemberSettings => process ?? settings;

@@ -3,8 +3,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { haveSameItems } from '../urls.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
-import type { StoredMember } from './local-node.ts';
-import { initialCluster, listOf, valueOf } from './settings.ts';
+import { initialCluster, listOf, type StoredMember, valueOf } from '../../../../node/facts/index.ts';
 import { isDataHidden, type OtherCluster, type Situation, situations } from './situation.ts';
 
 /** `entry` is the entry of the other members' list that the member's settings refer to. */

@@ -7,8 +7,16 @@ import { type AnsweringMember, followsLeader, isAnswering, majorityOf, votersOf 
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import { currentSettings, localSubject } from './identity.ts';
-import type { ClusterList, LocalNode, MemberSettings, StoredData, StoredList, UnreadData } from './local-node.ts';
-import { initialCluster, listOf } from './settings.ts';
+import {
+  type ClusterList,
+  initialCluster,
+  listOf,
+  type LocalNode,
+  type MemberSettings,
+  type StoredData,
+  type StoredList,
+  type UnreadData,
+} from '../../../../node/facts/index.ts';
 
 /** The cluster as the other members know it. */
 export interface OtherCluster extends ClusterList {

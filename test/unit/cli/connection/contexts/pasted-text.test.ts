@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readPastedText } from '../../../../../src/cli/connection/contexts/pasted-text.ts';
+import { readPastedText } from '../../../../../src/cli/connection/pasted/pasted-text.ts';
 import { pastedConnection, pastedForms } from '../../../../support/pasted-forms.ts';
 
 const read = (text: string | Buffer, env = {}) => readPastedText(Buffer.from(text), env);

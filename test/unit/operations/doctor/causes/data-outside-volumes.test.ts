@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { unmountedData } from '../../../../../src/cli/commands/doctor/container.ts';
-import type { LocalMember } from '../../../../../src/cli/connection/local/local-member.ts';
+import { unmountedData } from '../../../../../src/node/examine/container.ts';
+import type { LocalMember } from '../../../../../src/node/member/local-member.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
-import type { LocalNode } from '../../../../../src/operations/doctor/index.ts';
+import type { LocalNode } from '../../../../../src/node/facts/index.ts';
 import { NodeRoot } from '../../../../support/node-root.ts';
 import { factsOf } from '../facts.ts';
 import { dataOf, nodeOf, settingsOf } from '../node-facts.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
-import type { Kubelet, Probe } from '../../../../../src/operations/doctor/index.ts';
+import type { Kubelet, Probe } from '../../../../../src/node/facts/index.ts';
 import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
 import { factsOf, up, withMetrics } from '../facts.ts';
 import { describeCause } from './describe-cause.ts';

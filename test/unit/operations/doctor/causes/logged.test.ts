@@ -3,8 +3,8 @@ import { wordings } from '../../../../../src/operations/doctor/advice/log-wordin
 import { catalogue } from '../../../../../src/operations/doctor/catalogue.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../../src/operations/doctor/evidence/node/local-node.ts';
-import type { MemberRecords } from '../../../../../src/operations/doctor/evidence/records.ts';
+import type { LocalNode } from '../../../../../src/node/facts/local-node.ts';
+import type { MemberRecords } from '../../../../../src/node/facts/records.ts';
 import { rules } from '../../../../../src/operations/etcd-log/rules.ts';
 import { recordedLog } from '../../../../support/etcd-logs/recorded.ts';
 import { goodStart, read, zap } from '../../etcd-log/read.ts';

@@ -7,7 +7,7 @@ import type {
   SupervisedEnd,
   SupervisedRun,
   Systemd,
-} from '../../../../../src/operations/doctor/index.ts';
+} from '../../../../../src/node/facts/index.ts';
 import { readLog } from '../../../../../src/operations/etcd-log/index.ts';
 import { factsOf, now, up } from '../facts.ts';
 

@@ -1,5 +1,5 @@
 import { parseMetrics } from '../../../../../src/client/inspect/index.ts';
-import type { LocalNode } from '../../../../../src/operations/doctor/evidence/node/local-node.ts';
+import type { LocalNode } from '../../../../../src/node/facts/local-node.ts';
 import { memberOf, up, withMetrics } from '../facts.ts';
 import { dataOf, networkOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

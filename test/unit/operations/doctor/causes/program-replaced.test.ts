@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { replacedProgram } from '../../../../../src/cli/commands/doctor/container.ts';
-import type { LocalMember } from '../../../../../src/cli/connection/local/local-member.ts';
+import { replacedProgram } from '../../../../../src/node/examine/container.ts';
+import type { LocalMember } from '../../../../../src/node/member/local-member.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import { NodeRoot } from '../../../../support/node-root.ts';
 import { factsOf, up } from '../facts.ts';

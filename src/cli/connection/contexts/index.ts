@@ -1,0 +1,4 @@
+/** contexts/: the stored contexts and their files. */
+export { completed } from './context-file.ts';
+export { type ContextEntry, readAnyEntry, readEntry } from './entry.ts';
+export { ContextStore } from './store.ts';

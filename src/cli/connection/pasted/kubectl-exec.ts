@@ -1,0 +1,51 @@
+import { basename } from 'node:path';
+import { type Scope, splitAssignment, unknownIn } from '../../../shell/index.ts';
+
+type Field = 'pod' | 'namespace' | 'context' | 'kubeconfig' | 'container';
+
+/** Where `kubectl exec`, `oc exec` or `oc rsh` runs etcdctl. */
+export type KubectlExec = { readonly [Name in Field]?: string } & {
+  /**
+   * The kubectl arguments that a context cannot store: values that only a running shell knows, and unsupported flags
+   * such as `--server`.
+   */
+  readonly unresolved: readonly string[];
+};
+
+const fieldOfFlag: ReadonlyMap<string, Field> = new Map([
+  ['-n', 'namespace'],
+  ['--namespace', 'namespace'],
+  ['-c', 'container'],
+  ['--container', 'container'],
+  ['--context', 'context'],
+  ['--kubeconfig', 'kubeconfig'],
+]);
+
+/** Returns undefined unless the text runs etcdctl through a local `kubectl` or `oc`. */
+export function kubectlExecOf(scope: Scope, program: string | undefined): KubectlExec | undefined {
+  if (program !== 'kubectl' && program !== 'oc') return undefined;
+  const rest = scope.wrapper.slice(scope.wrapper.findIndex((word) => basename(word) === program) + 1);
+  const fields = new Map<Field, string>();
+  if (scope.kubeconfig) fields.set('kubeconfig', scope.kubeconfig);
+  const operands: string[] = [];
+  const unresolved: string[] = [];
+  for (let word = rest.shift(); word !== undefined && word !== '--' && operands.length < 3; word = rest.shift()) {
+    const [flag, value] = splitAssignment(word.replace(/^(-[nc])(?=[^=])/, '$1='));
+    const field = fieldOfFlag.get(flag);
+    if (field !== undefined) fields.set(field, value ?? rest.shift() ?? '');
+    else if (!word.startsWith('-')) operands.push(word);
+    else if (!/^(-[itqT]+|--stdin|--tty|--quiet)$/.test(flag)) {
+      unresolved.push(flag);
+      if (value === undefined) rest.shift();
+    }
+  }
+  const [verb, pod] = operands;
+  if ((verb !== 'exec' && verb !== 'rsh') || pod === undefined) return undefined;
+  fields.set('pod', pod.replace(/^pods?\//, ''));
+  for (const [field, value] of fields) {
+    if (unknownIn(value) === undefined) continue;
+    fields.delete(field);
+    unresolved.push(field);
+  }
+  return { ...Object.fromEntries(fields), unresolved };
+}

@@ -1,0 +1,196 @@
+import { posix } from 'node:path';
+import { TextError } from '../../base/index.ts';
+import { unknownIn } from '../../shell/index.ts';
+import type { NamedFiles } from '../files/named-files.ts';
+import type { NodeUser } from '../files/users.ts';
+import { isMapping, listOf, type Mapping, parseMapping, textOf } from './yaml.ts';
+
+/** One flag, `ETCD_*` variable or key of a configuration file. */
+export interface MemberSetting {
+  readonly kind: 'flag' | 'variable' | 'key';
+  /** As it is written: `--enable-v2`, `ETCD_ENABLE_V2`, `enable-v2`, `peer-transport-security.cert-file`. */
+  readonly name: string;
+  /**
+   * The equivalent flag, without the leading dashes: `enable-v2`, `peer-cert-file`. It is not necessarily a flag that
+   * etcd knows.
+   */
+  readonly flag: string;
+  /** The setting's value, which may be a secret. Undefined if the value is determined only when the member starts. */
+  readonly value: string | undefined;
+  /** Set for a configuration file key whose value is a list or null. */
+  readonly form?: 'list' | 'null';
+  readonly file: string;
+}
+
+/**
+ * The settings with which a member is started, read from a manifest, a systemd unit, a settings file or the running
+ * process. Paths are translated so that this process can open them.
+ */
+export interface MemberDefinition {
+  /**
+   * Where the settings were read from. `workload` is a manifest that contains a pod template, such as a StatefulSet.
+   */
+  readonly kind: 'pod' | 'workload' | 'unit' | 'environment-file' | 'config-file' | 'process';
+  /** The manifest, unit, environment file or configuration file, or `/proc/PID`. */
+  readonly source: string;
+  /** With a configuration file, etcd ignores the values of flags and variables, but still rejects unknown flags. */
+  readonly settings: readonly MemberSetting[];
+  readonly configFile: string | undefined;
+  /** The reasons why `settings` may be incomplete. */
+  readonly gaps: readonly string[];
+  /** Undefined if it is not known. */
+  readonly dataDir: string | undefined;
+  readonly walDir: string | undefined;
+  /** The values of `--data-dir` and `--wal-dir` that no hostPath volume of the member's pod covers. */
+  readonly containerOnlyDirectories: readonly string[];
+  /**
+   * A folder that must exist for systemd to start the member. The path is as the member sees it, not translated by
+   * `pathOf`.
+   */
+  readonly requiredFolder?: string | undefined;
+  /** All environment variables, including ETCDCTL_* variables. They may hold secrets. */
+  readonly env: ReadonlyMap<string, string>;
+  /** The names of the variables that are set but empty. They are not in `env` or `settings`. */
+  readonly emptyVariables: readonly string[];
+  /** The user as which etcd runs, or undefined if the manifest, unit or process does not show it. */
+  readonly user: NodeUser | undefined;
+  /** Use this object to read or check any file that the member's settings name. */
+  readonly files: NamedFiles;
+  /** Translates a path from the member's view of the file system to this process's view. */
+  pathOf(path: string): string;
+}
+
+export type Variables = Map<string, { readonly value: string; readonly file: string }>;
+
+/**
+ * The arguments and variables that a manifest, a unit or a process passes to etcd. Strings may contain placeholders
+ * from `unknown`.
+ */
+export interface Launch {
+  readonly kind: MemberDefinition['kind'];
+  readonly source: string;
+  readonly args: readonly string[];
+  /** Maps an argument to the file that it comes from, if that is not `source`. */
+  readonly argFiles?: ReadonlyMap<string, string>;
+  readonly env: Variables;
+  readonly gaps?: readonly string[];
+  /** The working directory, if it is known. */
+  readonly cwd?: string;
+  readonly requiredFolder?: string | undefined;
+  readonly user?: NodeUser | undefined;
+  readonly files: NamedFiles;
+  /** For a container, whether an absolute path in it lies on a volume from the node. */
+  readonly isFromNode?: (path: string) => boolean;
+  /** Translates an absolute path from the member's view of the file system to this process's view. */
+  pathOf(path: string): string;
+}
+
+const known = (text: string): string | undefined => (unknownIn(text) === undefined ? text : undefined);
+
+/**
+ * Returns the effective value of a flag. Returns undefined if the flag is not set, or if its value is determined only
+ * when the member starts.
+ */
+export const valueOf = (definition: Pick<MemberDefinition, 'settings' | 'configFile'>, flag: string) =>
+  settingOf(definition, flag)?.value || undefined;
+
+export function settingOf(
+  { settings, configFile }: Pick<MemberDefinition, 'settings' | 'configFile'>,
+  flag: string,
+): MemberSetting | undefined {
+  const last = (kind: MemberSetting['kind']) => settings.findLast((each) => each.kind === kind && each.flag === flag);
+  return configFile === undefined ? (last('flag') ?? last('variable')) : last('key');
+}
+
+/**
+ * Builds a member's settings from its arguments and variables, and from the configuration file that they name, if any.
+ */
+export function definitionOf(launch: Launch): MemberDefinition {
+  const own = [...flagSettings(launch), ...variableSettings(launch.env)];
+  const named = settingOf({ settings: own, configFile: undefined }, 'config-file');
+  if (named !== undefined && named.value === undefined) {
+    throw new TextError(`read ${named.file}: the value of ${named.name} is known only when etcd starts`);
+  }
+  if (!named?.value) return assembled(launch, own, undefined);
+  const file = launch.pathOf(posix.resolve(launch.cwd ?? '/', named.value));
+  const keys = keySettings(parseMapping(launch.files.readLines(file), file), file);
+  return assembled({ ...launch, files: launch.files.withDefinitionFiles(file) }, [...own, ...keys], file);
+}
+
+/** Builds a member's settings from an etcd configuration file alone, without flags or variables. */
+export const definitionOfConfig = (config: Mapping, file: Pick<Launch, 'source' | 'files' | 'pathOf'>) =>
+  assembled({ ...file, kind: 'config-file', args: [], env: new Map() }, keySettings(config, file.source), file.source);
+
+function assembled(launch: Launch, settings: MemberSetting[], configFile: string | undefined): MemberDefinition {
+  const { kind, source, cwd, env, args, user, files, gaps = [] } = launch;
+  const read = { settings, configFile };
+  const pathOf = (path: string): string => launch.pathOf(posix.resolve(cwd ?? '/', path));
+  const directory = (flag: string, fallback?: string): string | undefined => {
+    const { value } = settingOf(read, flag) ?? { value: '' };
+    const path = value === '' ? fallback : value;
+    return path === undefined || (cwd === undefined && !path.startsWith('/')) ? undefined : pathOf(path);
+  };
+  const name = settingOf(read, 'name') ?? { value: 'default' };
+  const isOpen = args.some(
+    (arg, at) => known(arg.replace(/=.*/s, '')) === undefined && !/^-[^=]*$/.test(args[at - 1] ?? ''),
+  );
+  return {
+    ...read,
+    kind,
+    source,
+    user,
+    files,
+    gaps: isOpen ? [...gaps, `${source} has arguments that are known only when etcd starts`] : gaps,
+    dataDir: directory('data-dir', name.value && `${name.value}.etcd`),
+    walDir: directory('wal-dir'),
+    containerOnlyDirectories: ['data-dir', 'wal-dir']
+      .flatMap((flag) => valueOf(read, flag) ?? [])
+      .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
+    requiredFolder: launch.requiredFolder,
+    env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),
+    emptyVariables: [...env].flatMap(([variable, { value }]) => (value === '' ? variable : [])),
+    pathOf,
+  };
+}
+
+/** etcd takes no operands, so a word without a dash is the value of the flag before it. */
+export function flagSettings({
+  args,
+  argFiles,
+  source,
+}: Pick<Launch, 'args' | 'argFiles' | 'source'>): MemberSetting[] {
+  return args.flatMap((arg, at) => {
+    const [, flag, inline] = /^--?(\w[\w.-]*)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (flag === undefined) return [];
+    const next = args[at + 1];
+    const value = inline ?? (next === undefined || /^--?[a-z]/.test(next) ? 'true' : next);
+    return { kind: 'flag', name: `--${flag}`, flag, value: known(value), file: argFiles?.get(arg) ?? source };
+  });
+}
+
+/** etcd treats an empty variable as unset. */
+const variableSettings = (env: Variables): MemberSetting[] =>
+  [...env].flatMap(([name, { value, file }]) => {
+    if (!name.startsWith('ETCD_') || value === '') return [];
+    const flag = name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-');
+    return { kind: 'variable', name, flag, value: known(value), file };
+  });
+
+const sectionPrefixes = new Map([
+  ['client-transport-security', ''],
+  ['peer-transport-security', 'peer-'],
+  ['socket-options', 'socket-'],
+]);
+
+function keySettings(config: Mapping, file: string): MemberSetting[] {
+  const setting = (name: string, flag: string, value: unknown): MemberSetting => {
+    const key = { kind: 'key', name, flag, file } as const;
+    if (Array.isArray(value)) return { ...key, value: listOf(value).map(textOf).join(','), form: 'list' };
+    return { ...key, value: textOf(value), ...(value === null && { form: 'null' }) };
+  };
+  return Object.entries(config).flatMap(([key, value]) => {
+    if (!isMapping(value)) return setting(key, key, value);
+    const prefix = sectionPrefixes.get(key) ?? `${key}-`;
+    return Object.entries(value).map(([field, inner]) => setting(`${key}.${field}`, prefix + field, inner));
+  });
+}

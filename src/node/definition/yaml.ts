@@ -1,0 +1,35 @@
+import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
+import { TextError } from '../../base/index.ts';
+
+export type Mapping = Readonly<Record<string, unknown>>;
+
+/** Every scalar stays text, so that numbers keep their digits. */
+const schema = FAILSAFE_SCHEMA.extend({
+  implicit: [
+    new Type('tag:yaml.org,2002:null', {
+      kind: 'scalar',
+      resolve: (text: string | null) => text === null || /^(~|null|Null|NULL)$/.test(text),
+      construct: () => null,
+    }),
+    new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (text: string | null) => text === '<<' }),
+  ],
+});
+
+/** Returns the first document of a YAML or JSON text; an empty mapping if it is something else. */
+export function parseMapping(text: string, file: string): Mapping {
+  try {
+    // As in Go, the last of several duplicate keys wins.
+    return mappingOf(loadAll(text, null, { schema, json: true }).find((document) => document !== null));
+  } catch (error) {
+    if (!(error instanceof YAMLException)) throw error;
+    // The parser's message quotes the text, which may hold a password.
+    throw new TextError(`read ${file}: invalid YAML in line ${error.mark.line + 1}`);
+  }
+}
+
+export const isMapping = (value: unknown): value is Mapping =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+export const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
+export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+export const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');

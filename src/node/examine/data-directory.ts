@@ -1,0 +1,163 @@
+/** Reads the member's data directory, and the free space of the file systems that hold it. */
+import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { attempt, FileError, messageOf, nodeFiles } from '../../base/index.ts';
+import { distributions, recordOf } from '../../distributions/index.ts';
+import {
+  type DataDirPaths,
+  dataDirPaths,
+  findDatabaseGap,
+  readStoredIdentity,
+  readStoredMembers,
+  readStoredState,
+} from '../../offline/rescue/index.ts';
+import type { DataDirectory, SpaceUser, UnreadData, Volume } from '../facts/index.ts';
+import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import { below, isDenied, isSameFile } from '../files/node-root.ts';
+
+/** A temporary file newer than this may belong to a defragmentation or snapshot that is still running. */
+const LEFTOVER_AGE_MS = 60 * 60 * 1000;
+/** Smaller files are not reported, because deleting them would free too little space. */
+const MIN_NAMED_BYTES = 1_000_000;
+
+/** The numbers by which statfs(2) names tmpfs and ramfs. */
+const MEMORY_TYPES = [0x01_02_19_94, 0x85_84_58_f6];
+
+export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirectory | undefined {
+  const { dataDir, walDir } = view;
+  if (dataDir === undefined) return undefined;
+  const paths = dataDirPaths(dataDir, walDir);
+  const permitted = <Result>(read: () => Result): Result => {
+    view.files.checkData(dataDir, walDir);
+    return read();
+  };
+  const checked = <Result>(read: () => Result): Result | UnreadData => {
+    try {
+      return permitted(read);
+    } catch (error) {
+      const isRefused = isDenied(error) || (error instanceof FileError && error.code === 'ERIGHTS');
+      return { kind: isRefused ? 'denied' : 'damaged', error: messageOf(error) };
+    }
+  };
+  let list: ReturnType<DataDirectory['readList']> | undefined;
+  return {
+    path: dataDir,
+    walDir,
+    read: () =>
+      checked(() => {
+        const identity = readStoredIdentity(nodeFiles, paths);
+        if (identity === undefined) return { kind: 'empty' };
+        const { memberId, clusterId, restoreFile } = identity;
+        const restoredAt = restoreFile ? tryStat(restoreFile)?.mtime : undefined;
+        return { kind: 'member', memberId, clusterId, restoredAt };
+      }),
+    readList: () =>
+      (list ??= checked(() => {
+        const memberId = readStoredIdentity(nodeFiles, paths)?.memberId ?? 0n;
+        return { kind: 'list', ...readStoredMembers(nodeFiles, paths, memberId) };
+      })),
+    // These two drop the error for an unreadable file, because `read` and `readList` report such files.
+    databaseGap: () => attempt(() => permitted(() => findDatabaseGap(nodeFiles, paths))),
+    clusterVersion: () => {
+      const state = attempt(() => permitted(() => readStoredState(nodeFiles, dataDir, walDir)));
+      return state === undefined || 'error' in state ? undefined : state.clusterVersion;
+    },
+    lockHolder: () => attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source)),
+    volumes: () => volumesOf(view, paths, root),
+  };
+}
+
+/** Errors are expected, because files come and go while etcd runs, and the current user may lack access. */
+const tryStat = (path: string): Stats | undefined => attempt(() => statSync(path));
+
+const pathsIn = (folder: string): string[] =>
+  (attempt(() => readdirSync(folder)) ?? []).map((name) => join(folder, name));
+
+/**
+ * Finds another process that holds the lock on the database file. It reads /proc/locks, because trying to take the lock
+ * could disturb an etcd that is starting. On some file systems, /proc/locks has different device numbers than stat(2),
+ * so a lock is matched by inode and then confirmed by the process's open files.
+ * @param ownProcess `/proc/PID` of the member, if it runs
+ */
+function lockHolderOf(database: string, proc: string, ownProcess: string): ReturnType<DataDirectory['lockHolder']> {
+  const { ino } = statSync(database, { bigint: true });
+  const locks = readFileSync(join(proc, 'locks'), 'latin1').matchAll(/^\d+: FLOCK +\w+ +\w+ +(\d+) \w+:\w+:(\d+) /gm);
+  for (const [, pid = '', inode] of locks) {
+    if (inode !== String(ino) || pid === basename(ownProcess)) continue;
+    if (pathsIn(join(proc, pid, 'fd')).some((path) => isSameFile(path, database)))
+      return { pid: Number(pid), name: readFileSync(join(proc, pid, 'comm'), 'utf8').trim() };
+  }
+  return undefined;
+}
+
+/** Returns the disk space that a file or folder uses, without following symbolic links. */
+function bytesOf(path: string, depth = 4): number {
+  const stats = attempt(() => lstatSync(path));
+  if (stats?.isDirectory() !== true) return (stats?.blocks ?? 0) * 512;
+  return depth === 0 ? 0 : pathsIn(path).reduce((sum, each) => sum + bytesOf(each, depth - 1), 0);
+}
+
+function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): Volume[] {
+  const { dataDir, snapDir, walDir, database } = paths;
+  const ofDatabase = [snapDir, dataDir].find(tryStat);
+  const ofWal = [walDir, dataDir].find(tryStat);
+  const deviceOf = (path: string | undefined): number | undefined =>
+    path === undefined ? undefined : tryStat(path)?.dev;
+  const places = deviceOf(ofDatabase) === deviceOf(ofWal) ? [ofDatabase] : [ofDatabase, ofWal];
+  return places.flatMap((path) => {
+    const stats = path === undefined ? undefined : attempt(() => statfsSync(path));
+    if (path === undefined || stats === undefined || stats.blocks === 0) return [];
+    const device = deviceOf(path);
+    return {
+      path: deviceOf(dataDir) === device ? dataDir : path,
+      totalBytes: stats.blocks * stats.bsize,
+      // The blocks reserved for root are not counted as free, because programs that do not run as root cannot use them.
+      freeBytes: stats.bavail * stats.bsize,
+      // Some file systems, such as btrfs, report 0 inodes in total.
+      hasFreeInodes: stats.files === 0 || stats.ffree > 0,
+      // If the --local-root folder is itself on this in-memory file system, it is only a copy of the node's files. The
+      // member's real data may well be on a disk.
+      isInMemory: MEMORY_TYPES.includes(stats.type) && (root === '' || deviceOf(root) !== device),
+      databaseBytes: deviceOf(database) === device ? (tryStat(database)?.size ?? 0) : 0,
+      walBytes: deviceOf(walDir) === device ? pathsIn(walDir).reduce((sum, each) => sum + bytesOf(each), 0) : 0,
+      spaceUsers: () => spaceUsers(view, paths, root).filter((each) => deviceOf(each.path) === device),
+    };
+  });
+}
+
+const named = (kind: SpaceUser['kind'], found: readonly string[]): SpaceUser[] =>
+  found.map((path) => ({ kind, path, bytes: bytesOf(path) }));
+
+function spaceUsers(view: MemberDefinition, paths: DataDirPaths, root: string): SpaceUser[] {
+  const outputs = (valueOf(view, 'log-outputs') ?? '')
+    .split(',')
+    .flatMap((path) => (path.startsWith('/') && attempt(() => view.pathOf(path))) || []);
+  const leftovers = pathsIn(paths.snapDir).filter(
+    (path) =>
+      /^(db\.tmp|tmp\d)/.test(basename(path)) && Date.now() - (tryStat(path)?.mtimeMs ?? Date.now()) > LEFTOVER_AGE_MS,
+  );
+  return [...named('copy', oldCopies(paths, root)), ...named('leftover', leftovers), ...named('output', outputs)]
+    .filter(({ bytes }) => bytes >= MIN_NAMED_BYTES)
+    .toSorted((a, b) => b.bytes - a.bytes);
+}
+
+const hasData = (path: string): boolean => ['member/snap/db', 'snap/db'].some((file) => tryStat(join(path, file)));
+
+const isNamedAsCopy = (path: string): boolean =>
+  /(^|[^a-z])(ba?k|backup|old|orig|copy|prev|broken|saved?)([^a-z]|$)|\d{8}|\d{4}-\d\d-\d\d/i.test(basename(path));
+
+/**
+ * Finds old copies of the data. A neighbouring data directory may belong to another member, so it is reported only if
+ * its name suggests a copy.
+ */
+function oldCopies({ dataDir, memberDir }: DataDirPaths, root: string): string[] {
+  return [
+    ...pathsIn(dataDir).filter((path) => path !== memberDir && (hasData(path) || path.endsWith('.db'))),
+    ...pathsIn(dirname(dataDir)).filter((path) => path !== dataDir && isNamedAsCopy(path) && hasData(path)),
+    ...distributions
+      .flatMap((name) => recordOf(name).dataCopies ?? [])
+      .flatMap(({ folder, prefix }) =>
+        pathsIn(below(root, folder)).filter((path) => basename(path).startsWith(prefix)),
+      ),
+  ];
+}

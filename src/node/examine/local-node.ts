@@ -1,0 +1,143 @@
+/** Collects the facts about this node that `doctor` checks. Loaded only with `--local`. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { attempt, ifReadable } from '../../base/index.ts';
+import type { ClientConfig } from '../../client/index.ts';
+import { askPeer, tryCertificate } from '../../client/inspect/index.ts';
+import { recordOf } from '../../distributions/index.ts';
+import { dialingPair, type LocalNode, type MemberSettings, type PairFiles } from '../facts/index.ts';
+import { standardChain, standardKey } from '../../protocol/grpc/index.ts';
+import { refusedSettings } from '../../upgrade/index.ts';
+import { serverCertificate } from '../member/certificates.ts';
+import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
+import type { LocalMember } from '../member/local-member.ts';
+import type { NamedFiles } from '../files/named-files.ts';
+import { below, linkTarget, statOf } from '../files/node-root.ts';
+import { clientUrl } from '../member/urls.ts';
+import { deniedReader, writeProblem } from './access.ts';
+import { findApiServer } from './api-server.ts';
+import { replacedProgram, unmountedData } from './container.ts';
+import { dataDirectoryOf } from './data-directory.ts';
+import { nodeNetwork } from './network.ts';
+import { nodeAdvice } from './node-advice.ts';
+import { proxyVariable } from './proxy-variable.ts';
+import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
+
+/**
+ * The timeout is short, because an outdated address in `--initial-cluster` may never answer and would delay the report.
+ */
+const PROBE_TIMEOUT_MS = 1500;
+
+/**
+ * Returns undefined if the member's settings are unknown, because neither a process nor a manifest, unit or
+ * configuration file was found.
+ */
+export function localNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
+  const { running, definition, advice, root, distribution, isIsolated } = local;
+  if (definition === undefined || advice === undefined) return undefined;
+  const next = local.nextStart ?? definition;
+  const timeoutMs = Math.min(requestTimeoutMs, PROBE_TIMEOUT_MS);
+  // A file is read with the permissions of the user who controls the process, manifest or unit that names the file.
+  const readers = new Map<string, NamedFiles>();
+  const settings = settingsOf(next, (path) => readers.set(path, next.files));
+  const process = running && settingsOf(running, (path) => readers.has(path) || readers.set(path, running.files));
+  // File errors are ignored in this file. The check that needs an unreadable file reports it.
+  const apiServer = ifReadable(() => findApiServer(root));
+  for (const path of [apiServer?.pair?.cert, apiServer?.pair?.key, apiServer?.caFile]) {
+    if (apiServer && path) readers.set(path, apiServer.files);
+  }
+  const readFile = (path: string): Buffer => (readers.get(path) ?? definition.files).read(path);
+  const load = ({ cert, key }: PairFiles) => ({ cert: standardChain(readFile(cert)), key: standardKey(readFile(key)) });
+  const reach = { variables: config.variables };
+  return {
+    settings,
+    process,
+    // A missing etcd process does not always mean that the member is stopped. k3s runs etcd inside its own process, and
+    // if even process 1 is not visible, /proc is restricted or not mounted.
+    isStopped:
+      running === undefined &&
+      !recordOf(distribution).service?.embedsEtcd &&
+      ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
+    isGenerated: recordOf(distribution).settings?.regenerated === 'at-each-start',
+    // If the definition has no usable URL, the user has given --endpoints.
+    clientUrl: attempt(() => clientUrl({ definition, isIsolated, certificate: serverCertificate(definition) })),
+    differences: local.differences.map(({ text }) => text),
+    definitionError: local.nextStartError,
+    refusedSettings: refusedSettings(next, advice),
+    mistakes: () => ifReadable(() => settingMistakes(next)) ?? [],
+    unmountedData: unmountedData(local),
+    replacedProgram: ifReadable(() => replacedProgram(local)),
+    duplicates: local.manifestCopies,
+    data: dataDirectoryOf(definition, root),
+    network: sharesNetwork(local) ? nodeNetwork(timeoutMs) : undefined,
+    apiServer,
+    toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
+    advice: nodeAdvice(local, next, advice),
+    openFiles: () => running && attempt(() => openFilesOf(running.source)),
+    proxyVariable: (url) => running && proxyVariable(running.env, url),
+    readFile,
+    deniedReader: (path) => deniedReader(local, path),
+    writeProblem: () => writeProblem(local, next),
+    tryCertificate: async (url, pair) => tryCertificate(url, load(pair), reach, timeoutMs),
+    async askPeer(url) {
+      // The peer's certificate is not verified, because the response is only used for diagnosis and nothing secret is
+      // sent.
+      const pair = dialingPair(settings);
+      const loaded = { ...(pair && ifReadable(() => load(pair))), ca: '', skipVerify: true };
+      const tls = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: true, loaded };
+      const answer = await askPeer(url, { ...reach, tls: /^(https|unixs):/.test(url) ? tls : undefined }, timeoutMs);
+      if (answer.kind === 'etcd') return answer;
+      return answer.kind === 'locked' ? 'locked' : answer.reason;
+    },
+  };
+}
+
+export function settingsOf(view: MemberDefinition, onPath: (path: string) => unknown): MemberSettings {
+  const read = { ...view, settings: view.settings.filter((setting) => !isMisplaced(setting)) };
+  const inEffect = read.settings.flatMap(({ flag }) => settingOf(read, flag) ?? []);
+  return {
+    source: view.source,
+    configFile: view.configFile,
+    flags: new Map(inEffect.map(({ flag, value }) => [flag, value])),
+    isComplete: view.gaps.length === 0,
+    pathOf(path) {
+      const found = view.pathOf(path);
+      onPath(found);
+      return found;
+    },
+  };
+}
+
+/** Throws if the process has ended, or belongs to another user. @param folder `/proc/PID` */
+function openFilesOf(folder: string): ReturnType<LocalNode['openFiles']> {
+  const limit = /^Max open files +(\d+)/m.exec(readFileSync(join(folder, 'limits'), 'utf8'))?.[1];
+  return limit === undefined ? undefined : { open: readdirSync(join(folder, 'fd')).length, limit: Number(limit) };
+}
+
+/** With `--local-root`, this process may be in a container with a network of its own. */
+function sharesNetwork({ isIsolated, root, running }: LocalMember): boolean {
+  if (running !== undefined || root === '') return !isIsolated;
+  const ofNode = linkTarget(join(below(root, '/proc'), '1/ns/net'));
+  return ofNode === undefined || ofNode === linkTarget('/proc/self/ns/net');
+}
+
+/**
+ * @param hasApiServer if true, the API server's certificate is left out here, because it is taken from the API server's
+ * own settings
+ */
+function toolPairs(
+  { distribution }: LocalMember,
+  definition: MemberDefinition,
+  settings: MemberSettings,
+  hasApiServer: boolean,
+): PairFiles[] {
+  const folder = posix.dirname(valueOf(definition, 'cert-file') ?? '');
+  return (recordOf(distribution).certificates?.clientNames ?? [])
+    .filter((name) => !(hasApiServer && name.includes('apiserver')))
+    .flatMap((name) => {
+      const [cert, key] = ['crt', 'key'].map((extension) =>
+        ifReadable(() => settings.pathOf(posix.join(folder, `${name}.${extension}`))),
+      );
+      return cert && key && ifReadable(() => statOf(cert)) ? { cert, key } : [];
+    });
+}

@@ -1,0 +1,55 @@
+/** Builds the advice on how to reconfigure, stop and start this node's member. */
+import { basename } from 'node:path';
+import { systemCommand } from '../../base/index.ts';
+import { recordOf } from '../../distributions/index.ts';
+import type { NodeAdvice } from '../facts/index.ts';
+import type { DefinitionAdvice } from '../../upgrade/index.ts';
+import { settingKindOf } from '../member/advice.ts';
+import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import type { LocalMember } from '../member/local-member.ts';
+
+export function nodeAdvice(local: LocalMember, definition: MemberDefinition, advice: DefinitionAdvice): NodeAdvice {
+  const { title, managesMembers, settings } = recordOf(local.distribution);
+  return {
+    ...(recordOf(local.distribution).controls ?? controls(local, definition)),
+    installation: { distribution: local.distribution, dataDir: valueOf(definition, 'data-dir') },
+    change(flags) {
+      const edits = Object.entries(flags).map(([flag, value]) =>
+        value === undefined ? advice.setFlag(flag, undefined) : advice.setFlagOnce(flag, value),
+      );
+      // If a tool such as kubeadm generates the member's settings, a permanent change must also be made in that tool,
+      // so the advice names it. This is not needed for `--initial-cluster*`, which matters only at the first start, or
+      // for a removed flag, whose advice from `setFlag` already names the tool.
+      const lasts = Object.entries(flags).some(
+        ([flag, value]) => value !== undefined && !flag.startsWith('initial-cluster'),
+      );
+      const origin =
+        lasts && settings?.regenerated === 'at-upgrades' ? advice.origin(settingKindOf(definition)) : undefined;
+      return `${edits.join(', and ')}${origin === undefined ? '' : ` (${origin})`}`;
+    },
+    rejoin: managesMembers
+      ? `${title} manages the members itself: follow its procedure to remove this node and to join it anew, and keep a copy of the data directory`
+      : undefined,
+  };
+}
+
+function controls({ distribution, unit }: LocalMember, definition: MemberDefinition) {
+  const { kind, source } = definition;
+  const service = recordOf(distribution).service?.unit ?? unit ?? (kind === 'unit' ? basename(source) : undefined);
+  if (service !== undefined) {
+    const step = (verb: string): string => `${verb} etcd with \`${systemCommand('systemctl', verb, service)}\``;
+    const killAll = recordOf(distribution).service?.killAll?.(valueOf(definition, 'data-dir'));
+    if (killAll !== undefined) {
+      const stop = `stop etcd with \`${killAll}\`, which also stops the node's other pods (stopping the unit leaves etcd running)`;
+      return { stop, start: step('start'), restart: `${stop}, and ${step('start')}` };
+    }
+    const reload = `run \`${systemCommand('systemctl', 'daemon-reload')}\``;
+    return { stop: step('stop'), start: step('start'), restart: step('restart'), reload };
+  }
+  if (kind !== 'pod') return { stop: 'stop etcd', start: 'start etcd', restart: 'restart etcd' };
+  return {
+    stop: `stop etcd by moving ${source} out of its folder`,
+    start: `let the kubelet start etcd (the kubelet must be running, and ${basename(source)} must be in its manifests folder)`,
+    restart: `restart etcd by moving ${source} out of its folder, and moving it back once etcd has exited`,
+  };
+}

@@ -1,0 +1,234 @@
+/**
+ * The types for the information that `doctor --local` reads on a member's node. Nothing here changes the node.
+ */
+import type { AccessProblem } from '../../offline/snapshot/index.ts';
+import type { RenewalRequest } from '../../distributions/index.ts';
+import type { ConnectFailure, Reception } from '../../client/inspect/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
+import type { RefusedSetting, Setting } from '../../upgrade/index.ts';
+
+/**
+ * The settings of an etcd process, or the settings in its manifest, unit or configuration file. Paths are translated so
+ * that doctor's own process can open them.
+ */
+export interface MemberSettings {
+  /** The manifest, unit, environment file or configuration file, or `/proc/PID`. */
+  readonly source: string;
+  /** The configuration file, if the settings come from such a file instead of from flags and variables. */
+  readonly configFile: string | undefined;
+  /**
+   * The values by flag name, without dashes. A value is undefined if it is known only when etcd starts. Values may be
+   * secret.
+   */
+  readonly flags: ReadonlyMap<string, string | undefined>;
+  /** Whether `flags` is complete, so that any flag missing from it is known to have its default value. */
+  readonly isComplete: boolean;
+  /** Translates a path that the member uses into a path that doctor can open. */
+  pathOf(path: string): string;
+}
+
+/** The paths of a certificate and its private key. */
+export interface PairFiles {
+  readonly cert: string;
+  readonly key: string;
+}
+
+export interface ApiServer {
+  /** The API server's `--etcd-servers`. */
+  readonly servers: readonly string[];
+  readonly pair: PairFiles | undefined;
+  readonly caFile: string | undefined;
+  /** Undefined if the API server is not running. */
+  readonly startedAt: Date | undefined;
+}
+
+/** The cluster as one member knows it. */
+export interface ClusterList {
+  readonly clusterId: bigint;
+  readonly members: readonly Member[];
+}
+
+export interface StoredMember {
+  readonly kind: 'member';
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /** When `snapshot restore` wrote the directory. Undefined if the files do not show a restore, or no longer do. */
+  readonly restoredAt: Date | undefined;
+}
+
+export interface StoredList {
+  readonly kind: 'list';
+  readonly members: readonly Member[];
+  /** Whether the member has learned of its own removal. */
+  readonly isRemoved: boolean;
+  /** Whether the member's log and database have only the bootstrap entries of a new cluster. */
+  readonly isBlank: boolean;
+  /** The index of the last entry in the write-ahead log. */
+  readonly lastIndex?: bigint;
+}
+
+export interface UnreadData {
+  readonly kind: 'damaged' | 'denied';
+  readonly error: string;
+}
+
+/** `empty` means that there is no write-ahead log, so etcd would follow its `--initial-*` flags. */
+export type StoredData = StoredMember | UnreadData | { readonly kind: 'empty' };
+
+/** Files that take space, and that the member does not need. */
+export interface SpaceUser {
+  readonly kind: 'copy' | 'leftover' | 'output';
+  readonly path: string;
+  readonly bytes: number;
+}
+
+/** A file system with the member's database, its write-ahead log, or both. */
+export interface Volume {
+  readonly path: string;
+  readonly totalBytes: number;
+  /** The free space that is available to the member's user. */
+  readonly freeBytes: number;
+  readonly hasFreeInodes: boolean;
+  /** Whether the file system is a tmpfs or a ramfs. */
+  readonly isInMemory: boolean;
+  /** 0 if the database is on another file system. */
+  readonly databaseBytes: number;
+  /** 0 if the write-ahead log is on another file system. */
+  readonly walBytes: number;
+  /** The files that the member does not need, the largest first. */
+  spaceUsers(): readonly SpaceUser[];
+}
+
+export interface DataDirectory {
+  readonly path: string;
+  readonly walDir: string | undefined;
+  read(): StoredData;
+  /** Reads the member list from the whole log, which can take seconds. Asking a running member is faster. */
+  readList(): StoredList | UnreadData;
+  /**
+   * If the database is too old to match the write-ahead log, returns its consistent index and the index at which the log
+   * starts. Returns undefined if the two match or cannot be read. Reads the whole log.
+   */
+  databaseGap(): { readonly index: bigint | undefined; readonly start: bigint } | undefined;
+  /** The cluster version in the database; undefined if it has none, or cannot be read. Reads the whole log. */
+  clusterVersion(): string | undefined;
+  /**
+   * Returns the process that holds the file lock on the database, unless it is the member's own process or cannot be
+   * seen.
+   */
+  lockHolder(): { readonly pid: number; readonly name: string } | undefined;
+  /** The file systems of the data. The list is empty if they cannot be examined. */
+  volumes(): readonly Volume[];
+}
+
+/** The network as the member sees it. */
+export interface NodeNetwork {
+  /** Returns the addresses of a host, or an empty list if it cannot be resolved. */
+  resolve(host: string): Promise<readonly string[]>;
+  /** Whether a program can listen at the address. */
+  hasAddress(address: string): Promise<boolean>;
+  /** The addresses of the node's interfaces, without loopback. */
+  addresses(): readonly string[];
+  /** The local address that connections to a host come from. */
+  sourceAddress(host: string): Promise<string | undefined>;
+  acceptsConnections(url: string): Promise<boolean>;
+}
+
+/**
+ * Instructions for the user that fit the way in which the member is configured and started, such as by kubeadm or
+ * systemd.
+ */
+export interface NodeAdvice {
+  /**
+   * Returns the instructions for changing flags, or an empty text if nothing changes.
+   * @param flags the new values by flag name. Undefined removes the flag.
+   */
+  change(flags: Readonly<Record<string, string | undefined>>): string;
+  readonly stop: string;
+  readonly start: string;
+  readonly restart: string;
+  /** The step that makes the supervisor read an edited definition, if it needs such a step. */
+  readonly reload?: string;
+  /** The member's distribution and data directory, for the advice on renewing certificates. */
+  readonly installation?: RenewalRequest['local'];
+  /**
+   * If a distribution manages the members itself, its instructions for making a member rejoin the cluster. They replace
+   * doctor's usual instructions.
+   */
+  readonly rejoin: string | undefined;
+}
+
+/** The member's user, by name or ID, cannot open a file of the data or cannot create the data directory. */
+export type WriteProblem = AccessProblem | { readonly user: string; readonly missingDir: string };
+
+/** A setting in the member's manifest, unit or configuration file that no etcd release takes as it was meant. */
+export type SettingMistake =
+  /** `meant` is the flag with the most similar name. */
+  | { readonly kind: 'unknown'; readonly setting: Setting; readonly meant: string | undefined }
+  | { readonly kind: 'invalid'; readonly setting: Setting; readonly type: 'integer' | 'duration' | 'switch' | 'urls' }
+  /** A TLS key outside its section of the configuration file. It is not among the member's `flags`. */
+  | { readonly kind: 'misplaced'; readonly setting: Setting }
+  /** The unit's working directory `folder` is missing at `path`. */
+  | {
+      readonly kind: 'missing-folder';
+      readonly folder: string;
+      readonly path: string;
+      readonly owner: string | undefined;
+    };
+
+export interface LocalNode {
+  /**
+   * The settings for the member's next start. They come from its manifest, unit or configuration file, or else from its
+   * running process.
+   */
+  readonly settings: MemberSettings;
+  /** The settings of the member's running process. Undefined if no process was found. */
+  readonly process: MemberSettings | undefined;
+  /** True if doctor can see the node's processes, and none of them is the member. */
+  readonly isStopped: boolean;
+  /**
+   * Whether a program regenerates the settings at each start. The current settings then say little about the next
+   * start.
+   */
+  readonly isGenerated: boolean;
+  /** The URL at which the member listens for clients, if this process can reach it. */
+  readonly clientUrl: string | undefined;
+  /** A sentence for each setting that will change at the next start. The sentences contain no secrets. */
+  readonly differences: readonly string[];
+  /** The reason why the manifest, unit or configuration file of a running member cannot be read. */
+  readonly definitionError: string | undefined;
+  readonly refusedSettings: readonly RefusedSetting[];
+  mistakes(): readonly SettingMistake[];
+  /**
+   * The data directory in the member's container, if it is outside every volume. Unless `isInUse`, that holds only for
+   * the next start.
+   */
+  readonly unmountedData?: { readonly path: string; readonly isInUse: boolean } | undefined;
+  /** The path of the running program, if another file has taken its place since the start. */
+  readonly replacedProgram?: string | undefined;
+  /** Further manifests of the member that the kubelet reads too. */
+  readonly duplicates: readonly string[];
+  /** Undefined if the settings do not show where the data directory is. */
+  readonly data: DataDirectory | undefined;
+  /** Undefined if this process is in another network than the member. */
+  readonly network: NodeNetwork | undefined;
+  readonly apiServer: ApiServer | undefined;
+  /** The client certificates with which the distribution's own tools connect. */
+  readonly toolPairs: readonly PairFiles[];
+  readonly advice: NodeAdvice;
+  /** The open file descriptors of the process, and their limit. Undefined if they cannot be seen. */
+  openFiles(): { readonly open: number; readonly limit: number } | undefined;
+  /** Returns the name of the variable that makes the member's process reach a peer URL through a proxy. */
+  proxyVariable(url: string): string | undefined;
+  /** @throws FileError */
+  readFile(path: string): Uint8Array;
+  /** Returns the name or ID of the member's user, if that user cannot read a file. */
+  deniedReader(path: string): string | undefined;
+  writeProblem(): WriteProblem | undefined;
+  tryCertificate(url: string, pair: PairFiles): Promise<Reception>;
+  /**
+   * Requests the member list from a peer URL, using the member's peer certificate. Returns `locked` if a TLS server
+   * listens there but the request fails with that certificate, and otherwise the reason why no connection was made, if it is known.
+   */
+  askPeer(url: string): Promise<ClusterList | 'locked' | ConnectFailure | undefined>;
+}

@@ -1,0 +1,118 @@
+import { lstatSync, readdirSync, readlinkSync, type Stats, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import {
+  decodeSavedText,
+  FileError,
+  fileError,
+  inputLimits,
+  messageOf,
+  readLimitedFile,
+  TextError,
+} from '../../base/index.ts';
+import { isRoot } from '../../base/as-user.ts';
+import { checkAs, type Controller } from './open-as.ts';
+import { userWithId } from './users.ts';
+
+/** The maximum number of symbolic links that Linux follows in one path. */
+const MAX_LINKS = 40;
+
+/**
+ * Returns the path at which this process finds a file of a node. Absolute symbolic links stay below the root, as they
+ * do for the node's own processes.
+ * @param root the directory that stands for the node's `/`; empty for this machine's
+ * @throws {RightsError} as `resolveLinks`
+ */
+export function below(root: string, path: string): string {
+  const resolved = resolveLinks(root, path);
+  return root === '' ? path : join(root, resolved);
+}
+
+/**
+ * Resolves all symbolic links in a path below a root directory.
+ * @throws {RightsError} if this process is root and an unprivileged user's link points to a file that this user cannot
+ * read
+ */
+export function resolveLinks(root: string, path: string): string {
+  const parts = path.split('/');
+  const linkOwners: Controller[] = [];
+  let resolved = '/';
+  let links = 0;
+  for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
+    const next = posix.join(resolved, part);
+    const source = join(root, next);
+    const target = next === '/' ? undefined : linkTarget(source);
+    if (target === undefined) resolved = next;
+    else if (++links > MAX_LINKS) throw new FileError('open', join(root, path), 'ELOOP', 'too many symbolic links');
+    else {
+      const uid = isRoot() ? ifPresent(source, () => lstatSync(source).uid) : undefined;
+      if (uid) linkOwners.push({ user: userWithId(root, uid), source });
+      parts.unshift(...target.split('/'));
+      if (target.startsWith('/')) resolved = '/';
+    }
+  }
+  for (const owner of linkOwners) checkAs(owner, root, resolved);
+  return resolved;
+}
+
+export function linkTarget(path: string): string | undefined {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the file does not exist. @throws {FileError} for any other failure */
+function ifPresent<T>(path: string, use: () => T): T | undefined {
+  try {
+    return use();
+  } catch (cause) {
+    const error = fileError('open', path, cause);
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
+    throw error;
+  }
+}
+
+export const statOf = (path: string): Stats | undefined => ifPresent(path, () => statSync(path));
+
+export const exists = (path: string): boolean => statOf(path) !== undefined;
+
+/** Identifies a file on this machine. Undefined if it is missing or out of reach. */
+export function inodeOf(path: string): string | undefined {
+  try {
+    const { dev, ino } = statSync(path, { bigint: true });
+    return `${dev}:${ino}`;
+  } catch {
+    return undefined;
+  }
+}
+
+export const isSameFile = (a: string, b: string): boolean => (inodeOf(a) ?? a) === (inodeOf(b) ?? b);
+
+/** Returns the sorted names in a folder; none if it does not exist. */
+export const namesIn = (folder: string): string[] => ifPresent(folder, () => readdirSync(folder).sort()) ?? [];
+
+export function readBytes(path: string): Buffer {
+  try {
+    return readLimitedFile(path, inputLimits.configFile);
+  } catch (error) {
+    throw fileError('open', path, error);
+  }
+}
+
+/** Reads a text file, with line feeds as line ends. */
+export const readLines = (path: string): string => linesOf(readBytes(path), path);
+
+export function linesOf(bytes: Buffer, path: string): string {
+  try {
+    return decodeSavedText(bytes).replaceAll(/\r\n?/g, '\n');
+  } catch (cause) {
+    // Decode the file as UTF-8 without rejecting invalid bytes. etcd's settings are ASCII, but comments may be in any
+    // encoding.
+    if (!bytes.includes(0)) return bytes.toString().replaceAll(/\r\n?/g, '\n');
+    throw new TextError(`read ${path}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+export const isDenied = (error: unknown): error is FileError =>
+  error instanceof FileError && (error.code === 'EACCES' || error.code === 'EPERM');

@@ -1,0 +1,47 @@
+import { recordOf } from '../../distributions/index.ts';
+import { readDefinition } from '../definition/read-definition.ts';
+import { parseMapping, textOf } from '../definition/yaml.ts';
+import { below, exists, namesIn, readLines } from '../files/node-root.ts';
+import { attempt, type Candidate } from './candidate.ts';
+
+/** Finds the configuration file that k3s and RKE2 write for etcd at each start. */
+export function rancherMembers(root: string): Candidate[] {
+  return (['k3s', 'rke2'] as const).flatMap((distribution) => {
+    const source = below(root, `${dataDirOf(distribution, root)}/server/db/etcd/config`);
+    return attempt(distribution, source, () =>
+      exists(source) ? [{ distribution, source, nextStart: readDefinition(source, root) }] : [],
+    );
+  });
+}
+
+/**
+ * Returns the data directory of k3s or RKE2. A flag in the systemd unit takes precedence over the configuration files,
+ * and a later file over an earlier file.
+ */
+function dataDirOf(distribution: 'k3s' | 'rke2', root: string): string {
+  const config = `/etc/rancher/${distribution}/config.yaml`;
+  const unit = `/etc/systemd/system/${recordOf(distribution).service?.unit}.service`;
+  const flag = /[\s'"](?:--data-dir|-d)[='"\s\\]+(\/[^\s'"]+)/;
+  const dropIns = orNothing(() => namesIn(below(root, `${config}.d`))) ?? [];
+  const files = [config, ...dropIns.filter((name) => /\.ya?ml$/.test(name)).map((name) => `${config}.d/${name}`)];
+  const configured = files.map((file) =>
+    orNothing(() => textOf(parseMapping(readLines(below(root, file)), file)['data-dir'])),
+  );
+  return (
+    orNothing(() => flag.exec(readLines(below(root, unit)).replaceAll(/^\s*#.*/gm, ''))?.[1]) ??
+    configured.findLast(Boolean) ??
+    `/var/lib/rancher/${distribution}`
+  );
+}
+
+/**
+ * Ignores errors when reading the configuration of k3s or RKE2. Agent nodes without etcd have such files too, so an
+ * unreadable file is no sign of a member.
+ */
+function orNothing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,70 @@
+/** Asks systemd and its journal about the units of a node. */
+import { attempt, type JsonObject, systemCommand } from '../../base/index.ts';
+import { isObject, textAt } from '../../kubernetes/fields.ts';
+import { below, exists } from '../files/node-root.ts';
+import { LAST_LINES } from './found-logs.ts';
+import type { SystemTools } from './system-tools.ts';
+
+export interface JournalEntry {
+  readonly timeMs: number;
+  readonly message: string;
+}
+
+const MAX_ENTRIES = 1000;
+
+export const journalCommand = (unit: string): string =>
+  systemCommand('journalctl', '--no-pager', '--lines=200', `--unit=${unit}`);
+
+export class Journal {
+  readonly #root: string;
+  readonly #tools: SystemTools;
+
+  /** @param root the directory that stands for the node's `/`; empty for this machine's */
+  constructor(root: string, tools: SystemTools) {
+    this.#root = root;
+    this.#tools = tools;
+  }
+
+  #has(path: string): boolean {
+    return attempt(() => exists(below(this.#root, path))) === true;
+  }
+
+  /**
+   * Returns the last entries that match, with a line of JSON for each entry. The text forms lack the priority, which is
+   * the only sign of an error in the lines of etcd 3.3 and 3.4.
+   */
+  async json(matches: readonly string[], lines: number = LAST_LINES): Promise<Buffer> {
+    if (!this.#has('/run/log/journal') && !this.#has('/var/log/journal')) return Buffer.alloc(0);
+    const root = this.#root === '' ? [] : [`--root=${this.#root}`];
+    return this.#tools('journalctl', ['--quiet', '--all', '--output=json', `--lines=${lines}`, ...root, ...matches]);
+  }
+
+  /** Returns no entries if the journal cannot be read. */
+  async entries(...matches: readonly string[]): Promise<JournalEntry[]> {
+    const output = await this.json(matches, MAX_ENTRIES).catch(() => '');
+    return output
+      .toString()
+      .split('\n')
+      .flatMap((line) => {
+        const entry = attempt((): JsonObject => JSON.parse(line));
+        if (!isObject(entry)) return [];
+        return { timeMs: Number(textAt(entry, '__REALTIME_TIMESTAMP')) / 1000, message: textAt(entry, 'MESSAGE') };
+      });
+  }
+
+  /** Returns no properties if systemd cannot be asked. With `--local-root`, systemctl would ask the wrong systemd. */
+  async properties(unit: string, ...names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    if (this.#root !== '' || !this.#has('/run/systemd/system')) return new Map();
+    const output = await this.#tools('systemctl', ['show', `--property=${names.join(',')}`, '--', unit]).catch(
+      () => '',
+    );
+    return new Map([...output.toString().matchAll(/^(\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value]));
+  }
+
+  /** Returns the times at which the kernel has killed a program of this name for lack of memory. */
+  async memoryKills(program: string): Promise<number[]> {
+    const entries = await this.entries('--dmesg', '--priority=err');
+    const kills = entries.filter(({ message }) => /Killed process \d+ \((.*?)\)/.exec(message)?.[1] === program);
+    return kills.map(({ timeMs }) => timeMs);
+  }
+}

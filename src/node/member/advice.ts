@@ -1,0 +1,94 @@
+/** Builds the advice on how to change an etcd setting, depending on which file or tool defines the member. */
+import { basename } from 'node:path';
+import { shellWord } from '../../base/index.ts';
+import { type Distribution, recordOf } from '../../distributions/index.ts';
+import type { DefinitionAdvice } from '../../upgrade/index.ts';
+import { type MemberDefinition, type MemberSetting, settingOf } from '../definition/definition.ts';
+
+type Definition = Pick<MemberDefinition, 'kind' | 'source' | 'settings' | 'configFile'>;
+
+/**
+ * Returns whether a member is configured by flags, variables or a file. Advice must use the same form, because etcd
+ * does not start if a setting is given both as a flag and as a variable.
+ */
+export function settingKindOf({ kind, settings, configFile }: Omit<Definition, 'source'>): MemberSetting['kind'] {
+  if (configFile !== undefined) return 'key';
+  const count = (wanted: MemberSetting['kind']): number => settings.filter((each) => each.kind === wanted).length;
+  return kind === 'environment-file' || count('variable') > count('flag') ? 'variable' : 'flag';
+}
+
+/**
+ * For a setting that the member does not have yet, returns how to write it (as a flag, a variable or a key) and the
+ * file to add it to.
+ */
+function newSetting(definition: Definition, flag: string): Pick<MemberSetting, 'kind' | 'name' | 'file'> {
+  const kind = settingKindOf(definition);
+  const file = definition.settings.findLast((each) => each.kind === kind)?.file ?? definition.source;
+  const [, peer, field] = /^(peer-)?((?:cert|key|trusted-ca)-file|client-cert-auth|auto-tls)$/.exec(flag) ?? [];
+  const key = field === undefined ? flag : `${peer ?? 'client-'}transport-security.${field}`;
+  const names = { flag: `--${flag}`, variable: `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`, key };
+  return { kind, name: names[kind], file };
+}
+
+/**
+ * A value can come from another member, such as its name in `--initial-cluster`, so it is quoted if it has special
+ * characters. The quotes stand where a shell, a unit, an environment file and YAML all accept them.
+ */
+const spelled = (kind: MemberSetting['kind'], name: string, value: string): string =>
+  kind === 'flag' ? shellWord(`${name}=${value}`) : `${name}${kind === 'key' ? ': ' : '='}${shellWord(value)}`;
+
+/**
+ * Whether a systemd unit was installed by a package. Upgrading the package overwrites such a unit, so changes belong in
+ * a drop-in file.
+ */
+const isPackagedUnit = (file: string): boolean => /\/lib\/systemd\/system\/[^/]+\.service$/.test(file);
+
+/** @param definition the settings for the member's next start, or the settings of its process if those are unknown */
+export function adviceFor(distribution: Distribution | undefined, definition: Definition): DefinitionAdvice {
+  const { title, settings } = distribution === undefined ? {} : recordOf(distribution);
+  const generator = settings?.isOnlyManifest && definition.kind === 'unit' ? undefined : settings;
+  const undoesEdits = generator?.regenerated === 'at-each-start';
+  const originOf = (kind: MemberSetting['kind']) => (kind === 'variable' && generator?.variables) || generator?.flags;
+
+  function edit(flag: string, value: string | undefined): { text: string; kind: MemberSetting['kind']; file: string } {
+    const present = settingOf(definition, flag);
+    const { kind, name, file } = present ?? newSetting(definition, flag);
+    const shown = generator?.spell ? flag : name;
+    if (value === undefined) return { text: `remove ${shown}`, kind, file };
+    const written = generator?.spell?.(flag, shellWord(value)) ?? spelled(kind, name, value);
+    return { text: present === undefined ? `add ${written}` : `change ${shown} to ${written}`, kind, file };
+  }
+
+  function placed({ text, file }: { text: string; file: string }): string {
+    if (definition.kind === 'process' && file === definition.source)
+      return `${text} ${generator?.isOnlyManifest ? "in etcd's manifest" : 'where etcd is started'}`;
+    if (isPackagedUnit(file)) return `${text} in a drop-in file (systemctl edit ${basename(file)})`;
+    return `${text} in ${file}${/\.service(\.d\/[^/]+)?$/.test(file) ? ' (then run systemctl daemon-reload)' : ''}`;
+  }
+
+  function throughGenerator(flag: string, value: string | undefined): string {
+    const { text, kind } = edit(flag, value);
+    return generator?.fixedFlags?.test(flag)
+      ? `have ${title} ${text} (it sets this itself, and ${originOf(kind)} cannot change it)`
+      : `${text} through ${originOf(kind)}`;
+  }
+
+  return {
+    setFlag(flag, value) {
+      const change = edit(flag, value);
+      if (generator === undefined) return placed(change);
+      if (undoesEdits) return throughGenerator(flag, value);
+      return `${placed(change)}, and also in ${originOf(change.kind)}, because ${title} regenerates the member's definition`;
+    },
+    setFlagOnce: (flag, value) => (undoesEdits ? throughGenerator(flag, value) : placed(edit(flag, value))),
+    origin: (kind) =>
+      generator &&
+      `${title} regenerates the member's definition, so also change ${originOf(kind)} if it has this setting`,
+    release() {
+      if (generator === undefined) return undefined;
+      if (generator.release === undefined) return `etcd's version is determined by the version of ${title}`;
+      const manifest = generator.isOnlyManifest ? "the image in etcd's manifest, and also " : '';
+      return `set ${manifest}${generator.release}`;
+    },
+  };
+}

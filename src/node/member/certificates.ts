@@ -1,0 +1,139 @@
+import type { X509Certificate } from 'node:crypto';
+import { dirname, join, posix } from 'node:path';
+import { FileError, TextError } from '../../base/index.ts';
+import { allows, certificatesOf } from '../../client/certificate-contents.ts';
+import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import { type Distribution, recordOf } from '../../distributions/index.ts';
+import { apiServerPair } from '../supervisors/kubelet/find.ts';
+import { below, exists, isDenied } from '../files/node-root.ts';
+import { RightsError } from '../files/open-as.ts';
+
+interface Pair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Returns an empty list if the file is missing or not PEM, because the client reports those errors more clearly. */
+function certificatesIn({ files }: MemberDefinition, path: string | undefined): X509Certificate[] {
+  if (path === undefined) return [];
+  try {
+    return certificatesOf(files.read(path));
+  } catch (error) {
+    if (isDenied(error) || error instanceof RightsError) throw error;
+    return [];
+  }
+}
+
+const isSignedBy = (chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean =>
+  chain.some((each) => authorities.some((authority) => each.verify(authority.publicKey)));
+
+const isOn = (definition: MemberDefinition, flag: string): boolean =>
+  /^(1|t|true|yes|on)$/i.test(valueOf(definition, flag) ?? '');
+
+export function fileOf(definition: MemberDefinition, flag: string): string | undefined {
+  const path = valueOf(definition, flag);
+  return path && definition.pathOf(path);
+}
+
+function serverFile(definition: MemberDefinition): string | undefined {
+  const { dataDir } = definition;
+  const made = isOn(definition, 'auto-tls') && dataDir ? join(dataDir, 'fixtures/client/cert.pem') : undefined;
+  return fileOf(definition, 'cert-file') ?? made;
+}
+
+export function serverCertificate(definition: MemberDefinition): X509Certificate | undefined {
+  try {
+    return certificatesIn(definition, serverFile(definition))[0];
+  } catch {
+    return undefined; // A client does not need this file.
+  }
+}
+
+/** Returns the possible paths, without an extension, of a file that etcd's settings do not lead to. */
+function filesApart(distribution: Distribution, root: string, kind: 'authority' | 'client'): string[] {
+  const usual = recordOf(distribution).certificates?.usual;
+  return usual?.areApart ? usual.folders.map((folder) => below(root, `${folder}/${usual[kind]}`)) : [];
+}
+
+/** Returns the CA file that verifies the server's certificate, or undefined to use the system's CAs. */
+export function authorityFile(definition: MemberDefinition, distribution: Distribution, root: string) {
+  const declared = definition.env.get('ETCDCTL_CACERT');
+  const server = serverFile(definition);
+  const named = [
+    declared && definition.pathOf(declared),
+    ...filesApart(distribution, root, 'authority').map((stem) => `${stem}.crt`),
+    fileOf(definition, 'trusted-ca-file') ?? fileOf(definition, 'ca-file'),
+  ].filter((path) => path !== undefined);
+  if (server === undefined || serverCertificate(definition) === undefined) return named.find(exists) ?? named.at(-1);
+  // The CA that the member trusts for clients may differ from the CA that signed its server certificate.
+  const beside = ['ca.crt', 'ca.pem'].map((name) => join(dirname(server), name));
+  const chain = certificatesIn(definition, server);
+  const signs = (path: string | undefined): boolean => isSignedBy(chain, certificatesIn(definition, path));
+  const isSelfSigned = isSignedBy(chain.slice(0, 1), chain.slice(0, 1));
+  const found = [...named, fileOf(definition, 'peer-trusted-ca-file'), ...beside].find(signs);
+  return found ?? (isSelfSigned ? server : named.find((path) => certificatesIn(definition, path).length === 0));
+}
+
+/**
+ * Returns a client certificate that the member accepts, or undefined if the member requires none.
+ * @throws {FileError | TextError} if no such certificate exists, or if it is unreadable
+ */
+export function clientPair(definition: MemberDefinition, distribution: Distribution, root: string): Pair | undefined {
+  const trusted = fileOf(definition, 'trusted-ca-file') ?? fileOf(definition, 'ca-file');
+  // etcd requires a client certificate whenever it has a trusted CA file for clients.
+  if (trusted === undefined && !isOn(definition, 'client-cert-auth')) return undefined;
+  const authorities = certificatesIn(definition, trusted);
+  let second: Pair | undefined;
+  let foreign: Pair | undefined;
+  let denied: FileError | undefined;
+  for (const pair of pairsOf(definition, distribution, root)) {
+    try {
+      if (!exists(pair.cert) || !exists(pair.key)) continue;
+      definition.files.read(pair.key);
+      const chain = certificatesIn(definition, pair.cert);
+      const [leaf] = chain;
+      const isForeign = leaf !== undefined && authorities.length > 0 && !isSignedBy(chain, authorities);
+      if (leaf !== undefined && !allows(leaf, 'clientAuth')) continue;
+      if (isForeign) foreign ??= pair;
+      else if (leaf !== undefined && new Date(leaf.validTo) > new Date()) return pair;
+      else second ??= pair;
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      denied ??= error;
+    }
+  }
+  if (denied !== undefined) throw denied;
+  if (second !== undefined) return second;
+  // No certificate is signed by the trusted CA, so fall back to a certificate from another CA. That works if the CA
+  // file was replaced while the member was running, because the member still trusts the old CA. `doctor` reports the
+  // mismatch.
+  if (foreign !== undefined) return foreign;
+  throw new TextError(
+    `the member of ${definition.source} requires a client certificate, and no suitable certificate was found on this node`,
+  );
+}
+
+const pairAt = (stem: string): Pair => ({ cert: `${stem}.crt`, key: `${stem}.key` });
+
+/** Yields the candidate certificates: dedicated client certificates first, the member's own certificates last. */
+function* pairsOf(definition: MemberDefinition, distribution: Distribution, root: string): Generator<Pair> {
+  const seen = (cert: string | undefined, key: string | undefined): Pair[] =>
+    cert && key ? [{ cert: definition.pathOf(cert), key: definition.pathOf(key) }] : [];
+  yield* seen(definition.env.get('ETCDCTL_CERT'), definition.env.get('ETCDCTL_KEY'));
+
+  const server = valueOf(definition, 'cert-file') ?? '';
+  const beside = (name: string): string => posix.join(posix.dirname(server), name);
+  const { clientNames = [], clientFilesOf } = recordOf(distribution).certificates ?? {};
+  for (const name of clientNames) {
+    const { cert, key } = pairAt(beside(name));
+    yield* seen(cert, key);
+  }
+  yield* filesApart(distribution, root, 'client').map(pairAt);
+  const named = clientFilesOf?.(posix.basename(server));
+  if (named !== undefined) yield* seen(beside(named.cert), beside(named.key));
+  const ofApiServer = apiServerPair(root);
+  if (ofApiServer !== undefined) yield ofApiServer;
+  for (const prefix of ['client-', '', 'peer-']) {
+    yield* seen(valueOf(definition, `${prefix}cert-file`), valueOf(definition, `${prefix}key-file`));
+  }
+}

@@ -1,0 +1,109 @@
+/** Finds the members that this node is set up to run, for commands that work while etcd is stopped. */
+import { resolve } from 'node:path';
+import { messageOf, type PrintedFlags } from '../../base/index.ts';
+import type { Distribution } from '../../distributions/index.ts';
+import { type MemberDefinition, settingOf } from '../definition/definition.ts';
+import { type Candidate, nameOf } from '../find/candidate.ts';
+import { candidatesOf, choose, type Search } from '../find/choose.ts';
+import { stoppedPods } from '../supervisors/kubelet/find.ts';
+import { isDenied } from '../files/node-root.ts';
+
+export interface InstalledMember {
+  readonly distribution: Distribution;
+  /** The directory that stands for the node's `/`; empty for this machine's. */
+  readonly root: string;
+  /** The settings for the next start. */
+  readonly definition: MemberDefinition;
+  /** The value of `--name`. Undefined if it is determined only when etcd starts. */
+  readonly name: string | undefined;
+  /** The data directory, as this process sees it. */
+  readonly dataDir: string;
+  readonly unit: string | undefined;
+  /** Whether the package may be installed only for its tools. A member that has lost its data looks the same. */
+  readonly mayBeUnused: boolean;
+  /** Further manifests from which the kubelet may start the member. */
+  readonly manifestCopies: readonly string[];
+  /** The flags with which etcdctl reaches the member once it runs. */
+  readonly connection: PrintedFlags;
+}
+
+export interface Installation {
+  /** All members whose data directory is known, including unused packages and members of secondary clusters. */
+  readonly members: readonly InstalledMember[];
+  /** The member that `--local` would choose. Undefined if there is none. */
+  readonly main: InstalledMember | undefined;
+  /** Set if the node has a member, but its data directory cannot be determined. */
+  readonly unknown?: { readonly reason: string; readonly needsRoot: boolean; readonly connection: PrintedFlags };
+}
+
+/**
+ * Reads only files, because a running process does not show how etcd will be started next. Never throws, because a
+ * broken manifest or unit must not prevent a restore.
+ */
+export function findInstallation({ root, member }: Pick<Search, 'root' | 'member'>): Installation {
+  const search = {
+    root: root === '' || resolve(root) === resolve('/') ? '' : resolve(root),
+    member,
+    readsFilesOnly: true,
+  };
+  const connection = { local: true, localRoot: search.root || undefined, localMember: search.member || undefined };
+  const unknown = (reason: string, needsRoot = false) => ({
+    main: undefined,
+    unknown: { reason, needsRoot, connection },
+  });
+  let members: InstalledMember[] = [];
+  try {
+    const all = withStoppedPods(candidatesOf(search), search.root);
+    // `--local` needs no further flag for the main member, but other members have to be named.
+    const named = (each: Candidate) => ({ ...connection, localMember: selectorOf(each, all) });
+    members = all.flatMap((each) => installed(each, search.root, named(each)) ?? []);
+    const chosen = choose(all, search);
+    if (chosen?.error !== undefined) return { members, ...unknown(messageOf(chosen.error), isDenied(chosen.error)) };
+    if (chosen === undefined) return { members, main: undefined };
+    const main = installed(chosen, search.root, connection);
+    if (main !== undefined) return { members: [main, ...members], main };
+    const reason = chosen.usual ? "etcd's manifest was not found" : `${chosen.source} does not show it`;
+    return { members, ...unknown(reason) };
+  } catch (error) {
+    return { members, ...unknown(messageOf(error), isDenied(error)) };
+  }
+}
+
+const selectorOf = (candidate: Candidate, all: readonly Candidate[]): string =>
+  all.some((other) => other !== candidate && nameOf(other) === nameOf(candidate))
+    ? candidate.source
+    : nameOf(candidate);
+
+const isDefined = ({ nextStart, error }: Candidate): boolean => nextStart !== undefined || error !== undefined;
+
+/**
+ * A manifest that was moved away to stop etcd still says where etcd will read its data. It replaces the candidate
+ * that has only the member's certificates.
+ */
+function withStoppedPods(found: readonly Candidate[], root: string): Candidate[] {
+  const stopped = stoppedPods(root).filter(
+    (pod) => !found.some((each) => isDefined(each) && nameOf(each) === nameOf(pod)),
+  );
+  return [...found.filter((each) => !stopped.some((pod) => nameOf(pod) === nameOf(each))), ...stopped];
+}
+
+function installed(candidate: Candidate, root: string, connection: PrintedFlags): InstalledMember | undefined {
+  const { distribution, unit, manifestCopies = [], isFallback: mayBeUnused = false } = candidate;
+  const definition = candidate.nextStart;
+  if (definition?.dataDir === undefined) return undefined;
+  const isComplete = definition.gaps.length === 0;
+  // etcd's default directory is only a guess if some settings could not be read.
+  if (!isComplete && settingOf(definition, 'data-dir') === undefined) return undefined;
+  const { value: name } = settingOf(definition, 'name') ?? { value: isComplete ? 'default' : undefined };
+  return {
+    distribution,
+    root,
+    definition,
+    name,
+    dataDir: definition.dataDir,
+    unit,
+    mayBeUnused,
+    manifestCopies,
+    connection,
+  };
+}

@@ -1,0 +1,50 @@
+/** Reads how a container ended from the runtime's own files. Their formats are private, so they are optional. */
+import { dirname, join } from 'node:path';
+import { attempt, type JsonObject } from '../../../base/index.ts';
+import { objectAt, textAt } from '../../../kubernetes/fields.ts';
+import type { SupervisedRun } from '../../facts/index.ts';
+import type { NamedFiles } from '../../files/named-files.ts';
+import { below, linkTarget, namesIn, resolveLinks } from '../../files/node-root.ts';
+import { containerEnd } from './pod-spec.ts';
+
+const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/containerd'];
+
+/** @param log the path of a container's log on the node */
+export function containerRun(root: string, files: NamedFiles, log: string): SupervisedRun | undefined {
+  const readJson = (path: string): JsonObject | undefined =>
+    attempt(() => JSON.parse(files.readLines(below(root, path))));
+  return attempt(() => ofContainerd(containerIdOf(root, log), readJson) ?? ofDocker(resolveLinks(root, log), readJson));
+}
+
+type ReadJson = (path: string) => JsonObject | undefined;
+
+/** The kubelet links `POD_NAMESPACE_CONTAINER-ID.log` to each log. */
+function containerIdOf(root: string, log: string): string | undefined {
+  const folder = below(root, '/var/log/containers');
+  const link = namesIn(folder).find((name) => linkTarget(join(folder, name)) === log);
+  return /-([\da-f]{64})\.log$/.exec(link ?? '')?.[1];
+}
+
+function ofContainerd(id: string | undefined, readJson: ReadJson): SupervisedRun | undefined {
+  if (id === undefined) return undefined;
+  const paths = CONTAINERD_FOLDERS.map((folder) => `${folder}/io.containerd.grpc.v1.cri/containers/${id}/status`);
+  const status = paths.map(readJson).find(Boolean);
+  const [startMs = 0, endMs = 0] = ['CreatedAt', 'FinishedAt'].map((field) => Number(status?.[field]) / 1e6);
+  if (!(startMs > 0)) return undefined;
+  if (!(endMs > 0)) return { startMs };
+  const end = containerEnd(Number(status?.['ExitCode']), textAt(status, 'Reason'), textAt(status, 'Message'));
+  return { startMs, endMs, end };
+}
+
+/** With Docker, the kubelet's log is a link into the container's folder. */
+function ofDocker(target: string, readJson: ReadJson): SupervisedRun | undefined {
+  const config = target.endsWith('-json.log') ? readJson(`${dirname(target)}/config.v2.json`) : undefined;
+  const state = objectAt(config, 'State');
+  const startMs = Date.parse(textAt(config, 'Created'));
+  const endMs = Date.parse(textAt(state, 'FinishedAt'));
+  if (Number.isNaN(startMs)) return undefined;
+  if (!(endMs >= startMs)) return { startMs };
+  const error = textAt(state, 'Error');
+  const reason = state['OOMKilled'] === true ? 'OOMKilled' : error && 'ContainerCannotRun';
+  return { startMs, endMs, end: containerEnd(Number(state['ExitCode']), reason, error) };
+}

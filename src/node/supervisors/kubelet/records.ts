@@ -1,0 +1,210 @@
+/** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, shellWord, systemScript } from '../../../base/index.ts';
+import { processFolders } from '../../find/processes.ts';
+import type { Kubelet, SupervisedRun } from '../../facts/index.ts';
+import { quoteLine } from '../../../operations/etcd-log/index.ts';
+import { valueOf } from '../../definition/definition.ts';
+import { type Mapping, mappingOf, parseMapping, textOf } from '../../definition/yaml.ts';
+import { purposeIn } from '../../find/candidate.ts';
+import type { LocalMember } from '../../member/local-member.ts';
+import { NamedFiles } from '../../files/named-files.ts';
+import { below, namesIn, statOf } from '../../files/node-root.ts';
+import { containerRun } from './containers.ts';
+import { type FoundLogs, readEnd } from '../../logs/found-logs.ts';
+import type { Journal } from '../../logs/journal.ts';
+import { containerNameOf, limitsOf, listenersOf } from './pod-spec.ts';
+
+const PODS = '/var/log/pods';
+/** The kubelet keeps two logs of a container. More logs remain only if its garbage collection is behind. */
+const MAX_LOGS = 6;
+/** The kubelet repeats the error of a pod at least this often, because its longest delay is five minutes. */
+const ERROR_LIFETIME_MS = 10 * 60_000;
+
+export interface StaticPod {
+  readonly namespace: string;
+  /** The name in the manifest. The kubelet appends the node's name. */
+  readonly name: string;
+  readonly container: string;
+  /** Undefined if the distribution generates the manifest, or if the manifest cannot be read. */
+  readonly manifest: { readonly file: string; readonly pod: Mapping } | undefined;
+  /** The service that runs the kubelet. */
+  readonly unit: string;
+  /** Whoever can edit the manifest chooses the pod's name, and with that name the files that are read. */
+  readonly files: NamedFiles;
+}
+
+const label = (text: unknown, fallback: string): string => /^[a-z\d][a-z\d.-]*$/.exec(textOf(text))?.[0] ?? fallback;
+
+/** @param usual the names that the distribution gives to the pod and to the kubelet's service */
+export function staticPodOf(
+  { nextStart, root }: LocalMember,
+  usual: Pick<StaticPod, 'namespace' | 'container' | 'unit'>,
+): StaticPod {
+  const pod =
+    nextStart?.kind === 'pod'
+      ? attempt(() => parseMapping(nextStart.files.readLines(nextStart.source), nextStart.source))
+      : undefined;
+  if (nextStart === undefined || pod === undefined)
+    return { ...usual, name: 'etcd', manifest: undefined, files: new NamedFiles(root) };
+  const metadata = mappingOf(pod['metadata']);
+  return {
+    namespace: label(metadata['namespace'], 'default'),
+    name: label(metadata['name'], 'etcd'),
+    container: label(containerNameOf(pod), usual.container),
+    manifest: { file: nextStart.source, pod },
+    unit: usual.unit,
+    files: nextStart.files,
+  };
+}
+
+/** The names have only characters that mean nothing to a shell, so the stars can stay unquoted. */
+const logPattern = (root: string, { namespace, name, container }: StaticPod): string =>
+  `${shellWord(join(root, PODS))}/${namespace}_${name}-*/${container}/*.log`;
+
+export const podLogCommand = (root: string, pod: StaticPod): string =>
+  systemScript(`tail -n 100 ${logPattern(root, pod)}`);
+
+/** Each version of the manifest has its own UID, and so its own folder. */
+interface PodFolder {
+  readonly uid: string;
+  readonly createdMs: number;
+  /** The paths on the node, the oldest first. */
+  readonly logs: readonly string[];
+  readonly restartCount: number;
+}
+
+/** Returns the folders of the pod, with the current folder last. */
+function podFolders(root: string, pod: StaticPod, cgroups: string): PodFolder[] {
+  const folders = namesIn(below(root, PODS)).flatMap((folder) => {
+    // The UID of a static pod is a hash. Other pods, such as those of a backup job, have a UID with dashes.
+    const [, namespace, name = '', uid = ''] = /^([^_]+)_([^_]+)_([\da-f]{32,64})$/.exec(folder) ?? [];
+    if (namespace !== pod.namespace || !name.startsWith(`${pod.name}-`) || purposeIn(name) !== purposeIn(pod.name))
+      return [];
+    const inner = `${PODS}/${folder}/${pod.container}`;
+    if (statOf(below(root, inner)) === undefined) return [];
+    const numbers = namesIn(below(root, inner))
+      .flatMap((file) => /^(\d+)\.log$/.exec(file)?.[1] ?? [])
+      .map(Number)
+      .toSorted((a, b) => a - b);
+    const logs = numbers.slice(-MAX_LOGS).map((number) => `${inner}/${number}.log`);
+    const createdMs = statOf(below(root, `${PODS}/${folder}`))?.mtimeMs ?? 0;
+    // If an edit is undone, the pod gets its earlier UID and folder back, so the newest log counts.
+    const activeMs = Math.max(createdMs, ...logs.map((log) => attempt(() => statOf(below(root, log))?.mtimeMs) ?? 0));
+    return { uid, createdMs, activeMs, logs, restartCount: numbers.at(-1) ?? 0 };
+  });
+  const isRunning = ({ uid }: PodFolder): number => Number(cgroups.includes(`pod${uid}`));
+  return folders.toSorted((a, b) => isRunning(a) - isRunning(b) || a.activeMs - b.activeMs);
+}
+
+/** The kubelet creates a file for each start, and keeps these files for as long as the pod exists. */
+function startTimesMs(root: string, { container }: StaticPod, uid: string): number[] {
+  const folder = below(root, `/var/lib/kubelet/pods/${uid}/containers/${container}`);
+  return namesIn(folder)
+    .flatMap((name) => statOf(join(folder, name))?.mtimeMs ?? [])
+    .toSorted((a, b) => a - b);
+}
+
+function runsOf(startsMs: readonly number[], containers: readonly SupervisedRun[]): SupervisedRun[] {
+  if (startsMs.length === 0) return [...containers];
+  return startsMs.map((startMs, at) => {
+    const nextMs = startsMs[at + 1] ?? Number.POSITIVE_INFINITY;
+    return { ...containers.find((each) => each.startMs >= startMs && each.startMs < nextMs), startMs };
+  });
+}
+
+const cgroupsOf = (process: string): string => attempt(() => readFileSync(join(process, 'cgroup'), 'utf8')) ?? '';
+
+/**
+ * The kubelet's systemd driver names a cgroup `SLICE:cri-containerd:ID`. Only a runtime that does not use that driver
+ * takes these words for a path. All containers show the difference, so etcd need not be running.
+ */
+function differingDrivers({ root, running }: LocalMember): Kubelet['differingDrivers'] {
+  const cgroups = (running ? [running.source] : processFolders(below(root, '/proc')))
+    .map(cgroupsOf)
+    .find((text) => text.includes('.slice:cri-containerd:'));
+  return cgroups === undefined ? undefined : { cgroupVersion: /^[1-9]/m.test(cgroups) ? 1 : 2 };
+}
+
+/** Returns the kubelet's latest complaint since a time, about the pod, its manifest, or the kubelet's own start. */
+async function kubeletError(
+  journal: Journal,
+  pod: StaticPod,
+  root: string,
+  sinceMs: number,
+): Promise<string | undefined> {
+  const manifest = pod.manifest?.file.slice(root.length);
+  const concernsPod = (message: string): boolean =>
+    message.includes('Error syncing pod') &&
+    (message.includes(`pod="${pod.namespace}/${pod.name}-`) || message.includes(`("${pod.name}-`)) &&
+    // A delay is the result of earlier exits, and the log tells why these happened.
+    !message.includes('CrashLoopBackOff');
+  const entry = (await journal.entries(`--unit=${pod.unit}`)).findLast(
+    ({ timeMs, message }) =>
+      timeMs > sinceMs &&
+      (concernsPod(message) ||
+        (manifest !== undefined && message.includes(`${manifest}: `)) ||
+        /"command failed"|failed to run Kubelet|level=fatal/.test(message)),
+  );
+  if (entry === undefined) return undefined;
+  const error = /\b(?:err|msg)="((?:[^"\\]|\\.)*)/.exec(entry.message)?.[1] ?? entry.message;
+  return quoteLine(error.replaceAll(/\\+"/g, '"'));
+}
+
+function listenersOfManifest({ nextStart }: LocalMember): Kubelet['listeners'] {
+  if (nextStart === undefined || nextStart.gaps.length > 0) return undefined;
+  const isKnown = nextStart.settings.every(({ flag, value }) => value !== undefined || !flag.startsWith('listen-'));
+  return isKnown ? listenersOf((flag) => valueOf(nextStart, flag) ?? '') : undefined;
+}
+
+export async function readStaticPod(
+  local: LocalMember,
+  pod: StaticPod,
+  { journal, logs, bootMs }: { journal: Journal; logs: FoundLogs; bootMs: number | undefined },
+): Promise<Kubelet> {
+  const { root, running } = local;
+  let folders: PodFolder[] = [];
+  try {
+    folders = podFolders(root, pod, running ? cgroupsOf(running.source) : '');
+    if (folders.every((folder) => folder.logs.length === 0)) logs.miss(logPattern(root, pod));
+  } catch (error) {
+    logs.miss(logPattern(root, pod), error);
+  }
+  const current = folders.at(-1);
+  const startsMs = (current && attempt(() => startTimesMs(root, pod, current.uid))) ?? [];
+  const containers = (current?.logs ?? []).flatMap((log) => containerRun(root, pod.files, log) ?? []);
+  const runs = runsOf(startsMs, containers);
+  const last = runs.at(-1);
+  const editedMs = attempt(() => pod.manifest && statOf(pod.manifest.file)?.mtimeMs) ?? 0;
+  const errorsSinceMs = Math.max(editedMs, last?.startMs ?? 0, Date.now() - ERROR_LIFETIME_MS);
+  const [service, error] = running
+    ? []
+    : await Promise.all([
+        journal.properties(pod.unit, 'LoadState', 'ActiveState'),
+        kubeletError(journal, pod, root, errorsSinceMs),
+      ]);
+  const startError = last?.end?.kind === 'never-started' ? last.end.error : error;
+  // The log of an earlier manifest would blame an error that has been corrected, if the present pod cannot start.
+  const relevant = startError === undefined ? folders : folders.slice(-1);
+  for (const log of relevant.flatMap((folder) => folder.logs).slice(-MAX_LOGS))
+    await logs.add(join(root, log), () => readEnd(pod.files, below(root, log)));
+  const definition = pod.manifest?.file ?? "etcd's manifest";
+  return {
+    kind: 'kubelet',
+    definition,
+    ...limitsOf(pod.manifest?.pod ?? {}, definition),
+    runs,
+    sinceMs: Math.max(bootMs ?? 0, startsMs[0] ?? current?.createdMs ?? 0),
+    restartCount: startsMs.length > 0 ? startsMs.length - 1 : (current?.restartCount ?? 0),
+    isBackingOff: false,
+    startError,
+    service: {
+      unit: pod.unit,
+      isStopped: service?.get('LoadState') === 'loaded' && service.get('ActiveState') !== 'active',
+    },
+    listeners: listenersOfManifest(local),
+    stopReason: undefined,
+    differingDrivers: attempt(() => differingDrivers(local)),
+  };
+}

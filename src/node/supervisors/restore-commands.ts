@@ -1,0 +1,70 @@
+/** Builds the commands that stop and start this node's member around a restore, with systemd or with the kubelet. */
+import { basename, join } from 'node:path';
+import { ifReadable, systemCommand } from '../../base/index.ts';
+import { recordOf } from '../../distributions/index.ts';
+import { manifestFolders } from './kubelet/find.ts';
+import type { InstalledMember } from '../member/installed-member.ts';
+import { exists } from '../files/node-root.ts';
+
+/** Each list has shell commands, and is empty if there is nothing to do. */
+export interface Supervision {
+  /** Stops etcd, after the Kubernetes control plane of this node. */
+  readonly stop: readonly string[];
+  /** Starts etcd. */
+  readonly start: readonly string[];
+  /** Starts the control plane, once etcd is healthy. */
+  readonly startControlPlane: readonly string[];
+}
+
+/** These components cache objects, and would act on state that the restored cluster does not have. */
+const CONTROL_PLANE = ['kube-apiserver.yaml', 'kube-controller-manager.yaml', 'kube-scheduler.yaml'];
+
+const present = (folder: string, names: readonly string[]): string[] =>
+  names.filter((name) => ifReadable(() => exists(join(folder, name))));
+
+/**
+ * @param moment `before-stop` if the user will run the stop commands first. With `now`, the start commands undo only
+ * what has been done.
+ * @returns undefined if the supervisor is unknown, or if a distribution starts etcd itself
+ */
+export function supervisionOf(member: InstalledMember, moment: 'before-stop' | 'now'): Supervision | undefined {
+  const { definition, distribution, root, unit, manifestCopies } = member;
+  if (recordOf(distribution).restore !== undefined) return undefined;
+  if (unit === undefined && definition.kind !== 'pod') return undefined;
+
+  const { active, stopped } = manifestFolders(root);
+  const moveOut = (names: readonly string[]): string[] =>
+    present(active, names).map((name) => systemCommand('mv', join(active, name), stopped));
+  // A manifest in the kubelet's folder is never overwritten with one that an earlier restore has left behind.
+  const moveBack = (names: readonly string[]): string[] =>
+    names
+      .filter((name) =>
+        present(active, [name]).length > 0 ? moment === 'before-stop' : present(stopped, [name]).length > 0,
+      )
+      .map((name) => systemCommand('mv', join(stopped, name), active));
+  const systemctl = (...words: string[]): string =>
+    systemCommand(...(root === '' ? [] : ['chroot', root]), 'systemctl', ...words);
+
+  const ownManifest = unit === undefined ? [basename(definition.source)] : [];
+  const moves = moveOut([...CONTROL_PLANE, ...manifestCopies.map((path) => basename(path)), ...ownManifest]);
+  const stopPods = moves.length === 0 ? [] : [systemCommand('mkdir', '-p', stopped), ...moves];
+  const controlPlane = moveBack(CONTROL_PLANE);
+  const startControlPlane = controlPlane.length === 0 ? [] : [...controlPlane, systemctl('restart', 'kubelet')];
+  if (unit === undefined)
+    return { stop: [...stopPods, ...waitForExit(member)], start: moveBack(ownManifest), startControlPlane };
+  // etcd tells systemd that it has started only once it has a quorum, so the first host must not wait for that.
+  return {
+    stop: [...stopPods, systemctl('stop', unit)],
+    start: [systemctl('start', '--no-block', unit)],
+    startControlPlane,
+  };
+}
+
+/** The kubelet stops a pod some time after its manifest has gone. etcd locks its database until it exits. */
+function waitForExit({ dataDir }: InstalledMember): string[] {
+  const database = join(dataDir, 'member/snap/db');
+  // flock would create a missing file.
+  return ifReadable(() => exists(database))
+    ? [`${systemCommand('flock', database, 'true')}    # waits until etcd has exited`]
+    : [];
+}

@@ -1,0 +1,178 @@
+import { hostname } from 'node:os';
+import { basename, posix } from 'node:path';
+import { splitAssignment, unknown, unknownIn } from '../../../shell/index.ts';
+import { NamedFiles } from '../../files/named-files.ts';
+import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
+import { userNamed } from '../../files/users.ts';
+import { findEtcd } from '../../definition/command-line.ts';
+import type { Launch, Variables } from '../../definition/definition.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
+
+/** The folders in which systemd looks for units, in order of precedence. */
+export const unitFolders = [
+  '/etc/systemd/system',
+  '/run/systemd/system',
+  '/usr/local/lib/systemd/system',
+  '/usr/lib/systemd/system',
+  '/lib/systemd/system',
+];
+
+interface Directive {
+  readonly value: string;
+  readonly file: string;
+}
+
+/**
+ * Returns how a service runs etcd, with its drop-in files and environment files.
+ * @param names the unit's real name, and then its aliases, whose drop-in files apply too
+ * @param dropInFolders where the folders `NAME.service.d` are, in the order of their precedence
+ */
+export function unitLaunch(
+  file: string,
+  names: readonly string[],
+  dropInFolders: readonly string[],
+  root: string,
+): Launch {
+  const parts = [file, ...dropIns(names, dropInFolders)];
+  const directives = directivesOf(parts, names[0] ?? '', root);
+  const ofUnit = new NamedFiles(root).withDefinitionFiles(...parts);
+  const environmentFiles: string[] = [];
+  const env: Variables = new Map();
+  for (const directive of directives.get('Environment') ?? []) {
+    for (const [variable, value] of wordsOf(directive.value).map(splitAssignment)) {
+      if (value !== undefined) env.set(variable, { value, file: directive.file });
+    }
+  }
+  const gaps: string[] = [];
+  for (const { value, file: unit } of directives.get('EnvironmentFile') ?? []) {
+    const pattern = value.replace(/^-/, '');
+    const isKnown = unknownIn(pattern) === undefined;
+    if (!isKnown) gaps.push(`${unit} has an environment file whose name is known only when etcd starts`);
+    for (const path of isKnown ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
+      if (value.startsWith('-') && !exists(path)) continue;
+      environmentFiles.push(path);
+      for (const variable of parseEnvironmentFile(ofUnit.readLines(path), path, false)) env.set(...variable);
+    }
+  }
+
+  const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
+  const argFiles = new Map<string, string>();
+  const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
+    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? { value: '', file }) : undefined;
+    const parts = whole === undefined ? [substituted(word, env)] : wordsOf(whole.value);
+    for (const part of parts) argFiles.set(part, (whole ?? start).file);
+    return parts;
+  });
+  for (const word of (directives.get('UnsetEnvironment') ?? []).flatMap(({ value }) => wordsOf(value))) {
+    const [variable, value] = splitAssignment(word);
+    if (value === undefined || value === env.get(variable)?.value) env.delete(variable);
+  }
+  const call = findEtcd(words, env, start.file);
+  return {
+    kind: 'unit',
+    source: file,
+    user: userNamed(root, directives.get('User')?.at(-1)?.value ?? 'root'),
+    files: ofUnit.withDefinitionFiles(...environmentFiles),
+    ...(call ?? { args: [], env }),
+    gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
+    argFiles,
+    cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
+    requiredFolder: requiredFolder(directives),
+    pathOf: (path) => below(root, path),
+  };
+}
+
+/** With these directives, systemd may create or mount the working directory itself. */
+const PROVIDES_FOLDERS = /^((State|Runtime|Cache|Logs|Configuration|Root)Directory|RootImage|Bind\w*Paths)$/;
+
+/** Returns the unit's working directory, unless a leading `-` makes it optional. */
+function requiredFolder(directives: ReadonlyMap<string, readonly Directive[]>): string | undefined {
+  const folder = directives.get('WorkingDirectory')?.at(-1)?.value ?? '';
+  const isProvided = [...directives.keys()].some((name) => PROVIDES_FOLDERS.test(name));
+  return folder.startsWith('/') && unknownIn(folder) === undefined && !isProvided ? folder : undefined;
+}
+
+/** Expands `*`, `?` and `[a-z]` as glob(3) does. A path without them is returned even if it does not exist. */
+function pathsMatching(pattern: string, root: string): string[] {
+  let paths = ['/'];
+  for (const part of pattern.split('/')) {
+    const source = part.replaceAll(/\[([!^]?)((?:\w-\w|\w)+)\]|\*+|\W/g, (match, not?: string, set?: string) => {
+      if (set !== undefined) return `[${not ? '^' : ''}${set}]`;
+      return match === '?' ? '.' : match.startsWith('*') ? '.*' : `\\${match}`;
+    });
+    const isMatch = (name: string): boolean =>
+      name.startsWith('.') === part.startsWith('.') && new RegExp(`^${source}$`).test(name);
+    paths = paths.flatMap((folder) => {
+      const names = /[*?[]/.test(part) ? namesIn(below(root, folder)).filter(isMatch) : [part];
+      return names.map((name) => posix.join(folder, name));
+    });
+  }
+  return paths;
+}
+
+function dropIns(names: readonly string[], folders: readonly string[]): string[] {
+  const paths = names
+    .flatMap((name) => folders.map((folder) => `${folder}/${name}.d`))
+    .flatMap((folder) => namesIn(folder).map((each) => `${folder}/${each}`));
+  const byName = new Map(paths.toReversed().map((path) => [basename(path), path]));
+  return [...byName]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([each, path]) => (each.endsWith('.conf') ? path : []));
+}
+
+/**
+ * Returns the directives of the section `[Service]` by name. As in systemd, an empty value discards the earlier values
+ * of the same directive.
+ */
+function directivesOf(files: readonly string[], name: string, root: string): Map<string, Directive[]> {
+  const directives = new Map<string, Directive[]>();
+  for (const file of files) {
+    let section = '';
+    const lines = readLines(file)
+      .split('\n')
+      .map((line) => line.trim())
+      .filter((line) => !/^[#;]/.test(line));
+    for (const line of lines.join('\n').replaceAll('\\\n', ' ').split('\n')) {
+      if (line.startsWith('[')) section = line;
+      const [key, text] = splitAssignment(line);
+      if (section !== '[Service]' || text === undefined) continue;
+      const value = withSpecifiers(text.trim(), name, root);
+      directives.set(key.trim(), value === '' ? [] : [...(directives.get(key.trim()) ?? []), { value, file }]);
+    }
+  }
+  return directives;
+}
+
+/** With `--local-root`, reads the node's /etc/hostname, because a container has a different host name than its node. */
+function hostNameOf(root: string): string {
+  const file = below(root, '/etc/hostname');
+  return (root !== '' && exists(file) && /^[^#\s]+/m.exec(readLines(file))?.[0]) || hostname();
+}
+
+function withSpecifiers(text: string, name: string, root: string): string {
+  if (!text.includes('%')) return text;
+  const host = hostNameOf(root);
+  const stem = posix.basename(name, '.service');
+  const specifiers: Record<string, string> = {
+    '%': '%',
+    n: name,
+    N: stem,
+    p: stem,
+    H: host,
+    l: host.replace(/\..*/, ''),
+    S: '/var/lib',
+    E: '/etc',
+  };
+  return text.replaceAll(/%([%a-zA-Z])/g, (match, letter: string) => specifiers[letter] ?? unknown(match));
+}
+
+const substituted = (word: string, env: Variables): string =>
+  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name === undefined ? '$' : (env.get(name)?.value ?? '')));
+
+/** Splits at spaces outside of quotes, and removes quotes and backslashes. */
+export const wordsOf = (text: string): string[] =>
+  (text.match(/(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s\\])+/g) ?? []).map((word) =>
+    word.replaceAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)/g, (_, double?: string, single?: string, escaped?: string) =>
+      double === undefined ? (single ?? escaped ?? '') : double.replaceAll(/\\(["'\\])/g, '$1'),
+    ),
+  );
