@@ -6,7 +6,7 @@ import type { Keys, Side } from './side.ts';
 import type { Mirror } from './types.ts';
 
 /** This many parallel writes are enough to hide the network and disk latency of the destination. */
-const MAX_CONCURRENT_WRITES = 64;
+export const MAX_CONCURRENT_WRITES = 64;
 
 export interface Change {
   readonly key: Uint8Array;
@@ -15,11 +15,11 @@ export interface Change {
 }
 
 /** One key in the source and in the destination. `original` or `copy` is undefined if that side lacks the key. */
-export interface Pair {
+export interface Pair<Copy = KeyValue> {
   /** The name at the destination. */
   readonly key: Uint8Array;
   readonly original?: KeyValue;
-  readonly copy?: KeyValue;
+  readonly copy?: Copy;
 }
 
 export const isEqual = ({ original, copy }: Pair): boolean =>
@@ -29,22 +29,6 @@ export async function applyChange(destination: Side, { key, value }: Change): Pr
   await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
     value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value }, bounds),
   );
-}
-
-/** Puts the current keys of the source, and returns the revision at which they were read. */
-export async function copyKeys({ source, destination, rename, progress }: Mirror): Promise<bigint> {
-  const { revision, count, keys } = await source.read();
-  // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
-  // then.
-  async function* changes(): AsyncGenerator<Change, undefined> {
-    for await (const { key, value } of keys) yield { key: rename(key), value };
-  }
-  await forEachParallel(changes(), MAX_CONCURRENT_WRITES, async (change) => {
-    await applyChange(destination, change);
-    progress.copied(Number(count));
-  });
-  progress.reached(revision, revision);
-  return revision;
 }
 
 /** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
@@ -59,8 +43,12 @@ export async function align({ destination, rename, progress }: Mirror, originals
 }
 
 /** Merges two lists in key order. Replacing the prefix does not change the order of the keys. */
-export async function* pairs(originals: Keys, { keys: copies }: Keys, rename: Rename): AsyncGenerator<Pair, undefined> {
-  const next = async (): Promise<KeyValue | undefined> => (await copies.next()).value;
+export async function* pairs<Copy extends Pick<KeyValue, 'key'>>(
+  originals: Keys,
+  { keys: copies }: { readonly keys: AsyncGenerator<Copy, undefined> | Generator<Copy, undefined> },
+  rename: Rename,
+): AsyncGenerator<Pair<Copy>, undefined> {
+  const next = async (): Promise<Copy | undefined> => (await copies.next()).value;
   try {
     let copy = await next();
     for await (const original of originals.keys) {

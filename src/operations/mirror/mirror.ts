@@ -2,8 +2,9 @@ import { prefixRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
-import { copyKeys } from './align.ts';
 import { CheckpointFile } from './checkpoint.ts';
+import { changesCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
+import { FirstCopy } from './first-copy.ts';
 import { checkedRename } from './rename.ts';
 import { Session } from './session.ts';
 import { Side, SideError, type SideName, withSideLabel } from './side.ts';
@@ -19,8 +20,23 @@ const RETRY_MS = 1000;
 export async function runMirror(dependencies: MirrorDependencies, options: MirrorOptions): Promise<void> {
   if (options.checkpoint !== undefined) return runWithCheckpoint(dependencies, options, options.checkpoint);
   const mirror = await connect(dependencies, options);
-  const startRevision = options.revision > 1n ? options.revision : (await copyKeys(mirror)) + 1n;
-  if (options.once) return;
+  if (options.revision > 1n) return follow(mirror, options.revision);
+  const copy = new FirstCopy(mirror, dependencies.spool);
+  try {
+    const revision = await copy.run();
+    if (options.once) copy.warnAboutLeases();
+    else await follow(mirror, revision + 1n, copy);
+  } finally {
+    copy.close();
+  }
+}
+
+/**
+ * Applies the changes of the source from a revision on.
+ * @param copy the first copy. It catches up if the changes that were made while it ran are already compacted.
+ */
+async function follow(mirror: Mirror, startRevision: bigint, copy?: FirstCopy, attempt = 1): Promise<never> {
+  let canCatchUp = attempt < MAX_ATTEMPTS;
   for await (const update of watchSource(mirror, startRevision, { endOnRestore: true })) {
     if (update.isRestored) {
       throw new OperationError('history-changed', update.cancelReason, {
@@ -30,7 +46,12 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
         ],
       });
     }
-    await applyUpdate(mirror, update);
+    if (update.compactRevision > 0n) {
+      if (copy === undefined || !canCatchUp) throw changesCompacted(update.error?.message ?? update.cancelReason);
+      return follow(mirror, (await copy.catchUp()) + 1n, copy, attempt + 1);
+    }
+    // The first copy does not know the keys that the watch writes.
+    if ((await applyUpdate(mirror, update)) !== undefined) canCatchUp = false;
   }
   throw new OperationError('watch-ended', 'the watch of the source has ended');
 }
@@ -57,7 +78,7 @@ async function runWithCheckpoint(
     if (!options.once) await session.follow();
   };
   try {
-    if (options.once) return await runSession();
+    if (options.once) return await retryIfCompacted(runSession);
     for (;;) {
       const failure = await runSession().catch(throwUnlessTemporary);
       if (!failure) continue;

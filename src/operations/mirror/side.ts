@@ -1,7 +1,7 @@
 import { type KeyRange, prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { eachKey, isCompacted, isLate, readPages } from '../../client/pages.ts';
+import { eachKey, isCompacted, isLate, type PagesRequest, readPages } from '../../client/pages.ts';
 import { readAhead } from '../../client/read-ahead.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -127,12 +127,16 @@ export class Side {
     }
   }
 
-  /** Reads all keys of the prefix, by default at the latest revision. */
-  async read(at?: bigint): Promise<Keys> {
+  /**
+   * Reads all keys of the prefix, by default at the latest revision.
+   * @param part the first key to read, and whether to leave out the values
+   */
+  async read(at?: bigint, part: Pick<PagesRequest, 'key' | 'keys_only'> = {}): Promise<Keys> {
     const { revision, count, pages } = await readPages(
       (page) => this.#read((kv, bounds) => kv.packedRange(page, bounds)),
       {
         ...this.range,
+        ...part,
         ...(at !== undefined && { revision: at }),
       },
     );

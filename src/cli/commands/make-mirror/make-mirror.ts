@@ -127,6 +127,9 @@ async function run(context: Context, options: Options): Promise<void> {
     await runMirror(dependencies, options);
     progress.finish();
   } catch (error) {
+    progress.stop();
+    const unfinished = progress.unfinishedCopy();
+    if (unfinished !== undefined) context.note(`Warning: ${unfinished}`);
     throw error instanceof SideError ? explainSide(error, reword) : error;
   } finally {
     progress.stop();

@@ -17,6 +17,8 @@ export class Tally implements MirrorProgress {
   readonly #timer: NodeJS.Timeout;
   #operations = 0;
   #lastShown = '';
+  /** The progress of a copy of all keys that has begun and not ended. */
+  #copying: { readonly done: number; readonly total: number } | undefined;
 
   constructor({ io, print }: Pick<Context, 'io' | 'print'>) {
     this.#print = print;
@@ -28,6 +30,7 @@ export class Tally implements MirrorProgress {
   /** Records that one of `total` keys has been copied. */
   copied(total: number): void {
     this.#operations += 1;
+    this.#copying = { done: (this.#copying?.done ?? 0) + 1, total };
     this.#bar.update(this.#operations, total);
   }
 
@@ -41,10 +44,17 @@ export class Tally implements MirrorProgress {
    * @param latest the latest known revision of the source
    */
   reached(revision: bigint, latest: bigint): void {
+    this.#copying = undefined;
     const lag = latest > revision ? `${latest - revision} behind` : 'up to date';
     this.#bar.clear();
     this.#lastShown = `mirroring: ${grouped(this.#operations)} changes copied, revision ${revision}, ${lag}`;
     this.#line.show(this.#lastShown);
+  }
+
+  /** Says how far a copy has come, or returns undefined if no copy is unfinished. */
+  unfinishedCopy(): string | undefined {
+    const copying = this.#copying;
+    return copying && `the copy is unfinished: this run has copied ${copying.done} of ${copying.total} keys`;
   }
 
   /** Prints the total, as the last report. */

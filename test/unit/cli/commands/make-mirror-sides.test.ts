@@ -3,7 +3,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import type { FakeIoOptions } from '../../../support/fake-io.ts';
-import { type Clusters, destination, header, mirror, pair, source } from './mirrors.ts';
+import { type Clusters, destination, header, mirror, pair, source, text } from './mirrors.ts';
 
 describe('failures', () => {
   const compacted = 'etcdserver: mvcc: required revision has been compacted';
@@ -21,7 +21,10 @@ describe('failures', () => {
         from: source({ range: one }, [{ canceled: true, compactRevision: 9n, cancelReason: compacted }]),
         to: destination(),
       },
-      `${compacted}\n`,
+      `${compacted}\n  the error comes from the source
+  the destination lacks changes that are now compacted, and a later --rev would skip them
+  hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination
+  hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync\n`,
     ],
     [
       'a page of what is compacted',
@@ -40,6 +43,13 @@ describe('failures', () => {
     ],
   ])('a make-mirror error says whether the source or the destination failed: %s', async (_name, clusters, err) => {
     expect(await mirror([], clusters)).toMatchObject({ code: 1, out: '', err: `Error: ${err}` });
+  });
+
+  it('make-mirror says how many keys it has copied if it fails during the first copy', async () => {
+    const from = source({ range: { header, kvs: [pair('a', '1'), pair('b', '2')], count: 2n } });
+    const to = fakeClient({ kv: { txn: {}, put: ({ key }) => (text(key) === 'b' ? denied : {}) } });
+    const { code, err } = await mirror([], { from, to });
+    expect([code, err.split('\n')[0]]).toEqual([1, 'Warning: the copy is unfinished: this run has copied 1 of 2 keys']);
   });
 
   it('a make-mirror error keeps the exit code of the underlying client error', async () => {

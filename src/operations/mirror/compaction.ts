@@ -1,0 +1,39 @@
+/**
+ * What a mirror does if the source is compacted. It never passes on the client's advice to use a later `--rev`, because
+ * that flag skips the first copy.
+ */
+import { OperationError } from '../../base/operation-error.ts';
+import { isCompacted } from '../../client/pages.ts';
+import { SideError } from './side.ts';
+
+export const MAX_ATTEMPTS = 5;
+
+export const isSourceCompacted = (error: unknown): boolean =>
+  error instanceof SideError && error.side === 'source' && isCompacted(error.cause);
+
+/** Repeats work whose revision of the source gets compacted. @throws OperationError `compacted` */
+export async function retryIfCompacted<T>(work: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!isSourceCompacted(error)) throw error;
+    }
+  }
+  throw new OperationError('compacted', 'the copy is incomplete: the source is compacted faster than it can be read', {
+    details: [
+      'hint: let the source keep its history for longer, or mirror smaller prefixes, and run the same command again',
+    ],
+  });
+}
+
+/** The error of a mirror without a checkpoint whose watch has lost changes. @param message etcd's message */
+export const changesCompacted = (message: string): OperationError =>
+  new OperationError('compacted', message, {
+    details: [
+      'the error comes from the source',
+      'the destination lacks changes that are now compacted, and a later --rev would skip them',
+      'hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination',
+      'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync',
+    ],
+  });

@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import { denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
+import { scene, watchEnded } from './scene.ts';
+
+const plain = { checkpoint: undefined };
+const many = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`p/${100 + at}`, 'old']));
+const asCopied = (from: KeyStore): Record<string, string> =>
+  Object.fromEntries(Object.entries(from.keys()).map(([key, value]) => [key.replace('p/', 'q/'), value]));
+
+/** Changes keys on both sides of the first page, and compacts the history. */
+function changeAndCompact(from: KeyStore, round = 0): void {
+  from.put({ 'p/100': `new ${round}`, [`p/0${round}`]: 'added', 'p/199': `new ${round}` });
+  from.del(`p/10${round + 1}`);
+  from.del(`p/15${round}`);
+  from.compact();
+}
+
+/** Compacts the source before each of the first `times` pages that are read at a given revision. */
+function compactDuringReads(from: KeyStore, times: number): void {
+  let round = 0;
+  from.before = (_, request) => {
+    const isLaterPage = Reflect.get(request, 'revision') > 0n && Reflect.get(request, 'limit') > 0n;
+    if (isLaterPage && round < times) changeAndCompact(from, round++);
+  };
+}
+
+describe('a compaction of the source', () => {
+  it.each([
+    [plain, 1],
+    [plain, 14],
+    [{}, 1],
+    [{}, 4],
+  ])('a mirror with --once and %j finishes a first copy that is compacted %i times', async (options, times) => {
+    const { from, to, run } = scene(new KeyStore(many));
+    compactDuringReads(from, times);
+    await run(options);
+    expect(to.keys()).toEqual(asCopied(from));
+    expect(to.keys()).toMatchObject({ 'q/100': `new ${times - 1}` });
+  });
+
+  it("a mirror finishes a compacted first copy without reading the destination, and keeps the destination's own keys", async () => {
+    const { from, to, follow } = scene(new KeyStore(many), new KeyStore({ 'q/own': 'theirs' }));
+    to.before = (method) => (method === 'range' ? denied() : undefined);
+    compactDuringReads(from, 1);
+    from.onIdle = [() => from.put({ 'p/later': 'x' })];
+    expect(await follow(plain)).toEqual(watchEnded);
+    expect(to.keys()).toEqual({ ...asCopied(from), 'q/own': 'theirs' });
+    const written = to.client.requests('kv.put').map((request) => text(Object(request).key));
+    expect(written.filter((key, at) => written.indexOf(key) !== at)).toEqual(['q/100']);
+  });
+
+  it('a mirror catches up if the changes during its first copy are compacted before it watches them', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    to.before = (method, request) =>
+      method === 'put' && text(Object(request).key) === 'q/199' && from.keys()['p/101']
+        ? changeAndCompact(from)
+        : undefined;
+    expect(await follow(plain)).toEqual(watchEnded);
+    expect(to.keys()).toEqual(asCopied(from));
+    expect(to.keys()).not.toHaveProperty('q/101');
+  });
+
+  it.each([plain, {}])(
+    'a mirror with %j says that the copy is incomplete if every read is compacted',
+    async (options) => {
+      const { from, run } = scene(new KeyStore(many));
+      compactDuringReads(from, Infinity);
+      const refusal = await refusalOf(run(options));
+      expect(refusal[1]).toBe('the copy is incomplete: the source is compacted faster than it can be read');
+      from.before = () => undefined;
+      await expect(run(options)).resolves.toBeUndefined();
+    },
+  );
+
+  it('a mirror that has lost changes to a compaction fails, and both of its hints copy all keys', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    from.onIdle = [
+      () => from.put({ 'p/seen': '1' }),
+      () => (changeAndCompact(from), { canceled: true, compactRevision: from.revision, cancelReason: 'compacted' }),
+    ];
+    expect((await follow(plain)).join('\n')).toMatch(/without --rev;.*\n.*--checkpoint=FILE --resync$/);
+    await follow(plain);
+    expect(to.keys()).toEqual({ ...asCopied(from), 'q/101': 'old', 'q/150': 'old' });
+    await follow({ resync: true });
+    expect(to.keys()).toEqual(asCopied(from));
+  });
+});
