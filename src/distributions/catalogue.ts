@@ -1,5 +1,5 @@
 /** The list of all distributions. */
-import type { DistributionRecord } from './record.ts';
+import type { DistributionRecord, LogPlace } from './record.ts';
 import { bitnami } from './records/bitnami.ts';
 import { k0s } from './records/k0s.ts';
 import { kops } from './records/kops.ts';
@@ -39,3 +39,10 @@ export const distributionsByPrecedence: readonly Distribution[] = Object.keys(re
 export const distributions: readonly Distribution[] = distributionsByPrecedence.toSorted();
 
 export const recordOf = (distribution: Distribution): DistributionRecord => records[distribution];
+
+/** Returns the most likely place of etcd's log among the places of one kind. */
+export const logPlaceOf = <Kind extends LogPlace['kind']>(
+  distribution: Distribution,
+  kind: Kind,
+): (LogPlace & { kind: Kind }) | undefined =>
+  recordOf(distribution).log.find((place): place is LogPlace & { kind: Kind } => place.kind === kind);

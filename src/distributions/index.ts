@@ -2,7 +2,7 @@
  * distributions/: what we know about the Kubernetes distributions, charts and packages that run etcd. Each has one
  * record in `records/`.
  */
-export { type Distribution, distributions, distributionsByPrecedence, recordOf } from './catalogue.ts';
+export { type Distribution, distributions, distributionsByPrecedence, logPlaceOf, recordOf } from './catalogue.ts';
 export { distributionOfLog, distributionOfManifest, distributionOfMember } from './recognize.ts';
 export type { DistributionRecord, LogPlace } from './record.ts';
 export { ownRestoreHelp, ownRestoreSteps } from './restore.ts';

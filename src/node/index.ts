@@ -10,4 +10,4 @@ export { candidatesOf, choose, type Search } from './find/choose.ts';
 export { adviceFor, settingKindOf } from './member/advice.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
-export { supervisionOf } from './supervisors/restore-commands.ts';
+export { supervisionOf } from './member/restore-commands.ts';

@@ -3,7 +3,8 @@ import { TextError } from '../../base/index.ts';
 import { unknownIn } from '../../shell/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
-import { isMapping, listOf, type Mapping, parseMapping, textOf } from './yaml.ts';
+import { isMapping, listOf, type Mapping, textOf } from './mapping.ts';
+import { parseMapping } from './yaml.ts';
 
 /** One flag, `ETCD_*` variable or key of a configuration file. */
 export interface MemberSetting {

@@ -1,7 +1,6 @@
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
 import { TextError } from '../../base/index.ts';
-
-export type Mapping = Readonly<Record<string, unknown>>;
+import { type Mapping, mappingOf } from './mapping.ts';
 
 /** Every scalar stays text, so that numbers keep their digits. */
 const schema = FAILSAFE_SCHEMA.extend({
@@ -26,10 +25,3 @@ export function parseMapping(text: string, file: string): Mapping {
     throw new TextError(`read ${file}: invalid YAML in line ${error.mark.line + 1}`);
   }
 }
-
-export const isMapping = (value: unknown): value is Mapping =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-export const mappingOf = (value: unknown): Mapping => (isMapping(value) ? value : {});
-export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-export const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -7,6 +7,9 @@ import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import { settingKindOf } from '../member/advice.ts';
 import { type MemberDefinition, valueOf } from '../definition/definition.ts';
 import type { LocalMember } from '../member/local-member.ts';
+import { supervisorOf } from '../supervisors/index.ts';
+import type { Command } from '../supervisors/supervisor.ts';
+import { controlOfUnit } from '../supervisors/systemd/index.ts';
 
 export function nodeAdvice(local: LocalMember, definition: MemberDefinition, advice: DefinitionAdvice): NodeAdvice {
   const { title, managesMembers, settings } = recordOf(local.distribution);
@@ -33,23 +36,26 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
   };
 }
 
-function controls({ distribution, unit }: LocalMember, definition: MemberDefinition) {
-  const { kind, source } = definition;
-  const service = recordOf(distribution).service?.unit ?? unit ?? (kind === 'unit' ? basename(source) : undefined);
-  if (service !== undefined) {
-    const step = (verb: string): string => `${verb} etcd with \`${systemCommand('systemctl', verb, service)}\``;
-    const killAll = recordOf(distribution).service?.killAll?.(valueOf(definition, 'data-dir'));
-    if (killAll !== undefined) {
-      const stop = `stop etcd with \`${killAll}\`, which also stops the node's other pods (stopping the unit leaves etcd running)`;
-      return { stop, start: step('start'), restart: `${stop}, and ${step('start')}` };
-    }
-    const reload = `run \`${systemCommand('systemctl', 'daemon-reload')}\``;
-    return { stop: step('stop'), start: step('start'), restart: step('restart'), reload };
+const quoted = (command: Command): string => `\`${systemCommand(...command)}\``;
+
+function controls(local: LocalMember, definition: MemberDefinition) {
+  const { service } = recordOf(local.distribution);
+  const control = service === undefined ? supervisorOf(local).control(local) : controlOfUnit(service.unit);
+  if (control === undefined) return { stop: 'stop etcd', start: 'start etcd', restart: 'restart etcd' };
+  if (control.kind === 'manifest') {
+    const { file } = control;
+    return {
+      stop: `stop etcd by moving ${file} out of its folder`,
+      start: `let the kubelet start etcd (the kubelet must be running, and ${basename(file)} must be in its manifests folder)`,
+      restart: `restart etcd by moving ${file} out of its folder, and moving it back once etcd has exited`,
+    };
   }
-  if (kind !== 'pod') return { stop: 'stop etcd', start: 'start etcd', restart: 'restart etcd' };
-  return {
-    stop: `stop etcd by moving ${source} out of its folder`,
-    start: `let the kubelet start etcd (the kubelet must be running, and ${basename(source)} must be in its manifests folder)`,
-    restart: `restart etcd by moving ${source} out of its folder, and moving it back once etcd has exited`,
-  };
+  const step = (verb: 'stop' | 'start' | 'restart'): string => `${verb} etcd with ${quoted(control[verb])}`;
+  const killAll = service?.killAll?.(valueOf(definition, 'data-dir'));
+  if (killAll !== undefined) {
+    const stop = `stop etcd with \`${killAll}\`, which also stops the node's other pods (stopping the unit leaves etcd running)`;
+    return { stop, start: step('start'), restart: `${stop}, and ${step('start')}` };
+  }
+  const reload = control.reload && { reload: `run ${quoted(control.reload)}` };
+  return { stop: step('stop'), start: step('start'), restart: step('restart'), ...reload };
 }

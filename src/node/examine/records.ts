@@ -1,30 +1,25 @@
 /** Finds the log of this node's member, and what its supervisor has recorded. Loaded only with `--local`. */
 import { readFileSync } from 'node:fs';
 import { attempt, systemCommand } from '../../base/index.ts';
-import { type LogPlace, recordOf } from '../../distributions/index.ts';
+import { logPlaceOf, recordOf } from '../../distributions/index.ts';
 import type { MemberRecords, SupervisedRun, Supervisor } from '../facts/index.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import { valueOf } from '../definition/definition.ts';
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, exists } from '../files/node-root.ts';
 import { FoundLogs, readEnd } from '../logs/found-logs.ts';
-import { Journal, journalCommand } from '../logs/journal.ts';
-import { podLogCommand, readStaticPod, staticPodOf } from '../supervisors/kubelet/records.ts';
+import { Journal } from '../logs/journal.ts';
 import { type SystemTools, systemTools } from '../logs/system-tools.ts';
-import { readUnit } from '../supervisors/systemd/records.ts';
+import { supervisorOf } from '../supervisors/index.ts';
+import type { Reading } from '../supervisors/supervisor.ts';
 
 const STANDARD_OUTPUTS = new Set(['default', 'stderr', 'stdout', '/dev/stderr', '/dev/stdout', 'systemd/journal']);
 /** The kernel reports a kill for lack of memory at about the time at which the supervisor sees the exit. */
 const KILL_REPORT_MS = 5000;
 
-interface Search {
+interface Search extends Reading {
   readonly local: LocalMember;
-  readonly journal: Journal;
-  readonly logs: FoundLogs;
-  readonly bootMs: number | undefined;
-  /** Whether etcd's logger writes only to files. Go's flag parser and panics still write to stderr. */
-  readonly logsOnlyToFiles: boolean;
 }
 
 export async function nodeRecords(local: LocalMember, tools: SystemTools = systemTools()): Promise<MemberRecords> {
@@ -39,7 +34,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     logs: new FoundLogs(),
     bootMs: bootMsOf(root),
   };
-  const supervised = await readSupervised(search);
+  const supervised = await supervisorOf(local).read(local, search);
   // A second copy of the same lines would count each run twice.
   const fileCommand = logsOnlyToFiles || search.logs.isEmpty ? await readFiles(search, named[0]) : undefined;
   const isSupervisorUsed = supervised !== undefined && (fileCommand === undefined || search.logs.isEmpty);
@@ -47,7 +42,9 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     name: definition && valueOf(definition, 'name'),
     isRunning: isRunning(local, supervised?.supervisor),
     ...(await search.logs.read()),
-    logCommand: isSupervisorUsed ? supervised.logCommand : (fileCommand ?? placeOf(local, 'command')?.command),
+    logCommand: isSupervisorUsed
+      ? supervised.logCommand
+      : (fileCommand ?? logPlaceOf(local.distribution, 'command')?.command),
     supervisor: supervised && (await withMemoryKills(supervised.supervisor, search)),
   };
 }
@@ -56,9 +53,6 @@ function bootMsOf(root: string): number | undefined {
   const seconds = attempt(() => /^btime (\d+)$/m.exec(readFileSync(below(root, '/proc/stat'), 'utf8'))?.[1]);
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }
-
-const placeOf = <Kind extends LogPlace['kind']>({ distribution }: LocalMember, kind: Kind) =>
-  recordOf(distribution).log.find((place): place is LogPlace & { kind: Kind } => place.kind === kind);
 
 function isRunning(
   { running, distribution, root }: LocalMember,
@@ -70,31 +64,6 @@ function isRunning(
   // If even process 1 is not visible, /proc is restricted or not mounted.
   return attempt(() => exists(below(root, '/proc/1/cmdline'))) ? false : undefined;
 }
-
-async function readSupervised(search: Search): Promise<{ supervisor: Supervisor; logCommand: string } | undefined> {
-  const { local, journal, logs, bootMs, logsOnlyToFiles } = search;
-  const { service, serviceLog } = recordOf(local.distribution);
-  const podPlace = placeOf(local, 'pod');
-  if (local.nextStart?.kind === 'pod' || (podPlace !== undefined && local.unit === undefined)) {
-    const unit = serviceLog?.find((place) => place.kind === 'journal')?.unit ?? 'kubelet';
-    const pod = staticPodOf(local, { namespace: 'kube-system', container: 'etcd', ...podPlace, unit });
-    return { supervisor: await readStaticPod(local, pod, search), logCommand: podLogCommand(local.root, pod) };
-  }
-  const usual = placeOf(local, 'journal');
-  const unit = local.unit ?? (usual && `${usual.unit}.service`);
-  if (unit === undefined) return undefined;
-  // Beside etcd's lines from a file, systemd's lines would look like further runs in which etcd wrote nothing.
-  const match = logsOnlyToFiles ? `_SYSTEMD_UNIT=${unit}` : `--unit=${unit}`;
-  const [supervisor] = await Promise.all([
-    // A distribution's service rewrites etcd's settings at each start, so their time does not show an edit.
-    readUnit(journal, unit, service === undefined ? settingsFiles(local.nextStart) : [], bootMs),
-    logs.add(`the journal of ${unit}`, () => journal.json([match])),
-  ]);
-  return { supervisor, logCommand: journalCommand(unit) };
-}
-
-const settingsFiles = (definition: MemberDefinition | undefined): string[] =>
-  definition === undefined ? [] : [...new Set([definition.source, ...definition.settings.map(({ file }) => file)])];
 
 /** Reads the file of `--log-outputs`, or else the distribution's file. Returns a command that prints the file's end. */
 async function readFiles({ local, logs }: Search, output: string | undefined): Promise<string | undefined> {

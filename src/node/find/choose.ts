@@ -7,9 +7,7 @@ import { usualConnection } from '../member/usual-files.ts';
 import { type Candidate, hasData, nameOf } from './candidate.ts';
 import { withProcesses } from './pairing.ts';
 import { processes } from './processes.ts';
-import { rancherMembers } from './rancher.ts';
-import { services } from '../supervisors/systemd/find.ts';
-import { staticPods } from '../supervisors/kubelet/find.ts';
+import { supervisors } from '../supervisors/index.ts';
 
 export interface Search {
   /** The directory that stands for `/`; empty for this machine's. */
@@ -29,7 +27,7 @@ export interface Search {
 
 /** Returns all members of the node, each once. */
 export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Search): Candidate[] {
-  const defined = [...staticPods(root), ...rancherMembers(root), ...services(root)];
+  const defined = supervisors.flatMap((supervisor) => supervisor.find(root));
   const found = withProcesses(defined, readsFilesOnly ? [] : processes(root), root);
   const isFound = (name: string): boolean => found.some((each) => !each.isIsolated && nameOf(each) === name);
   const usual = distributions.flatMap((distribution): Candidate[] => {

@@ -1,5 +1,5 @@
 /** Asks systemd and its journal about the units of a node. */
-import { attempt, type JsonObject, systemCommand } from '../../base/index.ts';
+import { attempt, type JsonObject } from '../../base/index.ts';
 import { isObject, textAt } from '../../kubernetes/fields.ts';
 import { below, exists } from '../files/node-root.ts';
 import { LAST_LINES } from './found-logs.ts';
@@ -11,9 +11,6 @@ export interface JournalEntry {
 }
 
 const MAX_ENTRIES = 1000;
-
-export const journalCommand = (unit: string): string =>
-  systemCommand('journalctl', '--no-pager', '--lines=200', `--unit=${unit}`);
 
 export class Journal {
   readonly #root: string;

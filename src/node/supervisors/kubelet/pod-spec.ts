@@ -2,7 +2,7 @@
 import { parseSize } from '../../../base/index.ts';
 import type { Kubelet, Listeners, Probe, SupervisedEnd } from '../../facts/index.ts';
 import { quoteLine } from '../../../operations/etcd-log/index.ts';
-import { listOf, type Mapping, mappingOf, textOf } from '../../definition/yaml.ts';
+import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 
 const containersOf = (pod: Mapping): Mapping[] => listOf(mappingOf(pod['spec'])['containers']).map(mappingOf);
 

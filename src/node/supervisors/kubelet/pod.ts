@@ -6,7 +6,7 @@ import { below } from '../../files/node-root.ts';
 import { userNamed } from '../../files/users.ts';
 import { findEtcd, startsMember } from '../../definition/command-line.ts';
 import type { Launch, Variables } from '../../definition/definition.ts';
-import { listOf, type Mapping, mappingOf, textOf } from '../../definition/yaml.ts';
+import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 
 /** Returns the containers of a pod, or of a workload's pod template. Their `args` begin with the program. */
 export function containersOf(manifest: Mapping, file: string, root: string): (Launch & { readonly name: string })[] {

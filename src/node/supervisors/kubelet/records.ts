@@ -6,13 +6,14 @@ import { processFolders } from '../../find/processes.ts';
 import type { Kubelet, SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../operations/etcd-log/index.ts';
 import { valueOf } from '../../definition/definition.ts';
-import { type Mapping, mappingOf, parseMapping, textOf } from '../../definition/yaml.ts';
+import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
+import { parseMapping } from '../../definition/yaml.ts';
 import { purposeIn } from '../../find/candidate.ts';
-import type { LocalMember } from '../../member/local-member.ts';
+import type { Reading, Supervised } from '../supervisor.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, namesIn, statOf } from '../../files/node-root.ts';
 import { containerRun } from './containers.ts';
-import { type FoundLogs, readEnd } from '../../logs/found-logs.ts';
+import { readEnd } from '../../logs/found-logs.ts';
 import type { Journal } from '../../logs/journal.ts';
 import { containerNameOf, limitsOf, listenersOf } from './pod-spec.ts';
 
@@ -39,7 +40,7 @@ const label = (text: unknown, fallback: string): string => /^[a-z\d][a-z\d.-]*$/
 
 /** @param usual the names that the distribution gives to the pod and to the kubelet's service */
 export function staticPodOf(
-  { nextStart, root }: LocalMember,
+  { nextStart, root }: Supervised,
   usual: Pick<StaticPod, 'namespace' | 'container' | 'unit'>,
 ): StaticPod {
   const pod =
@@ -120,7 +121,7 @@ const cgroupsOf = (process: string): string => attempt(() => readFileSync(join(p
  * The kubelet's systemd driver names a cgroup `SLICE:cri-containerd:ID`. Only a runtime that does not use that driver
  * takes these words for a path. All containers show the difference, so etcd need not be running.
  */
-function differingDrivers({ root, running }: LocalMember): Kubelet['differingDrivers'] {
+function differingDrivers({ root, running }: Supervised): Kubelet['differingDrivers'] {
   const cgroups = (running ? [running.source] : processFolders(below(root, '/proc')))
     .map(cgroupsOf)
     .find((text) => text.includes('.slice:cri-containerd:'));
@@ -152,16 +153,16 @@ async function kubeletError(
   return quoteLine(error.replaceAll(/\\+"/g, '"'));
 }
 
-function listenersOfManifest({ nextStart }: LocalMember): Kubelet['listeners'] {
+function listenersOfManifest({ nextStart }: Supervised): Kubelet['listeners'] {
   if (nextStart === undefined || nextStart.gaps.length > 0) return undefined;
   const isKnown = nextStart.settings.every(({ flag, value }) => value !== undefined || !flag.startsWith('listen-'));
   return isKnown ? listenersOf((flag) => valueOf(nextStart, flag) ?? '') : undefined;
 }
 
 export async function readStaticPod(
-  local: LocalMember,
+  local: Supervised,
   pod: StaticPod,
-  { journal, logs, bootMs }: { journal: Journal; logs: FoundLogs; bootMs: number | undefined },
+  { journal, logs, bootMs }: Reading,
 ): Promise<Kubelet> {
   const { root, running } = local;
   let folders: PodFolder[] = [];

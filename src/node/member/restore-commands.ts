@@ -1,9 +1,11 @@
-/** Builds the commands that stop and start this node's member around a restore, with systemd or with the kubelet. */
+/** Builds the commands that stop and start this node's member around a restore. */
 import { basename, join } from 'node:path';
 import { ifReadable, systemCommand } from '../../base/index.ts';
 import { recordOf } from '../../distributions/index.ts';
-import { manifestFolders } from './kubelet/find.ts';
-import type { InstalledMember } from '../member/installed-member.ts';
+import { manifestFolders } from '../supervisors/kubelet/find.ts';
+import { supervisorOf } from '../supervisors/index.ts';
+import type { Command } from '../supervisors/supervisor.ts';
+import type { InstalledMember } from './installed-member.ts';
 import { exists } from '../files/node-root.ts';
 
 /** Each list has shell commands, and is empty if there is nothing to do. */
@@ -28,9 +30,11 @@ const present = (folder: string, names: readonly string[]): string[] =>
  * @returns undefined if the supervisor is unknown, or if a distribution starts etcd itself
  */
 export function supervisionOf(member: InstalledMember, moment: 'before-stop' | 'now'): Supervision | undefined {
-  const { definition, distribution, root, unit, manifestCopies } = member;
+  const { definition, distribution, root, manifestCopies } = member;
   if (recordOf(distribution).restore !== undefined) return undefined;
-  if (unit === undefined && definition.kind !== 'pod') return undefined;
+  const supervised = { ...member, nextStart: definition };
+  const control = supervisorOf(supervised).control(supervised);
+  if (control === undefined) return undefined;
 
   const { active, stopped } = manifestFolders(root);
   const moveOut = (names: readonly string[]): string[] =>
@@ -42,20 +46,20 @@ export function supervisionOf(member: InstalledMember, moment: 'before-stop' | '
         present(active, [name]).length > 0 ? moment === 'before-stop' : present(stopped, [name]).length > 0,
       )
       .map((name) => systemCommand('mv', join(stopped, name), active));
-  const systemctl = (...words: string[]): string =>
-    systemCommand(...(root === '' ? [] : ['chroot', root]), 'systemctl', ...words);
+  const onNode = (command: Command): string => systemCommand(...(root === '' ? [] : ['chroot', root]), ...command);
 
-  const ownManifest = unit === undefined ? [basename(definition.source)] : [];
+  const ownManifest = control.kind === 'manifest' ? [basename(control.file)] : [];
   const moves = moveOut([...CONTROL_PLANE, ...manifestCopies.map((path) => basename(path)), ...ownManifest]);
   const stopPods = moves.length === 0 ? [] : [systemCommand('mkdir', '-p', stopped), ...moves];
   const controlPlane = moveBack(CONTROL_PLANE);
-  const startControlPlane = controlPlane.length === 0 ? [] : [...controlPlane, systemctl('restart', 'kubelet')];
-  if (unit === undefined)
+  const startControlPlane =
+    controlPlane.length === 0 ? [] : [...controlPlane, onNode(['systemctl', 'restart', 'kubelet'])];
+  if (control.kind === 'manifest')
     return { stop: [...stopPods, ...waitForExit(member)], start: moveBack(ownManifest), startControlPlane };
-  // etcd tells systemd that it has started only once it has a quorum, so the first host must not wait for that.
+  // The first host has no quorum until the others are started.
   return {
-    stop: [...stopPods, systemctl('stop', unit)],
-    start: [systemctl('start', '--no-block', unit)],
+    stop: [...stopPods, onNode(control.stop)],
+    start: [onNode(control.startWithoutWaiting)],
     startControlPlane,
   };
 }

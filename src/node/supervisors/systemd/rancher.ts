@@ -1,8 +1,9 @@
-import { recordOf } from '../../distributions/index.ts';
-import { readDefinition } from '../definition/read-definition.ts';
-import { parseMapping, textOf } from '../definition/yaml.ts';
-import { below, exists, namesIn, readLines } from '../files/node-root.ts';
-import { attempt, type Candidate } from './candidate.ts';
+import { recordOf } from '../../../distributions/index.ts';
+import { readDefinition } from '../../definition/read-definition.ts';
+import { textOf } from '../../definition/mapping.ts';
+import { parseMapping } from '../../definition/yaml.ts';
+import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
+import { attempt, type Candidate } from '../../find/candidate.ts';
 
 /** Finds the configuration file that k3s and RKE2 write for etcd at each start. */
 export function rancherMembers(root: string): Candidate[] {
