@@ -135,6 +135,8 @@ const otherEntries = [
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
+  '^src/node/supervisors/kubelet/container\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.

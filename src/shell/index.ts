@@ -4,4 +4,4 @@ export { Expander, MAX_TEXT_LENGTH } from './expand.ts';
 export { type Call, foreignWrapper } from './programs.ts';
 export { findCalls } from './reader.ts';
 export { type Environment, Scope } from './scope.ts';
-export { refusal, requireKnown, startsUnknown, unknown, unknownIn } from './unknown.ts';
+export { refusal, requireKnown, startsUnknown, unknown, unknownIn, withUnknownAs } from './unknown.ts';

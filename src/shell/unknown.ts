@@ -15,6 +15,9 @@ export function unknownIn(text: string): string | undefined {
   return hex === undefined ? undefined : Buffer.from(hex, 'hex').toString();
 }
 
+/** Puts a sign in the place of each unknown expression. */
+export const withUnknownAs = (sign: string, text: string): string => text.replaceAll(/\ue000\w*\ue001/g, () => sign);
+
 export const startsUnknown = (text: string): boolean => text.startsWith('\ue000');
 
 export const refusal = (message: string, hint = 'give the connection as flags of context add'): OperationError =>

@@ -170,7 +170,7 @@ export function flagSettings({
 }
 
 /** etcd treats an empty variable as unset. */
-const variableSettings = (env: Variables): MemberSetting[] =>
+export const variableSettings = (env: Variables): MemberSetting[] =>
   [...env].flatMap(([name, { value, file }]) => {
     if (!name.startsWith('ETCD_') || value === '') return [];
     const flag = name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-');

@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../../base/index.ts';
-import { nameOf, objectsAt, textAt, textsAt, valueAt } from '../../../kubernetes/fields.ts';
+import { nameOf, objectsAt, textAt, valueAt } from '../../../kubernetes/fields.ts';
+import { etcdContainerOf } from '../../../node/supervisors/kubelet/container.ts';
 import { routeError } from './errors.ts';
 
 export interface Pod {
@@ -16,29 +17,28 @@ export interface Pod {
   readonly ips: readonly string[];
   readonly node: string;
   readonly hasHostNetwork: boolean;
-  /** The value of one of etcd's flags or of its variable; empty if it is not set. */
+  /** The value of one of etcd's flags or of its variable; empty if it is not set. `$` marks an unknown part. */
   setting(flag: string): string;
   /** Where a file of the container is on the node; undefined if it is not mounted from there. */
   hostPath(path: string): string | undefined;
 }
 
 export function readPod(pod: JsonObject): Pod {
-  const containers = objectsAt(pod, 'spec', 'containers');
-  const container = containers.find(({ name }) => name === 'etcd') ?? containers[0] ?? {};
+  const container = etcdContainerOf(pod, nameOf(pod));
   return {
     object: pod,
     name: nameOf(pod),
     namespace: textAt(pod, 'metadata', 'namespace'),
     group: groupOf(pod),
-    container: textAt(container, 'name'),
-    image: textAt(container, 'image'),
+    container: container.name,
+    image: container.image,
     isRunning: textAt(pod, 'status', 'phase') === 'Running',
     isReady: objectsAt(pod, 'status', 'conditions').some(({ type, status }) => type === 'Ready' && status === 'True'),
     ips: [textAt(pod, 'status', 'podIP'), ...objectsAt(pod, 'status', 'podIPs').map((each) => textAt(each, 'ip'))],
     node: textAt(pod, 'spec', 'nodeName'),
     hasHostNetwork: valueAt(pod, 'spec', 'hostNetwork') === true,
-    setting: (flag) => settingOf(pod, container, flag),
-    hostPath: (path) => hostPathOf(pod, container, path),
+    setting: (flag) => container.setting(flag),
+    hostPath: (path) => container.hostPath(path),
   };
 }
 
@@ -51,32 +51,6 @@ function groupOf(pod: JsonObject): string {
   if (owner !== undefined) return `${textAt(owner, 'kind')}/${textAt(owner, 'name')}`;
   const label = ['component', 'app'].find((name) => textAt(pod, 'metadata', 'labels', name) === 'etcd');
   return label ?? `Pod/${nameOf(pod)}`;
-}
-
-function settingOf(pod: JsonObject, container: JsonObject, flag: string): string {
-  const variables = new Map<string, string>();
-  const expand = (text: string): string =>
-    text.replaceAll(/\$[({](\w+)[)}]/g, (reference, name: string) => variables.get(name) ?? reference);
-  for (const variable of objectsAt(container, 'env')) {
-    const field = textAt(variable, 'valueFrom', 'fieldRef', 'fieldPath').split('.');
-    variables.set(textAt(variable, 'name'), expand(textAt(variable, 'value')) || textAt(pod, ...field));
-  }
-  const line = [...textsAt(container, 'command'), ...textsAt(container, 'args')].join(' ');
-  const [, value] = new RegExp(`--${flag}[= ]["']?([^\\s"']+)`).exec(line) ?? [];
-  return expand(value ?? variables.get(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`) ?? '');
-}
-
-function hostPathOf(pod: JsonObject, container: JsonObject, path: string): string | undefined {
-  const [mount] = objectsAt(container, 'volumeMounts')
-    .map((each) => ({ name: each['name'], at: textAt(each, 'mountPath').replace(/\/$/, '') }))
-    .filter(({ at }) => `${path}/`.startsWith(`${at}/`))
-    .sort((a, b) => b.at.length - a.at.length);
-  const source = textAt(
-    objectsAt(pod, 'spec', 'volumes').find(({ name }) => name === mount?.name),
-    'hostPath',
-    'path',
-  );
-  return mount === undefined || source === '' ? undefined : source + path.slice(mount.at.length);
 }
 
 /** The pods of one etcd cluster. */

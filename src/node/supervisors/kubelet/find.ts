@@ -1,7 +1,7 @@
 import { basename, join, resolve } from 'node:path';
 import { distributionOfManifest } from '../../../distributions/index.ts';
 import { definitionOf, flagSettings, type Launch, valueOf } from '../../definition/definition.ts';
-import { containersOf, podLaunch } from './pod.ts';
+import { firstLaunch, podLaunch } from './pod.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { distributionOf } from '../../definition/distributions.ts';
@@ -87,7 +87,7 @@ function readPod(file: string, root: string): { pod: string; candidate: Candidat
 export function apiServerLaunch(root: string): Launch | undefined {
   const file = join(manifestFolder(root), 'kube-apiserver.yaml');
   try {
-    return containersOf(parseMapping(readLines(file), file), file, root)[0];
+    return firstLaunch(parseMapping(readLines(file), file), file, root);
   } catch (error) {
     if (isDenied(error)) throw error;
     return undefined;

@@ -3,19 +3,15 @@ import { parseSize } from '../../../base/index.ts';
 import type { Kubelet, Listeners, Probe, SupervisedEnd } from '../../facts/index.ts';
 import { quoteLine } from '../../../operations/etcd-log/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
+import { etcdContainerOf } from './container.ts';
 
 const containersOf = (pod: Mapping): Mapping[] => listOf(mappingOf(pod['spec'])['containers']).map(mappingOf);
 
-function etcdContainerOf(pod: Mapping): Mapping {
-  const containers = containersOf(pod);
-  return containers.find(({ name }) => name === 'etcd') ?? containers[0] ?? {};
-}
-
-export const containerNameOf = (pod: Mapping): string => textOf(etcdContainerOf(pod)['name']);
+export const containerNameOf = (pod: Mapping): string => etcdContainerOf(pod, '').name;
 
 /** @param place the manifest or the pod, for messages */
 export function limitsOf(pod: Mapping, place: string): Pick<Kubelet, 'memoryLimit' | 'probes'> {
-  const container = etcdContainerOf(pod);
+  const container = etcdContainerOf(pod, place).spec;
   const quantity = textOf(mappingOf(mappingOf(container['resources'])['limits'])['memory']);
   // To Kubernetes, the suffix `m` means thousandths of a byte.
   const bytes = /^[\d.]+m$/.test(quantity)
