@@ -39,6 +39,8 @@ export interface MemberDefinition {
   readonly configFile: string | undefined;
   /** The reasons why `settings` may be incomplete. */
   readonly gaps: readonly string[];
+  /** The parts of the definition that have another effect than their author can have meant. */
+  readonly warnings?: readonly string[] | undefined;
   /** Undefined if it is not known. */
   readonly dataDir: string | undefined;
   readonly walDir: string | undefined;
@@ -75,6 +77,7 @@ export interface Launch {
   readonly argFiles?: ReadonlyMap<string, string>;
   readonly env: Variables;
   readonly gaps?: readonly string[];
+  readonly warnings?: readonly string[];
   /** The working directory, if it is known. */
   readonly cwd?: string;
   readonly requiredFolder?: string | undefined;
@@ -147,6 +150,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     containerOnlyDirectories: ['data-dir', 'wal-dir']
       .flatMap((flag) => valueOf(read, flag) ?? [])
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
+    warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,
     env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),
     emptyVariables: [...env].flatMap(([variable, { value }]) => (value === '' ? variable : [])),

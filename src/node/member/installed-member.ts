@@ -1,10 +1,13 @@
 /** Finds the members that this node is set up to run, for commands that work while etcd is stopped. */
 import { resolve } from 'node:path';
-import { messageOf, type PrintedFlags } from '../../base/index.ts';
+import { attempt, messageOf, type PrintedFlags } from '../../base/index.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import { type MemberDefinition, settingOf } from '../definition/definition.ts';
 import { type Candidate, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
+import { withProcesses } from '../find/pairing.ts';
+import { processes } from '../find/processes.ts';
+import { differencesOf } from './differences.ts';
 import { stoppedPods } from '../supervisors/kubelet/find.ts';
 import { isDenied } from '../files/node-root.ts';
 
@@ -18,6 +21,8 @@ export interface InstalledMember {
   readonly name: string | undefined;
   /** The data directory, as this process sees it. */
   readonly dataDir: string;
+  /** A sentence, if etcd runs with another data or log directory than `definition` gives. */
+  readonly runsElsewhere: string | undefined;
   readonly unit: string | undefined;
   /** Whether the package may be installed only for its tools. A member that has lost its data looks the same. */
   readonly mayBeUnused: boolean;
@@ -37,8 +42,8 @@ export interface Installation {
 }
 
 /**
- * Reads only files, because a running process does not show how etcd will be started next. Never throws, because a
- * broken manifest or unit must not prevent a restore.
+ * The members come from files, because a running process does not show how etcd will be started next. A process only
+ * confirms the reading of these files. Never throws, because a broken manifest or unit must not prevent a restore.
  */
 export function findInstallation({ root, member }: Pick<Search, 'root' | 'member'>): Installation {
   const search = {
@@ -54,13 +59,15 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
   let members: InstalledMember[] = [];
   try {
     const all = withStoppedPods(candidatesOf(search), search.root);
+    const paired = attempt(() => withProcesses(all, processes(search.root), search.root)) ?? [];
+    const withProcess = (each: Candidate): Candidate => ({ ...each, running: paired[all.indexOf(each)]?.running });
     // `--local` needs no further flag for the main member, but other members have to be named.
     const named = (each: Candidate) => ({ ...connection, localMember: selectorOf(each, all) });
-    members = all.flatMap((each) => installed(each, search.root, named(each)) ?? []);
+    members = all.flatMap((each) => installed(withProcess(each), search.root, named(each)) ?? []);
     const chosen = choose(all, search);
     if (chosen?.error !== undefined) return { members, ...unknown(messageOf(chosen.error), isDenied(chosen.error)) };
     if (chosen === undefined) return { members, main: undefined };
-    const main = installed(chosen, search.root, connection);
+    const main = installed(withProcess(chosen), search.root, connection);
     if (main !== undefined) return { members: [main, ...members], main };
     const reason = chosen.usual ? "etcd's manifest was not found" : `${chosen.source} does not show it`;
     return { members, ...unknown(reason) };
@@ -88,7 +95,7 @@ function withStoppedPods(found: readonly Candidate[], root: string): Candidate[]
 }
 
 function installed(candidate: Candidate, root: string, connection: PrintedFlags): InstalledMember | undefined {
-  const { distribution, unit, manifestCopies = [], isFallback: mayBeUnused = false } = candidate;
+  const { distribution, running, unit, manifestCopies = [], isFallback: mayBeUnused = false } = candidate;
   const definition = candidate.nextStart;
   if (definition?.dataDir === undefined) return undefined;
   const isComplete = definition.gaps.length === 0;
@@ -101,6 +108,8 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
     definition,
     name,
     dataDir: definition.dataDir,
+    runsElsewhere:
+      running && differencesOf(running, definition).find(({ flag }) => /^(data|wal)-dir$/.test(flag))?.text,
     unit,
     mayBeUnused,
     manifestCopies,

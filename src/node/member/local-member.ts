@@ -101,6 +101,7 @@ export function findLocalMember(
     if (peerCaFile !== undefined) credentials?.files.check(peerCaFile);
     const warnings = [
       ...(candidate.warnings ?? []),
+      ...(nextStart?.warnings ?? []),
       ...(nextStartError === undefined ? [] : [`etcd runs, but its definition cannot be read: ${nextStartError}`]),
       ...differences.map(({ text }) => text),
       ...manifestCopies.map(

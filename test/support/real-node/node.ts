@@ -35,6 +35,11 @@ export class RealNode {
     this.#options = options;
   }
 
+  /** The folder in which the host sees the node's files. */
+  get root(): string {
+    return `/proc/${this.#systemdPid}/root`;
+  }
+
   /** Returns when etcd is running. Call `remove` afterwards, even if this fails. */
   async boot(): Promise<void> {
     this.#systemdPid = await this.#startSystemd();

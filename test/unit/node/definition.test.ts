@@ -139,6 +139,47 @@ ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\"${'$'}{ETCD_N
   });
 });
 
+describe('an environment file that a unit names', () => {
+  function readByUnit(content: string | Buffer, systemd = 252, prefix = '-') {
+    const root = new NodeRoot({ '/env': content });
+    if (systemd > 0) root.put(`/usr/lib/x86_64-linux-gnu/systemd/libsystemd-shared-${systemd}.so`);
+    const unit = `[Service]\nEnvironmentFile=${prefix}/env\nExecStart=/usr/bin/etcd`;
+    return readDefinition(root.put('/etcd.service', unit), root.path);
+  }
+
+  it.each([
+    ['ETCD_A="a" # fast disk \n', ['ETCD_A=a# fast disk']],
+    ["ETCD_A='a' \"b\" c 'd'\r\nETCD_B = b # c", ["ETCD_A=abc 'd'", 'ETCD_B=b # c']],
+    ['ETCD_A="\\a\\"\\$"\nETCD_B=b\\\n c\\  ', ['ETCD_A=\\a"$', 'ETCD_B=b c ']],
+    [Buffer.from('# f\u00fcr\nETCD_A=a', 'latin1'), ['ETCD_A=a']],
+  ])('the environment file %j gives the values that systemd gives', (content, expected) => {
+    const definition = readByUnit(content);
+    expect([written(definition), definition.warnings]).toEqual([expected, []]);
+  });
+
+  it.each([
+    ['\ufeffETCD_A=a\nETCD_B=b', ['ETCD_B=b'], 'begins with a byte order mark'],
+    ['ETCD_A="a\nETCD_B=b', ['ETCD_A=a\nETCD_B=b'], 'has an unclosed quote'],
+    [Buffer.from('ETCD_A=a\nETCD_B=f\u00fcr', 'latin1'), [], 'is not UTF-8 text'],
+    [Buffer.from('\ufeffETCD_A=a', 'utf16le'), [], 'is not UTF-8 text'],
+  ])('settings that systemd loses are lost with a warning (%#)', (content, expected, warning) => {
+    const definition = readByUnit(content);
+    expect([written(definition), definition.warnings]).toEqual([expected, [expect.stringContaining(warning)]]);
+  });
+
+  it('a required environment file that systemd refuses is an error', () => {
+    expect(() => readByUnit(Buffer.from('ETCD_A=\u00fc', 'latin1'), 252, '')).toThrow('is not UTF-8 text');
+  });
+
+  it.each([
+    ['252', ['ETCD_A=a', 'ETCD_B=1']],
+    ['254', ['ETCD_A=a', 'ETCD_B=2']],
+    ['of an unknown version', ['ETCD_A=a', 'ETCD_B=undefined']],
+  ])('a backslash after a comment is read as systemd %s reads it', (version, expected) => {
+    expect(written(readByUnit('ETCD_A=a\nETCD_B=1\n# old \\\nETCD_B=2\n', Number(version)))).toEqual(expected);
+  });
+});
+
 describe('an environment file', () => {
   const text = `# it's a comment\nETCD_A=a#b \n; ETCD_B=1\n export ETCD_C = 'c d' \nETCD_D="x,\\\ny"\nETCD_E=\nETCD_F=$(reboot)\n`;
 

@@ -73,6 +73,8 @@ The restore prints where it keeps the old data: delete that data when the cluste
 
 /** Says whose name and directories the commands have. */
 function origin(tool: string, installation: Installation | undefined): string {
+  if (installation?.main?.runsElsewhere !== undefined)
+    return `Warning: ${installation.main.runsElsewhere}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
   if (installation?.main !== undefined)
     return "The commands below are for this node's member. Run this help on each host to get its commands.";
   const placeholders = "Replace NAME and DATA-DIR with the member's --name and with its data directory on the host.";

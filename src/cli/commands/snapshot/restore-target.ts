@@ -55,8 +55,8 @@ export function placementOf({ members, main }: Installation, target: Target, com
   const hasOtherName = name !== undefined && target.name !== undefined && name !== target.name;
   const isUnrelated = reader === undefined && !isNear && hasOtherName;
 
-  const volume = volumeMismatch(member);
-  if (volume !== undefined) return { member, mismatch: volume, isUnrelated };
+  const doubt = volumeMismatch(member) ?? processMismatch(member);
+  if (doubt !== undefined) return { member, mismatch: doubt, isUnrelated };
   const message = reader === undefined ? dataMismatch(member, target) : logMismatch(member, target);
   if (message === undefined) return { member, mismatch: undefined, isUnrelated };
   const { title, restore } = recordOf(member.distribution);
@@ -94,6 +94,14 @@ function volumeMismatch({ definition }: InstalledMember): Mismatch | undefined {
   if (directory === undefined) return undefined;
   const change = `in ${definition.source}, mount a hostPath volume at ${directory}`;
   const message = `this node's etcd would not read the restored data: its pod has no hostPath volume for ${directory}`;
+  return { message, hint: change, change };
+}
+
+/** Either the definition was edited since etcd started, or it does not mean what it seems to mean. */
+function processMismatch({ runsElsewhere }: InstalledMember): Mismatch | undefined {
+  if (runsElsewhere === undefined) return undefined;
+  const change = "correct that file, so that it names the directory that etcd's process uses";
+  const message = `cannot tell which directory this node's etcd will read: ${runsElsewhere}`;
   return { message, hint: change, change };
 }
 

@@ -31,7 +31,9 @@ export function readContainers(manifest: Mapping, file: string, fields: Mapping 
     .map((spec) => {
       const env: Variables = new Map();
       for (const { name, value, valueFrom } of listOf(spec['env']).map(mappingOf)) {
-        const text = valueFrom ? fieldOf(fields, valueFrom) || unknown(textOf(name)) : expanded(textOf(value), env, file);
+        const text = valueFrom
+          ? fieldOf(fields, valueFrom) || unknown(textOf(name))
+          : expanded(textOf(value), env, file);
         env.set(textOf(name), { value: text, file });
       }
       const words = [...listOf(spec['command']), ...listOf(spec['args'])];

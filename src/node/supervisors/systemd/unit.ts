@@ -1,12 +1,13 @@
 import { hostname } from 'node:os';
 import { basename, posix } from 'node:path';
+import { TextError } from '../../../base/index.ts';
 import { splitAssignment, unknown, unknownIn } from '../../../shell/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
 import { userNamed } from '../../files/users.ts';
 import { findEtcd } from '../../definition/command-line.ts';
 import type { Launch, Variables } from '../../definition/definition.ts';
-import { parseEnvironmentFile } from './environment-file.ts';
+import { readEnvironmentFile } from './environment-file.ts';
 
 /** The folders in which systemd looks for units, in order of precedence. */
 export const unitFolders = [
@@ -44,6 +45,7 @@ export function unitLaunch(
     }
   }
   const gaps: string[] = [];
+  const warnings: string[] = [];
   for (const { value, file: unit } of directives.get('EnvironmentFile') ?? []) {
     const pattern = value.replace(/^-/, '');
     const isKnown = unknownIn(pattern) === undefined;
@@ -51,7 +53,11 @@ export function unitLaunch(
     for (const path of isKnown ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
       if (value.startsWith('-') && !exists(path)) continue;
       environmentFiles.push(path);
-      for (const variable of parseEnvironmentFile(ofUnit.readLines(path), path, false)) env.set(...variable);
+      const read = readEnvironmentFile(ofUnit.read(path), path, root);
+      if (read === undefined && !value.startsWith('-'))
+        throw new TextError(`read ${path}: systemd refuses this file, because it is not UTF-8 text`);
+      warnings.push(...(read?.warnings ?? [`systemd ignores ${path}, because it is not UTF-8 text`]));
+      for (const variable of read?.env ?? []) env.set(...variable);
     }
   }
 
@@ -75,6 +81,7 @@ export function unitLaunch(
     files: ofUnit.withDefinitionFiles(...environmentFiles),
     ...(call ?? { args: [], env }),
     gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
+    warnings,
     argFiles,
     cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
     requiredFolder: requiredFolder(directives),

@@ -55,6 +55,20 @@ describe('a restore on a node', () => {
     expect(existsSync(root.at(read))).toBe(true);
   });
 
+  it.each([
+    ['data directory', ['--data-dir=/elsewhere'], 1],
+    ['log directory', ['--data-dir=/data', '--wal-dir=/wal'], 1],
+    ['snapshot count', ['--data-dir=/data', '--snapshot-count=5'], 0],
+  ])('if the running etcd has another %s than its unit (%j), restore --as exits with %i', async (_, flags, code) => {
+    const { root, restore, run } = nodeWith(unit('--data-dir=/data'));
+    root.process(7, ['etcd', '--name=m', ...flags]);
+    root.put('/proc/7/cgroup', '0::/system.slice/etcd.service\n');
+    const restored = await restore('/data', '--as=m');
+    expect([restored.code, existsSync(root.at('/data'))]).toEqual([code, code === 0]);
+    expect(restored.err.includes('cannot tell which directory')).toBe(code === 1);
+    expect((await run(['help', 'recovery'])).out.includes('Warning: etcd runs with')).toBe(code === 1);
+  });
+
   it('restore --as refuses a --wal-dir that etcd does not have', async () => {
     const { root, restore } = nodeWith(unit('--data-dir=/data'));
     const { code, err } = await restore('/data', '--as=m', `--wal-dir=${root.at('/wal')}`);

@@ -23,6 +23,33 @@ const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   });
 };
 
+describe("a pod's settings", () => {
+  const podWith = (container: JsonObject, volumes: JsonObject[] = []): Pod =>
+    readPod({ metadata: { name: 'p' }, spec: { containers: [{ name: 'main', ...container }], volumes } });
+
+  it.each([
+    ['the last of a repeated flag', ['etcd', '--name=a', '--name=b'], 'b'],
+    ['a flag with one dash', ['etcd', '-name=b'], 'b'],
+    ['a flag that overrides a variable', ['etcd', '--name', 'b'], 'b'],
+    ['the variable, if only a longer flag is given', ['etcd', '--name-x=b'], 'v'],
+    ["etcd's flag, and not the flag of another command", ['sh', '-c', 'wait-for --name=a; exec etcd --name=b'], 'b'],
+    ['a value with an unknown part', ['sh', '-c', 'exec etcd --name=m-$(hostname)'], 'm-$'],
+    ['a flag behind an unknown program', ['/start.sh', '--name=b'], 'b'],
+  ])('--kube-pod reads %s', (_, command, name) => {
+    expect(podWith({ command, env: [{ name: 'ETCD_NAME', value: 'v' }] }).setting('name')).toBe(name);
+  });
+
+  it("a file's path on the node includes the mount's subPath", () => {
+    const volumeMounts = [
+      { name: 'pki', mountPath: '/certs', subPath: 'etcd' },
+      { name: 'secret', mountPath: '/certs/own' },
+    ];
+    const mounted = podWith({ command: ['etcd'], volumeMounts }, [{ name: 'pki', hostPath: { path: '/etc/pki' } }]);
+    expect(mounted.hostPath('/certs/ca.crt')).toBe('/etc/pki/etcd/ca.crt');
+    expect(mounted.hostPath('/certs/own/ca.crt')).toBeUndefined();
+  });
+});
+
 describe('members and pods', () => {
   const named = pod('a', '127.0.2.1', { nodeName: 'node-a' });
   const pods = { named, all: [pod('b', '127.0.2.2', { nodeName: 'node-b', hostNetwork: true }), named] };
