@@ -137,6 +137,8 @@ const otherEntries = [
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/node/supervisors/kubelet/container\\.ts$',
+  // `import` reads the YAML and JSON files of a test cluster, without loading the server.
+  '^src/embed/data/yaml-values\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.

@@ -27,6 +27,7 @@ export const inputLimits = {
   logEnd: { name: 'the end of a log', maxBytes: 4 * MIB },
   exportHeader: { name: 'the first line', maxBytes: MIB },
   exportLine: { name: 'the line', maxBytes: 32 * MIB },
+  dumpHeader: { name: 'the text around the keys', maxBytes: MIB },
   export: { name: 'the export', maxBytes: 64 * GIB },
   unpacked: { name: 'the unpacked content', maxBytes: 64 * GIB },
   log: { name: 'the log', maxBytes: 4 * GIB },

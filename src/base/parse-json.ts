@@ -24,6 +24,19 @@ export function parseJson(text: string): JsonValue {
   return value;
 }
 
+/**
+ * Returns the offset after the closing quote of the string that opens at `start`, or `start` if it is not closed. A
+ * regular expression would need stack space for each escape, and fail on Node for a few million escapes.
+ */
+function stringEnd(text: string, start: number): number {
+  for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
+    let backslashes = 0;
+    while (text[end - 1 - backslashes] === '\\') backslashes++;
+    if (backslashes % 2 === 0) return end + 1;
+  }
+  return start;
+}
+
 class JsonParser {
   readonly #text: string;
   #at = 0;
@@ -74,11 +87,10 @@ class JsonParser {
 
   #string(ifAbsent: string): string {
     const start = this.#at;
-    // This pattern never backtracks: it matches plain text, then escapes, each followed by plain text.
-    const literal = this.#take(/"[^"\\]*(?:\\.[^"\\]*)*"/sy);
-    if (literal === undefined && this.#text[start] !== '"') throw this.#fault(ifAbsent);
+    if (this.#text[start] !== '"') throw this.#fault(ifAbsent);
+    this.#at = stringEnd(this.#text, start);
     try {
-      return String(JSON.parse(literal ?? ''));
+      return String(JSON.parse(this.#text.slice(start, this.#at)));
     } catch {
       this.#at = start;
       throw this.#fault('the string is not closed or has a bad character');

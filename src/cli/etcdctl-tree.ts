@@ -14,7 +14,7 @@ const kv = inGroup('kv', [
   leaf('del', 'Delete a key or a range of keys [key, range_end)', () => import('./commands/del/del.ts')),
   leaf('export', 'Write keys to a file that import reads', () => import('./commands/export/export.ts')),
   leaf('get', 'Read a key or a range of keys', () => import('./commands/get/get.ts')),
-  leaf('import', 'Write the keys from an export file to the cluster', () => import('./commands/import.ts')),
+  leaf('import', 'Write keys from an export, a JSON dump or YAML to the cluster', () => import('./commands/import.ts')),
   parent('lease', 'Manage leases, which delete their keys when they expire', [
     leaf('grant', 'Create a lease', () => import('./commands/lease/grant.ts')),
     leaf('keep-alive', 'Renew a lease until interrupted', () => import('./commands/lease/keep-alive.ts')),

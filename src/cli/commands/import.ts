@@ -1,10 +1,13 @@
+import { printable } from '../../base/index.ts';
 import { Spool } from '../../base/spool.ts';
+import { createInspector } from '../../operations/cluster/index.ts';
 import {
   applyImport,
+  checkImport,
   type ImportOptions,
   type ImportReport,
   planImport,
-  readExport,
+  readInput,
 } from '../../operations/transfer/index.ts';
 import { factTable, type Report } from '../printers/report.ts';
 import { structOf } from '../printers/shapes/struct.ts';
@@ -16,12 +19,14 @@ import { chunksOf } from '../process/pipes.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
+import { orInterrupted } from '../command-parts/interruptible.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 
 /** How much of an export is held in memory if the temporary file cannot be written. */
 const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
 
 const policies = ['fail', 'skip', 'replace'] as const;
+const leasePolicies = ['fail', 'skip', 'permanent'] as const;
 
 interface Options extends ImportOptions {
   /** `-` for stdin. */
@@ -40,13 +45,17 @@ async function run(context: Context, options: Options): Promise<void> {
   await importWith(context, spool, options).finally(() => spool.close());
 }
 
+/** Reads the same files as the option `data` of a test cluster. */
+const parseMapping = async (text: string) => (await import('../../embed/data/yaml-values.ts')).yamlValues(text);
+
 async function importWith(context: Context, spool: Spool, options: Options): Promise<void> {
   const source = options.path === '-' ? context.io.stdin : chunksOf(options.path);
-  const input = readExport(source, context.settings.client.maxRequestBytes);
+  const input = readInput(source, { maxRequestBytes: context.settings.client.maxRequestBytes, parseMapping });
   const bars = { comparing: progressBar(context.io, 'comparing'), writing: progressBar(context.io, 'writing') };
-  let written: string | undefined;
+  let written = '0';
   const dependencies = {
     access: writingAccess(context),
+    inspector: createInspector(context.settings.client),
     spool,
     onWarning: (text: string) => context.note(`Warning: ${text}`),
     onProgress: (step: keyof typeof bars, done: number, total: number) => {
@@ -55,20 +64,29 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     },
   };
   const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
-  try {
-    if (!options.dryRun) await applyImport(dependencies, plan).finally(() => bars.writing.clear());
-  } catch (error) {
-    if (written !== undefined)
-      context.note(`${written} keys were imported; to continue, run the same command with --resume`);
-    throw error;
+  const report = importReport(plan.report, plan.leftOut, options.dryRun);
+  if (options.dryRun) {
+    for (const { from, to } of plan.examples) context.note(`${printable(from)} becomes ${printable(to)}`);
+    context.print.report(report);
   }
-  context.print.report(importReport(plan.report, options.dryRun));
-  if (plan.refusal !== undefined) throw plan.refusal;
+  await checkImport(dependencies, plan);
+  if (!options.dryRun) {
+    // Until here, a signal may end the process at once, because nothing has been written.
+    const signal = context.io.interrupts();
+    try {
+      await orInterrupted(signal, () => applyImport(dependencies, plan, signal)).finally(() => bars.writing.clear());
+    } catch (error) {
+      context.note(`${written} keys were imported; to continue, run the same command with --resume`);
+      throw error;
+    }
+    context.print.report(report);
+  }
+  if (plan.incompleteness !== undefined) throw plan.incompleteness;
 }
 
-function importReport({ added, replaced, equal, skipped }: ImportReport, isDryRun: boolean): Report {
-  const counts = { added, replaced, equal, skipped };
-  const more = skipped > 0 ? `, ${skipped} skipped` : '';
+function importReport({ added, replaced, equal, skipped }: ImportReport, leftOut: number, isDryRun: boolean): Report {
+  const counts = { added, replaced, equal, skipped, ...(leftOut > 0 && { left_out: leftOut }) };
+  const more = (skipped > 0 ? `, ${skipped} skipped` : '') + (leftOut > 0 ? `, ${leftOut} left out` : '');
   const words = isDryRun
     ? `${added} to add, ${replaced} to replace, ${equal} equal${more}; nothing was written (--dry-run)`
     : `${added} added, ${replaced} replaced, ${equal} equal${more}`;
@@ -81,8 +99,9 @@ function importReport({ added, replaced, equal, skipped }: ImportReport, isDryRu
 
 export const command = defineCommand({
   usage: '[options] [file]',
-  long: `Write the keys of an export, from a file or stdin, to the cluster. The whole export is checked and compared with the cluster before
-anything is written, and no concurrent change by another client is lost.`,
+  long: `Write keys from a file or stdin to the cluster: the output of export or of get --prefix -w json, or YAML or JSON that maps keys
+to values. The whole input is checked and compared with the cluster before anything is written, and no concurrent change by
+another client is lost.`,
   examples: [
     'etcdctl import keys.jsonl',
     'etcdctl import keys.jsonl --if-exists=replace --dry-run',
@@ -92,6 +111,12 @@ anything is written, and no concurrent change by another client is lost.`,
     fromPrefix: string('', 'import only the keys with this prefix'),
     toPrefix: string('', 'replace --from-prefix with this prefix (default: keep the prefix)'),
     ifExists: string('fail', 'what to do if keys exist: fail, skip or replace', { values: policies }),
+    expiredLeases: string(
+      'fail',
+      'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
+      { values: leasePolicies },
+    ),
+    includeLocks: bool(false, 'also import the keys of locks and elections that the input names with their lease'),
     dryRun: bool(false, 'print how many keys are new (+), different (~) or equal (=), and write nothing'),
     resume: bool(false, 'continue an interrupted import: skip keys that already have the same value'),
   },
@@ -102,11 +127,15 @@ anything is written, and no concurrent change by another client is lost.`,
     if (more.length > 0) throw badArgs('import takes one file as argument, or reads stdin');
     const ifExists = policies.find((name) => name === flags.ifExists);
     if (ifExists === undefined) throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
+    const expiredLeases = leasePolicies.find((name) => name === flags.expiredLeases);
+    if (expiredLeases === undefined) throw badArgs('--expired-leases must be fail, skip or permanent');
     return {
       path,
       fromPrefix: keyBytes(flags.fromPrefix),
       toPrefix: keyBytes(given.has('toPrefix') ? flags.toPrefix : flags.fromPrefix),
       ifExists,
+      expiredLeases,
+      includeLocks: flags.includeLocks,
       dryRun: flags.dryRun,
       resume: flags.resume,
     };

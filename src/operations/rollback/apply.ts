@@ -6,12 +6,22 @@ import { StatusCode } from '../../protocol/grpc/index.ts';
 import { requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
-import { checkWritable, ConflictError, readKeys, writeGuarded } from '../transfer/index.ts';
+import {
+  checkWritable,
+  ConflictError,
+  readKeys,
+  writeGuarded,
+  checkSpace,
+  expiredLeases,
+  isNoSpace,
+  NoSpaceError,
+  type Space,
+  totalCost,
+} from '../transfer/index.ts';
 import { type Change, changePacking, isDone, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
-import { expiredLeases, withoutExpired } from './leases.ts';
+import { withoutExpired } from './leases.ts';
 import { findWrite } from './lost-response.ts';
 import type { RollbackPlan } from './plan.ts';
-import { checkSpace, isNoSpace, NoSpaceError, type Space, totalCost } from './space.ts';
 import { protectVolumes } from './volumes.ts';
 
 export interface RollbackResult {

@@ -7,6 +7,6 @@ export { applyRollback, checkRollback, type RollbackResult } from './apply.ts';
 export { type Change, changeKind } from './changes.ts';
 export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
 export { formatRevisions, joinRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
-export { checkSpace, isNoSpace, NoSpaceError } from './space.ts';
+export { checkSpace, isNoSpace, NoSpaceError } from '../transfer/index.ts';
 export type { Past, RollbackTarget } from './targets.ts';
 export { type DeletedObject, type Deletions, TerminatingError } from './terminating.ts';

@@ -4,7 +4,7 @@ import { failedWith } from '../../client/index.ts';
 /** etcd's default for `--max-txn-ops`. */
 export const MAX_TXN_OPS = 128;
 /** Below etcd's default for `--max-request-bytes`, which is 1.5 MiB. */
-const MAX_TXN_BYTES = 1_000_000;
+export const MAX_TXN_BYTES = 1_000_000;
 
 interface Batching<Item> {
   /** The approximate bytes of an item in a request. */

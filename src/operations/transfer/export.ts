@@ -56,7 +56,8 @@ async function writeKeys(
   const read = await readPages(reader.range, { ...range, revision });
   const ttls = new LeaseTtls((ID) => reader.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds)));
   // If a key's lease expired during the export, give the key a short TTL so that it does not live forever. If the user
-  // asked for a revision, the key gets no TTL, because users export old revisions to recover expired keys.
+  // asked for a revision, the key gets no TTL, because users export old revisions to recover expired keys. The line
+  // then has the ID of the lease, so that `import` does not make the key permanent by accident.
   const ttlOf: TtlOf = (lease) =>
     lease === 0n ? undefined : (ttls.of(lease) ?? (revision > 0n ? undefined : EXPIRED_TTL));
   const clusterId = read.header?.cluster_id ?? 0n;

@@ -2,16 +2,19 @@
  * The format of `export`: JSON Lines, one line per key between a line that names the format and one with the number of
  * keys, so that a file that was cut short is recognised.
  *
- *     {"etcdctl":1,"cluster_id":"cdf818194e3a8c32","revision":842,"keys":2}
+ *     {"etcdctl":1,"cluster_id":"cdf818194e3a8c32","revision":842,"keys":3}
  *     {"key":"/app/name","value":"shop"}
  *     {"key":"/app/lock","value64":"/wA=","ttl":30}
- *     {"end":2}
+ *     {"key":"/app/node","value":"up","lease":"694d77aa9e38260f"}
+ *     {"end":3}
  *
  * `key64` and `value64` are base64, for bytes that are not UTF-8. All other text is ASCII with JSON's escapes, because
- * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds.
+ * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds. If that lease
+ * was already gone, the line has its ID in `lease` instead.
  */
 import { isUtf8 } from 'node:buffer';
 import { type JsonObject, type JsonValue, parseJson, TextError } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
 
@@ -32,7 +35,15 @@ export interface Entry {
   readonly value: Uint8Array;
   /** The time to live of the key's lease in seconds; undefined without a lease. */
   readonly ttl: bigint | undefined;
+  /** The ID of the key's lease, if its time to live is not known. */
+  readonly lease?: bigint | undefined;
 }
+
+export const READABLE_INPUTS =
+  'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values';
+
+export const invalidInput = (message: string, hint: string): OperationError =>
+  new OperationError('invalid-export', message, { details: [`hint: ${hint}`, 'nothing was imported'] });
 
 export const headerLine = ({ clusterId, revision, keys, isDecoded = false }: ExportHeader): string =>
   `{"etcdctl":${FORMAT_VERSION},"cluster_id":"${clusterId.toString(16)}","revision":${revision},"keys":${keys}${isDecoded ? ',"decoded":true' : ''}}\n`;
@@ -56,12 +67,16 @@ export function* entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Generator<Uint8
     page ??= Buffer.from(pair.bytes.buffer, pair.bytes.byteOffset, pair.bytes.length);
     const key = bytesField(page, pair.keyStart, pair.keyEnd);
     const value = bytesField(page, pair.valueStart, pair.valueEnd);
-    const ttl = pair.hasLease ? ttlOf(pair.lease) : undefined;
-    lines += `{"key${key},"value${value}${ttl === undefined ? '' : `,"ttl":${ttl}`}}\n`;
+    lines += `{"key${key},"value${value}${pair.hasLease ? leaseField(pair.lease, ttlOf) : ''}}\n`;
     if (lines.length < CHUNK_CHARACTERS && index < kvs.length - 1) continue;
     yield Buffer.from(lines, 'latin1');
     lines = '';
   }
+}
+
+function leaseField(lease: bigint, ttlOf: TtlOf): string {
+  const ttl = ttlOf(lease);
+  return ttl === undefined ? `,"lease":"${BigInt.asUintN(64, lease).toString(16)}"` : `,"ttl":${ttl}`;
 }
 
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;
@@ -82,11 +97,9 @@ export const escapeNonAscii = (json: string): string =>
 
 /** @throws TextError if the first line of a file is not the header of an export that can be imported */
 export function checkHeader(text: string): void {
-  if (text === '{' || text.startsWith('[')) {
-    throw new TextError('each line must be one JSON object, as in the output of jq -c');
-  }
+  if (text === '{') throw new TextError('each line must be one JSON object, as in the output of jq -c');
+  if (text.startsWith('[') || text.startsWith('- ')) throw new TextError('it is a list');
   const fields = objectOf(text);
-  if (fields !== undefined && 'header' in fields) throw new TextError('it is the output of get, not of export');
   const version = fields?.['etcdctl'];
   if (typeof version !== 'bigint' && typeof version !== 'number') {
     throw new TextError('it does not begin with the first line of an export, {"etcdctl":1,…}');
@@ -114,7 +127,7 @@ function objectOf(text: string): JsonObject | undefined {
 export function parseLine(text: string): Entry | bigint {
   const fields = parseUsualLine(text) ?? parseJson(text);
   if (!isObject(fields)) throw new TextError('it is not an object');
-  const { end, ttl } = fields;
+  const { end, ttl, lease } = fields;
   if (typeof end === 'bigint') return end;
   const unknown = Object.keys(fields).find((name) => !FIELDS.has(name));
   if (unknown !== undefined) throw new TextError(`it has an unknown field ${JSON.stringify(unknown)}`);
@@ -122,10 +135,17 @@ export function parseLine(text: string): Entry | bigint {
     throw new TextError('ttl is not a number of seconds');
   const key = bytesOf(fields, 'key', 'key64');
   if (key.length === 0) throw new TextError('the key is empty');
-  return { key, value: bytesOf(fields, 'value', 'value64'), ttl };
+  return { key, value: bytesOf(fields, 'value', 'value64'), ttl, lease: leaseOf(lease, ttl) };
 }
 
-const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'end']);
+function leaseOf(lease: JsonValue | undefined, ttl: bigint | undefined): bigint | undefined {
+  if (lease === undefined) return undefined;
+  if (ttl !== undefined) throw new TextError('it has both ttl and lease');
+  if (typeof lease !== 'string' || !/^[\da-f]{1,16}$/.test(lease)) throw new TextError('lease is not an ID in hex');
+  return BigInt.asIntN(64, BigInt(`0x${lease}`)) || undefined;
+}
+
+const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'lease', 'end']);
 const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const USUAL_LINE = new RegExp(String.raw`^\{"key(?:64)?":${STRING},"value(?:64)?":${STRING}\}$`);
 
@@ -137,7 +157,7 @@ function parseUsualLine(text: string): JsonValue | undefined {
   try {
     return USUAL_LINE.test(text) ? JSON.parse(text) : undefined;
   } catch {
-    // `parseJson` says what is wrong.
+    // `parseJson` says what is wrong, and can read a line that has too many escapes for a regular expression.
     return undefined;
   }
 }
@@ -146,13 +166,17 @@ function bytesOf(fields: JsonObject, name: string, name64: string): Uint8Array {
   const text = fields[name];
   const base64 = fields[name64];
   if ((text === undefined) === (base64 === undefined)) throw new TextError(`it needs either ${name} or ${name64}`);
+  if (text === undefined) return fromBase64(base64, name64);
   if (typeof text === 'string' && !/\p{Surrogate}/u.test(text)) return Buffer.from(text);
-  if (typeof base64 === 'string') {
-    const bytes = Buffer.from(base64, 'base64');
-    if (bytes.toString('base64') === base64) return bytes;
-  }
-  throw new TextError(text === undefined ? `${name64} is not base64` : `${name} is not text`);
+  throw new TextError(`${name} is not text`);
 }
 
-const isObject = (value: JsonValue): value is JsonObject =>
+/** @throws TextError */
+export function fromBase64(value: JsonValue | undefined, name: string): Uint8Array {
+  const bytes = typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
+  if (bytes === undefined || bytes.toString('base64') !== value) throw new TextError(`${name} is not base64`);
+  return bytes;
+}
+
+export const isObject = (value: JsonValue): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

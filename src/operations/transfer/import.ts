@@ -1,24 +1,35 @@
-import { compareBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { assert, compareBytes, etcdctl, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import type { Client } from '../../client/index.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { connectToCurrent } from '../keys/index.ts';
 import { MAX_TXN_OPS } from './batches.ts';
 import type { Entry } from './format.ts';
+import {
+  isKubernetesObject,
+  kubernetesWarning,
+  lockWarning,
+  looksLikeLock,
+  type Renamed,
+  slashWarning,
+} from './import-warnings.ts';
+import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
+import { checkSpace, NoSpaceError, type SpaceDependencies } from './space.ts';
 import { checkManyPuts, checkWritable, type GuardedChange, writeGuarded } from './write.ts';
 
-interface ImportDependencies {
-  readonly access: ClusterAccess;
-  /** Holds the keys of the export until they are written. */
+const MAX_EXAMPLES = 3;
+
+interface ImportDependencies extends SpaceDependencies {
+  /** Holds the keys of the input until they are written. */
   readonly spool: Spool;
   readonly onWarning: (text: string) => void;
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
 
-export interface ImportOptions {
+export interface ImportOptions extends LeaseOptions {
   readonly fromPrefix: Uint8Array;
   readonly toPrefix: Uint8Array;
   readonly ifExists: 'fail' | 'skip' | 'replace';
@@ -37,20 +48,31 @@ export interface ImportReport {
 
 interface ImportPlan {
   readonly report: ImportReport;
+  /** The number of keys that are not imported because they belong to a lock, or because their lease is gone. */
+  readonly leftOut: number;
+  /** The first few keys whose prefix is replaced. */
+  readonly examples: readonly Renamed[];
   /** Why the plan cannot be applied. */
   readonly refusal: OperationError | undefined;
+  /** Set if the import has to fail after it has written the other keys. */
+  readonly incompleteness: OperationError | undefined;
   readonly client: Client;
-  readonly changes: () => Iterable<GuardedChange>;
+  readonly changes: List<GuardedChange>;
 }
 
-/** A TTL of 0 encodes "no lease", because no real lease has that TTL. */
+/** A TTL or a lease ID of 0 encodes "none", because no real lease has either. */
 const entryPacking: Packing<Entry> = {
-  pack: ({ key, value, ttl = 0n }) => ({ bytes: [key, value], numbers: [ttl] }),
-  unpack: (fields) => ({ key: fields.bytes(), value: fields.bytes(), ttl: fields.number() || undefined }),
+  pack: ({ key, value, ttl = 0n, lease = 0n }) => ({ bytes: [key, value], numbers: [ttl, lease] }),
+  unpack: (fields) => ({
+    key: fields.bytes(),
+    value: fields.bytes(),
+    ttl: fields.number() || undefined,
+    lease: fields.number() || undefined,
+  }),
 };
 
 /**
- * Checks a whole export and compares it with the store. Changes nothing.
+ * Checks the whole input and compares it with the store. Changes nothing.
  * @throws OperationError `invalid-export`, `invalid-prefix`
  */
 export async function planImport(
@@ -58,82 +80,124 @@ export async function planImport(
   input: AsyncIterable<readonly Entry[]>,
   options: ImportOptions,
 ): Promise<ImportPlan> {
+  const { all, hasLocks, hasLeaseIds, hasObjects } = await collect(input, spool, options);
+  const [first = prefixRange(options.toPrefix)] = all;
+  const client = await connectToCurrent(access, first.key, onWarning);
+  const bounds = () => access.freshBounds();
+  const { entries, expired, warnings } = hasLeaseIds
+    ? await guardLeases({ client, bounds }, all, options)
+    : { entries: all, expired: 0, warnings: [] };
+  const findings = await preview(client, bounds, entries, (done) => onProgress('comparing', done, entries.length));
+  const report = reportOf(findings, options);
+  const changes = changesOf(entries, findings, options);
+  const refusal = refusalOf(report, options);
+  const examples = examplesOf(entries, options);
+  const doubts = [
+    slashWarning({ from: options.fromPrefix, to: options.toPrefix }, examples[0]),
+    ...warnings,
+    refusal === undefined && hasLocks ? lockWarning(changes) : undefined,
+    refusal === undefined && hasObjects ? kubernetesWarning(changes) : undefined,
+  ];
+  for (const doubt of doubts) if (doubt !== undefined) onWarning(doubt);
+  const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
+  return { report, leftOut: all.length - entries.length, examples, refusal, incompleteness, client, changes };
+}
+
+/** Stores the keys under their new names, and notes which checks they need. */
+async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, options: ImportOptions) {
   // The keys are needed several times, and parsing the text costs more than all other steps together.
   const parsed = new SpooledList(entryPacking, spool);
-  let hasLocks = false;
+  const found = { hasLocks: false, hasLeaseIds: false, hasObjects: false };
   const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
   for await (const batch of input) {
     for (const entry of hasPrefixes ? renamed(batch, options) : batch) {
-      hasLocks ||= looksLikeLock(entry);
+      found.hasLocks ||= looksLikeLock(entry);
+      found.hasLeaseIds ||= entry.lease !== undefined;
+      found.hasObjects ||= isKubernetesObject(entry);
       parsed.push(entry);
     }
   }
-  const entries = parsed.items();
-  requireUniqueKeys(entries);
-  const total = entries.length;
-  if (total === 0 && options.fromPrefix.length > 0) {
+  const all = parsed.items();
+  requireUniqueKeys(all);
+  if (all.length === 0 && options.fromPrefix.length > 0) {
     throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
   }
-  const [first = prefixRange(options.toPrefix)] = entries;
-  const client = await connectToCurrent(access, first.key, onWarning);
-  const findings = await preview(
-    client,
-    () => access.freshBounds(),
-    entries,
-    (done) => onProgress('comparing', done, total),
-  );
-  const report = reportOf(findings, options);
-  function* changes(): Generator<GuardedChange & Entry, undefined> {
-    let at = 0;
-    for (const { key, value, ttl } of entries) {
-      const finding = findings[at++];
-      const isWritten = finding?.kind === 'new' || (finding?.kind === 'differs' && options.ifExists !== 'skip');
-      if (isWritten) yield { key, value, ttl, modRevision: finding.modRevision, lease: finding.lease };
-    }
-  }
-  const refusal = refusalOf(report, options);
-  const warning = refusal === undefined && hasLocks ? lockWarning(changes()) : undefined;
-  if (warning !== undefined) onWarning(warning);
-  return { report, refusal, client, changes };
+  return { all, ...found };
+}
+
+function changesOf(
+  entries: List<Entry>,
+  findings: readonly Finding[],
+  { ifExists }: ImportOptions,
+): List<GuardedChange & Entry> {
+  const isWritten = (at: number): boolean =>
+    findings[at]?.kind === 'new' || (findings[at]?.kind === 'differs' && ifExists !== 'skip');
+  return new List((at) => at, entries.length).filter(isWritten).map((at) => {
+    const [entry, finding] = [entries.at(at), findings[at]];
+    assert(entry !== undefined && finding !== undefined && finding.kind !== 'equal', 'the key is written');
+    const { key, value, ttl, lease = finding.lease } = entry;
+    return { key, value, ttl, modRevision: finding.modRevision, lease };
+  });
+}
+
+function examplesOf(entries: List<Entry>, { fromPrefix, toPrefix }: ImportOptions): Renamed[] {
+  if (compareBytes(fromPrefix, toPrefix) === 0) return [];
+  return Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => ({
+    from: Buffer.concat([fromPrefix, key.subarray(toPrefix.length)]),
+    to: Buffer.from(key),
+  }));
+}
+
+const expiredError = (count: number): OperationError =>
+  new OperationError('lease-expired', `keys are left out because their lease is gone: ${count}`, {
+    details: [
+      'hint: to write them without a lease, so that they never expire, add --expired-leases=permanent --resume',
+      'hint: to accept that they are left out, add --expired-leases=skip',
+    ],
+  });
+
+/**
+ * Checks that a plan can be written: that it is not refused, that it fits under the quota, and that the user may write
+ * its keys. Changes no key.
+ * @throws OperationError `exists`, `no-space`; ClientError
+ */
+export async function checkImport(
+  dependencies: ImportDependencies,
+  { refusal, client, changes }: ImportPlan,
+): Promise<void> {
+  if (refusal !== undefined) throw refusal;
+  const store = { client, bounds: () => dependencies.access.freshBounds() };
+  // Check the space first, because etcd raises NOSPACE even for a request that would write nothing.
+  const { warnings } = await checkSpace(dependencies, store, changes).catch((error: unknown) => {
+    throw error instanceof NoSpaceError ? noSpaceError(error) : error;
+  });
+  for (const warning of warnings) dependencies.onWarning(warning);
+  await (changes.length > MAX_TXN_OPS ? checkManyPuts(store, changes) : checkWritable(store, changes));
+}
+
+function noSpaceError({ details, hasAlarm }: NoSpaceError): OperationError {
+  const free = hasAlarm ? `free space: ${etcdctl`alarm resolve`}` : 'compact and defragment the database';
+  return new OperationError('no-space', 'the database has no space for the keys: nothing was imported', {
+    details: [...details, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
+  });
 }
 
 /**
- * Locks and elections name their keys after a lease ID, in hex or decimal. An export contains no lease IDs, so this
- * test can match ordinary keys too. Matching keys therefore cause a warning, but are still imported.
+ * Writes the keys of a plan that `checkImport` has accepted.
+ * @param signal stops the import between two transactions, so that the reported progress is exact
+ * @throws OperationError `conflict`, `history-changed`; the signal's reason
  */
-const looksLikeLock = ({ key, ttl }: Entry): boolean =>
-  ttl !== undefined && /\/([\da-f]{14,16}|\d{17,19})$/.test(Buffer.from(key).toString('latin1'));
-
-function lockWarning(changes: Iterable<GuardedChange & Entry>): string | undefined {
-  let longest: Entry | undefined;
-  let count = 0;
-  for (const change of changes) {
-    // No warning is needed if the key keeps its existing lease, because the lock then still has its owner.
-    if (change.lease !== undefined || !looksLikeLock(change)) continue;
-    count++;
-    if ((change.ttl ?? 0n) > (longest?.ttl ?? 0n)) longest = change;
-  }
-  if (longest === undefined) return undefined;
-  return (
-    `keys that seem to belong to locks or elections: ${count}, such as ${quote(longest.key)}. ` +
-    `Once imported, they have no owner and block other clients for up to ${longest.ttl} s, unless you delete them`
-  );
-}
-
-/** Writes the keys of a plan. @throws OperationError `exists`, `conflict`, `history-changed` */
 export async function applyImport(
   { access, onProgress }: ImportDependencies,
-  { report, refusal, client, changes }: ImportPlan,
+  { client, changes }: ImportPlan,
+  signal?: AbortSignal,
 ): Promise<void> {
-  if (refusal !== undefined) throw refusal;
   let done = 0;
-  const total = report.added + report.replaced;
-  const onWritten = (count: number): void => onProgress('writing', (done += count), total);
-  const writing = { client, bounds: () => access.freshBounds(), onWritten };
-  await (total > MAX_TXN_OPS ? checkManyPuts(writing, changes) : checkWritable(writing, changes()));
+  const onWritten = (count: number): void => onProgress('writing', (done += count), changes.length);
+  const onSending = (): void => signal?.throwIfAborted();
   onWritten(0);
   try {
-    await writeGuarded(writing, changes());
+    await writeGuarded({ client, bounds: () => access.freshBounds(), onSending, onWritten }, changes);
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
     throw new OperationError(String(error.reason), `import stopped: ${error.message}`, { details: error.details });

@@ -68,9 +68,11 @@ async function isRangeEmpty(kv: Client['kv'], bounds: () => CallBounds, entries:
   );
 }
 
-function findingOf({ value, ttl }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {
+function findingOf({ value, ttl, lease: wanted }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {
   if (stored === undefined) return isNew;
   const { lease, mod_revision: modRevision } = stored;
+  if (wanted !== undefined)
+    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision };
   // A key whose lease expired during the export has EXPIRED_TTL, which matches any lease. No real lease has so short a
   // TTL, because the server raises short TTLs to its minimum.
   const hasSameTtl = lease === 0n ? ttl === undefined : ttl === EXPIRED_TTL || ttl === (ttls.of(lease) ?? 0n);

@@ -1,5 +1,13 @@
-import { type InputLimit, InputLimitError, inputLimits, LineSplitter, utf8DecodeStrict } from '../../base/index.ts';
+import {
+  type InputLimit,
+  InputLimitError,
+  inputLimits,
+  LineSplitter,
+  peek,
+  utf8DecodeStrict,
+} from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { READABLE_INPUTS } from './format.ts';
 
 /** A line of a text file, without its line ending. */
 export interface SavedLine {
@@ -13,15 +21,12 @@ const MAGIC_BYTES = 4;
 const compressions = { gzip: '1f8b', zip: '504b0304', zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68' };
 
 /**
- * Reads the lines of a file that any editor may have saved: with a byte order mark, with CRLF, or in UTF-16. Skips
- * empty lines. Its methods throw OperationError `invalid-export` if the input is not text or exceeds a limit.
+ * Reads the lines of a UTF-8 file that any editor may have saved: with a byte order mark, or with CRLF. Skips empty
+ * lines. Its methods throw OperationError `invalid-export` if the input is not text or exceeds a limit.
  */
 export class SavedLines {
   readonly #splitter = new LineSplitter(inputLimits.exportHeader);
   readonly #lineLimit: InputLimit;
-  /** The first bytes, until there are enough to know the encoding. */
-  #start: Uint8Array = new Uint8Array();
-  #toUtf8: ToUtf8 | undefined;
   #number = 0;
   #emptyLines = 0;
 
@@ -32,18 +37,15 @@ export class SavedLines {
 
   /** Yields the lines that the chunk completes. */
   *push(chunk: Uint8Array, isLast = false): Generator<SavedLine, undefined> {
-    const bytes = this.#toUtf8 === undefined ? (this.#start = Buffer.concat([this.#start, chunk])) : chunk;
-    if (this.#toUtf8 === undefined && bytes.length < MAGIC_BYTES && !isLast) return;
-    this.#toUtf8 ??= converterFor(bytes);
     try {
-      for (const line of this.#splitter.push(this.#toUtf8(bytes, isLast))) {
+      for (const line of this.#splitter.push(chunk)) {
         const decoded = this.#decode(line);
         if (decoded !== undefined) yield decoded;
       }
     } catch (error) {
       if (!(error instanceof InputLimitError)) throw error;
       if (this.#splitter.limit !== this.#lineLimit)
-        throw notText(`not a valid export file: ${error.message}`, 'import reads the output of export');
+        throw notText(`not a valid export file: ${error.message}`, READABLE_INPUTS);
       throw notText(
         `line ${this.#number + 1}: ${error.message}`,
         'for values of this size, raise --max-request-bytes=BYTES',
@@ -67,6 +69,18 @@ export class SavedLines {
       throw notText(`line ${number}: more than ${MAX_EMPTY_LINES} empty lines in a row`, 'export again');
     return undefined;
   }
+}
+
+/**
+ * Converts a file that may be in UTF-16, as PowerShell writes it.
+ * @throws OperationError `invalid-export` if the file is compressed, or is invalid UTF-16
+ */
+export async function* asUtf8(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+  const { head, chunks } = await peek(input, MAGIC_BYTES);
+  let toUtf8: ToUtf8 | undefined;
+  // The converter is chosen within the loop, so that the input is closed if it is refused.
+  for await (const chunk of chunks) yield (toUtf8 ??= converterFor(head))(chunk, false);
+  if (toUtf8 !== undefined) yield toUtf8(new Uint8Array(), true);
 }
 
 type ToUtf8 = (chunk: Uint8Array, isLast: boolean) => Uint8Array;

@@ -1,4 +1,5 @@
 import { etcdctl, printable, quote } from '../../base/index.ts';
+import type { List } from '../../base/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import {
   type Compare,
@@ -26,7 +27,7 @@ export interface GuardedChange {
   readonly ttl?: bigint | undefined;
 }
 
-interface WriteDependencies {
+export interface WriteDependencies {
   readonly client: Client;
   readonly bounds: () => CallBounds;
   /**
@@ -135,15 +136,15 @@ export async function checkWritable({ client, bounds }: WriteDependencies, chang
  * an alarm and a value that is too large.
  * @throws ClientError
  */
-export async function checkManyPuts(dependencies: WriteDependencies, puts: () => Changes): Promise<void> {
+export async function checkManyPuts(dependencies: WriteDependencies, puts: List<GuardedChange>): Promise<void> {
   // etcd lists the roles only if authentication is disabled or the user has the role root.
   const isUnrestricted = await dependencies.client.auth.roleList(dependencies.bounds()).then(
     () => true,
     () => false,
   );
-  if (!isUnrestricted) return checkWritable(dependencies, puts());
+  if (!isUnrestricted) return checkWritable(dependencies, puts);
   let largest: GuardedChange | undefined;
-  for (const put of puts()) if (largest === undefined || sizeOf(put) > sizeOf(largest)) largest = put;
+  for (const put of puts) if (largest === undefined || sizeOf(put) > sizeOf(largest)) largest = put;
   return checkWritable(dependencies, largest === undefined ? [] : [largest]);
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type InputLimit, inputLimits, limited } from '../../../src/base/index.ts';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { checkedSnapshotStream } from '../../../src/offline/snapshot/index.ts';
-import { readExport } from '../../../src/operations/transfer/index.ts';
+import { readInput } from '../../../src/operations/transfer/index.ts';
 import { zipOf } from '../../support/archives.ts';
 import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
 
@@ -48,7 +48,8 @@ describe('with a lowered limit', () => {
   it('an export is read up to its size limit and no further', async () => {
     lower(inputLimits.export, MIB);
     const [header, line] = [Buffer.from('{"etcdctl":1}\n'), Buffer.from(`${'{"key":"a","value":""}'.padEnd(999)}\n`)];
-    const read = (bytes: number) => sizeOf(readExport(streamOf(bytes, header, line), 0));
+    const read = (bytes: number) =>
+      sizeOf(readInput(streamOf(bytes, header, line), { maxRequestBytes: 0, parseMapping: async () => [] }));
     // An error about the truncated last line proves that the whole export was read.
     await expect(read(MIB)).rejects.toThrow('cut short');
     for (const bytes of [MIB + 1, Infinity])

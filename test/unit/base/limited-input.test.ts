@@ -4,7 +4,7 @@ import { LineSplitter, nodeFiles, peek, readLimited } from '../../../src/base/in
 import { Spool } from '../../../src/base/spool.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
 import { parseEncryptionConfig } from '../../../src/kubernetes/index.ts';
-import { readExport } from '../../../src/operations/transfer/read-export.ts';
+import { readInput } from '../../../src/operations/transfer/index.ts';
 
 const limit = { name: 'the input', maxBytes: 4 };
 
@@ -14,7 +14,8 @@ async function* stream(...texts: string[]): AsyncGenerator<Uint8Array> {
 
 async function entriesOf(chunks: readonly Uint8Array[]) {
   const entries = [];
-  for await (const batch of readExport(Readable.from(chunks), 0)) entries.push(...batch);
+  for await (const batch of readInput(Readable.from(chunks), { maxRequestBytes: 0, parseMapping: async () => [] }))
+    entries.push(...batch);
   return entries;
 }
 

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { fakeIo } from '../../../support/fake-io.ts';
+import { denied, KeyStore } from '../../../support/key-store.ts';
 
 const status = { maintenance: { status: {} } };
 const header = { cluster_id: 0xabcn, revision: 7n };
@@ -40,14 +41,14 @@ describe('export', () => {
     expect(await runCli(['export'], client)).toMatchObject({ code: 0, out: whole, err: '' });
   });
 
-  it('export writes a TTL of one second for a key with an expired lease, and omits the TTL with --rev', async () => {
+  it('export writes a TTL of one second for a key with an expired lease, and the ID of the lease with --rev', async () => {
     const client = fakeClient({
       ...status,
       kv: { range: { header, kvs: kvs.slice(1, 2), count: 1n } },
       lease: { leaseTimeToLive: { TTL: -1n } },
     });
     expect((await runCli(['export', '/b'], client)).out).toContain('"value64":"/wA=","ttl":1}');
-    expect((await runCli(['export', '/b', '--rev=7'], client)).out).toContain('"value64":"/wA="}');
+    expect((await runCli(['export', '/b', '--rev=7'], client)).out).toContain('"value64":"/wA=","lease":"5"}');
   });
 
   it('export --decode writes decoded values, and import refuses that file', async () => {
@@ -100,6 +101,57 @@ describe('import', () => {
     store.before = () => writeFileSync(path, whole.replace('/a', '/z'));
     expect(await runCli(['import', path], store.client)).toMatchObject({ code: 0 });
     expect(Object.keys(store.keys())).toEqual(['/a', '/b', '\xff']);
+  });
+
+  it('import --dry-run fails if the user may not write the keys', async () => {
+    const store = new KeyStore();
+    store.before = (_, request) => ('failure' in request ? denied() : undefined);
+    expect(await runCli(['import', '--dry-run'], store.client, { stdin: whole })).toMatchObject({
+      code: 1,
+      out: '+ 3 ~ 0 = 0\n',
+      err: 'Error: etcdserver: permission denied\n',
+    });
+  });
+
+  it('an interrupted import prints its count, and --resume writes the remaining keys', async () => {
+    const store = new KeyStore();
+    const stdin = Array.from({ length: 300 }, (_, at) => `k${at}: v\n`).join('');
+    const io = fakeIo({ stdin });
+    store.before = (_, request) => ('compare' in request ? io.interrupt('SIGINT') : undefined);
+    expect(await runCli(['import'], store.client, { io })).toMatchObject({
+      code: 130,
+      out: '',
+      err: expect.stringMatching(/128 of 300 keys were imported; to continue, run the same command with --resume\n$/),
+    });
+    expect(await runCli(['import', '--resume'], store.client, { stdin })).toMatchObject({ out: '+ 172 ~ 0 = 128\n' });
+  });
+
+  it.each([
+    ['/app/', '/copy/', '/copy/a', ''],
+    ['/app/', '/copy', '/copya', '--from-prefix'],
+    ['/app', '/copy/', '/copy//a', '--to-prefix'],
+    ['', '/copy/', '/copy//app/a', '--to-prefix'],
+    ['/app/', '', 'a', ''],
+  ])('import --dry-run from %j to %j shows the key %j, and warns of a lone slash', async (from, to, key, flag) => {
+    const argv = ['import', '--dry-run', `--from-prefix=${from}`, `--to-prefix=${to}`];
+    const warning = flag && `Warning: only ${flag} ends with "/", so "/app/a" becomes "${key}"\n`;
+    expect(await runCli(argv, new KeyStore().client, { stdin: '/app/a: 1' })).toMatchObject({
+      code: 0,
+      out: '+ 1 ~ 0 = 0\n',
+      err: `${warning}/app/a becomes ${key}\n`,
+    });
+  });
+
+  it('import counts the keys that it leaves out, and fails unless --expired-leases allows that', async () => {
+    const store = new KeyStore();
+    const stdin = whole.replace('"ttl":30', '"lease":"5"');
+    const run = (...flags: string[]) => runCli(['import', ...flags], store.client, { stdin });
+    expect(await run('--dry-run')).toMatchObject({ code: 1, out: '+ 2 ~ 0 = 0, 1 left out\n' });
+    expect(await run('--expired-leases=skip', '-w=json')).toMatchObject({
+      code: 0,
+      out: '{"added":2,"replaced":0,"equal":0,"skipped":0,"left_out":1}\n',
+    });
+    expect(await run('--expired-leases=permanent', '--resume')).toMatchObject({ code: 0, out: '+ 1 ~ 0 = 2\n' });
   });
 
   it('import names a file that does not exist', async () => {

@@ -25,8 +25,8 @@ describe('export', () => {
 
   it.each([
     [0n, ',"ttl":1'],
-    [11n, ''],
-  ])('export at revision %i writes the TTL of an expired lease as %j', async (revision, ttl) => {
+    [11n, ',"lease":"65"'],
+  ])('export at revision %i writes an expired lease as %j', async (revision, ttl) => {
     const store = new KeyStore();
     store.put(ten('/'), store.grant(9n));
     store.ttls.clear();

@@ -1,35 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
-import { memorySpool } from '../../../../src/base/spool.ts';
-import { applyImport, type ImportOptions, planImport, readExport } from '../../../../src/operations/transfer/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
+import { importInto } from './importing.ts';
 
 const fileOf = (...entries: object[]): string =>
   [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => `${JSON.stringify(line)}\n`).join('');
 const abc = fileOf({ key: 'a', value: '1' }, { key: 'b', value: '2' }, { key: 'c', value: '3' });
 const replace = { ifExists: 'replace' } as const;
-
-async function importInto(
-  store: KeyStore,
-  file: string | Uint8Array,
-  options: Partial<ImportOptions> = {},
-  dependencies = store.reading(),
-) {
-  const content = Buffer.from(file);
-  const chunks = [content.subarray(0, 1), content.subarray(1, 20), content.subarray(20)];
-  const withSpool = { ...dependencies, spool: memorySpool() };
-  const plan = await planImport(withSpool, readExport(Readable.from(chunks), 0), {
-    fromPrefix: bytes(''),
-    toPrefix: bytes(''),
-    ifExists: 'fail',
-    resume: false,
-    ...options,
-  });
-  await applyImport(withSpool, plan);
-  return Object.values(plan.report);
-}
 
 describe('import', () => {
   it('import reads an export of an earlier release', async () => {
@@ -240,7 +218,7 @@ const damaged = (problem: string): string[] => invalid(`line 2 of the export is 
 const foreign = (problem: string): string[] =>
   invalid(
     `not a valid export file: ${problem}`,
-    'import reads the output of export. Unpack an archive first. For a snapshot, use snapshot get or snapshot restore',
+    'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values. Unpack an archive first. For a snapshot, use rollback --from or snapshot restore',
   );
 
 describe('an export file', () => {
@@ -257,6 +235,13 @@ describe('an export file', () => {
     const store = new KeyStore();
     await importInto(store, file);
     expect(store.keys()).toEqual({ a: '1', b: '2', c: '3' });
+  });
+
+  it('import reads a value of 4 MB in which every byte is escaped', async () => {
+    const store = Object.assign(new KeyStore(), { maxRequestBytes: 5e6 });
+    const value = '\x01"\\\n'.repeat(2 ** 20);
+    await importInto(store, fileOf({ key: 'a', value }));
+    expect(store.keys()['a'] === value).toBe(true);
   });
 
   const noHeader = foreign('it does not begin with the first line of an export, {"etcdctl":1,…}');
@@ -297,9 +282,10 @@ describe('an export file', () => {
       '{"etcdctl":1,"decoded":true}',
       foreign('its values are decoded and cannot be imported: export again without --decode'),
     ],
-    ['{"header":{}}', foreign('it is the output of get, not of export')],
-    ['{\n}', notLines],
-    ['[{}]', notLines],
+    ['{\n  "etcdctl": 1\n}', notLines],
+    ['[{}]', foreign('it is a list')],
+    [fileOf({ key: 'a', value: '', lease: 5 }), damaged('lease is not an ID in hex')],
+    [fileOf({ key: 'a', value: '', lease: '5', ttl: 5 }), damaged('it has both ttl and lease')],
     ['/a\n1\n', noHeader],
     [Buffer.from('1f8b0800', 'hex'), ['the input is compressed with gzip', 'hint: unpack it first']],
     [Buffer.from('28b52ffd00', 'hex'), ['the input is compressed with zstd', 'hint: unpack it first']],

@@ -1,6 +1,6 @@
 /**
- * Checks in advance that a rollback fits under the quota. A write that exceeds the quota raises NOSPACE, which stops
- * all clients. The usual cure is a compaction, but that removes the history from which the rollback takes its values.
+ * Checks in advance that a rollback or an import fits under the quota. A write that exceeds the quota raises NOSPACE, which stops
+ * all clients. The usual cure is a compaction, but that removes the history from which a rollback takes its values.
  */
 import { formatSize } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
@@ -17,8 +17,11 @@ import {
 } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { Store } from '../history/index.ts';
-import type { Change } from './changes.ts';
+import { MAX_TXN_BYTES, MAX_TXN_OPS } from './batches.ts';
+import type { GuardedChange, WriteDependencies } from './write.ts';
+
+type Change = Pick<GuardedChange, 'key' | 'value'>;
+type Store = Pick<WriteDependencies, 'client' | 'bounds'>;
 
 const PAGE_BYTES = 4096;
 /** etcd fills the pages of its key bucket to 90%. */
@@ -27,11 +30,9 @@ const FILLED_PAGE_BYTES = 3686;
 const RECORD_OVERHEAD_BYTES = 55;
 /** The bytes that etcd's quota check adds for each put. */
 const PUT_OVERHEAD_BYTES = 256;
-/** The limits of a transaction in transfer/batches.ts. */
-const BATCH = { keys: 128, bytes: 1_000_000 };
 /**
- * For a rollback smaller than this, the space check does not fetch the members' metrics. Such a rollback is like any
- * other client's write.
+ * For changes smaller than this, the space check does not fetch the members' metrics. Such changes are like any other
+ * client's write.
  */
 const SMALL_BYTES = 64 * 1024;
 
@@ -83,7 +84,7 @@ function sizesOf(changes: List<Change>): { cost: number; stored: number; largest
   return sizes;
 }
 
-interface SpaceDependencies {
+export interface SpaceDependencies {
   readonly access: ClusterAccess;
   readonly inspector: Inspector;
 }
@@ -93,8 +94,8 @@ export async function checkSpace(deps: SpaceDependencies, store: Store, changes:
   const { cost, stored, largest } = sizesOf(changes);
   // etcd accepts deletions even when the database is full.
   if (cost === 0) return { roomBytes: Infinity, warnings: [] };
-  const overhead = Math.min(changes.length, BATCH.keys) * PUT_OVERHEAD_BYTES;
-  const batchCost = Math.min(cost, BATCH.keys * largest, Math.max(largest, BATCH.bytes + overhead));
+  const overhead = Math.min(changes.length, MAX_TXN_OPS) * PUT_OVERHEAD_BYTES;
+  const batchCost = Math.min(cost, MAX_TXN_OPS * largest, Math.max(largest, MAX_TXN_BYTES + overhead));
   const { statuses, reachesAll } = await readStatuses(deps, store, cost >= SMALL_BYTES);
   let roomBytes = Infinity;
   const full: { readonly status: MemberStatus; readonly text: string; readonly fitsDefragmented: boolean }[] = [];
