@@ -13,8 +13,9 @@ import { type Shape, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
 import { overviewLines, paragraphLines } from './doctor-terminal.ts';
 
-export const doctorReport = (report: DoctorReport): Report => ({
-  lines: (view) => doctorLines(report, view),
+/** @param hasOnlyEndpoints whether doctor had no way to the node or to the log */
+export const doctorReport = (report: DoctorReport, hasOnlyEndpoints: boolean = false): Report => ({
+  lines: (view) => doctorLines(report, view, hasOnlyEndpoints),
   shape: () => doctorShape(report),
   table: () => doctorTable(report),
 });
@@ -40,7 +41,7 @@ const MAX_SHOWN = 10;
 export function findingGroups({ findings, results }: DoctorReport): FindingGroup[] {
   const skips = results.flatMap(({ check, skipped }) =>
     skipped.flatMap((skip) => {
-      if (skip.code === 'reported-elsewhere') return [];
+      if (skip.code === 'reported-elsewhere' || skip.code === 'end-of-log') return [];
       // A new member lacks samples for several checks. Nothing has to be done about that, so these checks share a line.
       const isEarly = skip.code === 'too-little-evidence' && skip.fix === undefined;
       const shown = isEarly ? { code: skip.code, text: 'too few samples so far' } : skip;
@@ -79,12 +80,38 @@ const membersOf = ({ members }: FindingGroup): string => listSome(members);
 export const passedChecks = ({ results }: DoctorReport): string[] =>
   results.filter((result) => hasPassed(result) && result.findings.length === 0).map(({ check }) => check);
 
+/** A line that is neither a finding nor a skip. */
+interface Note {
+  readonly check: string;
+  readonly level: 'ok' | 'note';
+  readonly member?: string | undefined;
+  readonly text: string;
+}
+
+/** What a log that has passed covers, and what has happened before. */
+const notesOf = ({ results }: DoctorReport): Note[] =>
+  results.flatMap(({ check, skipped, history = [] }) => [
+    ...skipped.flatMap((skip) => (skip.code === 'end-of-log' ? { ...skip, check, level: 'ok' as const } : [])),
+    ...history.map((event) => ({ ...event, check, level: 'note' as const })),
+  ]);
+
+/** The checks that have passed, except those that say so in a note. */
+const silentlyPassed = (report: DoctorReport, notes: readonly Note[]): string[] =>
+  passedChecks(report).filter((name) => !notes.some(({ check, level }) => check === name && level === 'ok'));
+
 const doctorTable = (report: DoctorReport): Listing => ({
   texts: [],
   head: ['CHECK', 'LEVEL', 'MEMBERS', 'FINDING', 'FIX'],
   rows: [
     ...findingGroups(report).map((group) => [group.check, group.level, membersOf(group), group.text, group.fix ?? '']),
-    ...passedChecks(report).map((check) => [check, 'ok', '', '', '']),
+    ...notesOf(report).map(({ check, level, member = '', text }) => [
+      check,
+      level,
+      printable(member),
+      printable(text),
+      '',
+    ]),
+    ...silentlyPassed(report, notesOf(report)).map((check) => [check, 'ok', '', '', '']),
   ],
 });
 
@@ -94,34 +121,47 @@ const marks: Readonly<Record<FindingGroup['level'], string>> = {
   unknown: '?   ',
   skipped: 'skip',
 };
+const NOT_EXAMINED = { mark: 'note', text: "the nodes and etcd's log were not examined: that needs --local on a node" };
 const plain: Paint = { good: (text) => text, doubtful: (text) => text, bad: (text) => text };
 
 /**
  * Yields the report of `doctor`. If stdout is a pipe, each finding and each fix is one line, and one more line lists
  * the checks that passed.
  */
-function* doctorLines(report: DoctorReport, { paint, columns }: View): Generator<string> {
+function* doctorLines(report: DoctorReport, { paint, columns }: View, hasOnlyEndpoints: boolean): Generator<string> {
   const colours = paint?.out ?? plain;
   const groups = joinUnknown(findingGroups(report));
   const markOf = (level: FindingGroup['level']): string =>
     level === 'skipped' ? marks[level] : colours[level === 'fail' ? 'bad' : 'doubtful'](marks[level]);
-  const good = passedChecks(report);
-  const passed = good.length === 0 ? [] : [{ mark: `${colours.good('ok')}  `, text: good.join(', ') }];
+  const okMark = `${colours.good('ok')}  `;
+  const notes = notesOf(report);
+  const good = silentlyPassed(report, notes);
+  const passed = good.length === 0 ? [] : [{ mark: okMark, text: good.join(', ') }];
+  const entries = [
+    ...groups.map((group) => ({
+      mark: markOf(group.level),
+      check: group.check,
+      text: sentenceOf(group),
+      fix: group.fix,
+    })),
+    ...notes.map(({ check, level, member, text }) => ({
+      mark: level === 'ok' ? okMark : level,
+      check,
+      text: printable(member === undefined ? text : `${member}: ${text}`),
+      fix: undefined,
+    })),
+  ];
   if (columns === undefined) {
-    const width = Math.max(0, ...groups.map(({ check }) => (check.includes(',') ? 0 : check.length)));
-    for (const group of groups) {
-      yield `${markOf(group.level)}  ${group.check.padEnd(width)}  ${sentenceOf(group)}`;
-      if (group.fix !== undefined) yield `${' '.repeat(width + 8)}${group.fix}`;
+    const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));
+    for (const { mark, check, text, fix } of entries) {
+      yield `${mark}  ${check.padEnd(width)}  ${text}`;
+      if (fix !== undefined) yield `${' '.repeat(width + 8)}${fix}`;
     }
     yield* passed.map(({ mark, text }) => `${mark}  ${text}`);
   } else {
     if (report.overview !== undefined) yield* overviewLines(report.overview);
-    const findings = groups.map((group) => ({
-      mark: markOf(group.level),
-      text: `${group.check}: ${sentenceOf(group)}`,
-      fix: group.fix,
-    }));
-    yield* paragraphLines([...findings, ...passed], columns);
+    const findings = entries.map(({ mark, check, text, fix }) => ({ mark, text: `${check}: ${text}`, fix }));
+    yield* paragraphLines([...findings, ...passed, ...(hasOnlyEndpoints ? [NOT_EXAMINED] : [])], columns);
   }
   // On a terminal, a report without problems needs no count.
   if (groups.some(({ isRoutine }) => columns === undefined || !isRoutine))
@@ -162,9 +202,15 @@ function summary(groups: readonly FindingGroup[]): string {
 function doctorShape(report: DoctorReport): Shape {
   const { isOk, results, tookMs, overview } = report;
   const firstFix = report.findings.find(({ fix }) => fix !== undefined)?.fix;
+  const history = results
+    .flatMap((result) => result.history ?? [])
+    .map(({ member, kind, count, text, firstTime, lastTime }) =>
+      structOf({ member, kind, count, text, first_time: firstTime, last_time: lastTime }),
+    );
   return structOf({
     ok: isOk,
     checks: results.flatMap(entriesOf),
+    history: history.length === 0 ? undefined : history,
     time: overview?.time,
     cluster_id: overview?.clusterId,
     members: overview?.members.map(({ name, id, role, version, dbSize, uptimeMs }) =>

@@ -2,7 +2,9 @@
  * What etcd and its supervisor have written down about a member's runs. It is read on the node, or through
  * kubectl. Texts that come from a log or a supervisor have passed `quoteLine`.
  */
-import type { EtcdLog } from '../../operations/etcd-log/index.ts';
+import type { EtcdLog, SupervisedEnd } from '../../operations/etcd-log/index.ts';
+
+export type { SupervisedEnd };
 
 export interface MemberRecords {
   /** The member's `--name`, if it is known. */
@@ -54,8 +56,10 @@ export interface Kubelet extends Supervision {
   readonly service: { readonly unit: string; readonly isStopped: boolean } | undefined;
   /** Why the kubelet does not start etcd at present, in the words of the kubelet or the container runtime. */
   readonly startError: string | undefined;
-  /** The number of restarts since `sinceMs`. The kubelet keeps only the last two runs, but counts all runs. */
+  /** The number of restarts in the pod's life. The kubelet keeps only the last two runs, but counts all runs. */
   readonly restartCount: number;
+  /** When the count began. Undefined if the node has restarted since, because each reboot adds to the count. */
+  readonly countedSinceMs: number | undefined;
   /** Whether the kubelet has recently delayed a start, which it does only after repeated exits. */
   readonly isBackingOff: boolean;
   /** The probes whose failure makes the kubelet end etcd. Empty if another container could answer them. */
@@ -80,17 +84,6 @@ export interface SupervisedRun {
   readonly endMs?: number | undefined;
   readonly end?: SupervisedEnd | undefined;
 }
-
-export type SupervisedEnd =
-  /** Somebody asked the supervisor to stop or restart etcd. */
-  | { readonly kind: 'planned' }
-  | { readonly kind: 'out-of-memory' }
-  /** `isRequested` means that somebody asked the supervisor to send the signal. */
-  | { readonly kind: 'killed'; readonly isRequested?: boolean }
-  | { readonly kind: 'start-timeout' }
-  | { readonly kind: 'never-started'; readonly error: string }
-  /** etcd exits with 0, or by the signal, after a shutdown in order. */
-  | { readonly kind: 'exited'; readonly status: number };
 
 export interface MemoryLimit {
   readonly bytes: number;

@@ -74,6 +74,7 @@ export type FindingCode =
   | 'member-not-started'
   | 'member-removed'
   | 'member-stopped'
+  | 'member-stopping'
   | 'member-unreachable'
   | 'member-without-leader'
   | 'memory-limit'

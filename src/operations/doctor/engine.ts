@@ -143,7 +143,7 @@ function combine(runs: readonly CheckRun[]): Examination {
   const ordered = order(
     runs.flatMap(({ check, observations }) => [
       ...merged.filter((found) => found.check === check),
-      ...observations.flatMap((each) => (each.level === 'ok' || each.level === 'skipped' ? [] : { ...each, check })),
+      ...observations.flatMap((each) => (each.level === 'unknown' || each.level === 'fail' ? { ...each, check } : [])),
     ]),
   );
   return {
@@ -186,7 +186,16 @@ function resultOf({ check, observations, found }: CheckRun, ordered: readonly Fo
     .toSorted((a, b) => b.load - a.load)
     .map(({ subject, values }) => ({ ...named(subject), values }));
   const findings = own.map(findingOf);
-  return { check, findings, skipped: isElsewhere ? [...skipped, REPORTED_ELSEWHERE] : skipped, measured };
+  const history = observations.flatMap((each) =>
+    each.level === 'past' ? { ...named(each.subject), ...each.past } : [],
+  );
+  return {
+    check,
+    findings,
+    skipped: isElsewhere ? [...skipped, REPORTED_ELSEWHERE] : skipped,
+    measured,
+    ...(history.length > 0 && { history }),
+  };
 }
 
 /** These skips do not show that the cluster's setup prevents a check. */

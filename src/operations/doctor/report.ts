@@ -76,6 +76,18 @@ export interface Measurement {
   readonly values: Values;
 }
 
+/** Something that has happened to a member, once or several times. It never fails a run. */
+export interface PastEvent {
+  readonly member?: string;
+  /** How a run ended, such as `killed`, or the code of a finding, such as `disk-stalls`. */
+  readonly kind: string;
+  readonly count: number;
+  readonly text: string;
+  /** In ISO 8601 and UTC. Absent if the log does not give the whole time. */
+  readonly firstTime?: string;
+  readonly lastTime?: string;
+}
+
 export interface CheckResult {
   readonly check: CheckName;
   /** Empty if nothing needs attention. */
@@ -83,6 +95,8 @@ export interface CheckResult {
   readonly skipped: readonly Skip[];
   /** The measurements. The measurement that is closest to its limit comes first. */
   readonly measured: readonly Measurement[];
+  /** What has happened before, the oldest first. Only the check `log` has it. */
+  readonly history?: readonly PastEvent[];
 }
 
 /** A member at the time of the report. Fields that could not be read are absent. */

@@ -35,6 +35,7 @@ export function detailsOf(entry: Entry): Details {
     peer: peerOf(entry),
     caller: callerOf(entry),
     address: /(?:(?:listen|dial) tcp[46]? |https?:\/\/)([\w.[\]:-]+:\d+)/.exec(entry.text)?.[1],
+    listener: /^rejected connection on (client|peer) /.exec(entry.text)?.[1],
     path: find(entry, ['path', 'dir'], /(?:^|[\s"(])(\/[\w.@-]+\/[\w./@-]*\w)/),
     setting: flag === undefined ? find(entry, ['environment-variable'], /\b(ETCD_[A-Z\d_]+)/) : `--${flag}`,
   };
@@ -70,6 +71,7 @@ export interface Identity {
   name?: string | undefined;
   memberId?: string | undefined;
   dataDirectory?: string | undefined;
+  quota?: string | undefined;
 }
 
 const OWN_ID =
@@ -83,9 +85,11 @@ export const memberIdOf = (entry: Entry): string | undefined => {
 /** Only for the lines of a start, because other lines use these fields for other things. */
 export function identityOf(entry: Entry): Identity {
   const attributes = find(entry, ['local-member-attributes'], /^published (\{Name:\S+)/) ?? '';
+  const quota = entry.fields['quota-backend-bytes'];
   return {
     version: safe(find(entry, ['etcd-version'], /^etcd Version: (\S+)/)),
     name: safe(/Name:(\S+)/.exec(attributes)?.[1] ?? find(entry, ['name'], /^name = (\S+)/)),
     dataDirectory: safe(find(entry, ['data-dir'], /^data dir = (\S+)/)),
+    quota: typeof quota === 'number' ? String(quota) : undefined,
   };
 }

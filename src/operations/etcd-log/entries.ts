@@ -14,7 +14,7 @@ export interface PlacedEntry {
 const MIN_WRAP_WIDTH = 60;
 /** What Go's runtime and flag parser, shells and supervisors write at the beginning of a line. */
 const OWN_LINE =
-  /^(?:panic: |fatal error: |runtime: |goroutine \d|unexpected fault|\[signal |SIG[A-Z]+: |flag (?:provided|needs)|invalid (?:boolean )?value |[Uu]sage:|Error: |\[WARNING\]|[$#] |\S+ exited with code |\S+\.service: |-- |\S+\(.*\)$|\S+\.go:\d+)/;
+  /^(?:panic: |fatal error: |runtime: |goroutine \d|unexpected fault|\[signal |SIG[A-Z]+: |flag (?:provided|needs)|invalid (?:boolean )?value |[Uu]sage:|Error: |\[WARNING\]|[$#] |\S+ exited with code |\S+\.service: |(?:St\w+|Failed to start) \S+\.service\b|-- |\S+\(.*\)$|\S+\.go:\d+)/;
 /** Where another entry begins, in a paste that has lost its line breaks. */
 const NEXT_ENTRY =
   /(?<=\}(?:\\n)?)\s*(?=\{\\?"level\\?":)|(?<=[^\s\d]|\w)(?: |\\n)(?=\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} [CEWNID] \| )/;

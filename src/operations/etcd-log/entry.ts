@@ -14,7 +14,7 @@ export interface Entry {
   readonly level: Level | undefined;
   readonly timeMs: number | undefined;
   readonly lacksZone: boolean;
-  /** The message, followed by the field `error`. Rules see only this, because other fields hold clients' keys. */
+  /** The message, followed by its error, alarm or output. Rules see only this, because other fields hold clients' keys. */
   readonly text: string;
   readonly fields: Readonly<Record<string, unknown>>;
   /** Text in front of the logger's format that no known layer explains, such as stern's pod and container. */
@@ -35,6 +35,12 @@ const CAPNSLOG = new RegExp(
   String.raw`(?:(${FULL_TIME}) (?:\[\S+\] )?|^|(?<=[\d\].] ))([CEWNID]) \| (?:([\w/.-]+): )?`,
 );
 const RAFT = new RegExp(String.raw`(?:raft|^)(${FULL_TIME}) (INFO|WARN|ERROR|FATAL|PANIC): `);
+const WHOLE_LINE = new RegExp(
+  String.raw`\{\\*"level\\*":|(?:raft)?${FULL_TIME}(?: [CEWNID] \| | [A-Z]+: |(?:\s|\\t)+[a-z]+(?:\s|\\t)+\S+\.go:)`,
+);
+const MAX_WRAPPER_LENGTH = 400;
+/** The fields that a structured logger appends to a message. */
+const TRAILING_FIELDS = / {2}\s{0,60}(?:[\w.-]{1,40}=\S{1,200} ?){1,10}$/;
 const KLOG = /^([IWEF])\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ \S+\] /;
 const LOGRUS = /^(?:time="[^"]*" )?level=(\w+) msg="?(.*?)"?$|^(INFO|WARN|ERRO|FATA)\[[^\]]*\] (.*)$/;
 const BITNAMI = /^(?:etcd)? ?\d\d:\d\d:\d\d\.\d\d (?:(INFO|WARN|ERROR|DEBUG) +)?(?:==> ?)?/;
@@ -52,7 +58,7 @@ function levelOf(word: string | undefined): Level | undefined {
 
 export function parseEntry({ text, program, priority }: Unwrapped): Entry {
   const entry = formatted(text);
-  if (entry !== undefined) return entry;
+  if (entry !== undefined) return (entry.writer === 'other' ? wrappedEntry(text) : undefined) ?? entry;
   const level = priority === undefined ? undefined : levelOf('CCCEWIII'[priority]);
   const isEtcd = program !== undefined && /^etcd\d?$/.test(program);
   const named = packageName.exec(text)?.[0];
@@ -99,6 +105,19 @@ function formatted(text: string): Entry | undefined {
   return undefined;
 }
 
+/**
+ * Finds a whole line of etcd inside a line of another program, whatever that program has put around it. A mere phrase
+ * is not enough, because programs also quote etcd's errors.
+ */
+function wrappedEntry(text: string): Entry | undefined {
+  const at = text.slice(1, MAX_WRAPPER_LENGTH).search(WHOLE_LINE) + 1;
+  if (at === 0) return undefined;
+  const rest = text.slice(at);
+  const inner = text[at - 1] === '"' ? unescaped(/^(?:[^"\\]|\\.)*/.exec(rest)?.[0] ?? '') : rest;
+  const entry = formatted(inner.startsWith('{') ? inner : inner.replace(TRAILING_FIELDS, ''));
+  return entry?.writer === 'etcd' ? entry : undefined;
+}
+
 /** @param quote how a quotation mark is written: doubled in CSV, or with backslashes inside another string */
 function withoutQuoting(text: string, quote = '"'): string {
   if (quote === '""') return text.replaceAll('""', '"');
@@ -118,7 +137,8 @@ function otherProgram(text: string): Entry | undefined {
 
 /** Reads as many fields as there are, also from JSON that was cut. */
 function fieldsOf(json: string): { fields: Record<string, unknown>; isCut: boolean } {
-  const whole = parseObject(json);
+  // A wrapper may have added text after the object.
+  const whole = parseObject(json) ?? parseObject(json.slice(0, json.lastIndexOf('}') + 1));
   if (whole !== undefined) return { fields: whole, isCut: false };
   const fields = new Map<string, string>();
   for (const [, name = '', quoted, bare = ''] of json.matchAll(ZAP_FIELD))
@@ -144,7 +164,7 @@ const stringOf = (value: unknown): string => (typeof value === 'string' ? value 
 
 function zapEntry(fields: Record<string, unknown>, prefix: string, isCut: boolean): Entry {
   const { level, ts, logger, caller, msg } = fields;
-  const error = stringOf(fields['error'] ?? fields['err'] ?? fields['reason']);
+  const error = stringOf(fields['error'] ?? fields['err'] ?? fields['reason'] ?? fields['alarm'] ?? fields['output']);
   const message = stringOf(msg);
   const isOther =
     CLIENT.test(stringOf(logger)) ||

@@ -1,6 +1,6 @@
 /** What `readLog` returns. All texts in it are short, and have no control characters and no secrets. */
 import type { Distribution } from '../../distributions/index.ts';
-import type { LogCode, RuleName } from './rules.ts';
+import type { LogCode, Problem, RuleName, Topic } from './rules.ts';
 
 export interface EtcdLog {
   readonly lineCount: number;
@@ -29,6 +29,8 @@ export interface MemberLog {
 export interface Run {
   /** False if the log begins in the middle of the run. */
   readonly hasStart: boolean;
+  /** Whether etcd has started without the level `info`. Its log then does not show that it serves, or that a problem ends. */
+  readonly isQuiet: boolean;
   readonly first: Position;
   readonly last: Position;
   readonly etcdLineCount: number;
@@ -37,6 +39,7 @@ export interface Run {
   /** In hexadecimal. */
   readonly memberId: string | undefined;
   readonly dataDirectory: string | undefined;
+  readonly quota: string | undefined;
   /** Whether the member had a quorum and served clients at some time. */
   readonly wasReady: boolean;
   /** Whether the last line reports a read that was answered, and that needed a quorum. */
@@ -44,8 +47,14 @@ export interface Run {
   readonly ending: Ending;
   /** What a supervisor wrote into the same log about the end of the process. */
   readonly exit: Exit | undefined;
+  /** Whether the log shows that the node has restarted after this run. */
+  readonly isLastOfBoot: boolean;
   /** The lines that match a rule, summarised by rule and subject, in the order of their first lines. */
   readonly events: readonly LogEvent[];
+  /** The events that are worth telling later, each with all of its episodes. */
+  readonly incidents: readonly LogEvent[];
+  /** The problems that a line of this run ends, or may end, even if they began in an earlier run. */
+  readonly endsOfProblems: Readonly<Partial<Record<Problem, 'certain' | 'possible'>>>;
   /** The last warnings and errors that match no rule. Those of a start that succeeded are left out. */
   readonly unknownLines: readonly UnknownLine[];
   /** The last lines that etcd wrote. Routine warnings are left out, unless the run has no other lines. */
@@ -62,9 +71,9 @@ export type Ending =
       readonly isPresumed?: boolean;
     }
   /** `signal` is Go's word, such as `terminated` or `interrupt`. */
-  | { readonly kind: 'signal'; readonly lines: readonly LogLine[]; readonly signal: string | undefined }
+  | (Shutdown & { readonly kind: 'signal'; readonly signal: string | undefined })
   /** etcd shut down in order and gave no reason, as when k3s stops its embedded etcd. */
-  | { readonly kind: 'closed'; readonly lines: readonly LogLine[] }
+  | (Shutdown & { readonly kind: 'closed' })
   /** The supervisor could not run etcd. The lines are the supervisor's. */
   | { readonly kind: 'never-started'; readonly lines: readonly LogLine[] }
   /** The process ended without a farewell, as after a kill: another run follows, or the supervisor saw it exit. */
@@ -72,13 +81,32 @@ export type Ending =
   /** The log ends first. etcd still runs, or it was killed, or the rest of the log is missing. */
   | { readonly kind: 'open' };
 
+interface Shutdown {
+  readonly lines: readonly LogLine[];
+  /** Whether etcd has logged the end of the shutdown, which not every release does. */
+  readonly isComplete: boolean;
+}
+
+/** How a run has ended, according to its supervisor. */
+export type SupervisedEnd =
+  /** Somebody asked the supervisor to stop or restart etcd. */
+  | { readonly kind: 'planned' }
+  | { readonly kind: 'out-of-memory' }
+  /** `isRequested` means that somebody asked the supervisor to send the signal. */
+  | { readonly kind: 'killed'; readonly isRequested?: boolean }
+  | { readonly kind: 'start-timeout' }
+  | { readonly kind: 'never-started'; readonly error: string }
+  /** The node went down without stopping etcd. */
+  | { readonly kind: 'reboot' }
+  /** etcd exits with 0, or by the signal, after a shutdown in order. */
+  | { readonly kind: 'exited'; readonly status: number };
+
 export interface Exit {
-  readonly status?: number;
-  /** Without `SIG`, such as `KILL`. */
-  readonly signal?: string;
-  /** systemd's result, such as `oom-kill`, `timeout`, `signal` or `exit-code`. */
-  readonly result?: string;
+  /** Undefined if the lines only show that the process is gone. */
+  readonly end: SupervisedEnd | undefined;
   readonly line: LogLine;
+  /** The supervisor has begun to end the process, and has not seen it exit yet. */
+  readonly isPending: boolean;
 }
 
 export interface Position {
@@ -113,6 +141,9 @@ export interface LogEvent {
   readonly rule: RuleName;
   /** The cause in doctor's catalogue that the lines propose. */
   readonly code: LogCode;
+  readonly topic: Topic | undefined;
+  /** Whether the member had not become ready yet at the first line. */
+  readonly isDuringStart: boolean;
   /** The first line of the episode. */
   readonly line: LogLine;
   /** The first line is cut, and matches the rule only with the beginning of a phrase. */
@@ -125,6 +156,8 @@ export interface LogEvent {
   readonly largestResponseBytes?: number;
   /** Whether a later line shows that the problem has ended, such as a new connection to a lost peer. */
   readonly isOver: boolean;
+  /** Whether a later line suggests that the problem has ended, although no line proves it. */
+  readonly mayBeOver?: boolean;
   readonly details: Details;
 }
 
@@ -136,6 +169,8 @@ export interface Details {
   readonly caller?: string;
   /** A host and port that etcd tried to listen at or to reach. */
   readonly address?: string;
+  /** `client` or `peer`: the kind of port at which a connection was rejected. Older releases do not say it. */
+  readonly listener?: string;
   readonly path?: string;
   /** A flag with its dashes, or a variable. */
   readonly setting?: string;

@@ -33,13 +33,18 @@ function matchOfText(text: string): Match | undefined {
 }
 
 /** Returns the first row of the table that matches the entry. */
-export function matchOf({ text, fields, writer, level }: Entry): Match | undefined {
+export function matchOf(entry: Entry): Match | undefined {
+  const { text, writer, level } = entry;
   if (writer === 'other' && level !== 'fatal') return wrapperTable.find(({ pattern }) => pattern.test(text))?.match;
-  const full = typeof fields['alarm'] === 'string' ? `${text}: ${fields['alarm']}` : text;
-  if (recent.has(full)) return recent.get(full);
-  const match = matchOfText(full);
+  const match = recentMatchOf(entry);
+  return match?.rule?.needsError && (level === 'info' || level === 'warn') ? undefined : match;
+}
+
+function recentMatchOf({ text, fields }: Entry): Match | undefined {
+  if (recent.has(text)) return recent.get(text);
+  const match = matchOfText(text);
   if (recent.size === MAX_RECENT) recent.clear();
   // The copy lets the engine free the large string that the text was cut from.
-  if (full.length <= MAX_RECENT_LENGTH && 'msg' in fields) recent.set(Buffer.from(full).toString(), match);
+  if (text.length <= MAX_RECENT_LENGTH && 'msg' in fields) recent.set(Buffer.from(text).toString(), match);
   return match;
 }

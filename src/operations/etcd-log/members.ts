@@ -1,4 +1,5 @@
 /** Groups runs by member, so that one member's good start does not hide another member's failure. */
+import { mergedEvents } from './events.ts';
 import type { MemberLog, Run } from './log.ts';
 
 interface Group {
@@ -11,8 +12,17 @@ interface Group {
 
 const MAX_MEMBERS = 64;
 const MAX_RUNS = 100;
-/** Only the latest runs keep their events, which bounds the memory for a log with very many starts. */
+/** Only the latest runs keep all their events, which bounds the memory for a log with very many starts. */
 const MAX_DETAILED_RUNS = 5;
+
+const alarmsOf = ({ events }: Run): Run['events'] => events.filter(({ topic }) => topic === 'alarm');
+
+/** Passes the alarms and the incidents of a run that is dropped on to the next run. */
+function heirOf(dropped: Run, next: Run): Run {
+  const isNews = alarmsOf(next).length > 0 || Object.values(next.endsOfProblems).includes('certain');
+  const events = isNews ? next.events : [...alarmsOf(dropped), ...next.events];
+  return { ...next, events, incidents: mergedEvents([...dropped.incidents, ...next.incidents]) };
+}
 
 export class MemberRuns {
   readonly #groups: Group[] = [];
@@ -29,9 +39,11 @@ export class MemberRuns {
     const endMs = run.last.timeMs ?? Number.POSITIVE_INFINITY;
     const at = runs.findLastIndex(({ first }) => (first.timeMs ?? Number.NEGATIVE_INFINITY) <= endMs) + 1;
     runs.splice(at, 0, run);
-    if (runs.length > MAX_RUNS) runs.shift();
+    const [oldest, next] = runs;
+    if (runs.length > MAX_RUNS && oldest !== undefined && next !== undefined) runs.splice(0, 2, heirOf(oldest, next));
     const old = runs.at(-MAX_DETAILED_RUNS - 1);
-    if (old !== undefined) runs[runs.length - MAX_DETAILED_RUNS - 1] = { ...old, events: [], unknownLines: [] };
+    if (old !== undefined)
+      runs[runs.length - MAX_DETAILED_RUNS - 1] = { ...old, events: alarmsOf(old), unknownLines: [] };
   }
 
   #groupOf(stream: string, { name, memberId }: Run): Group | undefined {
@@ -55,7 +67,9 @@ export class MemberRuns {
     return this.#groups.map(({ stream, name, memberId, runs, runCount }) => ({
       label: (name === 'default' ? undefined : name) ?? (stream || name || memberId),
       runs: runs.map((run, at) =>
-        run.ending.kind === 'open' && runs[at + 1]?.hasStart ? { ...run, ending: { kind: 'silent' } } : run,
+        run.ending.kind === 'open' && run.exit === undefined && runs[at + 1]?.hasStart
+          ? { ...run, ending: { kind: 'silent' } }
+          : run,
       ),
       runCount,
     }));

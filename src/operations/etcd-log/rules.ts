@@ -1,7 +1,7 @@
 /**
- * What the lines of etcd 3.3 to 3.7 mean. This is the only file that knows etcd's wording.
+ * What the lines of etcd 3.3 to 3.7 mean. This is the only file that knows etcd's wording. `unit-runs.ts` knows systemd's.
  *
- * A pattern is tried on the message followed by its error, and the first rule that matches wins. Where a pattern has
+ * A pattern is tried on the message followed by its error, alarm or output, and the first rule that matches wins. Where a pattern has
  * several phrases, they are usually zap's and capnslog's. A space in a pattern is optional, because wrapping loses it.
  */
 
@@ -10,14 +10,25 @@
 /** A line that tells how far a run has come. */
 export interface Marker {
   readonly pattern: RegExp;
-  readonly marks: 'start' | 'identity' | 'ready' | 'serving' | 'signal' | 'closing' | 'progress' | 'noise';
+  readonly marks: 'start' | 'identity' | 'ready' | 'serving' | 'signal' | 'closing' | 'closed' | 'progress' | 'noise';
   /** The place of a line within a start. A step that is not higher than the last step begins a new run. */
   readonly step?: number;
   /** The problems that are over when this line appears. If the line names a peer, only that peer's problems are. */
   readonly ends?: readonly Problem[];
+  /** The alarm that may have been disarmed after this line, in a release that does not log the disarming. */
+  readonly mayEnd?: Problem;
 }
 
-type Problem = 'peer' | 'leader' | 'lock' | 'names' | 'quota' | 'snapshot';
+export type Problem = 'peer' | 'leader' | 'lock' | 'names' | 'quota' | 'corruption' | 'snapshot';
+
+/**
+ * What a rule is about, if doctor can also learn that from a member that answers.
+ * - `absence`: a peer or the leader is missing. That is a symptom, and a member that fails has it too.
+ * - `slowness`: a symptom that does not keep the member from serving.
+ * - `figure`: a cause that does not keep the member from serving.
+ * - `alarm`: it stands until it is disarmed, also after a restart.
+ */
+export type Topic = 'absence' | 'slowness' | 'figure' | 'alarm';
 
 /** A line that proposes a cause. */
 export interface Rule {
@@ -32,6 +43,7 @@ export interface Rule {
   /** Lines about different peers, or different callers, are different events. */
   readonly per?: 'peer' | 'caller';
   readonly problem?: Problem;
+  readonly topic?: Topic;
   /**
    * In a member that serves, a symptom matters only from this number of lines on, or from this duration on. The lines
    * must be spread over at least `minSpanMs`, and the longest duration that they report must reach `minMs`.
@@ -48,6 +60,10 @@ export interface Rule {
   readonly implies?: 'slow-request';
   /** Any program may write these words, so they count only in a line that is known to be etcd's. */
   readonly isGeneric?: true;
+  /** etcd writes the same words at a lower level when it goes on. */
+  readonly needsError?: true;
+  /** A member that has served writes the same words for a harmless reason. */
+  readonly needsStart?: true;
   /** The line also counts if a client, or the program that embeds etcd, has written it. */
   readonly isFromWrapper?: true;
 }
@@ -58,6 +74,7 @@ const REJECTIONS = { count: 20 };
 const PEER_FAILURE =
   /^(?:prober detected unhealthy|health check for peer \w+ could not connect|failed to (?:dial|reach|get cluster response)|could not get cluster response|peer (?:\w+ )?became inactive)/;
 const peerFailure = (reason: RegExp): RegExp => new RegExp(`${PEER_FAILURE.source}.*(?:${reason.source})`);
+const DNS_ERROR = String.raw`lookup \S+|failed to resolve "`;
 const GAVE_UP = '(?:context canceled|context deadline exceeded|etcdserver: request timed out)';
 
 export const rules = {
@@ -67,6 +84,7 @@ export const rules = {
       String.raw`^apply request took too long: ${GAVE_UP}|^(?:read-only range )?request ".* with result "error:${GAVE_UP}[^"]*" took too long[^"]*$|^failed to revoke .*etcdserver: request timed out`,
     ),
     code: 'slow-requests',
+    topic: 'slowness',
     effect: 'symptom',
     // A client that exits cancels its requests too, but these have not waited for long.
     threshold: { count: 3, minMs: 1000 },
@@ -77,6 +95,7 @@ export const rules = {
     pattern:
       /^(?:apply request took too long|apply entries took too long|(?:read-only range )?request ".*took too long)/,
     code: 'slow-requests',
+    topic: 'slowness',
     effect: 'symptom',
     threshold: { count: 30, ms: 1000 },
     isEveryday: true,
@@ -84,6 +103,7 @@ export const rules = {
   'request-without-space': {
     pattern: /^failed to apply request.*database space exceeded$|^failed to apply request.*etcdserver: no space$/,
     code: 'alarm-nospace',
+    topic: 'alarm',
     effect: 'fault',
     problem: 'quota',
   },
@@ -99,6 +119,8 @@ export const rules = {
   version: { pattern: /^etcd Version: /, marks: 'start', step: 2 },
   listeners: { pattern: /^configuring peer listeners/, marks: 'start', step: 3 },
   settings: { pattern: /^starting an etcd server/, marks: 'start', step: 4 },
+  // The only line of an ordinary start that is a warning in every release, and so the start of a log without `info`.
+  'first-warning': { pattern: /^simple token is not cryptographically signed/, marks: 'start', step: 5 },
   identity: { pattern: /^(?:name = |data dir = |published (?:local member|\{Name))/, marks: 'identity' },
   ready: {
     pattern: /^ready to serve client requests|^serving (?:insecure )?client (?:requests|traffic)/,
@@ -108,22 +130,96 @@ export const rules = {
   // These show a quorum in a log without a start. During a start, etcd also resumes a compaction without one.
   compacted: { pattern: /^finished scheduled compaction|^\/health OK/, marks: 'serving', ends: ['leader'] },
   signal: { pattern: /^received (?:signal; shutting down|\w+ signal, shutting down)/, marks: 'signal' },
-  closing: { pattern: /^clos(?:ing|ed) etcd server/, marks: 'closing' },
+  // The second phrase is a warning, so a log without `info` has it too.
+  closing: { pattern: /^closing etcd server|^stopp(?:ing|ed) (?:in)?secure grpc server due to/, marks: 'closing' },
+  closed: { pattern: /^closed etcd server/, marks: 'closed' },
   elected: { pattern: /^raft\.node: \w+ (?:elected|changed) leader/, marks: 'progress', ends: ['leader'] },
   'peer-back': {
     pattern: /^peer (?:\w+ )?became active|^removed (?:remote )?peer/,
     marks: 'progress',
     ends: ['peer'],
   },
-  opened: { pattern: /^opened backend db|^(?:re)?starting (?:local )?member/, marks: 'progress', ends: ['lock'] },
+  opened: {
+    pattern: /^opened backend db|^(?:re)?starting (?:local )?member|^(?:restoring|recovering) (?:lease store|lessor)/,
+    marks: 'progress',
+    ends: ['lock'],
+  },
   resolved: { pattern: /^resolved URL Host|^resolving \S+ to /, marks: 'progress', ends: ['names'] },
-  // From 3.6 on, etcd does not log that an alarm was disarmed. The defragmentation before it is the only sign.
-  disarmed: { pattern: /^alarm disarmed|^finished defragment/, marks: 'progress', ends: ['quota'] },
+  'corruption-disarmed': { pattern: /^alarm disarmed.*CORRUPT/, marks: 'progress', ends: ['corruption'] },
+  'quota-disarmed': { pattern: /^alarm disarmed/, marks: 'progress', ends: ['quota'] },
+  defragmented: { pattern: /^finished defragment/, marks: 'progress', mayEnd: 'quota' },
   'snapshot-sent': {
     pattern:
       /^sent database snapshot$|^database snapshot .* sent out successfully|^received and saved database snapshot/,
     marks: 'progress',
     ends: ['snapshot'],
+  },
+
+  // etcd works in spite of these errors, whatever reason they give.
+  'harmless-error': {
+    pattern:
+      /^(?:failed to lock file|failed to get file descriptor|cannot monitor file descriptor|failed to notify systemd|failed to detect default host)/,
+    marks: 'noise',
+  },
+
+  // The system's reason says more than the name of the step that failed, so these rules come before the others.
+  'certificate-file': {
+    pattern:
+      /open \S+\.(?:crt|pem|key|cert?): (?:no such file|permission denied)|tls: failed to (?:find any PEM data|parse private key)/,
+    code: 'certificate-invalid',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'key-mismatch': {
+    pattern: /tls: private key (?:type )?does not match public key/,
+    code: 'certificate-key-mismatch',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'port-forbidden': { pattern: /listen tcp.*bind: permission denied/, code: 'setting-refused', effect: 'stops' },
+  'name-unknown-at-start': {
+    pattern: new RegExp(`(?:error validating peerURLs|but missing from|to match --initial-cluster).*(?:${DNS_ERROR})`),
+    code: 'peer-name-unresolved',
+    effect: 'stops',
+  },
+  'disk-full': {
+    pattern: /no space left on device|disk quota exceeded|not enough space on the disk/,
+    code: 'disk-nearly-full',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'read-only-disk': { pattern: /read-only file system/, code: 'data-not-writable', effect: 'fault', isGeneric: true },
+  'disk-error': {
+    pattern: /input\/output error|structure needs cleaning|stale (?:NFS )?file handle/,
+    code: 'disk-failing',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'no-permission': {
+    pattern: /(?<!auth|etcdserver|connect): permission denied|(?:open|mkdir|chmod|rename) \S+: operation not permitted/,
+    code: 'data-not-writable',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'directory-unreadable': { pattern: /^error listing data dir/, code: 'data-not-writable', effect: 'stops' },
+  'directory-mode': {
+    pattern:
+      /^(?:discovery failed: |failed to start etcd: )?cannot access data directory: directory .* exist without desired file permission/,
+    code: 'data-not-writable',
+    effect: 'stops',
+  },
+  'out-of-files': {
+    pattern: /too many open files|file descriptors are used|file descriptor limit.* is (?:used|too low)/,
+    code: 'many-open-files',
+    topic: 'figure',
+    effect: 'fault',
+    isGeneric: true,
+  },
+  'out-of-memory': {
+    pattern: /^(?:fatal error: )?runtime: out of memory|^fatal error: out of memory|cannot allocate memory/,
+    code: 'out-of-memory',
+    effect: 'fault',
+    isGeneric: true,
   },
 
   // Settings.
@@ -146,9 +242,11 @@ export const rules = {
   },
   'tls-without-certificate': { pattern: /cannot listen on TLS for/, code: 'setting-refused', effect: 'stops' },
   'unsupported-architecture': {
-    pattern: /^etcd on unsupported platform without|^[Rr]efusing to run etcd on unsupported/,
+    pattern:
+      /^etcd on unsupported platform without|^(?:[Rr]efusing to run|running) etcd on unsupported architecture since/,
     code: 'setting-refused',
     effect: 'stops',
+    needsError: true,
   },
   'discovery-token-used': {
     pattern:
@@ -158,13 +256,18 @@ export const rules = {
   },
   'name-not-in-initial-cluster': {
     pattern:
-      /couldn't find local name|but missing from --initial-|--initial-cluster (?:must include|has )|--initial-advertise-peer-urls has |initial cluster \S+ has duplicate url/,
+      /couldn't find local name|but missing from --initial-|--initial-cluster (?:must include|has )|--initial-advertise-peer-urls has |initial cluster \S+ has duplicate url|failed to resolve \S+ to match/,
     code: 'initial-cluster-differs',
     effect: 'stops',
   },
-  'forced-new-cluster': { pattern: /^forcing restart (?:of )?member/, code: 'force-new-cluster', effect: 'fault' },
+  'forced-new-cluster': {
+    pattern: /^forcing restart (?:of )?member/,
+    code: 'force-new-cluster',
+    topic: 'figure',
+    effect: 'fault',
+  },
 
-  // Listeners and certificate files.
+  // Listeners.
   'port-in-use': {
     pattern: /listen tcp.*bind: (?:address already in use|Only one usage)/,
     code: 'port-in-use',
@@ -175,63 +278,8 @@ export const rules = {
     code: 'address-not-on-node',
     effect: 'stops',
   },
-  'certificate-file': {
-    pattern:
-      /open \S+\.(?:crt|pem|key|cert?): (?:no such file|permission denied)|tls: failed to (?:find any PEM data|parse private key)/,
-    code: 'certificate-unreadable',
-    effect: 'fault',
-    isGeneric: true,
-  },
-  'key-mismatch': {
-    pattern: /tls: private key (?:type )?does not match public key/,
-    code: 'certificate-key-mismatch',
-    effect: 'fault',
-    isGeneric: true,
-  },
-
-  // The system's reason says more than the name of the step that failed, so these rules come before those of the data.
-  'disk-full': {
-    pattern: /no space left on device|disk quota exceeded|not enough space on the disk/,
-    code: 'disk-nearly-full',
-    effect: 'fault',
-    isGeneric: true,
-  },
-  'read-only-disk': { pattern: /read-only file system/, code: 'data-not-writable', effect: 'fault', isGeneric: true },
-  'disk-error': {
-    pattern: /input\/output error|structure needs cleaning|stale (?:NFS )?file handle/,
-    code: 'disk-failing',
-    effect: 'fault',
-    isGeneric: true,
-  },
-  'no-permission': {
-    pattern:
-      /(?:open|mkdir|stat|chmod|rename|remove|data directory|database)\b.*(?<!auth|etcdserver): permission denied/,
-    code: 'data-not-writable',
-    effect: 'fault',
-    isGeneric: true,
-  },
-  'directory-unreadable': { pattern: /^error listing data dir/, code: 'data-not-writable', effect: 'stops' },
-  'directory-mode': {
-    pattern:
-      /^(?:discovery failed: |failed to start etcd: )?cannot access data directory: directory .* exist without desired file permission/,
-    code: 'data-not-writable',
-    effect: 'stops',
-  },
-  'out-of-files': {
-    pattern: /too many open files|file descriptors are used|file descriptor limit.* is (?:used|too low)/,
-    code: 'many-open-files',
-    effect: 'fault',
-    isGeneric: true,
-  },
-  'out-of-memory': {
-    pattern: /^(?:fatal error: )?runtime: out of memory|^fatal error: out of memory|cannot allocate memory/,
-    code: 'out-of-memory',
-    effect: 'fault',
-    isGeneric: true,
-  },
-
   // Membership.
-  'already-bootstrapped': { pattern: /has already been bootstrapped/, code: 'cluster-state-new', effect: 'stops' },
+  'already-bootstrapped': { pattern: /has already been bootstrapped/, code: 'data-lost', effect: 'stops' },
   'entries-lost': { pattern: /tocommit\(\d+\) is out of range/, code: 'data-lost', effect: 'stops' },
   'not-added': {
     pattern: /error validating peerURLs|member count is unequal/,
@@ -286,6 +334,11 @@ export const rules = {
   },
 
   // Releases.
+  'downgrade-pending': {
+    pattern: /not allowed to join when downgrade is enabled/,
+    code: 'downgrade-in-progress',
+    effect: 'stops',
+  },
   'data-of-newer-release': {
     pattern: /invalid downgrade; |cannot be downgraded|[Ff]ailed to validate schema/,
     code: 'release-refuses-data',
@@ -308,6 +361,8 @@ export const rules = {
     code: 'data-locked',
     effect: 'fault',
     problem: 'lock',
+    // A follower also opens the database that the leader has sent.
+    needsStart: true,
   },
   'wal-locked': { pattern: /file already locked/, code: 'data-locked', effect: 'fault' },
   'database-behind-snapshot': {
@@ -335,14 +390,21 @@ export const rules = {
   },
   'hashes-differ': {
     pattern:
-      /found data inconsistency|found (?:different hash|hash mismatch)|^mismatched hashes|^same compact revision then hashes must match|'s hash \d+ != |Detected compaction hash mismatch|alarm CORRUPT raised|^alarm raised: CORRUPT|corrupt cluster/,
+      /found data inconsistency|found (?:different hash|hash mismatch)|^mismatched hashes|^same compact revision then hashes must match|'s hash \d+ != |Detected compaction hash mismatch/,
     code: 'data-differ',
     effect: 'fault',
   },
+  'corruption-alarm': {
+    pattern: /(?:alarm|ALARM).*CORRUPT|etcdserver: corrupt cluster/,
+    code: 'alarm-corrupt',
+    topic: 'alarm',
+    effect: 'fault',
+    problem: 'corruption',
+  },
   'quota-exceeded': {
-    pattern:
-      /exceeded backend quota|database space exceeded|alarm NOSPACE raised|^alarm raised: NOSPACE|ALARM NOSPACE|due to an alarm: NOSPACE/,
+    pattern: /exceeded backend quota|database space exceeded|(?:alarm|ALARM).*NOSPACE/,
     code: 'alarm-nospace',
+    topic: 'alarm',
     effect: 'fault',
     problem: 'quota',
     isFromWrapper: true,
@@ -444,8 +506,7 @@ export const rules = {
     problem: 'peer',
   },
   'own-name-unknown': {
-    pattern:
-      /^failed to resolve URL Host|^failed resolving host|^could not resolve host|failed to resolve \S+ to match/,
+    pattern: /^failed to resolve URL Host|^failed resolving host|^could not resolve host/,
     code: 'peer-name-unresolved',
     effect: 'symptom',
     problem: 'names',
@@ -453,22 +514,32 @@ export const rules = {
   'peer-refuses-connection': {
     pattern: peerFailure(/connection refused|actively refused/),
     code: 'member-down',
+    topic: 'absence',
     effect: 'symptom',
     per: 'peer',
     problem: 'peer',
   },
   'peer-silent': {
     pattern: peerFailure(/no route to host|network is unreachable|timeout|timed out|deadline exceeded/),
-    code: 'peer-url-unreachable',
+    code: 'member-unreachable',
+    topic: 'absence',
     effect: 'symptom',
     per: 'peer',
     problem: 'peer',
   },
-  'peer-lost': { pattern: PEER_FAILURE, code: 'member-down', effect: 'symptom', per: 'peer', problem: 'peer' },
+  'peer-lost': {
+    pattern: PEER_FAILURE,
+    code: 'member-down',
+    topic: 'absence',
+    effect: 'symptom',
+    per: 'peer',
+    problem: 'peer',
+  },
   'snapshot-not-sent': {
     pattern:
       /^failed to (?:send database snapshot|save incoming database|save KV snapshot)|^database snapshot .* failed to be sent/,
     code: 'member-lagging',
+    topic: 'slowness',
     effect: 'symptom',
     threshold: { count: 2 },
     problem: 'snapshot',
@@ -478,6 +549,7 @@ export const rules = {
   'not-published': {
     pattern: /^failed to publish local member|^publish error/,
     code: 'no-leader',
+    topic: 'absence',
     effect: 'fault',
     problem: 'leader',
   },
@@ -485,6 +557,7 @@ export const rules = {
     pattern:
       /^\w+ is starting a new election|^\w+ no leader at term|RAFT NO LEADER|^serving \/health false; no leader|^\/health error; no leader|stepped down to follower since quorum is not active/,
     code: 'no-leader',
+    topic: 'absence',
     effect: 'symptom',
     threshold: { count: 3 },
     problem: 'leader',
@@ -492,22 +565,32 @@ export const rules = {
   'leader-lost': {
     pattern: /^raft\.node: \w+ lost leader/,
     code: 'frequent-elections',
+    topic: 'slowness',
     effect: 'symptom',
     threshold: { count: 4 },
   },
 
   // Slowness.
-  'slow-sync': { pattern: /^slow fdatasync|^sync duration of/, code: 'disk-stalls', effect: 'symptom' },
+  'slow-sync': {
+    pattern: /^slow fdatasync|^sync duration of/,
+    code: 'disk-stalls',
+    topic: 'figure',
+    effect: 'symptom',
+  },
   'late-heartbeat': {
     pattern: /failed to send out heartbeat on time|A tick missed to fire/,
     code: 'slow-requests',
+    topic: 'slowness',
     effect: 'symptom',
     threshold: { count: 6, ms: 1000 },
   },
+  // A probe has used another method than GET.
+  'wrong-probe': { pattern: /^\/health error(?:$| \(status code 405)|^Health request error/, marks: 'noise' },
   'slow-read-index': {
     pattern:
-      /^waiting for ReadIndex response took too long|^timed out waiting for read index|^serving \/health false|^\/health error/,
+      /^waiting for ReadIndex response took too long|^timed out waiting for read index|^serving \/health false|^\/health error|^Health check error.*_read failed/,
     code: 'slow-requests',
+    topic: 'slowness',
     effect: 'symptom',
     // Reads also wait during one short gap in the quorum, as when a second member joins.
     threshold: { count: 10, minSpanMs: 20_000 },
@@ -515,6 +598,7 @@ export const rules = {
   'clock-drift': {
     pattern: /high clock drift|^the clock difference against peer/,
     code: 'clock-differs',
+    topic: 'figure',
     effect: 'symptom',
     threshold: { count: 2 },
     per: 'peer',
@@ -538,17 +622,17 @@ export const rules = {
   },
   'start-warning': {
     pattern:
-      /simple token is not|unrecognized environment variable|found invalid file|check file permission|single port|[Dd]eprecated|is shadowed|shadowed by|no data-dir provided|'data-dir' was empty|isn't recommended|not recommended|strongly discouraged|[Ii]gnor(?:ed|ing) (?:key|cert|client|peer|file)|[Tt]he scheme of|scheme is (?:HTTP|http)|unsupported architecture since|unsupported architecture "|found unexpected non-snap|skipped unexpected non|ignored file|failed to detect default host|forgot to set|systemd|cannot monitor file descriptor|exceeds the recommended|exceeds maximum value|[Ss]napshot-count|cannot detect storage schema|failed to update storage version|unable to (?:find|register)|discovery settings|discovery token (?:is )?ignored|exceeds maximum recommended|exceeded recommended|quota exceeds the maximum|^disabling backend quota|^automatically generate cert|^flag is no longer supported|checkpointing is enabled without|^found invalid env|^adjusting watch progress|^grpc service status changed|^failed to (?:get file descriptor|register grpc metrics)/,
+      /^(?:unrecognized environment variable|found invalid (?:file|env)|check file permission|Running http and grpc server on single port|(?:Flag \S+|--\S+|Allowed\w+|V2 discovery|advertise-\S+ \S+) (?:is|has been) deprecated|no data-dir provided|'data-dir' was empty|it isn't recommended to use default name|ignoring (?:client|peer) auto TLS|(?:The scheme of \w+ url \S+|scheme) is (?:HTTP|http)|running etcd on unsupported architecture|found unexpected non-snap|skipped unexpected non|ignored file|forgot to set|cannot detect storage schema|failed to update storage version|V\d discovery settings|discovery token (?:is )?ignored|(?:MaxRequestBytes|backend quota) \S+ exceeds maximum recommended|exceeded recommended request limit|quota exceeds the maximum|disabling backend quota|automatically generate cert|flag is no longer supported|Detected that checkpointing is enabled without|adjusting watch progress|grpc service status changed|(?:etcdserver: )?failed to register grpc metrics)/,
     marks: 'noise',
   },
   'peer-restart': {
     pattern:
-      /^(?:lost (?:the )?TCP streaming|closed (?:an existing |the )?TCP|failed to (?:get version|write|read \w+ on stream|process Raft message|process raft message|send out|get member|detect)|cannot get the version|dropped (?:internal )?(?:Raft message|Msg)|dropped (?:Msg|internal raft)|server has stopped|stopped publish|aborting cluster version|closing (?:peer|client) listener|server is likely overloaded|avoid queries with large|stopped (?:TCP )?streaming|rejected (?:Raft message|stream|the stream)|reject message from removed|ignored? (?:out-of-date|old) read index|skipped leadership|leadership transfer failed|failed to (?:transfer|update cluster version|update cluster|promote))/,
+      /^(?:lost (?:the )?TCP streaming|closed (?:an existing |the )?TCP|established TCP streaming|failed to (?:get version|(?:read|write) \w+ on stream|write database snapshot|process Raft message|process raft message|send out)|cannot get the version|dropped (?:internal )?(?:Raft message|Msg)|dropped (?:Msg|internal raft)|server has stopped|stopped publish|aborting cluster version|closing (?:peer|client) listener|server is likely overloaded|avoid queries with large|stopped (?:TCP )?streaming|rejected (?:Raft message|stream|the stream)|reject message from removed|ignored? (?:out-of-date|old) read index|skipped leadership|leadership transfer failed|failed to (?:transfer|update cluster version|update cluster|promote))/,
     marks: 'noise',
   },
   'client-gone': {
     pattern:
-      /failed to (?:receive|send) (?:pending )?(?:watch|lease keepalive)|^ignoring common name|^request auth revision|lease not found|^grpc: |^transport: |^\d{4}\/\d\d\/\d\d [\d:]+ (?:grpc|transport): |^\[(?:core|transport)\]|context canceled|^failed to revoke|^failed to renew lease|required revision has been compacted|[Ss]erver closed|use of closed network connection|^stopp(?:ing|ed) (?:secure |insecure )?grpc server|mux: (?:listener|server) closed|^http: TLS handshake error/,
+      /failed to (?:receive|send) (?:pending )?(?:watch|lease keepalive)|^ignoring common name|^request auth revision|lease not found|^grpc: |^transport: |^\d{4}\/\d\d\/\d\d [\d:]+ (?:grpc|transport): |^\[(?:core|transport)\]|context canceled|^failed to revoke|^failed to renew lease|required revision has been compacted|[Ss]erver closed|use of closed network connection|mux: (?:listener|server) closed|^http: TLS handshake error/,
     marks: 'noise',
   },
 } as const satisfies Record<string, Rule | Marker>;
@@ -591,16 +675,8 @@ export const crash = {
   notDamage: /out of memory|concurrent map|nil pointer|all goroutines are asleep/,
 } as const;
 
-/** What supervisors write about the process. */
-export const supervisor = {
-  unit: /^(?:([\w@.-]+)\.service: |Failed at step |Process: \d+ ExecStart=(\S+))/,
-  /** The units that run etcd, or a program that embeds it. */
-  etcdUnit: /etcd|k3s|k0s|rke2/,
-  exit: /(?:[Mm]ain process exited, |ExecStart=.*\()code=(\w+), (?:status|signal)=(\d*)\/?(\w+)?/,
-  containerExit: /^(\S+) exited with code (\d+)/,
-  result: /Failed with result '([\w-]+)'/,
-  outOfMemory: /killed by the OOM killer|Killed process \d+ \(etcd\)/,
-  startTimeout: /[Ss]tart operation timed out/,
-  cannotRun:
-    /Failed at step \w+|Failed to (?:load environment files|locate executable|determine user credentials|execute)/,
-} as const;
+/** The line that 3.3 to 3.5 write when an alarm is raised. These releases also log when it is disarmed. */
+export const alarmRaised = /^alarm (?:\w+ )?raised/;
+
+/** k3s and RKE2 run a second etcd on a copy of the data at each start, and close it again. */
+export const temporaryData = /\/etcd-tmp(?:$|[/"])/;

@@ -10,10 +10,11 @@ import {
   responseBytesOf,
 } from './details.ts';
 import type { Entry } from './entry.ts';
+import { isIncident, mergedEvents, msBetween, ruleOf } from './events.ts';
 import type { Ending, Exit, LogEvent, LogLine, Position, Run, UnknownLine } from './log.ts';
 import type { Match } from './match.ts';
 import { quoteLine } from './quote.ts';
-import { crash, type Marker, type Rule, type RuleName, rules } from './rules.ts';
+import { crash, type Marker, type Rule, type RuleName, rules, temporaryData } from './rules.ts';
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
@@ -32,20 +33,27 @@ const PROBER_DELAY_MS = 35_000;
 
 export const lineOf = (text: string, position: Position): LogLine => ({ ...position, text: quoteLine(text) });
 
-const msBetween = (from: Position, to: Position): number => (to.timeMs ?? Number.NaN) - (from.timeMs ?? Number.NaN);
-
 export class RunRecord {
   readonly identity: Identity = {};
   pid: string | undefined;
   /** The step of the last line of the start. It is undefined if the log begins after the start. */
   startStep: number | undefined;
+  /** Whether the supervisor has reported the start. */
+  isLaunched = false;
+  /** Whether this is the temporary etcd of k3s or RKE2. */
+  isTemporary = false;
+  isLastOfBoot = false;
   wasReady = false;
   ending: Ending = { kind: 'open' };
   exit: Exit | undefined;
   etcdLineCount = 0;
+  #isQuiet = false;
   #first: Position;
   #last: Position;
   readonly #episodes = new Map<string, Episode>();
+  /** The incidents among the episodes that have been replaced by later episodes. */
+  #incidents: LogEvent[] = [];
+  readonly #endsOfProblems: Mutable<Run['endsOfProblems']> = {};
   readonly #unknown = new Map<string, UnknownLine>();
   /** When each peer was last seen to come back. */
   readonly #returns = new Map<string, Position>();
@@ -70,6 +78,24 @@ export class RunRecord {
     return this.ending.kind !== 'open' || this.exit !== undefined;
   }
 
+  get firstLineNumber(): number {
+    return this.#first.number;
+  }
+
+  get hasExited(): boolean {
+    return this.exit?.isPending === false;
+  }
+
+  get #isStarting(): boolean {
+    return !this.wasReady && !this.#isQuiet && (this.isLaunched || this.startStep !== undefined);
+  }
+
+  /** systemd reports the start of a unit of the type `notify` when etcd is ready, and of other units before etcd runs. */
+  addStartReport(hasWaited: boolean): void {
+    if (this.etcdLineCount > 0) this.#becomeReady();
+    else this.#isQuiet = hasWaited;
+  }
+
   /** A few lines can come before the first line that marks a start. They are not a run. */
   get isEmpty(): boolean {
     return this.startStep === undefined && !this.wasReady && !this.hasEnded && this.#episodes.size === 0;
@@ -85,6 +111,9 @@ export class RunRecord {
   add(entry: Entry, match: Match | undefined, position: Position): void {
     if (entry.writer !== 'other') this.etcdLineCount++;
     this.#remember(entry, match, position);
+    if (entry.level === 'info' && entry.writer === 'etcd') this.#isQuiet = false;
+    this.isTemporary ||= !this.wasReady && match?.marker?.marks === 'noise' && temporaryData.test(entry.text);
+    if (match?.rule?.needsStart && this.wasReady) return;
     if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position);
     const event = match?.rule === undefined ? undefined : this.#count(match.name, entry, position, match.isCut);
     // A fault of a peer or a caller never ends the process.
@@ -121,14 +150,14 @@ export class RunRecord {
     // A member that has served could read its database, so a later crash may as well be a bug.
     const isDamage =
       !this.wasReady && crash.databaseFrame.test(text) && !lines.some((each) => crash.notDamage.test(each.text));
-    const event = isDamage ? newEvent('database-damaged', lines[0] ?? line, {}) : undefined;
+    const event = isDamage ? newEvent('database-damaged', lines[0] ?? line, {}, true) : undefined;
     this.ending = { kind: 'panic', lines: [...lines, line], event };
   }
 
   #fail(kind: 'error' | 'panic', entry: Entry, position: Position, event: LogEvent | undefined): void {
     const { ending } = this;
     // Errors during a shutdown are not its reason.
-    if (ending.kind === 'signal') return;
+    if (ending.kind === 'signal' || this.exit?.end?.kind === 'planned') return;
     const line = lineOf(entry.text, position);
     if (ending.kind !== 'error' && ending.kind !== 'panic') {
       this.ending = { kind, lines: [line], event };
@@ -143,30 +172,50 @@ export class RunRecord {
     };
   }
 
-  #mark({ marks, step, ends }: Marker, entry: Entry, position: Position): void {
-    if (marks === 'start') this.startStep = step;
-    if (marks === 'start' || marks === 'identity' || marks === 'closing') {
-      const { version, name, dataDirectory } = identityOf(entry);
-      this.identity.version ??= version;
-      this.identity.name ??= name;
-      this.identity.dataDirectory ??= dataDirectory;
+  #mark({ marks, step, ends, mayEnd }: Marker, entry: Entry, position: Position): void {
+    if (marks === 'start') {
+      if (this.startStep === undefined) this.#isQuiet = step === rules['first-warning'].step;
+      this.startStep = step;
     }
-    if (marks === 'serving' && this.startStep !== undefined && !this.wasReady) return;
-    if ((marks === 'ready' || marks === 'serving') && !this.wasReady) {
-      this.wasReady = true;
-      if (this.startStep !== undefined) this.#unknown.clear();
-    }
-    if (marks === 'closing' && this.ending.kind === 'open')
-      this.ending = { kind: 'closed', lines: [lineOf(entry.text, position)] };
+    if (['start', 'identity', 'closing', 'closed'].includes(marks)) this.#identify(entry);
+    if (marks === 'serving' && this.#isStarting) return;
+    if (marks === 'ready' || marks === 'serving') this.#becomeReady();
+    if (marks === 'signal' || marks === 'closing' || marks === 'closed') this.#shutDown(marks, entry, position);
+    if (ends !== undefined) this.#endProblems(ends, peerOf(entry), position);
+    if (mayEnd === undefined) return;
+    this.#endsOfProblems[mayEnd] ??= 'possible';
+    for (const { rule, event } of this.#episodes.values()) if (rule.problem === mayEnd) event.mayBeOver = true;
+  }
+
+  #identify(entry: Entry): void {
+    const { version, name, dataDirectory, quota } = identityOf(entry);
+    this.identity.version ??= version;
+    this.identity.name ??= name;
+    this.identity.dataDirectory ??= dataDirectory;
+    this.identity.quota ??= quota;
+    this.isTemporary ||= temporaryData.test(dataDirectory ?? '');
+  }
+
+  #becomeReady(): void {
+    if (this.wasReady) return;
+    if (this.startStep !== undefined) this.#unknown.clear();
+    this.wasReady = true;
+    this.#endProblems(rules.ready.ends, undefined, this.#last);
+  }
+
+  #shutDown(marks: 'signal' | 'closing' | 'closed', entry: Entry, position: Position): void {
+    const lines = [lineOf(entry.text, position)];
     if (marks === 'signal' && !this.hasFailed) {
       const named = entry.fields['signal'] ?? /^received (\w+) signal/.exec(entry.text)?.[1];
       const signal = typeof named === 'string' ? quoteLine(named, 20) : undefined;
-      this.ending = { kind: 'signal', lines: [lineOf(entry.text, position)], signal };
+      this.ending = { kind: 'signal', lines, signal, isComplete: false };
     }
-    if (ends !== undefined) this.#endProblems(ends, peerOf(entry), position);
+    if (this.ending.kind === 'open') this.ending = { kind: 'closed', lines, isComplete: false };
+    if (marks === 'closed' && 'isComplete' in this.ending) this.ending = { ...this.ending, isComplete: true };
   }
 
   #endProblems(problems: NonNullable<Marker['ends']>, peer: string | undefined, position: Position): void {
+    for (const problem of problems) this.#endsOfProblems[problem] = 'certain';
     for (const { rule, event } of this.#episodes.values()) {
       if (rule.problem === undefined || !problems.includes(rule.problem)) continue;
       if (rule.problem !== 'peer' || (event.details.peer ?? peer) === peer) event.isOver = true;
@@ -182,18 +231,20 @@ export class RunRecord {
     if (rule.problem === 'peer' && this.#isLateProbe(entry, subject, position)) return undefined;
     if (rule.problem === 'peer') this.#returns.delete(subject ?? '');
     // A shutdown breaks connections and requests.
-    if (rule.effect === 'symptom' && this.ending.kind !== 'open' && entry.level !== 'fatal') return undefined;
+    if (rule.effect === 'symptom' && this.hasEnded && entry.level !== 'fatal') return undefined;
     // Subjects beyond the limit share one event, so that no rule is ever dropped.
     const own = `${name} ${subject}`;
     const key = this.#episodes.has(own) || this.#episodes.size < MAX_EVENTS ? own : name;
     let event = this.#episodes.get(key)?.event;
     const isFinal = entry.level === 'fatal' || rule.effect === 'stops';
     if (event === undefined || event.isOver || isFinal || msBetween(event.last, position) > EPISODE_PAUSE_MS) {
-      event = { ...newEvent(name, lineOf(entry.text, position), detailsOf(entry)), isCut };
+      if (event !== undefined && isIncident(event)) this.#incidents = mergedEvents([...this.#incidents, event]);
+      event = { ...newEvent(name, lineOf(entry.text, position), detailsOf(entry), this.#isStarting), isCut };
       this.#episodes.set(Buffer.from(key).toString(), { event, rule });
     } else {
       event.count++;
       event.last = position;
+      event.mayBeOver = false;
     }
     if (name === 'slow-request')
       event.largestResponseBytes = Math.max(event.largestResponseBytes ?? 0, responseBytesOf(entry));
@@ -208,7 +259,7 @@ export class RunRecord {
   }
 
   addUnknown({ text, level, writer }: Entry, position: Position): void {
-    if (writer !== 'etcd' || this.ending.kind !== 'open') return;
+    if (writer !== 'etcd' || this.hasEnded) return;
     // The journal's text has no levels, so the words have to tell.
     const isProblem = level === undefined ? /\b(?:error|failed|cannot|invalid|unable)\b/i.test(text) : level !== 'info';
     if (!isProblem) return;
@@ -222,11 +273,15 @@ export class RunRecord {
   }
 
   toRun(): Run {
-    const { version, name, memberId, dataDirectory } = this.identity;
+    const { version, name, memberId, dataDirectory, quota } = this.identity;
+    const events = [...this.#episodes.values()].map(({ event }) => event);
     const lastLines = this.#lastEntries.map(({ text, position }) => lineOf(text, position));
+    const ending = this.#finalEnding(lastLines);
+    const reason = 'event' in ending ? ending.event : undefined;
     const routine = this.#lastRoutine;
     return {
-      hasStart: this.startStep !== undefined,
+      hasStart: this.isLaunched || this.startStep !== undefined,
+      isQuiet: this.#isQuiet,
       first: this.#first,
       last: this.#last,
       etcdLineCount: this.etcdLineCount,
@@ -234,11 +289,15 @@ export class RunRecord {
       name,
       memberId,
       dataDirectory,
+      quota,
       wasReady: this.wasReady,
       endsWithAnswer: this.#endsWithAnswer,
-      ending: this.#finalEnding(lastLines),
+      ending,
       exit: this.exit,
-      events: [...this.#episodes.values()].map(({ event }) => event),
+      isLastOfBoot: this.isLastOfBoot,
+      events,
+      incidents: mergedEvents([...this.#incidents, ...events.filter((event) => event !== reason && isIncident(event))]),
+      endsOfProblems: this.#endsOfProblems,
       unknownLines: [...this.#unknown.values()],
       lastLines: lastLines.length > 0 || routine === undefined ? lastLines : [lineOf(routine.text, routine.position)],
     };
@@ -247,23 +306,32 @@ export class RunRecord {
   /** Where the journal has dropped the levels, only the position of a line shows that it was fatal. */
   #finalEnding(lastLines: readonly LogLine[]): Ending {
     if (this.ending.kind !== 'open') return this.ending;
-    const status = this.exit?.status ?? 0;
-    const hasGivenUp = status > 0 && status < 128;
+    const end = this.exit?.end;
+    if (this.exit !== undefined && end?.kind === 'never-started' && this.etcdLineCount === 0)
+      return { kind: 'never-started', lines: [this.exit.line] };
+    const hasGivenUp = end?.kind === 'exited' && end.status > 0 && end.status < 128;
     const event = this.#lastWords;
-    if (hasGivenUp || (event !== undefined && !this.wasReady))
+    if (hasGivenUp || (event !== undefined && !this.wasReady && end === undefined))
       return {
         kind: 'error',
         lines: event === undefined ? lastLines.slice(-2) : [event.line],
         event,
         isPresumed: this.exit === undefined,
       };
-    return { kind: this.exit === undefined ? 'open' : 'silent' };
+    return { kind: this.hasExited ? 'silent' : 'open' };
   }
 }
 
-const newEvent = (rule: RuleName, line: LogLine, details: LogEvent['details']): Mutable<LogEvent> => ({
+const newEvent = (
+  rule: RuleName,
+  line: LogLine,
+  details: LogEvent['details'],
+  isDuringStart: boolean,
+): Mutable<LogEvent> => ({
   rule,
   code: rules[rule].code,
+  topic: ruleOf({ rule }).topic,
+  isDuringStart,
   line,
   last: { number: line.number, timeMs: line.timeMs, clock: line.clock },
   count: 1,

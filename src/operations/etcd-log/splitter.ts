@@ -3,20 +3,26 @@ import { memberIdOf } from './details.ts';
 import type { PlacedEntry } from './entries.ts';
 import type { Entry } from './entry.ts';
 import { LineTimes } from './line-times.ts';
-import type { Exit, Position } from './log.ts';
+import type { LogLine, Position, SupervisedEnd } from './log.ts';
 import { type Match, matchOf } from './match.ts';
 import { MemberRuns } from './members.ts';
 import { OtherPrograms } from './other-programs.ts';
 import { quoteLine } from './quote.ts';
-import { complaint, crash, supervisor } from './rules.ts';
+import { complaint, crash } from './rules.ts';
 import { lineOf, RunRecord } from './run-record.ts';
 import { FULL_TIME } from './times.ts';
+import { BOOT, isEtcdProgram, messageAboutEtcd, otherExitOf } from './supervisor-lines.ts';
+import { UnitRuns } from './unit-runs.ts';
 
 /** The lines of one container, pod, host or file. */
 interface Stream {
   readonly label: string;
   /** The program that writes etcd's lines into the journal. */
   program: string | undefined;
+  /** The unit that etcd's lines belong to, if the journal says it. */
+  unit: string | undefined;
+  bootId: string | undefined;
+  unitRuns: UnitRuns<LogLine>;
   current: RunRecord | undefined;
   /** Runs of other members, whose lines are mixed into the stream without a prefix. */
   readonly others: RunRecord[];
@@ -59,7 +65,10 @@ export class RunSplitter {
     }
     const stream = this.#streamOf(placed);
     if (stream === undefined) return;
-    if (entry.writer === 'etcd') stream.program = wrapper.program;
+    if (entry.writer === 'etcd') {
+      stream.program = wrapper.program;
+      stream.unit = wrapper.unit;
+    }
     if (entry.writer !== 'other') this.etcdLineCount++;
     const run = this.#runOf(stream, placed, match, position);
     if (isFrame) run.addFrame(entry.text, position);
@@ -71,10 +80,11 @@ export class RunSplitter {
     const stream = this.#streams.get(wrapper.origin) ?? (wrapper.origin === '' ? this.#lastStream : undefined);
     const isSameProgram = stream !== undefined && stream.program === wrapper.program;
     // When k3s gives up, its embedded etcd ends too.
-    if (entry.writer === 'other') return entry.level === 'fatal' && isSameProgram;
+    if (entry.writer === 'other')
+      return entry.level === 'fatal' && isSameProgram && stream.current?.isTemporary !== true;
     if (crash.start.test(entry.text)) return isSameProgram || wrapper.program === undefined;
     if (match === undefined || match.marker?.marks === 'noise') return false;
-    if (!isSameProgram && wrapper.program !== undefined && !supervisor.etcdUnit.test(wrapper.program)) return false;
+    if (!isSameProgram && wrapper.program !== undefined && !isEtcdProgram(wrapper.program)) return false;
     return match.rule?.isGeneric === undefined || /etcd|member\/(?:wal|snap)/.test(entry.text);
   }
 
@@ -94,9 +104,20 @@ export class RunSplitter {
       this.hasTooManyStreams ||= this.#streams.size === MAX_STREAMS;
       if (this.#streams.size === MAX_STREAMS) return undefined;
       const name = quoteLine(`${this.#file} ${label}`, 100);
-      stream = { label: name, program: wrapper.program, current: undefined, others: [] };
+      const { program, bootId } = wrapper;
+      stream = {
+        label: name,
+        program,
+        bootId,
+        unit: undefined,
+        unitRuns: new UnitRuns(),
+        current: undefined,
+        others: [],
+      };
       this.#streams.set(label, stream);
     }
+    if (wrapper.bootId !== undefined && wrapper.bootId !== stream.bootId) this.#endBoot(stream);
+    stream.bootId = wrapper.bootId;
     this.#lastStream = stream;
     return stream;
   }
@@ -127,36 +148,69 @@ export class RunSplitter {
   }
 
   #close(stream: Stream, run: RunRecord | undefined, isFollowed: boolean = false): void {
-    if (run !== undefined && !(isFollowed && run.isEmpty)) this.members.add(stream.label, run.toRun());
+    if (run === undefined || (isFollowed && run.isEmpty)) return;
+    // A temporary etcd that fails has a copy of the member's data, and keeps the member from starting.
+    if (run.isTemporary && !run.hasFailed) this.etcdLineCount -= run.etcdLineCount;
+    else this.members.add(stream.label, run.toRun());
+  }
+
+  #endBoot(stream: Stream): void {
+    if (stream.current !== undefined) stream.current.isLastOfBoot = true;
+    this.#close(stream, stream.current, true);
+    stream.current = undefined;
+    stream.unitRuns = new UnitRuns();
   }
 
   /** Returns false if the line is not a supervisor's line about etcd. */
   #addSupervisor(placed: PlacedEntry, position: Position): boolean {
-    const { text } = placed.entry;
-    const container = supervisor.containerExit.exec(text);
-    const unit = supervisor.unit.exec(text);
-    const isAboutEtcd =
-      unit === null ? supervisor.outOfMemory.test(text) : supervisor.etcdUnit.test(unit[1] ?? unit[2] ?? text);
-    if (container === null && !isAboutEtcd) return false;
-    const exit = exitOf(text);
-    const cannotRun = supervisor.cannotRun.test(text);
-    if (exit === undefined && !cannotRun) return false;
-    // k3s and RKE2 also exit for reasons that have nothing to do with etcd.
-    if (this.etcdLineCount === 0 && !text.includes('etcd')) return false;
-    const stream = container === null ? this.#streamOf(placed) : this.#containerStream(container[1] ?? '');
-    if (stream === undefined) return false;
-    const line = lineOf(text, position);
-    const before = stream.current?.exit;
-    const exitsAgain = (exit?.status ?? exit?.signal) !== undefined && (before?.status ?? before?.signal) !== undefined;
-    if (stream.current === undefined || cannotRun || exitsAgain) {
-      this.#close(stream, stream.current, true);
-      stream.current = new RunRecord(position);
-      const lines = cannotRun ? [line] : [...this.others.errors.slice(-2), line];
-      if (cannotRun || (exit?.status ?? 0) > 0) stream.current.ending = { kind: 'never-started', lines };
+    const { entry, wrapper } = placed;
+    if (BOOT.test(entry.text)) {
+      for (const stream of this.#streams.values()) this.#endBoot(stream);
+      return true;
     }
-    // The first result is the more exact: systemd reports a kill for lack of memory, and then the signal.
-    if (exit !== undefined) stream.current.exit = { ...exit, line, ...stream.current.exit };
-    return true;
+    const known = this.#streams.get(wrapper.origin) ?? (wrapper.origin === '' ? this.#lastStream : undefined);
+    const exit = otherExitOf(entry.text);
+    if (exit !== undefined) {
+      const run = (exit.container === undefined ? known : this.#containerStream(exit.container))?.current;
+      if (run !== undefined) run.exit = { end: exit.end, line: lineOf(entry.text, position), isPending: false };
+      return run !== undefined;
+    }
+    const stream = messageAboutEtcd(entry.text, wrapper, known) ? this.#streamOf(placed) : undefined;
+    if (stream !== undefined) this.#addUnitMessage(stream, entry.text, lineOf(entry.text, position));
+    return stream !== undefined;
+  }
+
+  #addUnitMessage(stream: Stream, message: string, line: LogLine): void {
+    const { unitRuns, current } = stream;
+    const before = unitRuns.last;
+    const kind = unitRuns.add(message, line);
+    const unitRun = unitRuns.last;
+    if (kind === undefined || unitRun === undefined) return;
+    // Without "Starting", systemd's first message about a run may follow the first lines of that run.
+    const isGoingOn = kind === 'started' ? current?.hasEnded === false : kind !== 'starting' && !current?.hasExited;
+    let run = current;
+    if (run === undefined || (unitRun !== before && !isGoingOn)) {
+      this.#close(stream, current, true);
+      run = new RunRecord(line);
+      run.isLaunched = unitRun.start !== undefined;
+      stream.current = run;
+    }
+    if (kind === 'started') run.addStartReport(unitRun.start !== line);
+    const endLine = unitRun.exit ?? unitRun.reason;
+    if (endLine === undefined) return;
+    // The kernel's line about a kill is more exact than systemd's.
+    const end = run.exit?.end?.kind === 'out-of-memory' ? run.exit.end : this.#withScriptErrors(run, unitRun.end);
+    run.exit = { end, line: endLine, isPending: unitRun.exit === undefined };
+  }
+
+  /** If etcd has written nothing and another program has written errors, a start script has failed. */
+  #withScriptErrors(run: RunRecord, end: SupervisedEnd | undefined): SupervisedEnd | undefined {
+    const errors = this.others.errors.filter(({ number }) => !run.isLaunched || number > run.firstLineNumber).slice(-2);
+    if (end?.kind !== 'exited' || end.status === 0 || run.etcdLineCount > 0 || errors.length === 0) return end;
+    return {
+      kind: 'never-started',
+      error: [...errors.map(({ text }) => text), `exit status ${end.status}`].join('; '),
+    };
   }
 
   /** Compose names a container `project-etcd-1` in this line, and `etcd-1` in its prefixes. */
@@ -168,15 +222,16 @@ export class RunSplitter {
 function beginsRun(run: RunRecord, entry: Entry, match: Match | undefined, position: Position): boolean {
   const step = match?.marker?.step;
   if (step !== undefined) {
-    if (run.startStep === undefined || run.hasEnded || run.wasReady) return true;
+    if (run.hasEnded || run.wasReady) return true;
+    if (run.startStep === undefined) return !run.isLaunched;
     return step < run.startStep || (step === run.startStep && step > 0);
   }
-  if (match?.marker?.marks === 'ready') return run.exit !== undefined || run.hasFailedBefore(position, '');
+  if (match?.marker?.marks === 'ready') return run.hasExited || run.hasFailedBefore(position, '');
   // Go's flag parser ends the process before etcd has logged anything.
   const isRefusal = match?.rule?.code === 'setting-refused' && match.rule.effect === 'stops';
-  if (isRefusal && (run.wasReady || run.ending.kind === 'signal')) return true;
+  if (isRefusal && (run.wasReady || run.ending.kind === 'signal' || run.ending.kind === 'closed')) return true;
   if (entry.level !== 'fatal' && match?.rule?.effect !== 'stops') return false;
-  return run.exit !== undefined || run.hasFailedBefore(position, entry.text);
+  return run.hasExited || run.hasFailedBefore(position, entry.text);
 }
 
 /** Accepts only a prefix that looks like the names of a pod and a container. */
@@ -184,15 +239,4 @@ function labelOf(prefix: string): string {
   if (prefix === '') return '';
   const words = prefix.replace(NOT_A_LABEL, ' ').trim();
   return /^\[?[a-z][\w./-]*\]?(?: [a-z][\w.-]*){0,2}:?$/i.test(words) && /etcd/i.test(words) ? words : '';
-}
-
-function exitOf(text: string): Omit<Exit, 'line'> | undefined {
-  const [, how, status, signal] = supervisor.exit.exec(text) ?? [];
-  if (how !== undefined) return how === 'exited' ? { status: Number(status) } : { signal: signal ?? String(status) };
-  const code = supervisor.containerExit.exec(text)?.[2];
-  if (code !== undefined) return { status: Number(code) };
-  if (supervisor.outOfMemory.test(text)) return { result: 'oom-kill' };
-  if (supervisor.startTimeout.test(text)) return { result: 'timeout' };
-  const result = supervisor.result.exec(text)?.[1];
-  return result === undefined ? undefined : { result };
 }

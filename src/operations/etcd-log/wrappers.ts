@@ -8,6 +8,9 @@ export interface Unwrapped {
   /** The program's name in the journal or in syslog. */
   program?: string | undefined;
   pid?: string | undefined;
+  /** The unit that the journal's record belongs to, or that systemd's message is about. */
+  unit?: string | undefined;
+  bootId?: string | undefined;
   /** The time of the outermost layer that has one. */
   timeMs?: number | undefined;
   lacksZone?: boolean;
@@ -101,6 +104,8 @@ const jsonRecord: Layer = (line) => {
   line.origin = textOf(record['_HOSTNAME']) ?? '';
   line.program = textOf(record['SYSLOG_IDENTIFIER'] ?? record['_COMM']);
   line.pid = textOf(record['_PID']);
+  line.unit = textOf(record['UNIT'] ?? record['_SYSTEMD_UNIT']);
+  line.bootId = textOf(record['_BOOT_ID']);
   // Everything that a service writes to stderr gets the priority 6, so only other priorities mean something.
   if (PRIORITY !== undefined && PRIORITY !== '6') line.priority = Number(PRIORITY);
   return true;
@@ -115,13 +120,12 @@ export const unescaped = (text: string): string =>
       })
     : text;
 
-/** k0s passes each line of etcd to logrus, as the message. */
-const k0s: Layer = (line) => {
-  const match = /^time="([^"]{1,40})" level=\w+ msg="(.*)$/.exec(line.text);
-  const [, time = '', rest = ''] = match ?? [];
-  const end = rest.lastIndexOf('" component=etcd');
-  if (end < 0 && !rest.startsWith(String.raw`{\"level\"`)) return false;
-  line.text = unescaped(end < 0 ? rest : rest.slice(0, end));
+/** A supervisor such as k0s passes each line of etcd to logrus, and names etcd in a field. */
+const logrus: Layer = (line) => {
+  const quoted = /^time="([^"]{1,40})" level=\w+ msg="(.*)" \w+=etcd(?: |$)/.exec(line.text);
+  const [, time = '', text] = quoted ?? /^[A-Z]{4}\[([^\]]{1,40})\] (.*) \w+=etcd(?: |$)/.exec(line.text) ?? [];
+  if (text === undefined) return false;
+  line.text = quoted === null ? text.trimEnd() : unescaped(text);
   setTime(line, time);
   line.isFramed = true;
   return true;
@@ -150,7 +154,7 @@ const LAYERS: readonly Layer[] = [
   prefix(new RegExp(`^(${FULL_TIME}) (stdout|stderr) ([FP])(?: |$)`), takeTime),
   jsonRecord,
   syslog,
-  k0s,
+  logrus,
   // `docker logs --timestamps` and `kubectl logs --timestamps`. A level after the time shows that it is etcd's own.
   prefix(
     new RegExp(

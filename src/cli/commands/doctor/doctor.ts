@@ -60,8 +60,12 @@ async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Opt
   return { ...upgradeRequest(target, settings.local), isStrict };
 }
 
-function failureReport(examined: DoctorReport, { target }: Options): Report {
-  const report = doctorReport(examined);
+/** A user who has selected checks knows that the others were left out. */
+const hasOnlyEndpoints = ({ settings: { local, route } }: Context, { checks }: Options): boolean =>
+  !local && !route && checks === undefined;
+
+function failureReport(examined: DoctorReport, { target }: Options, isRemote: boolean = false): Report {
+  const report = doctorReport(examined, isRemote);
   return target === undefined ? report : withUpgrade(report, upgradeWithoutAnswer('no member was asked', target));
 }
 
@@ -122,7 +126,7 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure) throw reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
-  const own = withObjectCounts(doctorReport(report), report);
+  const own = withObjectCounts(doctorReport(report, hasOnlyEndpoints(context, options)), report);
   context.print.report(upgrade ? withUpgrade(own, upgrade) : own);
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
@@ -131,7 +135,8 @@ async function run(context: Context, options: Options): Promise<number> {
 function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): Error {
   // If no finding has a fix, the report would add nothing to the error message.
   const hasDiagnosis = report.findings.some(({ fix }) => fix !== undefined);
-  if (hasDiagnosis || isDocument(context.settings.format)) context.print.report(failureReport(report, options));
+  if (hasDiagnosis || isDocument(context.settings.format))
+    context.print.report(failureReport(report, options, hasOnlyEndpoints(context, options)));
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
   const isNamed = report.findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);

@@ -12,6 +12,8 @@ const MAX_PODS = 7;
 const RECENT_MS = 24 * 3600_000;
 /** The kubelet forgets its delay after a container has run for ten minutes. */
 const BACKOFF_MS = 10 * 60_000;
+/** A pod usually starts within this time after its creation. */
+const SCHEDULING_MS = 60_000;
 /** These reasons for waiting are a normal part of a start, or the result of earlier exits. */
 const ORDINARY_WAITS = new Set(['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff']);
 
@@ -100,6 +102,7 @@ function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): K
   const lastError = end?.kind === 'never-started' ? end.error : undefined;
   const isRecentBackOff = (event: JsonObject): boolean =>
     textAt(event, 'message').startsWith('Back-off restarting') && nowMs - timeMsAt(event, 'lastTimestamp') < BACKOFF_MS;
+  const startMs = timeMsAt(object, 'status', 'startTime');
   const definition = `the pod ${pod.name}`;
   return {
     kind: 'kubelet',
@@ -107,7 +110,10 @@ function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): K
     service: undefined,
     ...limitsOf(object, definition),
     runs,
-    sinceMs: timeMsAt(object, 'status', 'startTime') || undefined,
+    sinceMs: startMs || undefined,
+    // The kubelet gives a static pod a new start time after a reboot, but keeps its count.
+    countedSinceMs:
+      startMs - timeMsAt(object, 'metadata', 'creationTimestamp') > SCHEDULING_MS ? undefined : startMs || undefined,
     restartCount: Number(status['restartCount'] ?? 0),
     isBackingOff: reason === 'CrashLoopBackOff' || events.some(isRecentBackOff),
     startError: ORDINARY_WAITS.has(reason) ? lastError : quoteLine(`${reason}: ${textAt(waiting, 'message')}`),

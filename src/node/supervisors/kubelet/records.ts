@@ -190,13 +190,15 @@ export async function readStaticPod(
   const relevant = startError === undefined ? folders : folders.slice(-1);
   for (const log of relevant.flatMap((folder) => folder.logs).slice(-MAX_LOGS))
     await logs.add(join(root, log), () => readEnd(pod.files, below(root, log)));
+  const createdMs = startsMs[0] ?? current?.createdMs ?? 0;
   const definition = pod.manifest?.file ?? "etcd's manifest";
   return {
     kind: 'kubelet',
     definition,
     ...limitsOf(pod.manifest?.pod ?? {}, definition),
     runs,
-    sinceMs: Math.max(bootMs ?? 0, startsMs[0] ?? current?.createdMs ?? 0),
+    sinceMs: Math.max(bootMs ?? 0, createdMs),
+    countedSinceMs: createdMs < (bootMs ?? 0) ? undefined : createdMs,
     restartCount: startsMs.length > 0 ? startsMs.length - 1 : (current?.restartCount ?? 0),
     isBackingOff: false,
     startError,

@@ -17,6 +17,8 @@ export function endText(end: End): string {
       return 'was probably killed, because its log ends without an error or a shutdown';
     case 'out-of-memory':
       return 'was killed for lack of memory';
+    case 'reboot':
+      return 'ended without a shutdown when its node went down';
     case 'start-timeout':
       return 'was ended by systemd, because it did not become ready in time';
     case 'never-started':
@@ -41,7 +43,7 @@ export function endFix(history: History, end: End): string | undefined {
   if (end.kind === 'out-of-memory') return FREE_MEMORY;
   if (end.kind === 'killed' && end.isRequested) return 'stop the script or the person that runs `systemctl kill`';
   if (end.kind === 'killed' || end.kind === 'silent')
-    return `find out what kills etcd, and stop it. If \`${systemCommand('journalctl', '--dmesg', '--grep=oom')}\` on its node shows kills for lack of memory, ${FREE_MEMORY}. Otherwise look for a watchdog, a security agent or a script`;
+    return `find out what kills etcd, and stop it. If \`${systemCommand('journalctl', '--dmesg', '--priority=err')}\` on its node shows kills for lack of memory, ${FREE_MEMORY}. Otherwise look for a watchdog, a security agent or a script`;
   if (end.kind === 'start-timeout')
     return "etcd is ready only when it has a quorum, so start the other members at the same time. If it needs long to open its database, raise the unit's TimeoutStartSec";
   return end.kind === 'signal' ? signalFix(history) : undefined;

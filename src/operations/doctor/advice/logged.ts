@@ -3,6 +3,7 @@ import { etcdutl, formatMs, formatSize } from '../../../base/index.ts';
 import type { LogEvent, LogLine } from '../../etcd-log/index.ts';
 import { type Detection, type Detector, forEach } from '../cause.ts';
 import type { FindingCode } from '../codes.ts';
+import type { History } from '../evidence/histories.ts';
 import { type LoggedMember, type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { endTimeOf } from '../evidence/past-runs.ts';
 import { listSome } from '../lists.ts';
@@ -23,7 +24,8 @@ export function inspectCommand({ situation }: LoggedMember): string {
 export const fromLog = (code: FindingCode): Detector =>
   forEach(loggedProblems, (problem) => problem.event.code === code && describe(problem));
 
-function describe({ member, event, reason, parties, isEnding, isMild, isGoneNow, symptom }: LoggedProblem): Detection {
+function describe(problem: LoggedProblem): Detection {
+  const { member, event, reason, parties, isEnding, level, isGoneNow, symptom } = problem;
   const { rule, details, line, count } = event;
   const { says, fix, examines, coveredBy } = wordings[rule]({
     setting: details.setting ?? 'a setting',
@@ -31,7 +33,7 @@ function describe({ member, event, reason, parties, isEnding, isMild, isGoneNow,
     inspect: inspectCommand(member),
   });
   const values = { rule, count, ...(member.records.isGiven && { line: line.number }) };
-  const found = { level: isMild ? ('warn' as const) : ('fail' as const), coveredBy, values };
+  const found = { level, coveredBy, values };
   if (symptom !== undefined) {
     const { hasCause, notUnderstood } = symptom;
     const lines =
@@ -43,11 +45,11 @@ function describe({ member, event, reason, parties, isEnding, isMild, isGoneNow,
       : lines && 'search for the messages that doctor does not understand';
     return {
       ...found,
-      text: `${says}. This is only a symptom. ${evidenceOf(event)}${lines}`,
+      text: `${says}. This is only a symptom. ${evidenceOf(event)}${caveatOf(problem)}${lines}`,
       fix: first ? `${first}. If the symptom stays: ${fix}` : fix,
     };
   }
-  if (!isEnding) return { ...found, text: `${says}. ${evidenceOf(event)}`, fix };
+  if (!isEnding) return { ...found, text: `${says}. ${evidenceOf(event)}${caveatOf(problem)}`, fix };
   const ending = member.failed?.ending;
   const isPresumed = member.records.isGiven && ending?.kind === 'error' && ending.isPresumed === true;
   const text = `etcd has ${isPresumed ? 'probably ' : ''}exited${atTime(line)}: ${says}. Its log says: ${quoted(reason ? [reason.line, line] : [line])}${cutNote(event)}`;
@@ -61,24 +63,36 @@ function describe({ member, event, reason, parties, isEnding, isMild, isGoneNow,
   return { ...found, text, fix: examines ? fix : thenStart(member, fix, reload) };
 }
 
+function caveatOf({ event, level, precedesEnd, member }: LoggedProblem): string {
+  if (precedesEnd) return '. etcd ended soon after that, so this is probably the reason';
+  if (event.mayBeOver) return '. The alarm may have been disarmed since, which etcd does not log from 3.6 on';
+  if (level !== 'unknown') return '';
+  return member.last.isQuiet
+    ? '. This may be over, which a log without the level "info" does not show'
+    : '. A healthy member writes such lines too, and this part of the log is too short to tell whether they matter';
+}
+
+export const longestOf = ({ count, longestMs }: LogEvent): string =>
+  !longestMs || longestMs < 1 ? '' : ` (${count === 1 ? '' : 'up to '}${formatMs(Math.round(longestMs))})`;
+
 const cutNote = ({ isCut }: LogEvent): string =>
   isCut ? '. The line is cut, so doctor has judged it by its beginning' : '';
 
 function evidenceOf(event: LogEvent): string {
-  const { line, last, count, longestMs, largestResponseBytes = 0 } = event;
+  const { line, last, count, largestResponseBytes = 0 } = event;
   const times = count === 1 ? atTime(last) : ` ${count} times${atTime(last).replace(' at', ', last at')}`;
-  const longest = longestMs === undefined ? '' : ` (${count === 1 ? '' : 'up to '}${formatMs(Math.round(longestMs))})`;
   const large =
     largestResponseBytes < LARGE_RESPONSE_BYTES
       ? ''
       : `. One response had ${formatSize(largestResponseBytes)}, which points to a client that reads very many keys`;
-  return `Its log says${times}${longest}: ${quoted([line])}${cutNote(event)}${large}`;
+  return `Its log says${times}${longestOf(event)}: ${quoted([line])}${cutNote(event)}${large}`;
 }
 
 /** Describes the end of a member that is down because it was told to stop. */
-export function stopOf({ stopped, last }: LoggedMember): string | undefined {
+export function stopOf({ stopped }: History): string | undefined {
   if (stopped?.end.kind !== 'signal' && stopped?.end.kind !== 'planned') return undefined;
-  const lines = 'lines' in last.ending ? `: ${quoted(last.ending.lines)}` : '';
-  const ready = last.hasStart && !last.wasReady ? ' before it had become ready' : '';
-  return `It was stopped from outside${atTime(endTimeOf(stopped))}${ready}, and did not fail by itself${lines}`;
+  const { ending, version, wasReady } = stopped.logged ?? {};
+  const lines = ending?.kind === 'signal' ? `: ${quoted(ending.lines)}` : '';
+  const ready = version !== undefined && !wasReady ? ' before it had become ready' : '';
+  return `It was stopped ${stopped.end.kind === 'planned' ? 'on request' : 'from outside'}${atTime(endTimeOf(stopped))}${ready}, and did not fail by itself${lines}`;
 }

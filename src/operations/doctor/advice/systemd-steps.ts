@@ -54,6 +54,11 @@ const STEPS = [
 
 /** @param error systemd's own words, which name the step or the status */
 export function failedStepOf(error: string): { meaning: string; fix: string } | undefined {
+  if (/control process exited|start-pre operation timed out/i.test(error))
+    return {
+      meaning: 'A command that the unit runs before etcd has failed, so etcd was not run',
+      fix: 'run the commands of ExecStartPre= by hand, and correct what makes one of them fail',
+    };
   const step = STEPS.find(({ status, name }) =>
     new RegExp(String.raw`(?:at step ${name}|status[= ]${status}|${status}/${name})\b`).test(error),
   );

@@ -99,7 +99,11 @@ export const endpointUnreachable = failure('endpoint-unreachable', {
       const fix = facts.members.every(hasStarted)
         ? `correct --endpoints: no member advertises this address. A member that was removed ("permanently removed") can come back with an empty data directory, after you run: ${etcdctl`member add NAME --peer-urls=PEER-URL`}`
         : 'start the new member if this is its address, or correct --endpoints';
-      return { text: `the endpoint ${endpoint} does not answer: ${answer.summary()}`, fix };
+      return {
+        text: `the endpoint ${endpoint} does not answer: ${answer.summary()}`,
+        fix,
+        coveredBy: ['member-stopping'],
+      };
     }),
 });
 

@@ -20,26 +20,38 @@ const at = (run: PastRun | undefined): string => atTime(run && endTimeOf(run));
 export const restartLoop = failure('restart-loop', {
   summary: 'etcd ends and is started again and again, even if it runs at this moment.',
   explains: ['member-stopped', 'frequent-elections'],
-  log: forEach(histories, (history) => history.loop && describeLoop(history, history.loop)),
+  log: forEach(histories, (history, { now }) => history.loop && describeLoop(history, history.loop, now.getTime())),
 });
 
-function describeLoop(history: History, { count, periodMs, spanMs, overAfterMs, last }: RestartLoop): Detections {
-  const { current, supervisor } = history;
+function describeLoop(history: History, loop: RestartLoop, clockMs: number): Detections {
+  const { count, periodMs, spanMs, overAfterMs, last } = loop;
+  const { current, condition, records } = history;
   const span = spanMs === undefined ? '' : ` within ${roughDuration(spanMs)}`;
   const period = periodMs === undefined ? '' : `, about every ${roughDuration(periodMs)}`;
-  const uptime =
-    current?.uptimeMs === undefined ? '' : ` The latest run has lasted ${roughDuration(current.uptimeMs)}.`;
   const isExplained = memoryKillsOf(history) || failingProbe(history) || differingDrivers(history);
   const fix = isExplained ? undefined : loopFix(history, last.end);
   const over =
     current === undefined ? '' : `. The loop counts as over once etcd has run for ${roughDuration(overAfterMs)}`;
+  // A healthy etcd logs nothing, so a log shows a short uptime only if its last start is recent by our own clock.
+  const sinceStartMs = clockMs - (current?.run?.startMs ?? Number.NaN);
+  const mayBeOver = records.isGiven && current?.mayHaveServed && !(Math.abs(sinceStartMs) <= overAfterMs);
+  // Without the supervisor's records, the signals may have come from an operator.
+  const mayBePlanned = last.end.kind === 'signal' && !last.isSupervised && condition !== 'down';
+  const ends = `etcd has ended ${count} times${span}${period}, most recently${at(last) || ' at an unknown time'}.`;
+  const state = mayBeOver
+    ? ' It has started again, and the loop may be over: a healthy etcd logs nothing, so the log does not show its uptime.'
+    : stateText(history);
   return {
-    // Without the supervisor's records, the signals may have come from an operator.
-    level: last.end.kind === 'signal' && supervisor === undefined ? 'warn' : 'fail',
-    text: `is in a restart loop: etcd has ended ${count} times${span}${period}.${uptime} The last run that ended ${endText(last.end)}`,
+    level: mayBeOver || mayBePlanned ? 'warn' : 'fail',
+    text: `${mayBeOver ? 'was' : 'is'} in a restart loop: ${ends}${state} The last run that ended ${endText(last.end)}`,
     fix: fix && `${thenStart(history, fix)}${over}`,
     values: { count, reason: last.end.kind, ...(periodMs !== undefined && { period_ms: Math.round(periodMs) }) },
   };
+}
+
+function stateText({ current, condition }: History): string {
+  if (current === undefined) return ` etcd is ${condition === 'stopping' ? 'shutting down' : 'down'}.`;
+  return current.uptimeMs === undefined ? '' : ` The latest run has lasted ${roughDuration(current.uptimeMs)}.`;
 }
 
 function loopFix(history: History, end: RestartLoop['last']['end']): string | undefined {

@@ -33,6 +33,7 @@ export const logNotUnderstood = failure('log-not-understood', {
   summary:
     'etcd has ended with lines that no rule explains. With `--log`, also other errors that no rule explains, and a log that does not show etcd serving.',
   explains: ['member-stopped', 'restart-loop'],
+  comesLast: true,
   log: forEach(loggedMembers, async (member, facts) => unexplainedEnd(member) || unexplainedLines(member, facts)),
 });
 
@@ -41,7 +42,7 @@ const SEARCH = 'read the log around these lines, and search for the message';
 function unexplainedEnd(member: LoggedMember): Detections {
   const { failed, stopped, records } = member;
   const status = stopped?.end.kind === 'error' ? stopped.end.status : undefined;
-  if (failed === undefined && status !== undefined && records.isGiven)
+  if (status !== undefined && stopped?.end.kind === 'error' && stopped.end.line === undefined && records.isGiven)
     return { text: `etcd has exited with status ${status}, and its log gives no reason`, fix: onItsHost() };
   const { ending, unknownLines = [], last } = failed ?? {};
   if ((ending?.kind !== 'error' && ending?.kind !== 'panic') || ending.event !== undefined) return undefined;
@@ -56,21 +57,31 @@ function unexplainedEnd(member: LoggedMember): Detections {
 
 /** A given log is the only evidence, so it passes only if it shows etcd serving. */
 async function unexplainedLines(member: LoggedMember, facts: Facts): Promise<Detections> {
-  const { records, last, failed, hasServed, notUnderstood: recent } = member;
+  const { records, last, failed, hasServed, current, notUnderstood: recent } = member;
   const hasOwnError = failed !== undefined && failed.ending.kind !== 'never-started';
-  if (!records.isGiven || hasOwnError || last.ending.kind !== 'open') return undefined;
+  if (!records.isGiven || hasOwnError || current === undefined) return undefined;
   const problems = (await loggedProblems(facts)).filter((problem) => problem.member === member);
   // The finding about a symptom quotes these lines itself.
-  if (problems.some(({ isMild, symptom }) => !isMild || symptom !== undefined)) return undefined;
+  if (
+    problems.some(({ level, symptom }) => level !== 'warn' || (symptom !== undefined && (hasServed || !last.hasStart)))
+  )
+    return undefined;
   if (hasServed || (!last.hasStart && problems.length > 0)) {
     const lines = recent.filter(({ isError, count }) => isError || count >= MIN_UNKNOWN_WARNINGS || !last.hasStart);
     const text = `its log has problems that doctor does not understand: ${quoted(lines.slice(-3))}`;
     return lines.length > 0 && { level: 'warn', text, fix: SEARCH };
   }
+  if (last.isQuiet && recent.length === 0)
+    return {
+      level: 'unknown',
+      text: `etcd has started${atTime(last.first)}. Its log has no lines with the level "info", so it does not show whether etcd serves`,
+      fix: onItsHost(),
+    };
   const lines = recent.length > 0 ? recent.slice(-3) : last.lastLines.slice(-2);
-  const state = last.hasStart
-    ? 'the log ends before etcd is ready'
-    : 'this part of the log does not show that etcd serves';
+  const state =
+    member.condition === 'starting'
+      ? 'the log ends before etcd is ready'
+      : 'this part of the log does not show that etcd serves';
   const kind = recent.length > 0 ? 'doctor does not understand these lines' : 'Its last lines are';
   const others = records.log?.otherErrors.slice(-2) ?? [];
   return {

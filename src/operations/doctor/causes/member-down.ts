@@ -2,6 +2,7 @@
 import { etcdctl, etcdutl, flagWord } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { majorityOf } from '../../cluster/index.ts';
+import { endText } from '../advice/endings.ts';
 import { stopOf } from '../advice/logged.ts';
 import {
   BLOCKED,
@@ -18,7 +19,7 @@ import { replaceCommand, startOrRemove } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
-import { loggedMembers } from '../evidence/logged.ts';
+import { type History, histories } from '../evidence/histories.ts';
 import {
   isLeaderless,
   learnerConditions,
@@ -43,15 +44,39 @@ export const memberStopped = failure('member-stopped', {
     }
     const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
     const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
-    const [stop] = (await loggedMembers(facts)).flatMap((member) => stopOf(member) ?? []);
+    const [stop] = (await histories(facts)).flatMap((history) => stopOf(history) ?? []);
     return { text: stop === undefined ? text : `${text}. ${stop}`, fix: `${startFix(situation)}${inspect}` };
   }),
-  log: forEach(loggedMembers, (member) => {
-    const stop = member.situation === undefined && member.loop === undefined ? stopOf(member) : undefined;
-    if (stop === undefined) return false;
-    const fix = `if that stop was planned, start etcd again. Otherwise, find the sender. A kubelet stops etcd if a probe fails, if the manifest changes, or if its cgroup driver differs from the container runtime's. systemd stops a start that takes too long. To tell these apart, ${onItsHost()}`;
-    return { text: `etcd is down at the end of its log. ${stop}`, fix };
-  }),
+  log: forEach(histories, downWithoutCause),
+});
+
+/** The other ends have causes of their own: an error, a kill, a start that failed, or a loop. */
+function downWithoutCause(history: History): Detections {
+  const { condition, stopped, loop, records, situation } = history;
+  if (condition !== 'down' || stopped === undefined || loop !== undefined) return false;
+  const stop = stopOf(history);
+  if (stop === undefined && stopped.end.kind !== 'reboot' && stopped.end.kind !== 'unknown') return false;
+  const state = records.isGiven
+    ? `down${stopped.mayBeStopping ? ' or shutting down' : ''} at the end of its log`
+    : 'down';
+  const text = `etcd is ${state}. ${stop ?? `Its last run ${endText(stopped.end)}`}`;
+  if (situation !== undefined) return { text, fix: startFix(situation) };
+  if (stopped.end.kind !== 'signal') return { text, fix: `start etcd again. If it does not start, ${onItsHost()}` };
+  const fix = `if that stop was planned, start etcd again. Otherwise, find the sender. A kubelet stops etcd if a probe fails, if the manifest changes, or if its cgroup driver differs from the container runtime's. systemd stops a start that takes too long. To tell these apart, ${onItsHost()}`;
+  return { text, fix };
+}
+
+export const memberStopping = failure('member-stopping', {
+  summary: 'etcd is shutting down. That takes several seconds for each listener while clients have watches.',
+  explains: ['member-down', 'member-unreachable', 'member-not-serving', 'endpoint-unreachable'],
+  log: forEach(
+    histories,
+    (history) =>
+      history.condition === 'stopping' && {
+        text: `etcd is shutting down. ${stopOf(history)}`,
+        fix: 'wait until it has stopped. If this is a restart, run doctor again once etcd is back',
+      },
+  ),
 });
 
 const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not answer at ${endpoint}: ${error.summary()}`;
@@ -124,7 +149,8 @@ const LOCKED = "This client's certificates are not accepted at that port";
 
 function notServing(member: MemberCondition): Detections {
   const { kind, endpoint, error } = member;
-  const found = (text: string, fix: string): Detection => ({ level: levelFor(member), text, fix });
+  const coveredBy = ['member-stopping'] as const;
+  const found = (text: string, fix: string): Detection => ({ level: levelFor(member), text, fix, coveredBy });
   if (kind === 'locked')
     return found(`has not joined, although a server listens at its peer URL. ${LOCKED}`, onItsHost());
   if (kind === 'busy')
@@ -158,6 +184,7 @@ export const memberNotServing = failure('member-not-serving', {
     when(silentConditions, 'client-port-fails', ({ url, endpoint }) => ({
       text: `is running (its peer port answers at ${url}), but no request succeeds at ${endpoint}`,
       fix: `check the connection flags against its --listen-client-urls and certificates; or, ${onItsHost()}`,
+      coveredBy: ['member-stopping'],
     })),
     when(silentConditions, 'not-joined', ({ url, cluster, running, voters }) => ({
       text: `is running (its peer port answers at ${url}), as are enough members for a quorum (${running} of ${voters}), but it has not joined them`,

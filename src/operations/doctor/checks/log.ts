@@ -1,7 +1,10 @@
 /** What the check `log` has read, and where it has found no log. */
+import { historyOf } from '../advice/history.ts';
 import { ownLogAdvice } from '../advice/log-places.ts';
 import { quoted } from '../advice/logged.ts';
-import { type LoggedMember, loggedMembers } from '../evidence/logged.ts';
+import type { Facts } from '../evidence/facts.ts';
+import { histories } from '../evidence/histories.ts';
+import { type LoggedMember, loggedMembers, loggedProblems } from '../evidence/logged.ts';
 import type { MemberRecords } from '../../../node/facts/index.ts';
 import { counted } from '../lists.ts';
 import { atTime } from '../times.ts';
@@ -16,8 +19,18 @@ export const log: Observer = async (facts) => {
     : [
         ...all.flatMap((records) => (records.isGiven ? gapsOf(records) : observeRecords(records))),
         ...(await loggedMembers(facts)).flatMap(observeGiven),
+        ...(await pastOf(facts)),
       ];
 };
+
+async function pastOf(facts: Facts): Promise<Observation[]> {
+  const [all, logged, problems] = await Promise.all([histories(facts), loggedMembers(facts), loggedProblems(facts)]);
+  return all.flatMap((history) => {
+    const member = logged.find((each) => each.ended === history.ended);
+    const reported = problems.flatMap((problem) => (problem.member === member ? problem.event : []));
+    return historyOf(history, member?.incidents ?? [], reported);
+  });
+}
 
 function observeRecords({ name, log: found, sources, unread, logCommand }: MemberRecords): Observation {
   const subject = name === undefined ? undefined : { name };
@@ -40,26 +53,20 @@ function gapsOf({ log: given }: MemberRecords): Observation[] {
   if (given === undefined) return [];
   const { gap, etcdLineCount, lineCount, otherErrors, distribution, members } = given;
   const gaps = gap === undefined ? [] : [unknown('not-checked', GAP_TEXTS[gap])];
-  // A start that has failed is reported as a failure, and has left no log to ask for.
-  if (etcdLineCount > 0 || members.some(({ runs }) => runs.at(-1)?.ending.kind === 'never-started')) return gaps;
+  // If only a supervisor has written about etcd, the findings about the runs say what is missing.
+  if (etcdLineCount > 0 || members.length > 0) return gaps;
   const others = otherErrors.length === 0 ? '' : `. Other programs say: ${quoted(otherErrors)}`;
   const text = `the input has ${counted(lineCount, 'line')}, and none of them is from etcd's server${others}`;
   return [...gaps, unknown('not-checked', text, undefined, ownLogAdvice(distribution))];
 }
 
 /** Says what the verdict on a given log covers. The engine leaves this out for a member that has findings. */
-function observeGiven({ records, subject, member, last, cured, minor, hasServed }: LoggedMember): Observation[] {
-  if (!records.isGiven) return [];
+function observeGiven({ records, subject, member, last, current, hasServed }: LoggedMember): Observation[] {
+  if (!records.isGiven || current === undefined || !hasServed) return [];
   const runs = member?.runs ?? [];
   const lines = runs.reduce((sum, { etcdLineCount }) => sum + etcdLineCount, 0);
   const since = atTime(runs[0]?.first).replace(' at', ', beginning at');
-  const failure = cured !== undefined && 'lines' in cured.ending ? cured.ending.lines : [];
-  const remarks = [
-    `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line`,
-    failure.length > 0 && `A good start has followed this failure${atTime(failure[0])}: ${quoted(failure)}`,
-    minor.length > 0 && `Too rare to be a problem: ${quoted(minor.slice(-2).map(({ line }) => line))}`,
-  ];
+  const text = `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line`;
   const values = { source: records.sources.join(', '), lines, runs: member?.runCount ?? 0 };
-  if (last.ending.kind !== 'open' || !hasServed) return [];
-  return [measured(values, subject), skipped('end-of-log', remarks.filter(Boolean).join('. '), subject)];
+  return [measured(values, subject), skipped('end-of-log', text, subject)];
 }

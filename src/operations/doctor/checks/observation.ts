@@ -14,7 +14,7 @@ import type { Detection } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { isExcused, isOutOfReach, type KnownMember } from '../evidence/reach.ts';
 import type { Subject } from '../evidence/subject.ts';
-import type { CheckName, Values } from '../report.ts';
+import type { CheckName, PastEvent, Values } from '../report.ts';
 
 /** The codes of findings that only say that something could not be checked, with their descriptions in the manual. */
 export const GAPS = {
@@ -45,7 +45,8 @@ export const SKIPS = {
 export type Observation =
   | (Detection & { readonly level: 'unknown' | 'fail'; readonly code: keyof typeof GAPS })
   | (Omit<Detection, 'level'> & { readonly level: 'skipped'; readonly code: keyof typeof SKIPS })
-  | { readonly level: 'ok'; readonly subject?: Subject | undefined; readonly values: Values; readonly load: number };
+  | { readonly level: 'ok'; readonly subject?: Subject | undefined; readonly values: Values; readonly load: number }
+  | { readonly level: 'past'; readonly subject: Subject | undefined; readonly past: PastEvent };
 
 export type Observer = (facts: Facts) => Promise<readonly Observation[]>;
 

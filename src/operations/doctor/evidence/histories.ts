@@ -1,4 +1,5 @@
 /** For each member whose log or supervisor was read: how its runs ended, and whether it runs now. */
+import { followsLeader } from '../../cluster/index.ts';
 import type { MemberLog } from '../../etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
@@ -7,7 +8,12 @@ import type { MemberRecords, MemoryLimit } from '../../../node/facts/index.ts';
 import { type EndedRun, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
 import type { Subject } from './subject.ts';
 
+/** `unknown` means that etcd has or may have a process, and that nothing shows whether it serves. */
+type MemberState = 'down' | 'stopping' | 'starting' | 'serving' | 'unknown';
+
 export interface History extends Runs {
+  /** The member's state now, or at the end of a log that the user has given. */
+  readonly condition: MemberState;
   readonly subject: Subject | undefined;
   readonly records: MemberRecords;
   /** The member's part of the log. */
@@ -16,7 +22,7 @@ export interface History extends Runs {
   readonly situation: Situation | undefined;
   /** The present time. For a log that the user has given, the time of its last line. */
   readonly nowMs: number | undefined;
-  /** Set if etcd is down, and its last run is on record. */
+  /** Set if etcd is down or shutting down, and its last run is on record. */
   readonly stopped: EndedRun | undefined;
   readonly loop: RestartLoop | undefined;
   readonly databaseBytes: number | undefined;
@@ -25,6 +31,8 @@ export interface History extends Runs {
 
 /** doctor looks for etcd's process before it reads the records, and a supervisor may start etcd in between. */
 const JUST_STARTED_MS = 10_000;
+/** A member that answers so long after a signal is another process, whose log was not found. */
+const MAX_SHUTDOWN_MS = 2 * 60_000;
 
 export const histories = derived(async (facts): Promise<History[]> => {
   const [all, [situation]] = await Promise.all([facts.records(), situations(facts)]);
@@ -53,10 +61,14 @@ async function historyOf(
   const state = isGiven ? undefined : (await facts.states()).find((each) => each.member.name === name);
   const all = pastRuns(member?.runs ?? [], supervisor);
   const nowMs = isGiven ? all.at(-1)?.endMs : facts.now.getTime();
-  const runs = {
-    ...splitAtPresent(all, situation?.isRunning === true || records.isRunning, records, nowMs),
-    supervisor,
+  // On a node, a member with the same name may be another etcd that has taken the ports.
+  const answer = situation === undefined ? state : situation.own;
+  const present = {
+    isRunning: situation?.isRunning === true || records.isRunning,
+    isServing: answer !== undefined && followsLeader(answer),
+    nowMs,
   };
+  const runs = { ...splitAtPresent(all, present, records), supervisor };
   const onDisk = situation?.node.data?.volumes().find(({ databaseBytes }) => databaseBytes > 0)?.databaseBytes;
   return {
     ...runs,
@@ -74,23 +86,42 @@ async function historyOf(
 
 const hasEnded = (run: PastRun): run is EndedRun => run.end !== undefined;
 
+/** What is known besides the records. */
+interface Present {
+  /** Whether etcd has a process. Undefined for a log that the user has given. */
+  readonly isRunning: boolean | undefined;
+  readonly isServing: boolean;
+  readonly nowMs: number | undefined;
+}
+
+/** The member's own answer and its process come first, and then its last run. */
 function splitAtPresent(
   runs: readonly PastRun[],
-  isRunning: boolean | undefined,
+  { isRunning, isServing, nowMs }: Present,
   { supervisor }: MemberRecords,
-  nowMs: number | undefined,
-): Pick<Runs, 'ended' | 'current'> {
+): Pick<History, 'ended' | 'current' | 'condition'> {
   const ended = runs.filter(hasEnded);
-  const open = runs.find((run) => run.end === undefined);
+  const last = runs.at(-1);
   const since = (timeMs: number | undefined): number | undefined =>
     nowMs === undefined || timeMs === undefined ? undefined : Math.max(0, nowMs - timeMs);
-  if (open === undefined) {
-    // The process has written nothing yet, or was started past the supervisor.
-    return { ended, current: isRunning ? { run: undefined, uptimeMs: since(ended.at(-1)?.endMs) } : undefined };
+  const up = (run: PastRun | undefined, startMs: number | undefined): ReturnType<typeof splitAtPresent> => {
+    const { wasReady = false, isQuiet = false, hasStart = false } = run?.logged ?? {};
+    const current = { run, uptimeMs: since(startMs), mayHaveServed: isServing || wasReady || isQuiet };
+    if (isServing || wasReady) return { ended, current, condition: 'serving' };
+    return { ended, current, condition: hasStart && !isQuiet ? 'starting' : 'unknown' };
+  };
+  if (last !== undefined && last.end === undefined) {
+    if (isRunning !== false || isServing) return up(last, last.startMs);
+    const isJustStarted = (since(supervisor?.runs.at(-1)?.startMs) ?? Number.POSITIVE_INFINITY) < JUST_STARTED_MS;
+    const all = isJustStarted ? ended : [...ended, endedWithoutRecord(last)].filter(hasEnded);
+    return { ended: all, current: undefined, condition: 'down' };
   }
-  if (isRunning !== false) return { ended, current: { run: open, uptimeMs: since(open.startMs) } };
-  const isJustStarted = (since(supervisor?.runs.at(-1)?.startMs) ?? Number.POSITIVE_INFINITY) < JUST_STARTED_MS;
-  return { ended: isJustStarted ? ended : [...ended, endedWithoutRecord(open)].filter(hasEnded), current: undefined };
+  const isReplaced = isServing && (since(last?.endMs) ?? 0) > MAX_SHUTDOWN_MS;
+  if (last?.mayBeStopping && !isReplaced && (isRunning ?? last.logged?.exit?.isPending))
+    return { ended, current: undefined, condition: 'stopping' };
+  // The process has written nothing yet, or was started past the supervisor.
+  if (isRunning || isServing) return up(undefined, last?.endMs);
+  return { ended, current: undefined, condition: last === undefined && isRunning === undefined ? 'unknown' : 'down' };
 }
 
 /** For how long a kill at the memory limit is reported. The same load usually comes back within a day. */

@@ -3,7 +3,8 @@ import { isIP } from 'node:net';
 import { formatId } from '../../../base/member-ids.ts';
 import { groupBy } from '../../../base/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { type Assessment, assess, type LogCode, type LogEvent, type LogLine, type Run } from '../../etcd-log/index.ts';
+import { type Assessment, assess, type LogEvent, type LogLine, type Run, ruleOf } from '../../etcd-log/index.ts';
+import type { Level } from '../report.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';
 import type { KnownMember } from './reach.ts';
@@ -27,8 +28,10 @@ export interface LoggedProblem {
   readonly reason?: LogEvent | undefined;
   /** Whether the event explains the end of a run. */
   readonly isEnding: boolean;
-  /** Whether the member works in spite of the problem. */
-  readonly isMild: boolean;
+  /** `warn` if the member works in spite of the problem, and `unknown` if the log does not show whether it does. */
+  readonly level: Level;
+  /** Whether the event happened just before an end that nothing else explains. */
+  readonly precedesEnd?: boolean;
   /** The node does not show at present what etcd has complained about. */
   readonly isGoneNow: boolean;
   /** Set if the event does not tell why it happens. */
@@ -49,20 +52,8 @@ const ONGOING_MS = 15_000;
 /** A restart of a peer takes less time. */
 const PEER_RESTART_MS = 60_000;
 
-/** The checks of the state judge these causes better, as long as the member answers. */
-const MEASURED: readonly LogCode[] = [
-  'slow-requests',
-  'disk-stalls',
-  'clock-differs',
-  'frequent-elections',
-  'member-lagging',
-  'many-open-files',
-  'force-new-cluster',
-];
-const ALARMS: readonly LogCode[] = ['alarm-nospace', 'data-differ'];
-/** `doctor` contacts the members itself, so it does not need the log to know who is missing. */
-const ABSENCES: readonly LogCode[] = ['no-leader', 'member-down', 'peer-url-unreachable'];
-const SYMPTOMS: readonly LogCode[] = [...ABSENCES, 'slow-requests', 'frequent-elections', 'member-lagging'];
+/** A fault that etcd has logged so shortly before an unexplained end is the best lead to its reason. */
+const LEAD_MS = 60_000;
 const MAX_QUOTED_LINES = 3;
 
 export const loggedMembers = derived(async (facts): Promise<LoggedMember[]> => {
@@ -74,7 +65,7 @@ export const loggedMembers = derived(async (facts): Promise<LoggedMember[]> => {
     const assessment = assess(member, facts.now.getTime());
     const state = states.find((each) => isSameSubject(each.member, subject));
     const isPast = assessment.failed !== undefined && isHistory(assessment.failed, history, state);
-    return { ...history, ...assessment, ...(isPast && { failed: undefined, cured: assessment.failed }), state };
+    return { ...history, ...assessment, ...(isPast && { failed: undefined }), state };
   });
 });
 
@@ -86,10 +77,9 @@ function isHistory(failed: Run, { current, supervisor, situation }: History, sta
   const settings = situation?.node.settings;
   const isRemoved =
     event.rule === 'unknown-flag' && flag !== undefined && settings?.isComplete === true && !settings.flags.has(flag);
-  const run = { startMs: undefined, endMs: failed.last.timeMs, end: undefined, logged: failed };
   return (
     (isRemoved && supervisor === undefined) ||
-    (supervisor?.kind === 'systemd' && !isUnderPresentSettings(run, supervisor))
+    (supervisor?.kind === 'systemd' && !isUnderPresentSettings({ endMs: failed.last.timeMs }, supervisor))
   );
 }
 
@@ -98,11 +88,13 @@ export const loggedProblems = derived(async (facts): Promise<LoggedProblem[]> =>
   return (await Promise.all(members.map((member) => problemsOf(facts, member, states)))).flatMap(withSymptoms);
 });
 
+const isSymptom = ({ topic }: LogEvent): boolean => topic === 'absence' || topic === 'slowness';
+
 /** @param problems the problems of one member */
 function withSymptoms(problems: readonly LoggedProblem[]): LoggedProblem[] {
-  const symptoms = problems.filter(({ event, isEnding }) => !isEnding && SYMPTOMS.includes(event.code));
-  const hasCause = problems.some((problem) => !problem.isMild && !symptoms.includes(problem));
-  const worst = symptoms.find(({ isMild }) => !isMild) ?? symptoms[0];
+  const symptoms = problems.filter(({ event, isEnding }) => !isEnding && isSymptom(event));
+  const hasCause = problems.some((problem) => problem.level !== 'warn' && !symptoms.includes(problem));
+  const worst = symptoms.find(({ level }) => level !== 'warn') ?? symptoms[0];
   const errorsLast = worst?.member.notUnderstood.toSorted((a, b) => Number(a.isError) - Number(b.isError)) ?? [];
   return problems.map((problem) => {
     const notUnderstood = problem === worst ? errorsLast.slice(-MAX_QUOTED_LINES) : [];
@@ -123,8 +115,10 @@ async function problemsOf(
   const hasNoLeader = records.isGiven && problems.some(({ code }) => code === 'no-leader');
   const kept = problems
     .filter(({ code }) => !(hasNoLeader && code === 'slow-requests'))
-    .filter((event) => event.code !== ending?.code && (ending === undefined || !isSideEffect(event)))
-    .filter((event) => records.isGiven || isConfirmed(facts, member, event, peerOf(event)));
+    .filter((event) => event.code !== ending?.code && (failed === undefined || !isSideEffect(event)))
+    .filter(
+      (event) => records.isGiven || precedesEnd(member, event) || isConfirmed(facts, member, event, peerOf(event)),
+    );
   const lasting = [...groupBy(kept, ({ code }) => code).values()].map((events): LoggedProblem => {
     // A line about a peer says more than a line about a caller, which may be anybody.
     const event =
@@ -146,29 +140,41 @@ async function problemsOf(
         ),
       ],
       isEnding: false,
-      isMild: isMild(member, event),
+      level: levelOf(member, event),
+      precedesEnd: precedesEnd(member, event),
       isGoneNow: false,
     };
   });
   if (ending === undefined) return lasting;
   const isGoneNow = await isGone(member, ending);
-  const reason = ending.rule === 'no-peer-answers' ? problems.find(({ code }) => ABSENCES.includes(code)) : undefined;
+  const reason = ending.rule === 'no-peer-answers' ? problems.find(({ topic }) => topic === 'absence') : undefined;
   return [
-    { subject, member, event: ending, reason, parties: [], isEnding: true, isMild: false, isGoneNow },
+    { subject, member, event: ending, reason, parties: [], isEnding: true, level: 'fail', isGoneNow },
     ...lasting,
   ];
 }
 
 /** A member that fails also loses its peers and its leader. */
-const isSideEffect = ({ code }: LogEvent): boolean => [...ABSENCES, 'slow-requests', 'wrong-member'].includes(code);
+const isSideEffect = (event: LogEvent): boolean => isSymptom(event) || event.code === 'wrong-member';
+
+/** A rejected caller never ends etcd, and a symptom leads nowhere. */
+function precedesEnd({ stopped, failed }: LoggedMember, event: LogEvent): boolean {
+  const run = failed ?? (stopped?.end.kind === 'planned' ? undefined : stopped?.logged);
+  if (run === undefined || ('event' in run.ending && run.ending.event !== undefined)) return false;
+  if (!run.events.includes(event) || isSideEffect(event) || ruleOf(event).per === 'caller') return false;
+  return !((run.last.timeMs ?? 0) - (event.last.timeMs ?? Number.NaN) > LEAD_MS);
+}
 
 function isConfirmed(facts: Facts, member: LoggedMember, event: LogEvent, peer: KnownMember | undefined): boolean {
   const { state, current, failed } = member;
-  if (ABSENCES.includes(event.code)) return false;
+  // doctor contacts the members itself, so it does not need the log to know who is missing.
+  if (event.topic === 'absence') return false;
+  const answers = state?.status !== undefined;
+  if (event.topic === 'alarm') return !answers;
   // The last complaints of a member that was stopped in order may be long out of date.
   if (current === undefined) return failed !== undefined;
-  const answers = state?.status !== undefined;
-  if (MEASURED.includes(event.code) || ALARMS.includes(event.code)) return !answers;
+  // The checks of the state judge these causes better.
+  if (event.topic !== undefined || event.code === 'data-differ') return !answers;
   if (event.details.peer === undefined && event.details.caller === undefined)
     return !answers || event.code === 'disk-failing' || isOngoing(facts, event);
   const isPeerWell = peer !== undefined && followsLeader(peer) && state !== undefined && followsLeader(state);
@@ -177,15 +183,28 @@ function isConfirmed(facts: Facts, member: LoggedMember, event: LogEvent, peer: 
 
 const isOngoing = ({ now }: Facts, { last }: LogEvent): boolean => now.getTime() - (last.timeMs ?? 0) < ONGOING_MS;
 
-function isMild({ state, last, problems, records }: LoggedMember, event: LogEvent): boolean {
-  if (event.rule === 'request-failed' && records.isGiven) return false;
-  if (MEASURED.includes(event.code)) return true;
-  if (state !== undefined) return followsLeader(state);
-  if (!last.wasReady || problems.some(({ code }) => code === 'no-leader')) return false;
+function levelOf(member: LoggedMember, event: LogEvent): Level {
+  const { state, last, problems, doubtful, records } = member;
+  const { topic, rule } = event;
+  if (precedesEnd(member, event)) return 'fail';
+  // On a node, the log's alarm counts only while the member does not answer, and that fails the run already.
+  if (topic === 'alarm') return event.mayBeOver || !records.isGiven ? 'warn' : 'fail';
+  if ((topic === 'slowness' || topic === 'figure') && !(rule === 'request-failed' && records.isGiven)) return 'warn';
+  if (state !== undefined) return followsLeader(state) ? 'warn' : 'fail';
+  const hasNoLeader = problems.some((each) => each.code === 'no-leader' && !doubtful.includes(each));
+  const isBearable = !hasNoLeader && leavesMemberServing(event);
+  if (last.wasReady && isBearable) return 'warn';
+  // Only a line with the level "info" would show that the peer or the leader is back.
+  const hidesEnd = last.isQuiet && ruleOf(event).problem !== undefined && topic !== undefined;
+  return hidesEnd || doubtful.includes(event) || (isBearable && (!last.hasStart || last.isQuiet)) ? 'unknown' : 'fail';
+}
+
+function leavesMemberServing(event: LogEvent): boolean {
   const lastedMs = (event.last.timeMs ?? 0) - (event.line.timeMs ?? 0);
-  if (ABSENCES.includes(event.code) || event.code === 'peer-name-unresolved') return lastedMs < PEER_RESTART_MS;
-  if (event.rule === 'removed-caller') return true;
-  return event.details.caller !== undefined && event.code !== 'certificate-expired';
+  if (event.topic === 'absence' || event.code === 'peer-name-unresolved') return lastedMs < PEER_RESTART_MS;
+  return (
+    event.rule === 'removed-caller' || (event.details.caller !== undefined && event.code !== 'certificate-expired')
+  );
 }
 
 async function isGone({ situation, current }: LoggedMember, { rule, details }: LogEvent): Promise<boolean> {

@@ -1,6 +1,6 @@
-/** Combines etcd's log with its supervisor's records, to tell how each run of a member ended. */
-import type { Position, Run } from '../../etcd-log/index.ts';
-import type { SupervisedEnd, SupervisedRun, Supervisor } from '../../../node/facts/index.ts';
+/** The list of a member's runs. It combines etcd's log with its supervisor's records, wherever they were read. */
+import type { SupervisedRun, Supervisor } from '../../../node/facts/index.ts';
+import type { Position, Run, SupervisedEnd } from '../../etcd-log/index.ts';
 
 export type End =
   | Exclude<SupervisedEnd, { readonly kind: 'exited' }>
@@ -10,40 +10,51 @@ export type End =
   | { readonly kind: 'signal' }
   /** The log stops without a farewell, which suggests a kill. */
   | { readonly kind: 'silent' }
-  /** Only the start is still on record. */
+  /** No record says how the run ended. */
   | { readonly kind: 'unknown' };
 
+/** One process of etcd, or one attempt to start it. */
 export interface PastRun {
   readonly startMs: number | undefined;
   /** If the end is not on record, the last time at which the run is known to have existed. */
   readonly endMs: number | undefined;
   /** Undefined if the run may still go on. */
   readonly end: End | undefined;
+  /** Whether the run has begun to end, and no record shows that its process is gone. */
+  readonly mayBeStopping: boolean;
+  /** Whether a supervisor has reported on the run, so that a planned stop would be known as such. */
+  readonly isSupervised: boolean;
   readonly logged: Run | undefined;
 }
 
 /** A supervisor may note a start a moment after the process has written its first line. */
 const START_DELAY_MS = 50;
-const KILLED_STATUS = 128 + 9;
 const TERMINATED_STATUS = 128 + 15;
-
-const isSince = (timeMs: number | undefined, run: SupervisedRun | undefined): boolean =>
-  run !== undefined && timeMs !== undefined && timeMs >= run.startMs - START_DELAY_MS;
 
 /** Returns the runs, the oldest first. */
 export function pastRuns(logged: readonly Run[], supervisor: Supervisor | undefined): PastRun[] {
   const supervised = supervisor?.runs ?? [];
-  const earlier = logged.filter(({ first }) => !isSince(first.timeMs, supervised[0]));
+  const within = (at: number): Run[] => logged.filter((run) => indexOf(run, supervised) === at);
   const runs = [
-    ...earlier.map((run) => combined(run, undefined)),
-    ...supervised.map((run, at) =>
-      combined(
-        logged.findLast(({ first }) => isSince(first.timeMs, run) && !isSince(first.timeMs, supervised[at + 1])),
-        run,
-      ),
-    ),
+    ...within(-1).map((run) => combined(run, undefined)),
+    ...supervised.flatMap((run, at) => runsWithin(run, within(at))),
   ];
-  return runs.map((run, at) => (at < runs.length - 1 ? endedWithoutRecord(run) : run));
+  return runs.map((run, at) => (at < runs.length - 1 || run.logged?.isLastOfBoot ? endedWithoutRecord(run) : run));
+}
+
+/** Returns the index of the supervisor's run during which a run of the log began, or -1 if it began earlier. */
+function indexOf({ first, last }: Run, supervised: readonly SupervisedRun[]): number {
+  const { timeMs: firstMs = Number.NaN } = first;
+  const latestMs = Math.min(firstMs + START_DELAY_MS, last.timeMs ?? firstMs);
+  return supervised.findLastIndex(({ startMs }) => Math.floor(startMs) <= latestMs);
+}
+
+/** A program such as k0s restarts etcd inside one run of its unit. The unit's end is then the end of the last etcd. */
+function runsWithin(supervised: SupervisedRun, logged: readonly Run[]): PastRun[] {
+  const own = logged.filter(({ etcdLineCount }) => etcdLineCount > 0);
+  const inner = own.slice(0, -1).map((run) => combined(run, undefined));
+  const last = combined(own.at(-1) ?? logged.at(-1), supervised);
+  return [...inner, inner.length === 0 ? last : { ...last, startMs: last.logged?.first.timeMs }];
 }
 
 /** Returns the end of a run for printing. A time that comes from the log may lack its year or zone. */
@@ -52,39 +63,48 @@ export function endTimeOf({ endMs, logged }: PastRun): Partial<Position> {
 }
 
 /** For a run that must have ended, because another run follows or because etcd has no process. */
-export const endedWithoutRecord = (run: PastRun): PastRun => ({
-  ...run,
-  end: run.end ?? { kind: run.logged === undefined ? 'unknown' : 'silent' },
-});
-
-const combined = (logged: Run | undefined, supervised: SupervisedRun | undefined): PastRun => ({
-  startMs: supervised?.startMs ?? logged?.first.timeMs,
-  endMs: supervised?.endMs ?? logged?.exit?.line.timeMs ?? logged?.last.timeMs ?? supervised?.startMs,
-  end: endOf(logged, supervised?.end ?? exitIn(logged), supervised?.endMs !== undefined),
-  logged,
-});
-
-/** Returns what a supervisor has written into the log itself. */
-function exitIn(run: Run | undefined): SupervisedEnd | undefined {
-  const { status, signal, result } = run?.exit ?? {};
-  if (run?.ending.kind === 'never-started')
-    return { kind: 'never-started', error: run.ending.lines.map(({ text }) => text).join('; ') };
-  if (result === 'oom-kill') return { kind: 'out-of-memory' };
-  if (result === 'timeout') return { kind: 'start-timeout' };
-  if (signal === 'KILL' || status === KILLED_STATUS) return { kind: 'killed' };
-  return status === undefined ? undefined : { kind: 'exited', status };
+export function endedWithoutRecord(run: PastRun): PastRun {
+  const { logged } = run;
+  const kind = logged?.isLastOfBoot ? 'reboot' : (logged?.etcdLineCount ?? 0) > 0 ? 'silent' : 'unknown';
+  return { ...run, end: run.end ?? { kind }, mayBeStopping: false };
 }
 
-function endOf(logged: Run | undefined, supervised: SupervisedEnd | undefined, hasEnded: boolean): End | undefined {
+function combined(logged: Run | undefined, supervised: SupervisedRun | undefined): PastRun {
+  const { exit, ending } = logged ?? {};
+  const hasExited = supervised?.endMs !== undefined || exit?.isPending === false;
+  const end = endOf(logged, supervised?.end ?? exit?.end, hasExited);
+  const isComplete = ending !== undefined && 'isComplete' in ending && ending.isComplete;
+  return {
+    startMs: supervised?.startMs ?? logged?.first.timeMs,
+    endMs: supervised?.endMs ?? exit?.line.timeMs ?? logged?.last.timeMs ?? supervised?.startMs,
+    end,
+    mayBeStopping: (end?.kind === 'signal' || end?.kind === 'planned') && !hasExited && !isComplete,
+    isSupervised: supervised !== undefined || exit !== undefined,
+    logged,
+  };
+}
+
+function endOf(logged: Run | undefined, supervised: SupervisedEnd | undefined, hasExited: boolean): End | undefined {
   const ending = logged?.ending;
+  if (ending?.kind === 'error' || ending?.kind === 'panic') {
+    const isOverruled = supervised?.kind === 'out-of-memory' || (ending.isPresumed && supervised?.kind === 'killed');
+    const status = supervised?.kind === 'exited' && { status: supervised.status };
+    return isOverruled ? supervised : { kind: ending.kind, line: ending.lines[0]?.text, ...status };
+  }
+  const hasShutDown = ending?.kind === 'signal' || ending?.kind === 'closed';
   // A supervisor kills an etcd that takes too long to shut down, but the signal is still the reason.
-  if (ending?.kind === 'signal' && supervised?.kind === 'killed') return { kind: 'signal' };
-  if (supervised !== undefined && supervised.kind !== 'exited') return supervised;
-  if (ending?.kind === 'error' || ending?.kind === 'panic') return { kind: ending.kind, line: ending.lines[0]?.text };
-  if (ending?.kind === 'signal' || ending?.kind === 'closed') return { kind: 'signal' };
-  const status = supervised?.status;
-  if (status !== undefined && status !== 0 && status !== TERMINATED_STATUS)
-    return { kind: 'error', line: undefined, status };
-  if (status !== undefined || hasEnded) return { kind: 'signal' };
-  return ending?.kind === 'silent' ? { kind: 'silent' } : undefined;
+  if (hasShutDown && (supervised?.kind === 'killed' || supervised?.kind === 'reboot')) return { kind: 'signal' };
+  // A command of ExecStartPost= fails after etcd has run.
+  const hasRun = supervised?.kind === 'never-started' && (logged?.version !== undefined || logged?.wasReady);
+  if (supervised !== undefined && supervised.kind !== 'exited' && !hasRun) return supervised;
+  if (hasShutDown) return { kind: 'signal' };
+  if (supervised?.kind === 'exited') {
+    if (ending?.kind === 'never-started' && logged?.exit?.end?.kind === 'never-started') return logged.exit.end;
+    const { status } = supervised;
+    return status === 0 || status === TERMINATED_STATUS
+      ? { kind: 'signal' }
+      : { kind: 'error', line: undefined, status };
+  }
+  if (hasExited) return { kind: 'unknown' };
+  return ending?.kind === 'silent' && !logged?.isLastOfBoot ? { kind: 'silent' } : undefined;
 }

@@ -1,14 +1,23 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
-import type { End, PastRun } from './past-runs.ts';
 import type { Kubelet, Supervisor } from '../../../node/facts/index.ts';
+import type { End, PastRun } from './past-runs.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
 
+export interface CurrentRun {
+  /** Undefined if the process has left no record yet. */
+  readonly run: PastRun | undefined;
+  /** Unknown if the log has no times. In a log that the user has given, the time until its last line. */
+  readonly uptimeMs: number | undefined;
+  /** Whether the run has served clients, or its log would not show that. */
+  readonly mayHaveServed: boolean;
+}
+
 export interface Runs {
-  /** The runs that have ended, the oldest first. */
+  /** The runs that have ended or are ending, the oldest first. */
   readonly ended: readonly EndedRun[];
-  /** Undefined if etcd is down. The uptime is unknown if the log has no times. */
-  readonly current: { readonly uptimeMs: number | undefined; readonly run: PastRun | undefined } | undefined;
+  /** Undefined if etcd is down or shutting down. */
+  readonly current: CurrentRun | undefined;
   readonly supervisor: Supervisor | undefined;
 }
 
@@ -21,6 +30,7 @@ export interface RestartLoop {
   readonly spanMs: number | undefined;
   /** The uptime after which the loop counts as over. */
   readonly overAfterMs: number;
+  readonly runs: readonly EndedRun[];
   readonly last: EndedRun;
 }
 
@@ -31,55 +41,83 @@ const MIN_FAILURES = 3;
 const MIN_SIGNALS = 5;
 /** A loop is over when etcd has run for this many of its longest recent periods, and for at least a minute. */
 const OVER_AFTER = { periods: 3, recent: 4, minMs: 60_000 };
+/** If the log does not show whether etcd became ready, an error within this time is taken for an error of the start. */
+const START_MS = 10_000;
 
 const minCount = ({ end }: EndedRun): number => (end.kind === 'signal' ? MIN_SIGNALS : MIN_FAILURES);
 
 const overAfterMs = (periodsMs: readonly number[]): number =>
   Math.max(OVER_AFTER.minMs, ...periodsMs.slice(-OVER_AFTER.recent).map((each) => OVER_AFTER.periods * each));
 
+/** NaN if a time is unknown. */
+const durationMsOf = ({ startMs = Number.NaN, endMs = Number.NaN }: PastRun): number => endMs - startMs;
+
 /** Whether the run ended since the node's boot, and under the present manifest, unit and settings. */
-export function isUnderPresentSettings({ endMs }: PastRun, supervisor: Supervisor | undefined): boolean {
+export function isUnderPresentSettings({ endMs }: Pick<PastRun, 'endMs'>, supervisor: Supervisor | undefined): boolean {
   const changedMs = supervisor?.kind === 'systemd' ? supervisor.changedMs : undefined;
   return endMs === undefined || endMs >= Math.max(supervisor?.sinceMs ?? 0, changedMs ?? 0);
 }
 
-/** Returns the latest runs that ended in quick succession, and that nobody had asked to end. */
-function lastSeries({ ended, supervisor }: Runs): EndedRun[] {
-  const breaksSeries = (run: EndedRun, at: number): boolean =>
-    run.end.kind === 'planned' ||
-    !isUnderPresentSettings(run, supervisor) ||
-    (ended[at + 1]?.endMs ?? 0) - (run.endMs ?? Number.POSITIVE_INFINITY) > MAX_PERIOD_MS;
-  return ended.slice(ended.findLastIndex(breaksSeries) + 1);
+function failedToStart(run: EndedRun): boolean {
+  const { end, logged } = run;
+  if (end.kind === 'never-started' || end.kind === 'start-timeout') return true;
+  if (logged?.wasReady) return false;
+  // The line with the version has the same level as the line that says that etcd is ready.
+  if (logged?.version !== undefined) return true;
+  return (end.kind === 'error' || end.kind === 'panic') && !(durationMsOf(run) > START_MS);
 }
 
-function loopOfSeries(series: readonly EndedRun[], last: EndedRun): RestartLoop | undefined {
-  // Planned restarts before a single crash do not make a loop of crashes.
-  const alike = series.filter(({ end }) => end.kind !== 'signal' || last.end.kind === 'signal');
-  if (alike.length < minCount(last) && series.length < MIN_SIGNALS) return undefined;
-  const endsMs = series.flatMap(({ endMs }) => endMs ?? []);
+/** A start that succeeds ends a series of failed starts, as when the network or the peers were not up yet. */
+const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
+  series.slice(0, series.findLastIndex((run) => !failedToStart(run) && run.end.kind !== 'unknown') + 1);
+
+function endsSeries(run: EndedRun, supervisor: Supervisor | undefined): boolean {
+  const isOfEarlierBoot = run.logged?.isLastOfBoot || (run.startMs ?? Number.NaN) < (supervisor?.sinceMs ?? 0);
+  return ['planned', 'reboot'].includes(run.end.kind) || isOfEarlierBoot || !isUnderPresentSettings(run, supervisor);
+}
+
+/** Returns the latest runs that ended in quick succession, that nobody had asked to end, and that were not cured. */
+function lastSeries({ ended, current, supervisor }: Runs): EndedRun[] {
+  let series: EndedRun[] = [];
+  for (const run of ended) {
+    const isApart = (run.endMs ?? Number.NaN) - (series.at(-1)?.endMs ?? Number.NaN) > MAX_PERIOD_MS;
+    const hasOutlasted = durationMsOf(run) > (loopOfSeries(series)?.overAfterMs ?? Number.NaN);
+    if (isApart || hasOutlasted) series = [];
+    else if (!failedToStart(run) && run.end.kind !== 'unknown' && series.slice(-1).every(failedToStart))
+      series = afterGoodStart(series);
+    series = endsSeries(run, supervisor) ? [] : [...series, run];
+  }
+  return current?.mayHaveServed ? afterGoodStart(series) : series;
+}
+
+function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
+  const last = series.at(-1);
+  if (last === undefined) return undefined;
+  // A signal may be a planned stop, so signals and crashes do not add up.
+  const isAlike = ({ end }: EndedRun): boolean =>
+    end.kind === 'unknown' || (end.kind === 'signal') === (last.end.kind === 'signal');
+  const runs = series.filter(isAlike);
+  if (runs.length < minCount(last)) return undefined;
+  const endsMs = runs.flatMap(({ endMs }) => endMs ?? []);
   const periodsMs = endsMs.slice(1).map((endMs, at) => endMs - (endsMs[at] ?? endMs));
   const periodMs = periodsMs.toSorted((a, b) => a - b)[Math.floor(periodsMs.length / 2)];
   const spanMs = periodMs === undefined ? undefined : periodsMs.reduce((sum, each) => sum + each);
-  return { count: series.length, periodMs, spanMs, overAfterMs: overAfterMs(periodsMs), last };
+  return { count: runs.length, periodMs, spanMs, overAfterMs: overAfterMs(periodsMs), runs, last };
 }
 
 /** The kubelet's count also includes reboots and incidents of long ago, so the count alone does not show a loop. */
 function loopOfCount(kubelet: Kubelet, last: EndedRun, isUp: boolean): RestartLoop | undefined {
-  const { restartCount, sinceMs = 0, isBackingOff, runs } = kubelet;
+  const { restartCount, countedSinceMs = 0, isBackingOff, runs } = kubelet;
   const count = restartCount + (isUp ? 0 : 1);
   const { startMs = 0, endMs = Number.POSITIVE_INFINITY } = last;
   if (runs.length > restartCount || endMs - startMs > MAX_PERIOD_MS) return undefined;
-  const spanMs = endMs - sinceMs;
-  if (count >= minCount(last) && spanMs / count <= MAX_PERIOD_MS)
-    return {
-      count,
-      spanMs,
-      periodMs: spanMs / count,
-      overAfterMs: overAfterMs([spanMs / count, endMs - startMs]),
-      last,
-    };
+  const spanMs = endMs - countedSinceMs;
+  const periodMs = spanMs / count;
+  const found = { count, runs: [last], last };
+  if (count >= minCount(last) && periodMs <= MAX_PERIOD_MS)
+    return { ...found, spanMs, periodMs, overAfterMs: overAfterMs([periodMs, endMs - startMs]) };
   if (count < MIN_FAILURES || !isBackingOff) return undefined;
-  return { count, spanMs: undefined, periodMs: undefined, overAfterMs: overAfterMs([endMs - startMs]), last };
+  return { ...found, spanMs: undefined, periodMs: undefined, overAfterMs: overAfterMs([endMs - startMs]) };
 }
 
 export function restartLoopOf(runs: Runs): RestartLoop | undefined {
@@ -88,13 +126,7 @@ export function restartLoopOf(runs: Runs): RestartLoop | undefined {
   const last = series.at(-1);
   if (last === undefined) return undefined;
   const counted = supervisor?.kind === 'kubelet' ? loopOfCount(supervisor, last, current !== undefined) : undefined;
-  const listed = loopOfSeries(series, last);
+  const listed = loopOfSeries(series);
   const loop = listed !== undefined && listed.count >= (counted?.count ?? 0) ? listed : counted;
-  if (loop === undefined || current === undefined) return loop;
-  // A start that succeeds ends a series of failed starts, as when the network or the peers were not up yet.
-  const hasRecovered = current.run?.logged?.wasReady === true && series.slice(-2).every(failedToStart);
-  return hasRecovered || (current.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;
+  return loop !== undefined && (current?.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;
 }
-
-const failedToStart = ({ end, logged }: EndedRun): boolean =>
-  end.kind === 'never-started' || end.kind === 'start-timeout' || end.kind === 'unknown' || logged?.wasReady === false;

@@ -25,9 +25,9 @@ describe('doctor --log', () => {
     const passed: string[] = [];
     for (const [name, log] of logs) if ((await doctor(log, '--strict')).code === 0) passed.push(name);
     // In the log "killed", a good start follows the kill.
-    expect(passed).toEqual(
-      logs.map(([name]) => name).filter((name) => name.startsWith('healthy/') || name === 'killed'),
-    );
+    const healthy = logs.map(([name]) => name).filter((name) => name.startsWith('healthy/') || name === 'killed');
+    // From 3.6 on, etcd does not log that an alarm was disarmed, so doctor warns that it may still stand.
+    expect(passed).toEqual(healthy.filter((name) => release < '3.6' || name !== 'healthy/alarm-disarmed'));
   });
 
   it('names the cause, quotes the line, and exits with 1', async () => {
@@ -40,7 +40,7 @@ describe('doctor --log', () => {
 
   it('says what an "ok" covers, and mentions a failure that was cured', async () => {
     const { code, out } = await doctor(recordedLog('3.5', 'healthy/cured'));
-    expect(out).toMatch(/serves when its log ends at 20.*A good start has followed this failure: "flag provided/);
+    expect(out).toMatch(/^ok .*serves when its log ends at 20.*\n.*\nnote .*at 20.*flag provided/);
     expect(code).toBe(0);
   });
 

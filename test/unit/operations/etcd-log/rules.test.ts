@@ -27,6 +27,21 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     level: 'info',
     msg: 'Failed to test data store connection: this server is a not a member of the etcd cluster.',
   },
+  'downgrade-pending': {
+    reason: 'it needs a cluster in the middle of a downgrade from 3.5',
+    level: 'fatal',
+    msg: 'invalid downgrade; server version is not allowed to join when downgrade is enabled',
+  },
+  'name-unknown-at-start': {
+    reason: 'etcd tries to resolve the name for 30 seconds first',
+    level: 'fatal',
+    msg: 'discovery failed: error validating peerURLs {ClusterID:1}: PeerURLs: no match found for existing member (2, [http://b:2380]), last resolver error (failed to resolve "http://b:2380" (lookup b on 127.0.0.1:53: no such host))',
+  },
+  'port-forbidden': {
+    reason: 'the recorder runs as root',
+    level: 'fatal',
+    msg: 'discovery failed: listen tcp 127.0.0.1:80: bind: permission denied',
+  },
   'snapshot-not-sent': {
     reason: 'the transfer has to break while it runs, which on loopback takes a database of gigabytes',
     level: 'warn',
@@ -42,6 +57,9 @@ const SEEN_IN: Partial<Record<RuleName, string>> = {
   'removed-caller': 'healthy/member-removed',
 };
 
+/** In these logs, the member has learned of the differing data only by the alarm. */
+const ONLY_ALARM = ['3.3 hashes-differ', '3.4 hashes-differ', '3.5 hashes-differ'];
+
 /** The scene provokes these lines, but fewer of them than a problem takes. */
 const BELOW_THRESHOLD = ['3.3 leader-lost', '3.4 leader-lost', '3.3 slow-read-index'];
 
@@ -52,7 +70,7 @@ const recordings = RECORDED_RELEASES.flatMap((release) =>
 
 describe('the rules, on logs that real etcd wrote', () => {
   it('each rule has a recorded log, or a reason why it has none', () => {
-    const recorded = new Set([...recordings.map(({ rule }) => rule), ...Object.keys(SEEN_IN)]);
+    const recorded = new Set([...recordings.map(({ rule }) => rule), ...Object.keys(SEEN_IN), 'corruption-alarm']);
     expect(ruleNames.filter((name) => !recorded.has(name)).toSorted()).toEqual(Object.keys(NOT_RECORDED).toSorted());
   });
 
@@ -61,7 +79,8 @@ describe('the rules, on logs that real etcd wrote', () => {
     async ({ release, log, rule }) => {
       const member = await onlyMember(log);
       const minor = assess(member).minor.map((event) => event.rule);
-      expect(BELOW_THRESHOLD.includes(`${release} ${rule}`) ? minor : rulesOf(member)).toContain(rule);
+      const found = BELOW_THRESHOLD.includes(`${release} ${rule}`) ? minor : rulesOf(member);
+      expect(found).toContain(ONLY_ALARM.includes(`${release} ${rule}`) ? 'corruption-alarm' : rule);
     },
   );
 
@@ -80,7 +99,8 @@ describe('the rules, on logs that real etcd wrote', () => {
     '$name of $release shows no problem',
     async ({ log }) => {
       const member = await onlyMember(log);
-      expect(rulesOf(member)).toEqual([]);
+      const { failed, problems } = assess(member);
+      expect([failed, problems.filter(({ mayBeOver }) => !mayBeOver)]).toEqual([undefined, []]);
       expect(assess(member).last).toMatchObject({ wasReady: true, ending: { kind: 'open' }, unknownLines: [] });
     },
   );

@@ -15,7 +15,7 @@ const verdicts = async (log: string): Promise<unknown> =>
 describe('the runs of a log', () => {
   it('a later good start makes a failure history', async () => {
     const assessment = assess(await onlyMember(start(0) + failure(1) + goodStart(60)));
-    expect(assessment).toMatchObject({ failed: undefined, cured: { ending: { kind: 'error' } } });
+    expect(assessment).toMatchObject({ failed: undefined, hasServed: true });
   });
 
   it('a later start that has not become ready cures nothing', async () => {
@@ -76,7 +76,7 @@ describe('the runs of a log', () => {
         'etcd.service: Main process exited, code=killed, status=9/KILL',
         "etcd.service: Failed with result 'oom-kill'.",
       ),
-    ).toMatchObject([{ ending: { kind: 'silent' }, exit: { signal: 'KILL', result: 'oom-kill' } }]);
+    ).toMatchObject([{ ending: { kind: 'silent' }, exit: { end: { kind: 'out-of-memory' } } }]);
     expect(await ended('etcd.service: Main process exited, code=exited, status=1/FAILURE')).toMatchObject([
       { ending: { kind: 'error' } },
     ]);

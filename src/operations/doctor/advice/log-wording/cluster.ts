@@ -76,7 +76,7 @@ export const clusterWordings = {
     fix: 'check that name in DNS. In Kubernetes, the pod has to exist, and its headless service needs publishNotReadyAddresses',
   }),
   'own-name-unknown': () => ({
-    says: 'it cannot match a peer URL with --initial-cluster, because a host name does not resolve, or resolves to another address',
+    says: 'it cannot resolve a host name of a peer URL',
     fix: 'check the names of --initial-advertise-peer-urls and --initial-cluster in DNS, and use the same URL in both. In Kubernetes, the headless service needs publishNotReadyAddresses',
     coveredBy: ['initial-cluster-differs', 'setting-refused'],
   }),

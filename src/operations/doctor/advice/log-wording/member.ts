@@ -66,6 +66,14 @@ export const memberWordings = {
     says: 'the system says that a port at which it should listen is taken',
     fix: "find the program at that port with `ss -ltnp`, which is often a second etcd, and stop it. If there is none, check whether two of etcd's own --listen-* URLs overlap, as 0.0.0.0 and 127.0.0.1 do, and whether etcd runs under an emulator for another processor",
   }),
+  'port-forbidden': () => ({
+    says: 'the system does not allow it to listen at one of its ports',
+    fix: 'use a port above 1023. If the port is above that already, check SELinux or AppArmor',
+  }),
+  'name-unknown-at-start': () => ({
+    says: 'it cannot resolve a host name of a peer URL',
+    fix: 'check the name that the line gives in DNS. In Kubernetes, the pod has to exist, and its headless service needs publishNotReadyAddresses',
+  }),
   'address-not-on-node': () => ({
     says: "it should listen at an address that its node does not have. Probably the node's address has changed, or is not up yet, or is a public address of a NAT",
     fix: 'compare the --listen-* flags with `ip address`, and give the node that address again or correct the flags',
@@ -164,6 +172,10 @@ export const memberWordings = {
     fix: 'install the release that the line names for the data or the cluster',
     coveredBy: ['setting-refused'],
   }),
+  'downgrade-pending': () => ({
+    says: 'the cluster is being downgraded, and accepts only the release that is the target of the downgrade',
+    fix: 'install the release that the line names as the target, or cancel the downgrade at a member that works',
+  }),
   'cluster-of-other-release': () => ({
     says: 'its release is too far from the release of the cluster that it wants to join',
     fix: 'install the release that the other members run',
@@ -196,6 +208,11 @@ export const memberWordings = {
     fix: `keep the data of all members, and compare it: ${etcdctl`doctor --hash`}`,
     examines: true,
     coveredBy: ['alarm-corrupt'],
+  }),
+  'corruption-alarm': () => ({
+    says: "the alarm CORRUPT was raised because the members' data differ, so the cluster refuses writes",
+    fix: `keep the data of all members, and compare it: ${etcdctl`doctor --hash`}`,
+    examines: true,
   }),
   'quota-exceeded': noSpace,
   'request-without-space': noSpace,

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Kubelet, Probe } from '../../../../../src/node/facts/index.ts';
-import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
 import { factsOf, up, withMetrics } from '../facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
@@ -14,86 +13,15 @@ import {
   OUT_OF_MEMORY,
   pod,
   READY,
-  repeated,
   runsOf,
   SIGNAL,
-  TERMINATED,
   times,
-  UNBOUND,
   under,
   unit,
 } from './past-runs.ts';
 
 const MIB = 2 ** 20;
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
-
-describeCause('restart-loop', {
-  reports: {
-    'three kills of a member that is up again': [
-      under(unit(runsOf(times(3, KILLED)))),
-      {
-        level: 'fail',
-        member: 'm1',
-        text: matching(/ended 3 times within 40 seconds, about every 20 seconds.*lasted 5 seconds.*SIGKILL/),
-        values: { count: 3, period_ms: 20_000, reason: 'killed' },
-      },
-    ],
-    'a loop that systemd gave up hours ago': [
-      under(unit(runsOf(times(5, KILLED), { since: 5 * HOUR, isUp: false }))),
-      { fix: matching(/systemctl reset-failed etcd\.service`; then start etcd$/) },
-    ],
-    'a slow loop whose latest run has lasted two periods': under(
-      unit(runsOf(times(3, KILLED), { period: 600, since: 1200 })),
-    ),
-    'five signals under a kubelet': [under(pod(runsOf(times(5, SIGNAL)))), { level: 'fail', fix: matching(/probe/) }],
-    'a pod that has only its last run on record, and often restarted in an hour': [
-      under(pod(runsOf([KILLED]), { restartCount: 12, sinceMs: ago(HOUR + 5) })),
-      { values: { count: 12, period_ms: 300_000 } },
-    ],
-    'an old pod whose starts the kubelet has begun to delay': under(
-      pod(runsOf([KILLED]), { restartCount: 12, sinceMs: ago(1000 * HOUR), isBackingOff: true }),
-    ),
-    'a pod whose sandbox is replaced again and again': [
-      under(pod(runsOf(times(5, SIGNAL)), { stopReason: { kind: 'sandbox', timeMs: ago(5), message: '' } })),
-      { fix: matching(/replaced the pod's sandbox.*cgroup driver/) },
-    ],
-    'a log alone, in which three runs end without a farewell': [
-      given(logOf(...repeated(4, READY))),
-      { level: 'fail', text: matching(/3 times.*about every 30 seconds.*probably killed/) },
-    ],
-    'a log alone, in which five runs end by a signal': [
-      given(logOf(...repeated(5, READY, TERMINATED))),
-      { level: 'warn' },
-    ],
-    'a log alone, in which three starts fail': [
-      given(logOf(...repeated(3, UNBOUND))),
-      { text: matching(/cannot assign/) },
-    ],
-    ...Object.fromEntries(
-      RECORDED_RELEASES.map((release) => [
-        `three failed starts of real etcd ${release}`,
-        given(recordedLog(release, 'unknown-flag').repeat(3)),
-      ]),
-    ),
-  },
-  ignores: {
-    'two kills': under(unit(runsOf(times(2, KILLED)))),
-    'many planned restarts': under(unit(runsOf(times(9, { kind: 'planned' })))),
-    'four signals': under(pod(runsOf(times(4, SIGNAL)))),
-    'one kill after two signals': under(pod(runsOf([SIGNAL, SIGNAL, KILLED]))),
-    'kills that are hours apart': under(unit(runsOf(times(5, KILLED), { period: 2 * HOUR }))),
-    'a member that has run for more than three periods': under(
-      unit(runsOf(times(5, KILLED), { period: 30, since: 100 })),
-    ),
-    'kills before a planned restart': under(unit(runsOf([...times(5, KILLED), { kind: 'planned' }]))),
-    'kills before the settings were changed': under(unit(runsOf(times(5, KILLED)), { changedMs: ago(1) })),
-    "kills before the node's boot": under(pod(runsOf(times(5, KILLED)), { sinceMs: ago(10) })),
-    'an old pod with many restarts and one recent kill': under(
-      pod(runsOf([KILLED]), { restartCount: 12, sinceMs: ago(1000 * HOUR) }),
-    ),
-    'a log alone, in which a good start follows failed starts': given(logOf(...repeated(5, UNBOUND), [READY])),
-  },
-});
 
 const limitOf = (mib: number, changedMs?: number) => ({
   memoryLimit: { bytes: mib * MIB, setting: 'MemoryMax', place: 'memory.conf', changedMs },
@@ -158,6 +86,23 @@ describeCause('member-killed', {
     'a member that was stopped on request': under(unit(runsOf([{ kind: 'planned' }], { isUp: false }))),
     'a kill that the memory limit explains': under(unit(runsOf([OUT_OF_MEMORY], { isUp: false }), limitOf(200))),
     'a log alone that just ends': given(logOf([READY])),
+  },
+});
+
+const STOPPING = 'Stopping etcd.service - etcd...\n';
+
+describeCause('member-stopping', {
+  reports: {
+    'a unit that systemd has begun to stop': under(
+      unit([{ startMs: ago(HOUR), end: { kind: 'planned' } }]),
+      '3.5.30',
+      false,
+    ),
+    "a log alone that ends with systemd's announcement": given(logOf([READY]) + STOPPING),
+  },
+  ignores: {
+    'a unit that has stopped': under(unit(runsOf([{ kind: 'planned' }], { isUp: false }))),
+    "a log alone that ends with systemd's report": given(`${logOf([READY])}${STOPPING}Stopped etcd.service - etcd.\n`),
   },
 });
 

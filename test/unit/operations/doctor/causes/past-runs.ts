@@ -48,6 +48,7 @@ export const pod = (runs: readonly SupervisedRun[], changes: Partial<Kubelet> = 
   memoryLimit: undefined,
   startError: undefined,
   restartCount: Math.max(0, runs.length - 1),
+  countedSinceMs: undefined,
   isBackingOff: false,
   probes: [],
   listeners: { metrics: ['http://127.0.0.1:2381'], others: ['https://10.0.0.1:2379'] },
@@ -68,7 +69,7 @@ export const NO_RECORDS: MemberRecords = {
 
 /** The member m1 has a database of 100 MB. */
 export const under =
-  (supervisor: Systemd | Kubelet, version = '3.5.30') =>
+  (supervisor: Systemd | Kubelet, version = '3.5.30', answers = true) =>
   (): Facts => {
     const last = supervisor.runs.at(-1);
     const records = {
@@ -77,7 +78,8 @@ export const under =
       isRunning: last !== undefined && last.endMs === undefined,
       supervisor,
     };
-    return factsOf([up(1, { dbSize: 100_000_000n, version })], { records: async () => [records] });
+    const states = records.isRunning && answers ? [up(1, { dbSize: 100_000_000n, version })] : [];
+    return factsOf(states, { records: async () => [records] });
   };
 
 export const given = (text: string) => async (): Promise<Facts> => {

@@ -1,0 +1,84 @@
+/** Tells what has happened to a member before: how its runs ended, and its stalls, alarms and rejections. */
+import { groupBy } from '../../../base/index.ts';
+import { type LogEvent, type Position, ruleOf } from '../../etcd-log/index.ts';
+import type { Observation } from '../checks/observation.ts';
+import type { History } from '../evidence/histories.ts';
+import { endTimeOf } from '../evidence/past-runs.ts';
+import type { EndedRun } from '../evidence/restart-loop.ts';
+import { atTime } from '../times.ts';
+import { endText } from './endings.ts';
+import { longestOf, quoted } from './logged.ts';
+
+interface Told {
+  readonly kind: string;
+  readonly count: number;
+  readonly first: Partial<Position> | undefined;
+  readonly last: Partial<Position> | undefined;
+  readonly text: string;
+}
+
+/** A line for each kind is enough. Only the kinds of errors and the callers can be many. */
+const MAX_ERRORS = 4;
+const MAX_CALLERS = 3;
+
+/** @param reported the events of the member's findings, which are not told again */
+export function historyOf(member: History, events: readonly LogEvent[], reported: readonly LogEvent[]): Observation[] {
+  const { subject, records } = member;
+  const isReported = ({ code, rule, line }: LogEvent): boolean =>
+    reported.some((event) => event.code === code && (event.rule !== rule || event.line.timeMs === line.timeMs));
+  // On a node, doctor's own visits to the peer port are among the rejected connections.
+  const isOwnVisit = (event: LogEvent): boolean =>
+    !records.isGiven && ruleOf(event).per === 'caller' && event.details.listener !== 'client';
+  const incidents = events.filter((event) => !isReported(event) && !isOwnVisit(event));
+  const callers = incidents.filter((event) => ruleOf(event).per === 'caller');
+  const shown = incidents.filter((event) => callers.indexOf(event) < MAX_CALLERS);
+  return [...endsOf(member), ...shown.map(toldEvent)]
+    .toSorted((a, b) => (a.last?.timeMs ?? 0) - (b.last?.timeMs ?? 0))
+    .map(({ kind, count, first, last, text }) => ({
+      level: 'past',
+      subject,
+      past: { kind, count, text, ...isoTime('firstTime', first), ...isoTime('lastTime', last) },
+    }));
+}
+
+/** A time without a zone or a year cannot be given to a program. */
+const isoTime = (name: string, { timeMs, clock }: Partial<Position> = {}): Record<string, string> =>
+  timeMs === undefined || clock?.lacks !== undefined
+    ? {}
+    : { [name]: new Date(timeMs + (clock?.shiftMs ?? 0)).toISOString() };
+
+function whenText({ count, first, last }: Pick<Told, 'count' | 'first' | 'last'>): string {
+  const [from, to] = [atTime(first), atTime(last)];
+  if (count === 1) return to;
+  return ` ${count} times${from === to ? to : `${from && `, first${from}`}${to && `, last${to}`}`}`;
+}
+
+const kindOf = ({ end }: EndedRun): string => endText(end).replace(/\d+/g, '');
+
+function endsOf({ ended, stopped, loop }: History): Told[] {
+  const isNews = (run: EndedRun): boolean => run !== stopped && !loop?.runs.includes(run);
+  const unplanned = ended.filter(({ end }) => end.kind !== 'planned' && end.kind !== 'unknown');
+  const groups = [...groupBy(unplanned, kindOf).values()].filter((runs) => runs.some(isNews));
+  const errors = groups.filter(([{ end }]) => 'line' in end || 'error' in end).slice(0, -MAX_ERRORS);
+  return groups
+    .filter((runs) => !errors.includes(runs))
+    .map((runs) => {
+      const last = runs.at(-1) ?? runs[0];
+      const when = { count: runs.length, first: endTimeOf(runs[0]), last: endTimeOf(last) };
+      return {
+        ...when,
+        kind: last.end.kind,
+        text: `earlier,${whenText(when)}: etcd ${endText(last.end)}`.replace(',:', ':'),
+      };
+    });
+}
+
+function toldEvent(event: LogEvent): Told {
+  const { code, count, line, last, details } = event;
+  const when = { count, first: line, last };
+  const text =
+    ruleOf(event).per === 'caller'
+      ? `it has rejected ${details.caller ?? 'a caller'}${whenText(when)}: ${quoted([line])}. etcd does not log the connections that it accepts, so that caller may fail at every try`
+      : `earlier, its log said${whenText(when)}${longestOf(event)}: ${quoted([line])}`;
+  return { ...when, kind: code, text };
+}

@@ -1,0 +1,115 @@
+import { expect } from 'vitest';
+import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
+import { describeCause } from './describe-cause.ts';
+import {
+  ago,
+  given,
+  HOUR,
+  KILLED,
+  logOf,
+  pod,
+  READY,
+  repeated,
+  runsOf,
+  SIGNAL,
+  TERMINATED,
+  times,
+  UNBOUND,
+  under,
+  unit,
+} from './past-runs.ts';
+
+const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+
+describeCause('restart-loop', {
+  reports: {
+    'three kills of a member that is up again': [
+      under(unit(runsOf(times(3, KILLED)))),
+      {
+        level: 'fail',
+        member: 'm1',
+        text: matching(/ended 3 times within 40 seconds, about every 20 seconds.*lasted 5 seconds.*SIGKILL/),
+        values: { count: 3, period_ms: 20_000, reason: 'killed' },
+      },
+    ],
+    'a loop that systemd gave up hours ago': [
+      under(unit(runsOf(times(5, KILLED), { since: 5 * HOUR, isUp: false }))),
+      { fix: matching(/systemctl reset-failed etcd\.service`; then start etcd$/) },
+    ],
+    'a slow loop whose latest run has lasted two periods': under(
+      unit(runsOf(times(3, KILLED), { period: 600, since: 1200 })),
+    ),
+    'five signals under a kubelet': [under(pod(runsOf(times(5, SIGNAL)))), { level: 'fail', fix: matching(/probe/) }],
+    'a pod that has only its last run on record, and often restarted in an hour': [
+      under(pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(HOUR + 5) })),
+      { values: { count: 12, period_ms: 300_000 } },
+    ],
+    'an old pod whose starts the kubelet has begun to delay': under(
+      pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(1000 * HOUR), isBackingOff: true }),
+    ),
+    'a pod whose sandbox is replaced again and again': [
+      under(pod(runsOf(times(5, SIGNAL)), { stopReason: { kind: 'sandbox', timeMs: ago(5), message: '' } })),
+      { fix: matching(/replaced the pod's sandbox.*cgroup driver/) },
+    ],
+    'a log alone, in which three runs end without a farewell': [
+      given(logOf(...repeated(4, READY))),
+      { level: 'warn', text: matching(/3 times.*about every 30 seconds.*may be over.*probably killed/) },
+    ],
+    'a log alone that ends during a start after three kills': [
+      given(logOf(...repeated(3, READY), [])),
+      { level: 'fail' },
+    ],
+    'a log alone, in which five runs end by a signal': [
+      given(logOf(...repeated(5, READY, TERMINATED))),
+      { level: 'fail', text: matching(/etcd is down/) },
+    ],
+    'a log alone, in which etcd serves after five signals': [
+      given(logOf(...repeated(5, READY, TERMINATED), [READY])),
+      { level: 'warn' },
+    ],
+    'a log alone, in which three starts fail': [
+      given(logOf(...repeated(3, UNBOUND))),
+      { text: matching(/cannot assign/) },
+    ],
+    ...Object.fromEntries(
+      RECORDED_RELEASES.map((release) => [
+        `three failed starts of real etcd ${release}`,
+        given(recordedLog(release, 'unknown-flag').repeat(3)),
+      ]),
+    ),
+  },
+  ignores: {
+    'two kills': under(unit(runsOf(times(2, KILLED)))),
+    'many planned restarts': under(unit(runsOf(times(9, { kind: 'planned' })))),
+    'four signals': under(pod(runsOf(times(4, SIGNAL)))),
+    'one kill after two signals': under(pod(runsOf([SIGNAL, SIGNAL, KILLED]))),
+    'kills that are hours apart': under(unit(runsOf(times(5, KILLED), { period: 2 * HOUR }))),
+    'a member that has run for more than three periods': under(
+      unit(runsOf(times(5, KILLED), { period: 30, since: 100 })),
+    ),
+    'kills before a planned restart': under(unit(runsOf([...times(5, KILLED), { kind: 'planned' }]))),
+    'kills before the settings were changed': under(unit(runsOf(times(5, KILLED)), { changedMs: ago(1) })),
+    "kills before the node's boot": under(pod(runsOf(times(5, KILLED)), { sinceMs: ago(10) })),
+    'an old pod with many restarts and one recent kill': under(
+      pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(1000 * HOUR) }),
+    ),
+    "a pod's lifetime count after a reboot": under(pod(runsOf([KILLED]), { restartCount: 12, sinceMs: ago(60) })),
+    'a container that a reboot has ended': under(
+      pod(runsOf([{ kind: 'reboot' }]), { restartCount: 12, countedSinceMs: ago(HOUR) }),
+    ),
+    'failed starts without a log, after which the member answers': under(
+      unit(runsOf(times(4, { kind: 'exited', status: 1 }), { period: 2 })),
+    ),
+    'starts that timed out, after which the member answers': under(unit(runsOf(times(4, { kind: 'start-timeout' })))),
+    'one kill, long after a loop was over': under(
+      unit([...runsOf(times(4, KILLED), { since: 605, isUp: false }), ...runsOf([KILLED], { period: 600 })]),
+    ),
+    'a log alone, in which one kill follows a cured series of failed starts': given(
+      logOf(...repeated(5, UNBOUND), [READY], [READY]),
+    ),
+    'a log alone, in which one kill follows four signals': given(
+      logOf(...repeated(4, READY, TERMINATED), [READY], [READY]),
+    ),
+    'a log alone, in which a good start follows failed starts': given(logOf(...repeated(5, UNBOUND), [READY])),
+  },
+});
