@@ -15,7 +15,7 @@ export function put(scene: Scene, path: string, content: string): string {
   return file;
 }
 
-const commandOf = (scene: Scene, { name, dataDir, args }: Host): string[] =>
+export const commandOf = (scene: Scene, { name, dataDir, args }: Host): string[] =>
   ['etcd', `--name=${name}`, `--data-dir=${dataDir}`, ...args].map((word) => word.replace(scene.directory, ''));
 
 export function putProcess(scene: Scene, pid: number, words: readonly string[]): void {
