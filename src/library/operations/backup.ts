@@ -1,5 +1,6 @@
 import { nodeFiles, systemClock } from '../../base/index.ts';
 import { saveBackup as save } from '../../operations/backup/index.ts';
+import { createInspector } from '../../operations/cluster/index.ts';
 import { ANY, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';
 import type { CallOptions, ConnectOptions } from '../options.ts';
 import { withCluster } from './access.ts';
@@ -55,9 +56,9 @@ export async function saveBackup(cluster: ConnectOptions<unknown>, options: Back
   check('directory', directory, PATH);
   checkFields('keep', keep, { last: KEPT, daily: KEPT, weekly: KEPT });
   const { last = 0, daily = 0, weekly = 0 } = keep;
-  return withCluster(cluster, options, (access, signal) =>
+  return withCluster(cluster, options, (access, signal, config) =>
     save(
-      { access, files: nodeFiles, clock: systemClock, signal, onProgress },
+      { access, inspector: createInspector(config), files: nodeFiles, clock: systemClock, signal, onProgress },
       { directory, minFree, keep: { last, daily, weekly } },
     ),
   );

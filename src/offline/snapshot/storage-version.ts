@@ -29,6 +29,12 @@ export function storageVersion(meta: MetaReader | undefined): Version {
   return version(3, 5);
 }
 
+/** Returns the oldest release that supports a database, such as `3.7`. Only etcd 3.6 and later record that release. */
+export function oldestRelease(meta: MetaReader | undefined): string | undefined {
+  const stored = parseStoredVersion(meta?.get(META.storageVersion));
+  return stored && compareVersions(stored, V3_6) >= 0 ? formatMinor(stored) : undefined;
+}
+
 function parseStoredVersion(bytes: Uint8Array | undefined): Version | undefined {
   try {
     return bytes && parseVersion(Buffer.from(bytes).toString());

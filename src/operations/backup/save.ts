@@ -10,7 +10,7 @@ import {
   messageOf,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { corruptIds, pickCurrentMember, type SourceMember } from '../cluster/index.ts';
+import { corruptIds, type Inspector, pickCurrentMember, type SourceMember } from '../cluster/index.ts';
 import { downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import type { OnProgress } from './download.ts';
@@ -20,9 +20,11 @@ import type { Histories } from './histories.ts';
 import { PartFile } from './part-file.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
+import { v2KeysWarnings } from './v2-keys.ts';
 
 interface BackupDependencies {
   readonly access: ClusterAccess;
+  readonly inspector: Pick<Inspector, 'page'>;
   readonly files: FileSystem;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly disk?: Disk;
@@ -69,13 +71,13 @@ const MAX_PART_NUMBER = 2 ** 40;
  * @throws BackupError, ClientError, errors of the file system, the signal's reason
  */
 export async function saveBackup(dependencies: BackupDependencies, options: BackupOptions): Promise<SavedSnapshot> {
-  const { access, files, clock, disk = localDisk, signal, timeoutMs, onProgress } = dependencies;
+  const { access, inspector, files, clock, disk = localDisk, signal, timeoutMs, onProgress } = dependencies;
   const { directory, minFree, keep } = options;
   requireDirectory(files, directory);
   const atStart = backupsIn(files, directory);
   const pick = (): Promise<SourceMember> => pickCurrentMember(access, { signal });
   const first = await pick();
-  const { header, dbSize } = first.status ?? (await first.client.maintenance.status(access.freshBounds()));
+  const { header, dbSize, version } = first.status ?? (await first.client.maintenance.status(access.freshBounds()));
   const clusterId = (first.header?.cluster_id ?? header?.cluster_id ?? 0n).toString(16);
   const earlier = atStart.filter((file) => file.clusterId === clusterId);
   const startMs = clock.wallMs();
@@ -84,6 +86,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     if (startMs - (disk.modifiedMs(path) ?? startMs) > ABANDONED_AFTER_MS) discardTree(files, path);
   }
   if (minFree !== undefined) checkSpace(disk, directory, Number(dbSize), minFree);
+  const v2 = await v2KeysWarnings({ inspector, endpoint: first.endpoint, version, timeoutMs: access.requestTimeoutMs });
   const snapshot = await downloadCurrent(
     {
       files,
@@ -97,7 +100,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     },
     first,
   );
-  const { part, partPath, sha256, source, warnings } = snapshot;
+  const { part, partPath, sha256, source } = snapshot;
+  const warnings = [...snapshot.warnings, ...v2];
   const isCurrent = source.isCurrent && !source.isAlone && snapshot.doubt === undefined;
   const isTrusted = isCurrent && corruptIds(source.status).length === 0;
   try {

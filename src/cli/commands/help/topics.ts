@@ -67,7 +67,8 @@ ${ownRestore}2. Stop etcd on every host, on the survivors too. On Kubernetes, mo
 
 Writes that the survivor had not received are lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that watching clients, such as Kubernetes controllers, read everything again.
-The restore prints where it keeps the old data: delete that data when the cluster works.
+The restore prints where it keeps the old data: delete that data when the cluster works, unless the restore has
+warned about keys of the v2 API. No snapshot has these keys, so the old data is their only copy.
 `;
 }
 

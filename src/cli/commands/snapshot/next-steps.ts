@@ -37,7 +37,12 @@ export interface Start {
 }
 
 /** Lists the remaining steps after one member has been restored: restore the other members, then start all of them. */
-export function nextSteps(tool: string, restored: RestoredMember, repeated: Repeated, start: Start): string[] {
+export function nextSteps(
+  tool: string,
+  restored: RestoredMember & { readonly hasV2Keys: boolean },
+  repeated: Repeated,
+  start: Start,
+): string[] {
   const { name, members, learners, movedAside } = restored;
   const bump = restored.revisionNow - restored.revision;
   const others = members.filter((member) => member.name !== name);
@@ -45,6 +50,7 @@ export function nextSteps(tool: string, restored: RestoredMember, repeated: Repe
   const hosts = new Set(members.map(({ peerUrls }) => hostOf(peerUrls[0] ?? '')));
   return [
     ...moved,
+    ...(restored.hasV2Keys ? ['keep the old data: the restored member has none of its v2 keys'] : []),
     ...(learners.length > 0
       ? [`left out: ${learners.map(printable).join(', ')} (learners: add them anew when the cluster runs)`]
       : []),
@@ -64,9 +70,17 @@ export function nextSteps(tool: string, restored: RestoredMember, repeated: Repe
       ? ['members on the same host need their own directories: change --data-dir in these commands']
       : []),
     ...(restored.oldRevision === undefined ? unchecked(repeated, bump, start) : []),
+    ...(restored.oldestRelease === undefined ? [] : [releaseNote(restored.oldestRelease)]),
     ...startSteps(start, members.length),
   ];
 }
+
+/**
+ * etcd 3.6 and later refuse a newer storage version. Older releases do not know that field, so they start even on data
+ * whose format they do not support.
+ */
+export const releaseNote = (oldestRelease: string): string =>
+  `the restored data needs etcd ${oldestRelease} or later: ${oldestRelease === '3.6' ? '' : 'etcd 3.6 refuses it, and '}releases before 3.6 do not check its storage version`;
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
@@ -178,6 +192,7 @@ export function restoreReport(restored: RestoredMember, steps: readonly string[]
         learners_left_out: restored.learners,
         ...facts,
         wal_moved_aside: movedAside.walDir,
+        oldest_release: restored.oldestRelease,
       }),
     table: () => factTable({ member: name, members: names.join(', '), ...facts }),
     fields(page) {

@@ -47,6 +47,15 @@ export class RestoreOnNode {
     return this.placement.isUnrelated ? undefined : this.placement.member;
   }
 
+  /** The directories of the member whose place the restored member takes. Undefined if no such member is known. */
+  oldMember(isReplacing: boolean): Omit<Target, 'name'> | undefined {
+    if (isReplacing) return this.#target;
+    const member = this.#member;
+    // A user who may not read the member's files can only make a trial restore.
+    if (member === undefined || !ifReadable(() => nodeFiles.list(member.dataDir))) return undefined;
+    return { dataDir: member.dataDir, walDir: member.definition.walDir ?? '' };
+  }
+
   /** Replaces the general advice on stopping etcd with the commands of this node's supervisor. */
   withStopCommands(error: unknown): unknown {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;

@@ -148,6 +148,9 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   const own = dataDir && ownRestoreSteps(nodeFiles, dataDir, isPlainSnapshot(nodeFiles, path) ? path : undefined);
   if (own) context.note(`Warning: a distribution manages this directory: ${own.join('\n  ')}`);
   const node = await checkTarget(tool, context, chosen);
+  const oldMember = node.oldMember(member?.how.replace === true);
+  const hasV2Keys =
+    oldMember !== undefined && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember));
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
   const log = consoleLog(io.stderr);
@@ -172,13 +175,19 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
         const { droppedMembersWarning } = await import('./next-steps.ts');
         warnings.push(droppedMembersWarning(tool, path, cluster, restored));
       }
+      if (restored.oldestRelease !== undefined) {
+        const { releaseNote } = await import('./next-steps.ts');
+        log({ level: 'info', message: releaseNote(restored.oldestRelease), fields: {} });
+      }
       warnings.push(...restored.warnings);
     }
     if (member) {
       const restored = await withHints(() => restoreMember({ ...member.how, ...common, log: withoutInfoLines(log) }));
       const { nextSteps, restoreReport } = await import('./next-steps.ts');
       const start = node.start(restored.movedAside.dataDir !== undefined);
-      print.report(restoreReport(restored, nextSteps(tool, restored, { ...member.repeated, path }, start)));
+      print.report(
+        restoreReport(restored, nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start)),
+      );
       warnings.push(...restored.warnings);
     }
     for (const warning of warnings) context.note(`Warning: ${warning}`);

@@ -12,6 +12,7 @@ import {
   type SavedSnapshot,
 } from '../../../operations/backup/index.ts';
 import {
+  createInspector,
   isTransient,
   pickCurrentMember,
   reachesSeveralMembers,
@@ -68,8 +69,12 @@ async function run(context: Context, { path, backup, skipExisting }: Options): P
 async function saveToDirectory(context: Context, options: BackupOptions, signal: AbortSignal): Promise<void> {
   const access = clusterAccess(context);
   const timeoutMs = context.settings.hasExplicitTimeout ? access.requestTimeoutMs : undefined;
+  const inspector = createInspector(context.settings.client);
   const saved = await withProgress(context, (onProgress) =>
-    saveBackup({ access, files: callerFiles(context.io), clock: systemClock, signal, timeoutMs, onProgress }, options),
+    saveBackup(
+      { access, inspector, files: callerFiles(context.io), clock: systemClock, signal, timeoutMs, onProgress },
+      options,
+    ),
   );
   reportSource(context, saved);
   context.print.report(savedReport(saved));

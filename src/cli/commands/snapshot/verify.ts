@@ -27,6 +27,10 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
       `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
     );
   }
+  if (result.isEmpty) {
+    const { noKeysText } = await import('../../../operations/backup/check/index.ts');
+    context.note(`Warning: ${noKeysText('the snapshot')}`);
+  }
   if (!result.isSound) throw await damaged(path, result);
 }
 

@@ -7,6 +7,7 @@ import {
   encodeRevisionKey,
   KEY_BUCKET,
   KeyValueReader,
+  RevisionKey,
   type RevisionLimit,
   revisionLimit,
 } from '../../../storage/schema/index.ts';
@@ -61,6 +62,18 @@ export async function* liveKeys(database: Database, options: LiveKeysOptions = {
     }
     start = window.end === range.range_end ? undefined : window.end;
   }
+}
+
+/** Whether any key exists at the latest revision. Usually the last record shows that, and no other record is read. */
+export async function hasLiveKeys(database: Database, signal?: AbortSignal): Promise<boolean> {
+  const cursor = database.bucket(KEY_BUCKET)?.cursor();
+  if (!cursor?.last()) return false;
+  const [revision, pair] = [new RevisionKey(), new KeyValueReader()];
+  if (revision.read(cursor.key, 0, cursor.key.length) === undefined && !revision.isTombstone) {
+    pair.read(cursor.value, 0, cursor.value.length);
+    if (pair.keyEnd > pair.keyStart) return true;
+  }
+  return (await liveKeys(database, { signal }).next()).done !== true;
 }
 
 function* fill(window: KeyWindow, bucket: Bucket, last: RevisionLimit): Generator<void> {

@@ -5,6 +5,7 @@ import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
 import { SnapshotError } from '../errors.ts';
 import type { Membership } from '../membership.ts';
 import type { MovedAside, Replacement } from '../member-files/replace-member.ts';
+import { oldestRelease } from '../storage-version.ts';
 import { checkPages } from '../verify/integrity.ts';
 import { writeInitialLog } from './bootstrap-log.ts';
 import { addMembers, bumpRevision, latestRevision, setConsistentIndex, trimMembers } from './bootstrap-state.ts';
@@ -50,6 +51,7 @@ interface Built<Result extends Identity> {
   readonly identity: Result;
   /** The latest revision of the snapshot. */
   readonly revision: bigint;
+  readonly oldestRelease: string | undefined;
 }
 
 /** The location into which the new member is installed. */
@@ -125,6 +127,7 @@ async function build<Result extends Identity>(
     if (skipHashCheck) await checkPages(copy, signal);
     const revision = inspect(copy, sourceName(options));
     const identity = identify(copy, contentHash, revision);
+    const built = { identity, revision, oldestRelease: oldestRelease(copy.bucket(META_BUCKET)) };
     const { name, membership } = identity;
     const local = membership.members.find((member) => member.name === name);
     const point = await writeInitialLog(files, paths, membership, local?.id ?? 0n);
@@ -135,7 +138,7 @@ async function build<Result extends Identity>(
       setConsistentIndex(root, point);
     });
     database.fsync();
-    return { identity, revision };
+    return built;
   } catch (error) {
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', `${sourceName(options)}: ${error.message}`, { cause: error });

@@ -59,6 +59,8 @@ export interface RestoredMember {
   /** The revision of the member that was replaced; undefined if there was none, or it could not be read. */
   readonly oldRevision: bigint | undefined;
   readonly movedAside: MovedAside;
+  /** The oldest release of etcd that supports the data, if that is 3.6 or later. */
+  readonly oldestRelease: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -112,6 +114,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       revisionNow: revision + bumpRevision,
       oldRevision: old?.revision,
       movedAside,
+      oldestRelease: built.oldestRelease,
       warnings: [
         ...warnings,
         ...built.warnings,

@@ -27,6 +27,8 @@ export interface Restored {
   readonly dataDir: string;
   /** The members in the snapshot that have no peer URL of the new cluster. */
   readonly droppedMembers: readonly MemberRecord[];
+  /** The oldest release of etcd that supports the data, if that is 3.6 or later. */
+  readonly oldestRelease: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -53,7 +55,7 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
   const staging = new Staging(files, options.dataDir || `${name}.etcd`, options.walDir || undefined);
   const { dataDir, database: path } = staging.target;
   const database = await LockedDatabase.lock(path, { files, lock: noLock, lockTimeoutMs: 0 });
-  const { identity, warnings } = await buildDataDir(
+  const { identity, oldestRelease, warnings } = await buildDataDir(
     staging,
     { ...options, files, log },
     (copy) => ({ name, membership, bumpRevision, oldMembers: membersIn(copy) }),
@@ -61,7 +63,7 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
   );
   const peerUrls = membership.members.flatMap((member) => member.peerUrls);
   const droppedMembers = identity.oldMembers.filter((member) => !member.peerUrls.some((url) => peerUrls.includes(url)));
-  return { dataDir, droppedMembers, warnings };
+  return { dataDir, droppedMembers, oldestRelease, warnings };
 }
 
 /** The restore removes the member records anyway, so an invalid record must not make it fail. */

@@ -7,6 +7,7 @@ import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
 import { RecordAudit } from './record-audit.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
+import { hasLiveKeys } from '../read/live-keys.ts';
 import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
 
@@ -22,6 +23,8 @@ export interface Verification {
   /** Number of records in the history. */
   readonly records: number;
   readonly leases: number;
+  /** Whether the database is sound, but no key exists at its latest revision. */
+  readonly isEmpty: boolean;
   readonly problemCount: number;
   /** The first thousand page problems, followed by the content problems, one per line. */
   readonly problems: readonly string[];
@@ -55,7 +58,8 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
       },
     });
     const isSound = contents.problemCount === 0 && digest !== 'differs';
-    return { isSound, digest, ...contents };
+    const isEmpty = isSound && !(await hasLiveKeys(database, signal));
+    return { isSound, isEmpty, digest, ...contents };
   });
 }
 
@@ -122,7 +126,7 @@ class Pass {
     return this.#checker.pagesSeen * this.#database.meta.pageSize;
   }
 
-  *run(): Generator<void, Omit<Verification, 'isSound' | 'digest'>> {
+  *run(): Generator<void, Omit<Verification, 'isSound' | 'isEmpty' | 'digest'>> {
     const pages = yield* this.#checker.run(this.#visitRoot());
     this.#audit.finish();
     if (pages.count === 0) this.#checkRestorable();

@@ -7,6 +7,7 @@ import type { BackupState } from './examine.ts';
 import { isOtherCluster } from './lineages.ts';
 import { timesInNames } from './name-times.ts';
 import type { CheckedBackup, ExaminedFile } from './results.ts';
+import { withoutSharedDates } from './shared-dates.ts';
 
 export type UndatedBackup = ExaminedFile & { readonly state: BackupState };
 
@@ -25,15 +26,18 @@ const writtenMsOf = ({ modifiedMs = 0, archivedMs = 0 }: ExaminedFile): number =
   Math.min(...[modifiedMs, archivedMs].map((ms) => (ms < EARLIEST_MS ? Infinity : ms)));
 
 function withOwnTimes(backups: readonly UndatedBackup[], nowMs: number): CheckedBackup[] {
-  const nameTimes = timesInNames(
+  const names = withoutSharedDates(
     backups.map((backup) => {
       const writtenMs = writtenMsOf(backup);
       return {
+        ...backup,
+        isNamedItself: isNamedItself(backup),
         name: `${ownPart(backup)}/${backup.entry ?? ''}`,
         writtenMs: writtenMs === Infinity ? nowMs : writtenMs,
       };
     }),
   );
+  const nameTimes = timesInNames(names);
   return backups.map((backup, at) => {
     const nameTime = nameTimes[at];
     // Use the time in the name or the time when the file was written, whichever is earlier. Copying a file renews its
@@ -41,7 +45,7 @@ function withOwnTimes(backups: readonly UndatedBackup[], nowMs: number): Checked
     const earlierMs = Math.min(nameTime?.latestMs ?? Infinity, writtenMsOf(backup));
     const savedAtMs = earlierMs === Infinity || backup.modifiedMs === undefined ? backup.modifiedMs : earlierMs;
     const timeFrom = earlierMs === nameTime?.latestMs ? 'name' : 'mtime';
-    return { ...backup, savedAtMs, ownTimeMs: savedAtMs, timeFrom, nameTime };
+    return { ...backup, savedAtMs, ownTimeMs: savedAtMs, timeFrom, nameTime, sharedDate: names[at]?.sharedDate };
   });
 }
 

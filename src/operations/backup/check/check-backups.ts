@@ -102,12 +102,14 @@ const isBackup = (file: ExaminedFile): file is UndatedBackup => file.state !== '
  */
 function splitIntoSeries(backups: readonly CheckedBackup[]): CheckedBackup[][] {
   const keys = new Map<string, string>();
-  for (const { path, root, identity } of backups) {
+  for (const { path, root, identity, sharedDate } of backups) {
     if (keys.has(root)) continue;
     // Ignore extensions such as .gz, because backup jobs often compress all backups but the newest.
     const name = withoutPacking(root);
     const undated = withoutDates(name);
-    keys.set(root, undated === name && path === root ? `${jobOf(name)}\0${identity?.memberIds[0]}` : undated);
+    const job = sharedDate === undefined ? jobOf(name) : formOf(name);
+    const isNumbered = path === root && (undated === name || sharedDate !== undefined);
+    keys.set(root, isNumbered ? `${job}\0${identity?.memberIds[0]}` : undated);
   }
   return [...groupBy(backups, ({ root }) => keys.get(root) ?? root).values()];
 }

@@ -12,6 +12,7 @@ import {
   type CheckedBackup,
   type Findings,
   nameOf,
+  noKeysText,
 } from './results.ts';
 import { findStrays } from './strays.ts';
 
@@ -43,14 +44,19 @@ async function compareSound(sound: readonly CheckedBackup[], options: CompareOpt
   const [newest] = sound;
   const earlier = sound.filter(({ fingerprint }) => fingerprint !== newest?.fingerprint);
   const [previous] = earlier;
-  if (newest === undefined || previous === undefined) return { problems: [], warnings: [] };
+  if (newest === undefined) return { problems: [], warnings: [] };
+  const { isEmpty } = newest;
+  const ifEmpty: BackupWarning[] = isEmpty
+    ? [{ code: 'no-keys', message: noKeysText(`the newest backup, ${nameOf(newest)},`) }]
+    : [];
+  if (previous === undefined) return { problems: [], warnings: ifEmpty };
   // Every break counts, not just a break before the newest backup. Otherwise the warning would disappear once the job
   // had saved the wrong cluster twice.
   const runs = await options.lineages.runs(sound);
   const warnings = runs[0] && runs[1] ? [breakWarning(oldestOf(runs[0]), runs[1][0])] : [];
-  const isEmpty = (await withBackup(newest, options, (database) => keysIn(database, options))) === 'none';
   const filled = isEmpty ? await findFilled(earlier, runs.length > 1, options) : undefined;
-  if (filled === undefined) return { problems: await findLoss(newest, runs, options), warnings };
+  if (filled === undefined)
+    return { problems: await findLoss(newest, runs, options), warnings: [...ifEmpty, ...warnings] };
   const { all } = await withBackup(filled, options, (database) => countKeys(database, options));
   const message = `the newest backup, ${nameOf(newest)}, has no keys, but ${nameOf(filled)} has ${all === 1 ? '1 key' : `${all} keys`}`;
   if (!followsAsCopy(newest, sound[1] ?? previous)) return { problems: [{ code: 'empty', message }], warnings };

@@ -39,6 +39,10 @@ function ageDoubt(evidence: Evidence): BackupWarning | undefined {
     );
   }
   if (maxAgeMs === undefined || isTooOld(evidence, newest.savedAtMs)) return undefined;
+  if (newest.sharedDate?.isDoubtful)
+    return ageWarning(
+      `the age of ${nameOf(newest)} is from its mtime, because ${newest.sharedDate.text} is in the names of backups that were written at different times. If that is their date, the backup is too old. ${TIME_ADVICE}`,
+    );
   const isCopied = wereWrittenTogether(evidence, Math.min(COPY_WINDOW_MS, maxAgeMs / 10));
   if (nameTime !== undefined) {
     if (!isTooOld(evidence, nameTime.earliestMs) || (timeFrom === 'mtime' && !isCopied)) return undefined;

@@ -54,6 +54,8 @@ export interface Examined {
   /** The file's mtime as recorded in the archive. */
   readonly archivedMs?: number | undefined;
   readonly revision?: bigint;
+  /** Whether a sound database has no keys. */
+  readonly isEmpty?: boolean;
   /** Set only for a sound database. */
   readonly identity?: Identity | undefined;
   /** Copies of the same sound database, or of the same encrypted file, have the same fingerprint. */
@@ -159,12 +161,19 @@ async function verifyFile(
   try {
     const verification = await verifySnapshot(path, { ...options, files });
     if (isOtherDatabase(verification)) return { state: 'ignored', detail: 'a database without the keys of etcd v3' };
-    const { isSound, digest, problems } = verification;
+    const { isSound, isEmpty, digest, problems } = verification;
     if (!isSound) return { state: 'damaged', detail: problems[0] ?? 'its digest differs' };
     return await withDatabase(files, path, async (database): Promise<Examined> => {
       const identity = identityOf(database);
       const { revision, fingerprint } = identity;
-      const sound = (detail: string): Examined => ({ state: 'sound', detail, revision, identity, fingerprint });
+      const sound = (detail: string): Examined => ({
+        state: 'sound',
+        detail,
+        revision,
+        isEmpty,
+        identity,
+        fingerprint,
+      });
       if (digest === 'matches') return { ...sound(''), end: 'digest' };
       if (isMemberDatabase(name)) return sound('a data directory: it has no digest, and its log was not read');
       const copy = sound("a copy of a member's database: it has no digest");

@@ -23,6 +23,14 @@ export interface CheckedBackup extends ExaminedFile {
   /** The time that the backup would have if it were not a copy. */
   readonly ownTimeMs: number | undefined;
   readonly nameTime: NameTime | undefined;
+  readonly sharedDate?: SharedDate | undefined;
+}
+
+/** A date in a backup's name that was ignored, because backups of other times have it too. */
+export interface SharedDate {
+  readonly text: string;
+  /** Whether it may be the date of all these backups after all. */
+  readonly isDoubtful: boolean;
 }
 
 export interface BackupProblem {
@@ -40,6 +48,7 @@ export interface BackupWarning {
     | 'history'
     | 'cluster'
     | 'empty'
+    | 'no-keys'
     | 'size'
     | 'checksum'
     | 'writing';
@@ -55,3 +64,6 @@ export const nameOf = ({ path, entry }: Pick<ExaminedFile, 'path' | 'entry'>): s
   entry === undefined ? path : `${path} (${entry})`;
 
 export const ageText = (ms: number): string => formatMs(Math.ceil(ms / 1000) * 1000);
+
+export const noKeysText = (backup: string): string =>
+  `${backup} has no keys. Unless the cluster is empty, check the endpoint of the backup job, and whether the clients use the v2 API, whose keys are in no snapshot`;

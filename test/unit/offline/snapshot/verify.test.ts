@@ -63,6 +63,7 @@ describe('verifying a snapshot', () => {
     const pages = (files.bytes(PATH).length - 32) / 1024;
     expect(await verifySnapshot(PATH, { files })).toEqual({
       isSound: true,
+      isEmpty: false,
       digest: 'matches',
       pages,
       records: 52,

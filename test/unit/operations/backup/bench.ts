@@ -81,7 +81,13 @@ export class BackupBench {
       freshBounds: () => ({}),
     };
     return saveBackup(
-      { access, files: this.files, clock: { wallMs: () => wallMs }, ...more },
+      {
+        access,
+        inspector: { page: async () => ({ status: 404, text: '' }) },
+        files: this.files,
+        clock: { wallMs: () => wallMs },
+        ...more,
+      },
       { directory: '/b', minFree: undefined, keep: { last, daily: 0, weekly: 0 }, ...more },
     );
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { Members } from '../../../../support/archives.ts';
+import { runOffline } from '../../../../support/cli.ts';
 import { ClusterModel } from '../../../operations/backup/cluster-model.ts';
 import { ago, clusterOf, named, stamp, useBackupChecks } from './backup-checks.ts';
 
@@ -65,10 +66,22 @@ describe('the newest backup and the backups before it', () => {
     }
   });
 
-  it('snapshot verify passes an empty backup if the cluster was always empty, or had only keys with a lease', async () => {
+  it('snapshot verify only warns about an empty backup if the cluster was always empty, or had only keys with a lease', async () => {
     const cluster = new ClusterModel('3.5');
-    expect(await verdict(seriesOf(cluster.snapshot(), cluster.snapshot()))).toEqual([]);
-    expect(await verdict(seriesOf(cluster.write('a', '1', 1n).snapshot(), cluster.write('a').snapshot()))).toEqual([]);
+    expect(await verdict(seriesOf(cluster.snapshot(), cluster.snapshot()))).toEqual(['no-keys?']);
+    expect(await verdict(seriesOf(cluster.write('a', '1', 1n).snapshot(), cluster.write('a').snapshot()))).toEqual([
+      'no-keys?',
+    ]);
+  });
+
+  it('snapshot verify warns if the only backup has no keys, whether it is named or found in a folder', async () => {
+    const empty = clusterOf().write('a').snapshot();
+    expect(await verdict(seriesOf(empty))).toEqual(['no-keys?']);
+    expect(await verdict(seriesOf(clusterOf().write('b', '1').write('a').snapshot()))).toEqual([]);
+    expect(await runOffline('etcdutl', ['snapshot', 'verify', scratch.put('empty.db', empty)])).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^Warning: the snapshot has no keys/),
+    });
   });
 
   it('snapshot verify warns about a backup that comes from another cluster or contradicts the earlier backups', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, MEMBER, someHistory, useScratch, withDigest } from './scratch.ts';
 
 const scratch = useScratch();
 
@@ -32,6 +32,7 @@ the same file has to be restored on m2 and m3:
   ${tool} snapshot restore ${quoted} --as m3 ${repeated}    # on [fd00::3]
 if etcd runs with --wal-dir, restore again with that flag: its old log would undo the restore
 if the cluster has already been restored since this snapshot was taken, use --bump-revision=2000000000 or more on every host
+the restored data needs etcd 3.6 or later: releases before 3.6 do not check its storage version
 then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
 `,
     );
@@ -40,6 +41,21 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
       'restored m of m from revision 6',
       expect.stringContaining(`the old data is in ${dataDir}.old-`),
     ]);
+  });
+
+  it.each([
+    ['3.7.0', 'the restored data needs etcd 3.7 or later: etcd 3.6 refuses it'],
+    ['3.5.0', undefined],
+    [undefined, undefined],
+  ])('a restore of a snapshot with the storage version %s says %j', async (version, note) => {
+    const meta = { ...MEMBER.meta, storageVersion: Buffer.from(version ?? '') };
+    const database = someHistory()
+      .write('/db', { ...MEMBER, meta })
+      .bytes('/db');
+    const path = scratch.put(`${tool}-${version}.db`, withDigest(database));
+    const { out } = await restore(path, '--as=m', `--data-dir=${path}.member`);
+    const { err } = await restore(path, `--data-dir=${path}.plain`);
+    expect([out, err].map((text) => /the restored data needs[^,\n]*/.exec(text)?.[0])).toEqual([note, note]);
   });
 
   it.skipIf(process.platform === 'win32').each(['member', 'member/snap', 'member/wal', 'member/snap/db'])(
@@ -105,6 +121,7 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
     };
     expect(JSON.parse(await print('json'))).toEqual({
       member: 'm',
+      oldest_release: '3.6',
       members: [{ name: 'm', peer_urls: ['http://localhost:2380'] }],
       learners_left_out: [],
       revision: 6,

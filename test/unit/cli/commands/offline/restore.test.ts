@@ -28,6 +28,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot restore', (tool) => 
       'Trimming membership information from the backend...',
       'added member',
       'restored snapshot',
+      'the restored data needs etcd 3.6 or later: releases before 3.6 do not check its storage version',
       undefined,
     ]);
     const base = `${tool}-r/member`;

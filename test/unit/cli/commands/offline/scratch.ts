@@ -57,7 +57,7 @@ const uint64 = (value: bigint): Buffer => {
 };
 
 /** The buckets of a single-member cluster, other than `key`. The compaction keys in `meta` come from the history. */
-const MEMBER = {
+export const MEMBER = {
   alarm: {},
   auth: { authRevision: uint64(1n) },
   authRoles: {},
