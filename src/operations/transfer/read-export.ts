@@ -75,4 +75,4 @@ function parsed({ number, text }: SavedLine): Entry | bigint {
 
 const again = 'export again, or use another copy';
 const oneByOne = 'import several exports one after the other';
-const foreign = `${READABLE_INPUTS}. Unpack an archive first. For a snapshot, use rollback --from or snapshot restore`;
+const foreign = `${READABLE_INPUTS}. Unpack an archive first`;

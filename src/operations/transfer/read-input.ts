@@ -29,8 +29,10 @@ const ESCAPE_BYTES = 6;
 
 // Tools such as `jq -S` change the order of the fields.
 const EXPORT = /^\{[^{}]*"etcdctl"\s*:\s*\d/;
-const DUMP =
-  /^\{\s*(?:"count"\s*:\s*"?\d+"?\s*,\s*)?(?:"header"\s*:\s*\{\s*(?:\}|"(?:cluster_id|member_id|revision|raft_term)")|"kvs"\s*:\s*\[\s*\{\s*"(?:key|create_revision)")/;
+const SCALAR_FIELDS = String.raw`(?:"(?:count|more)"\s*:\s*"?\w+"?\s*,\s*)*`;
+const HEADER_FIELD = String.raw`"header"\s*:\s*\{\s*(?:\}|"(?:cluster_id|member_id|revision|raft_term)")`;
+const KVS_FIELD = String.raw`"kvs"\s*:\s*\[\s*\{\s*"(?:key|value|lease|version|create_revision|mod_revision)"`;
+const DUMP = new RegExp(String.raw`^\{\s*${SCALAR_FIELDS}(?:${HEADER_FIELD}|${KVS_FIELD})`);
 const LATE_START = /\n\{\s*"(?:etcdctl":\s*\d|header":\s*\{)/;
 const YAML_PREAMBLE = /^(?:(?:[#%].*|---)(?:\s+|$))+/;
 const MAPPING = /^(?:[{?]|(?!\[|- )[^\n\0]*:(?:\s|$))/;
@@ -45,9 +47,19 @@ export async function* readInput(
 ): AsyncGenerator<readonly Entry[], undefined> {
   const { head, chunks } = await peek(asUtf8(limited(input, inputLimits.export)), HEAD_BYTES);
   const keyLimit = atLeast(inputLimits.exportLine, ESCAPE_BYTES * maxRequestBytes);
+  refuseDatabase(head);
   const format = formatOf(head.toString('utf8', 0, HEAD_BYTES));
   if (format === 'mapping') yield await readMapping(chunks, parseMapping);
   else yield* format === 'dump' ? readDump(chunks, keyLimit) : readExport(chunks, keyLimit);
+}
+
+/** A database file has bbolt's magic number after the header of its first page. */
+function refuseDatabase(head: Buffer): void {
+  if (head.toString('hex', 16, 20) !== 'edda0ced') return;
+  throw invalidInput(
+    'the input is a snapshot',
+    'use rollback --from=FILE, or import the output of snapshot get FILE PREFIX --prefix -w json',
+  );
 }
 
 /** Input of an unknown kind counts as an export, whose reader refuses it at the first line. */

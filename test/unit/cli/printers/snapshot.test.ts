@@ -58,6 +58,7 @@ describePrinting('offlineHashKv', [
 
 const sound = {
   isSound: true,
+  isEmpty: false,
   digest: 'matches',
   pages: 6,
   records: 35,

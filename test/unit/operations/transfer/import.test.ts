@@ -218,7 +218,7 @@ const damaged = (problem: string): string[] => invalid(`line 2 of the export is 
 const foreign = (problem: string): string[] =>
   invalid(
     `not a valid export file: ${problem}`,
-    'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values. Unpack an archive first. For a snapshot, use rollback --from or snapshot restore',
+    'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values. Unpack an archive first',
   );
 
 describe('an export file', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { databaseOf, someHistory } from '../../cli/commands/offline/scratch.ts';
 import { importInto } from './importing.ts';
 
 const base64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64');
@@ -12,6 +13,7 @@ const dumpOf = (...pairs: string[]): string => `{${HEADER},"kvs":[${pairs.join('
 const keys = { '/a': 'x'.repeat(6000), '/empty': '', '/\xff\0': '\0\xfe"\\' };
 const dump = dumpOf(...Object.entries(keys).map(([key, value]) => pair(key, value)));
 const { header, kvs, count } = JSON.parse(dump);
+const reversed = (fields: object): object => Object.fromEntries(Object.entries(fields).toReversed());
 const utf16 = (content: string): Buffer => Buffer.from(content, 'utf16le');
 
 async function refusal(file: string | Uint8Array): Promise<string | undefined> {
@@ -28,6 +30,7 @@ describe('a dump of get', () => {
     ['in UTF-16', utf16(`\ufeff${dump}`)],
     ['that an editor has indented', JSON.stringify({ header, kvs, count }, undefined, '\t').replaceAll('\n', '\r\n')],
     ['with sorted fields', JSON.stringify({ count, header, kvs })],
+    ['with reversed fields', JSON.stringify({ count, kvs: kvs.map(reversed), header: reversed(header) })],
     ['with escaped slashes', dump.replaceAll('/', '\\/')],
     ['that has only its keys', JSON.stringify({ kvs })],
     ["of etcd's JSON gateway", dump.replaceAll(/:(\d+)/g, ':"$1"')],
@@ -63,6 +66,7 @@ describe('a dump of get', () => {
     [`$ etcdctl get / --prefix -w json\n${dump}`, 'other text before its JSON, which begins in line 2'],
     [`{${HEADER},"members":[{"ID":1}]}`, 'not the output of get: it has the field "members"'],
     [JSON.stringify(kvs), 'it is a list'],
+    [databaseOf(someHistory()), 'the input is a snapshot'],
   ])('import refuses an incomplete or foreign dump before it sends any request (%#)', async (file, cause) => {
     expect(await refusal(file)).toContain(cause);
   });
