@@ -87,9 +87,12 @@ export function explanationLines(explanations: readonly Explanation[]): string[]
 export class PageError extends Error {
   /** The HTTP status, or `timeout` if no complete answer came in time. */
   readonly reason: number | 'timeout';
+  /** False if the time ran out before a connection was made, as behind a firewall. */
+  readonly wasConnected: boolean;
 
-  constructor(reason: number | 'timeout', options?: ErrorOptions) {
+  constructor(reason: number | 'timeout', options?: ErrorOptions & { readonly wasConnected?: boolean }) {
     super(reason === 'timeout' ? 'no answer in time' : `the answer has status ${reason}`, options);
     this.reason = reason;
+    this.wasConnected = options?.wasConnected ?? true;
   }
 }

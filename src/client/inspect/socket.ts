@@ -32,7 +32,7 @@ export async function withSocket<T>(
     if (socket.connecting) await once(socket, 'connect', { signal });
     return await within(use(socket), { signal });
   } catch (error) {
-    if (signal.aborted) throw new PageError('timeout', { cause: error });
+    if (signal.aborted) throw new PageError('timeout', { cause: error, wasConnected: socket?.connecting === false });
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
     throw new Error(reach.tunnel.explain(address).cause, { cause: error });

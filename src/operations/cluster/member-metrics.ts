@@ -4,6 +4,7 @@
  */
 import { messageOf } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
+import { withoutScheme } from '../../base/member-urls.ts';
 import { PageError } from '../../client/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -25,11 +26,14 @@ export interface MissingMetrics {
   readonly error: string;
   /** True if no reachable URL serves the metrics. False if a URL that should serve them failed or timed out. */
   readonly isRuledOut: boolean;
+  /** The usual URLs that have neither accepted nor refused a connection, so that they may have the metrics. */
+  readonly blocked?: readonly string[];
 }
 
 /** A member, and the endpoint at which it has answered. */
 interface Source {
   readonly endpoint: string;
+  readonly member?: { readonly clientURLs: readonly string[] };
   readonly status: { readonly header?: { readonly member_id: bigint } | undefined };
 }
 
@@ -41,10 +45,10 @@ const MAX_ATTEMPTS = 12;
 
 class ForeignMetricsError extends Error {}
 
-/** Tries `--metrics-urls`, the URLs in the member's flags, its endpoint, and then the usual ports. */
+/** Tries `--metrics-urls`, the URLs in the member's flags, its endpoint, and then the usual ports at each of its addresses. */
 export async function findMetrics(
   { access, inspector }: MetricsDependencies,
-  { endpoint, status }: Source,
+  { endpoint, status, member }: Source,
   timeoutMs: number = access.requestTimeoutMs,
 ): Promise<FoundMetrics | MissingMetrics> {
   const id = status.header?.member_id ?? 0n;
@@ -66,6 +70,12 @@ export async function findMetrics(
   const { declared, usual } = await inspector.likelyMetricsUrls(endpoint);
   let found = (await first(given, 1)) ?? (await first(declared, 1)) ?? (await first([endpoint], MAX_ATTEMPTS));
   for (const urls of usual) found ??= await first(urls, 1);
+  // A member that was slow at its advertised URL has answered at another address, where its metrics need not be.
+  const advertised = (member?.clientURLs ?? []).filter((url) => withoutScheme(url) !== withoutScheme(endpoint));
+  for (const url of found === undefined ? advertised : []) {
+    const likely = await inspector.likelyMetricsUrls(url);
+    for (const urls of likely.usual) found ??= await first(urls, 1);
+  }
   if (found !== undefined) return found;
   const broken = given.find((url) => !(failures.get(url) instanceof ForeignMetricsError));
   if (broken !== undefined)
@@ -76,7 +86,15 @@ export async function findMetrics(
   const failure = failures.get(endpoint);
   // A gRPC proxy forwards a member's metrics, and answers with status 500 if that member is down.
   const isPassing = failure instanceof PageError && (failure.reason === 'timeout' || failure.reason === 500);
-  return { error: messageOf(failure), isRuledOut: !isPassing };
+  if (isPassing) return { error: messageOf(failure), isRuledOut: false };
+  const timedOut = (wasConnected: boolean): string[] =>
+    [...failures].flatMap(([url, error]) =>
+      error instanceof PageError && error.reason === 'timeout' && error.wasConnected === wasConnected ? url : [],
+    );
+  const [slow] = timedOut(true);
+  if (slow !== undefined) return { error: `${slow}: ${messageOf(failures.get(slow))}`, isRuledOut: false };
+  const blocked = timedOut(false);
+  return { error: messageOf(failure), isRuledOut: true, ...(blocked.length > 0 && { blocked }) };
 }
 
 /**

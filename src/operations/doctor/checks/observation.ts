@@ -91,9 +91,10 @@ export function notChecked(state: KnownMember): Observation[] {
  */
 export const notCheckedInReach = (state: KnownMember): Observation[] => (isExcused(state) ? [] : notChecked(state));
 
-export function withoutMetrics(member: Member, { error, isRuledOut }: MissingMetrics): Observation {
+export function withoutMetrics(member: Member, { error, isRuledOut, blocked }: MissingMetrics): Observation {
   if (!isRuledOut) return unknown('metrics-unreadable', `/metrics cannot be read: ${error}`, member);
-  const text = 'its metrics are not served at its client URL, and were not found elsewhere';
+  const elsewhere = blocked ? 'connections to the usual metrics ports time out' : 'were not found elsewhere';
+  const text = `its metrics are not served at its client URL, and ${elsewhere}`;
   return skipped('no-metrics', text, member, METRICS_FIX);
 }
 

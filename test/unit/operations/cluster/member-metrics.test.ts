@@ -73,6 +73,24 @@ describe('findMetrics', () => {
     expect(found).toEqual({ error: failure.message, isRuledOut });
   });
 
+  it('findMetrics tries the usual ports at the advertised address of a member that has answered elsewhere', async () => {
+    const { deps } = network((url) => (url === 'https://127.0.9.2:2383' ? of(1) : undefined));
+    const member = { clientURLs: ['https://127.0.9.2:2379'] };
+    const found = await findMetrics(deps, { endpoint: own, member, status: { header: { member_id: 1n } } });
+    expect(found).toMatchObject({ url: 'https://127.0.9.2:2383' });
+  });
+
+  it.each([
+    ['after a connection does not rule the metrics out', true, { isRuledOut: false }],
+    ['before a connection is taken for a firewall', false, { isRuledOut: true, blocked: ['https://127.0.9.1:2383'] }],
+  ])('a timeout at a usual port %s', async (_, wasConnected, expected) => {
+    const { deps } = network((url) => {
+      if (url.endsWith(':2383')) throw new PageError('timeout', { wasConnected });
+      return undefined;
+    });
+    expect(await findMetrics(deps, { endpoint: own, status: { header: { member_id: 1n } } })).toMatchObject(expected);
+  });
+
   it('findMetrics repeats the request to a balancer until the right member answers', async () => {
     const { asked, deps } = network(() => of(4 - asked.length));
     const found = await findMetrics(deps, { endpoint: own, status: { header: { member_id: 1n } } });
