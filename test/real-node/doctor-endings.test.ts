@@ -26,36 +26,47 @@ async function doctor(node: RealNode, connection: string = '--local'): Promise<R
   return { ...JSON.parse(out), code };
 }
 
-const poll = { timeout: 240_000, interval: 3000 };
-
-/** Waits until doctor fails and its first fix is that of the code. Returns that finding, and the report. */
+/** Runs doctor once. It has to fail, and its first fix has to be that of the code. Returns that finding and the report. */
 async function diagnosis(
   node: RealNode,
   code: string,
   connection?: string,
 ): Promise<Entry & { readonly report: Report }> {
-  let found: (Entry & { readonly report: Report }) | undefined;
-  const firstFinding = async (): Promise<Entry | Report> => {
-    const report = await doctor(node, connection);
-    const first = report.checks.find(({ fix }) => fix !== undefined && fix === report.first_fix);
-    found = first && { ...first, report };
-    return first !== undefined && report.code !== 0 ? first : report;
-  };
-  await expect.poll(firstFinding, poll).toMatchObject({ code, level: 'fail' });
-  if (found === undefined) throw new Error('doctor has no finding');
-  return found;
+  const report = await doctor(node, connection);
+  const first = report.checks.find(({ fix }) => fix !== undefined && fix === report.first_fix);
+  expect(first, JSON.stringify(report.checks)).toMatchObject({ code, level: 'fail' });
+  expect(report.code).not.toBe(0);
+  return { ...first!, report };
 }
 
-/** Waits until doctor passes, and until it has read the log and finds nothing in it. */
-async function expectHealthy(node: RealNode): Promise<void> {
-  await expect.poll(() => verdict(node), poll).toEqual(HEALTHY);
+/** Kills etcd three times. Returns the uptime in seconds after which the manual calls such a loop over. */
+async function killThrice(node: RealNode, running: () => Promise<unknown>): Promise<number> {
+  const killsMs: number[] = [];
+  for (let count = 0; count < 3; count++) {
+    await node.must('pid=$(pgrep -xo etcd); kill -KILL $pid; while [ -d /proc/$pid ]; do sleep 0.1; done');
+    killsMs.push(Date.now());
+    await running();
+  }
+  const periods = killsMs.slice(1).map((timeMs, at) => Math.ceil((timeMs - killsMs[at]!) / 1000) + 3);
+  return Math.max(60, 3 * Math.max(...periods));
 }
+
+const hasRunFor = (node: RealNode, seconds: number): Promise<string> =>
+  node.until(`[ $(ps -o etimes= -p $(pgrep -xo etcd)) -gt ${seconds} ]`);
 
 const HEALTHY = { code: 0, log: ['ok'] };
 
 async function verdict(node: RealNode, connection?: string): Promise<{ code: number; log: string[] }> {
   const { code, checks } = await doctor(node, connection);
   return { code, log: checks.filter(({ check }) => check === 'log').map((each) => each.text ?? each.code) };
+}
+
+/** What `doctor --log` finds in the unit's journal, apart from the slowness of a busy machine. */
+async function findingsInJournal(node: RealNode): Promise<Entry[]> {
+  const { out } = await node.run('journalctl --sync; journalctl -u etcd -o json | etcdctl doctor --log=- -w=json');
+  const { checks }: Report = JSON.parse(out);
+  const ignored = ['ok', 'end-of-log', 'slow-requests', 'disk-stalls'];
+  return checks.filter(({ code }) => !ignored.includes(code));
 }
 
 /** Runs the `systemctl` commands of a fix, as the operator would after the edit that the fix describes. */
@@ -89,6 +100,7 @@ describeOnNode('doctor under systemd', { kind: 'systemd' }, (node) => {
     await node.install(build);
     for (let count = 0; count < 5; count++) await restart();
     expect(await verdict(node)).toEqual(HEALTHY);
+    expect(await findingsInJournal(node)).toEqual([]);
     expect((await doctor(node)).members).toEqual([expect.objectContaining({ uptime_ms: expect.any(Number) })]);
   });
 
@@ -111,6 +123,21 @@ describeOnNode('doctor under systemd', { kind: 'systemd' }, (node) => {
     await node.must(`rm ${dropIn}`);
     await runCommands(node, fix);
     expect(await verdict(node)).toEqual(HEALTHY);
+  });
+
+  it('doctor names a failing ExecStartPre=, on the node and in the journal, and passes once it is removed', async () => {
+    const dropIn = '/etc/systemd/system/etcd.service.d/pre.conf';
+    await node.write(dropIn, '[Service]\nExecStartPre=/bin/false\n');
+    await node.must(
+      'systemctl daemon-reload; systemctl reset-failed etcd; ! systemctl restart etcd; journalctl --sync',
+    );
+    const { text, fix } = await diagnosis(node, 'never-started');
+    expect(text).toContain('before etcd has failed');
+    expect(await findingsInJournal(node)).toEqual([expect.objectContaining({ code: 'never-started', text })]);
+    await node.must(`rm ${dropIn}`);
+    await runCommands(node, fix);
+    expect(await verdict(node)).toEqual(HEALTHY);
+    expect(await findingsInJournal(node)).toEqual([]);
   });
 
   it("doctor names a unit's memory limit beside the database's size, and passes once the limit is raised", async () => {
@@ -136,15 +163,14 @@ describeOnNode('doctor under systemd', { kind: 'systemd' }, (node) => {
 
   it('doctor reports repeated kills of a unit while etcd is up, and passes after the kills have stopped', async () => {
     await restart();
-    for (let count = 0; count < 3; count++) {
-      await node.must('pid=$(pgrep -xo etcd); kill -KILL $pid; while [ -d /proc/$pid ]; do sleep 0.1; done');
-      await running();
-    }
+    const overAfter = await killThrice(node, running);
     const { text, fix, values } = await diagnosis(node, 'restart-loop');
     expect(text).toMatch(/ended 3 times within .*, about every .*killed with SIGKILL/);
     expect(values).toMatchObject({ count: 3, reason: 'killed' });
     expect(fix).toContain('find out what kills etcd, and stop it');
-    await expectHealthy(node);
+    expect(await findingsInJournal(node)).toMatchObject([{ code: 'restart-loop', level: 'fail', values }]);
+    await hasRunFor(node, overAfter);
+    expect(await verdict(node)).toEqual(HEALTHY);
   });
 });
 
@@ -175,7 +201,9 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     );
     await node.until('kubectl apply -f /root/pod.json');
     // A loop needs three ends. After two restarts, the status may still show the third run as running.
-    await node.until('kubectl get pod app -o json | jq -e ".status.containerStatuses[0].restartCount >= 3"');
+    await node.until(
+      'kubectl get pod app -o json | jq -e ".status.containerStatuses[0] | .restartCount >= 3 and .state.running == null"',
+    );
     const { text, report } = await diagnosis(node, 'setting-refused', '--kube-pod=default/app');
     expect(text).toContain('snapshot-cuont');
     expect(report.checks).toContainEqual(expect.objectContaining({ code: 'restart-loop' }));
@@ -206,6 +234,7 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
 
   it("doctor quotes the kubelet's error if etcd's image is missing, and passes once the image is corrected", async () => {
     await edit('s/(image: .*)/\\1-absent/');
+    await node.until('! pgrep -x etcd && journalctl -u kubelet | grep "Error syncing pod.*-absent" >/dev/null');
     expect((await diagnosis(node, 'never-started')).text).toMatch(/the kubelet cannot start etcd: .*-absent/);
     await edit('s/-absent//');
     await running();
@@ -224,7 +253,7 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     const [value] = groups(/--listen-metrics-urls=([\w:/.,]+\d)/, fix);
     await edit(`s|(--listen-metrics-urls=).*|\\1${value}|`);
     await node.until(`${etcdctl} endpoint health && ss -Hltn sport :2381 | grep -q .`);
-    await expectHealthy(node);
+    expect(await verdict(node)).toEqual(HEALTHY);
     await node.must(`mv /root/etcd.yaml ${MANIFEST}`);
     await node.until(`! ss -Hltn sport :2391 | grep -q . && ${etcdctl} endpoint health`);
   });
@@ -232,27 +261,28 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
   it("doctor names a pod's memory limit beside the database's size, and passes once the limit is raised", async () => {
     await node.must(fill(etcdctl));
     await edit('s/^( *)requests:/\\1limits: {memory: 150Mi}\\n&/');
-    await node.until(`grep -q 157286400 /var/lib/containerd/*.cri/containers/*/status && ${etcdctl} endpoint health`);
-    for (let count = 0; count < 2; count++) {
-      await running();
+    const runsWithLimit = (bytes: number): Promise<string> =>
+      node.until(`grep -q ${bytes} /var/lib/containerd/*.cri/containers/*/status && ${etcdctl} endpoint health`);
+    await runsWithLimit(150 * 2 ** 20);
+    for (let count = 0; count < 3; count++) {
       await node.run(overload(etcdctl));
+      await running();
     }
     const { text, fix } = await diagnosis(node, 'memory-limit');
     expect(text).toMatch(/resources\.limits\.memory is 157 MB, and its database has \d+ MB/);
     const [value] = groups(new RegExp(`^set resources.limits.memory to (\\w+) in ${MANIFEST}`), fix);
     await edit(`s/memory: 150Mi/memory: ${value}/`);
-    await expectHealthy(node);
+    await runsWithLimit(Number.parseInt(value ?? '', 10) * 2 ** 30);
+    expect(await verdict(node)).toEqual(HEALTHY);
   });
 
   it('doctor reports repeated kills of a pod while etcd is up, and passes after the kills have stopped', async () => {
-    for (let count = 0; count < 3; count++) {
-      await node.must('pid=$(pgrep -xo etcd); kill -KILL $pid; while [ -d /proc/$pid ]; do sleep 0.1; done');
-      await running();
-    }
+    const overAfter = await killThrice(node, running);
     const { text, fix, values } = await diagnosis(node, 'restart-loop');
     expect(text).toMatch(/ended 3 times within .*, about every .*killed with SIGKILL/);
     expect(values).toMatchObject({ count: 3, reason: 'killed' });
     expect(fix).toContain('find out what kills etcd, and stop it');
-    await expectHealthy(node);
+    await hasRunFor(node, overAfter);
+    expect(await verdict(node)).toEqual(HEALTHY);
   });
 });

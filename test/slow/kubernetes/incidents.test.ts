@@ -154,9 +154,11 @@ function suite(release: Parameters<Parameters<typeof describeNewestEtcd>[1]>[0])
         { kind: 'Pod', metadata: { name: 'web', namespace: 'held' }, spec },
       );
       await plane.kubectl('delete namespace held spec --wait=false');
-      await eventually(async () =>
-        expect((await remarks())[0]?.text).toContain('no kubelet has confirmed the termination of pods/web'),
-      );
+      await eventually(async () => {
+        const deletion = await plane.kubectl('get -n held pod/web -o jsonpath={.metadata.deletionTimestamp}');
+        expect(Date.parse(deletion)).toBeLessThan(Date.now());
+      });
+      expect((await remarks())[0]?.text).toContain('no kubelet has confirmed the termination of pods/web');
       // The Service does not exist, so the API server dials nothing.
       const service = { namespace: 'default', name: 'uninstalled' };
       await create({
@@ -165,21 +167,20 @@ function suite(release: Parameters<Parameters<typeof describeNewestEtcd>[1]>[0])
         metadata: { name: 'v1.metrics.example.test' },
         spec: { group: 'metrics.example.test', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1, service },
       });
-      const held = await eventually(async () => {
-        const [first] = await remarks();
-        expect(first?.text).toMatch(
-          /namespace held .*APIService v1.metrics.example.test.*pods\/web.*blocks the deletion of the namespace itself/,
-        );
-        return first!;
-      });
-      await expectSuccess(commandsOf(held));
+      const available = 'get apiservice v1.metrics.example.test -o jsonpath={.status.conditions[0].status}';
+      await eventually(async () => expect(await plane.kubectl(available)).toBe('False'));
+      const [held] = await remarks();
+      expect(held?.text).toMatch(
+        /namespace held .*APIService v1.metrics.example.test.*pods\/web.*blocks the deletion of the namespace itself/,
+      );
+      await expectSuccess(commandsOf(held!));
       // Kubernetes may start deleting the ConfigMap only after the Pod is gone.
-      await eventually(async () => {
-        for (const remark of await remarks())
-          if (/the finalizer/.test(remark.text ?? '')) await expectSuccess(commandsOf(remark));
-        expect(await remarks()).toEqual([]);
-      });
-      expect(await plane.kubectl('get namespace held spec --ignore-not-found')).toBe('');
+      const remains = 'get configmap -n held -o jsonpath={.items[?(@.metadata.name=="settings")].metadata}';
+      await eventually(async () => expect(await plane.kubectl(remains)).toMatch(/^$|deletionTimestamp/));
+      for (const remark of await remarks())
+        if (/the finalizer/.test(remark.text ?? '')) await expectSuccess(commandsOf(remark));
+      await eventually(async () => expect(await plane.kubectl('get namespace held spec --ignore-not-found')).toBe(''));
+      expect(await remarks()).toEqual([]);
     },
   );
 }

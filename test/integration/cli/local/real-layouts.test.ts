@@ -125,7 +125,10 @@ describe('on a node of kubeadm', () => {
         (await node.etcdctl(place, 'doctor', '--upgrade-to=3.6', '--only=versions')).out;
       const refused = /does not start with --enable-v2, which is in \S*etcd\.yaml\n.*etcd\.local\.extraArgs/;
       // The settings are judged only once etcd has a cluster version, which can be seconds after it is healthy.
-      for (const place of PLACES) await expect.poll(() => checkUpgrade(place)).toMatch(refused);
+      const metrics = "fetch('http://127.0.0.1:2381/metrics').then((answer) => answer.text()).then(console.log)";
+      const readMetrics = async () => (await node.run([process.execPath, '-e', metrics])).out;
+      await expect.poll(readMetrics, { interval: 500 }).toContain(`cluster_version="${release.series}"} 1`);
+      for (const place of PLACES) expect(await checkUpgrade(place)).toMatch(refused);
       node.root.put('/etc/kubeadm.yaml', kubeadmConfig(''));
       await runPhase('etcd', 'local');
       const corrected = await checkUpgrade('node');

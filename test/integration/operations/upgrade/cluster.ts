@@ -35,14 +35,6 @@ async function run(argv: readonly string[]): Promise<Output> {
   return { code: await main(etcdctlTree, argv, io), out: io.out(), err: io.err() };
 }
 
-/** Retries doctor until the cluster is healthy, because an election can begin at any time on a busy machine. */
-const whenHealthy = (doctor: () => Promise<Output>): Promise<Checked> =>
-  eventually(async () => {
-    const checked = new Checked(await doctor());
-    expect(checked.upgrade.obstacles.filter(({ code }) => code === 'unhealthy')).toEqual([]);
-    return checked;
-  });
-
 class Checked {
   readonly code: number;
   readonly upgrade: UpgradeReport;
@@ -120,6 +112,11 @@ export class Cluster {
       expect(code, member.process?.logTail()).toBe(0);
     });
 
+  /** Waits until every running member serves, and so has applied all that was written before. */
+  async settles(): Promise<void> {
+    for (const member of this.members) if (member.process?.alive) await this.serves(member);
+  }
+
   async reaches(series: string): Promise<void> {
     for (const member of this.members) {
       await this.serves(member);
@@ -162,17 +159,19 @@ export class Cluster {
   }
 
   /** Disk and network are left out: other tests slow them down. */
-  doctor(target: string): Promise<Checked> {
-    return whenHealthy(() => this.etcdctl(`doctor --skip=disk,network -w json --upgrade-to=${target}`));
+  async doctor(target: string): Promise<Checked> {
+    await this.settles();
+    return new Checked(await this.etcdctl(`doctor --skip=disk,network -w json --upgrade-to=${target}`));
   }
 
   /** Runs doctor on a fake node that has the member as kubeadm's static pod. */
-  doctorOnNode(member: Member, target: string): Promise<Checked> {
+  async doctorOnNode(member: Member, target: string): Promise<Checked> {
     const manifests = join(this.home, 'etc/kubernetes/manifests');
     mkdirSync(manifests, { recursive: true });
     writeFileSync(join(manifests, 'etcd.yaml'), this.#manifest(member, `/${member.name}.data`));
     const line = `doctor --local --skip=disk,network --command-timeout=30s -w json --upgrade-to=${target}`;
-    return whenHealthy(() => run([...line.split(' '), `--local-root=${this.home}`]));
+    await this.settles();
+    return new Checked(await run([...line.split(' '), `--local-root=${this.home}`]));
   }
 
   #manifest(member: Member, dataDir: string): string {

@@ -68,10 +68,8 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const checked = await cluster.doctor('3.5');
     expect(checked.summary).toContain('1, fail cluster-version');
     expect(checked.fix('cluster-version')).toContain('first upgrade m2, m3 to 3.4');
-    await eventually(async () => {
-      const { out } = await cluster.etcdctl('doctor --skip=disk,network --upgrade-to=3.5');
-      expect(out).toMatch(/\nthe step to 3\.4 is not finished\n$/);
-    });
+    const { out } = await cluster.etcdctl('doctor --skip=disk,network --upgrade-to=3.5');
+    expect(out).toMatch(/\nthe step to 3\.4 is not finished\n$/);
     const [command = ''] = printedCommands(checked.fix('cluster-version'));
     expect((await runPrinted(`${command} --skip=disk,network`)).out).toContain('no obstacle to the step to 3.4');
     await cluster.roll([m2, m3], e34);
@@ -115,7 +113,7 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const env = { ETCDCTL_PASSWORD: 'secret' };
     expect(await runPrinted(`${command} ${timeout}`, { env })).toMatchObject({ code: 0 });
     cluster.login = [];
-    await eventually(async () => expect((await cluster.doctor('3.5')).summary).toBe('0'));
+    expect((await cluster.doctor('3.5')).summary).toBe('0');
     await cluster.roll([m2, m3], e35);
     await cluster.reaches('3.5');
     expect(await cluster.must('get app/key --print-value-only')).toBe('kept\n');

@@ -9,7 +9,7 @@ import { type Authority, issueAuthority, type Subject } from '../../../../../src
 import { manifest } from '../../../../support/node-layouts.ts';
 import { describeIncidents } from './incident.ts';
 import { follow, MANIFESTS, onNode, put } from './on-node.ts';
-import { endpointsOf, eventually, type Flags, type Host, initialCluster, type Scene } from './scene.ts';
+import { endpointsOf, type Flags, type Host, initialCluster, type Scene } from './scene.ts';
 
 const DAY_MS = 86_400_000;
 const until = (days: number) => ({
@@ -123,6 +123,7 @@ describeIncidents("certificates other than the caller's", [
       for (const host of hosts) await host.stop();
       for (const host of hosts) await issue(scene, `${host.name}/peer`, { days: -1 });
       for (const host of hosts) host.start();
+      for (const host of hosts) await host.logs(/has expired|bad certificate/);
       return [endpointsOf(...hosts)];
     },
     async cure(scene, fix) {
@@ -171,11 +172,9 @@ describeIncidents("certificates other than the caller's", [
       return onNode(scene, scene.host(1));
     },
     async cure(scene) {
-      await eventually(async () => {
-        const { output } = await scene.doctor(...onNode(scene, scene.host(1)));
-        expect(output).toContain('other members listen at');
-        expect(output).not.toMatch(/no other member answers|help recovery/);
-      });
+      const { output } = await scene.doctor(...onNode(scene, scene.host(1)));
+      expect(output).toContain('other members listen at');
+      expect(output).not.toMatch(/no other member answers|help recovery/);
       for (const stem of ['server', 'peer']) await issue(scene, `m1/${stem}`);
     },
   },

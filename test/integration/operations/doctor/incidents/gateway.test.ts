@@ -33,12 +33,10 @@ async function restartWith(scene: Scene, host: Host, settings: object) {
       (error: Error) => (error.message.includes('HTTP 404') ? false : Promise.reject(error)),
     ),
   ).finally(() => gateway.close());
-  return eventually(async () => {
-    const args = ['--local', `--local-root=${scene.directory}`, '--only=node', '--strict'];
-    const { exitCode, findings, output } = await scene.doctor(...args);
-    if (exitCode !== 0) throw new Error(output);
-    return { hasGateway, findings };
-  });
+  const args = ['--local', `--local-root=${scene.directory}`, '--only=node', '--strict'];
+  const { exitCode, findings, output } = await scene.doctor(...args);
+  if (exitCode !== 0) throw new Error(output);
+  return { hasGateway, findings };
 }
 
 describeReleases(findReleases(process.env, SERIES), 'etcd', (release) => {

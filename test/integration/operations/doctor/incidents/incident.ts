@@ -6,7 +6,7 @@ import { findReleases, SERIES, type Series } from '../../../../support/binaries.
 import { DEPTH } from '../../../../support/depth.ts';
 import { describeReleases } from '../../../../support/describe-etcd.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { type Diagnosis, eventually, Scene } from './scene.ts';
+import { type Diagnosis, Scene } from './scene.ts';
 
 export interface Incident {
   /** Completes the test title "doctor names and cures …". */
@@ -17,7 +17,7 @@ export interface Incident {
   readonly isInGate?: boolean;
   /** The releases on which the incident cannot be built, each with the reason. */
   readonly notOn?: Partial<Record<Series, string>>;
-  /** Builds the incident, and returns the arguments of `doctor`. */
+  /** Builds the incident, waits for a sign of it that does not come from `doctor`, and returns doctor's arguments. */
   build(scene: Scene): Promise<readonly string[]>;
   /**
    * Does what the fix says. By default, runs the first command in the fix.
@@ -56,20 +56,17 @@ export const flagsIn = (fix: string): Record<string, string> =>
 
 async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
   const args = await incident.build(scene);
-  // Retry, because the members need some seconds to notice the incident.
-  const fix = await eventually(async () => {
-    const { findings, firstFix, exitCode, output } = await examine(scene, args);
-    const found = findings.find(({ code, fix: own }) => code === incident.code && own === firstFix);
-    expect(found?.fix, output).toBeDefined();
-    if (found?.level !== 'warn') expect(exitCode, output).not.toBe(0);
-    return found?.fix ?? '';
-  });
-  const changed = incident.cure ? await incident.cure(scene, fix) : void (await scene.paste(firstCommandOf(fix)));
-  await eventually(async () => {
-    const { findings, exitCode, output } = await examine(scene, changed ?? args);
-    const left = findings.filter(({ code }) => !incident.remains?.includes(code));
-    expect({ exitCode, left }, output).toEqual({ exitCode: 0, left: [] });
-  });
+  const { findings, firstFix = '', exitCode, output } = await examine(scene, args);
+  const found = findings.find(({ code, fix }) => code === incident.code && fix === firstFix);
+  expect(found, output).toBeDefined();
+  if (found?.level !== 'warn') expect(exitCode, output).not.toBe(0);
+  const changed = incident.cure
+    ? await incident.cure(scene, firstFix)
+    : void (await scene.paste(firstCommandOf(firstFix)));
+  await scene.settles();
+  const cured = await examine(scene, changed ?? args);
+  const left = cured.findings.filter(({ code }) => !incident.remains?.includes(code));
+  expect({ exitCode: cured.exitCode, left }, cured.output).toEqual({ exitCode: 0, left: [] });
 }
 
 /** @param title the kind of incident, such as "a member does not join" */

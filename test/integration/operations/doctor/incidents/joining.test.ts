@@ -7,6 +7,7 @@ import { endpointsOf, eventually, type Host, initialCluster, type Scene } from '
 async function withAddedVoter(scene: Scene): Promise<[Host, Host]> {
   const [first, second] = [await scene.one(), scene.host(2)];
   await first.go('member', 'add', second.name, `--peer-urls=${second.peerUrl}`);
+  await first.shows(/^etcd_server_has_leader 0/m);
   return [first, second];
 }
 
@@ -27,6 +28,7 @@ async function replaceAsTold(scene: Scene, host: Host, fix: string): Promise<voi
   await replaced;
 }
 
+const MISMATCH = /cluster ID mismatch/i;
 const twoVoters = ['even-voters'];
 
 describeIncidents('a member does not join, or the cluster never forms', [
@@ -54,6 +56,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
     build: async (scene) => {
       const [first, second] = await withAddedVoter(scene);
       second.start({ 'initial-cluster': initialCluster([first, second]) });
+      await second.logs(MISMATCH);
       return [endpointsOf(first)];
     },
     cure: async (scene, fix) => {
@@ -68,6 +71,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
     build: async (scene) => {
       const [first, second] = await withAddedVoter(scene);
       second.start({ 'initial-cluster': initialCluster([first, second]) });
+      await second.logs(MISMATCH);
       return [endpointsOf(second)];
     },
     cure: async (scene, fix) => {
@@ -117,6 +121,8 @@ describeIncidents('a member does not join, or the cluster never forms', [
       await third.wipe();
       third.start();
       await third.logs(/has already been bootstrapped/);
+      await eventually(() => expect(third.process.alive).toBe(false));
+      await scene.settles();
       return [endpointsOf(first)];
     },
     cure: (scene, fix) => replaceAsTold(scene, scene.host(3), fix),
@@ -129,6 +135,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       const [id = ''] = /^\w+(?=, started, m3)/m.exec(await first.go('member', 'list')) ?? [];
       await first.go('member', 'remove', id);
       await eventually(() => expect(third.process.alive).toBe(false));
+      await scene.settles();
       return [endpointsOf(first, second, third)];
     },
     cure: async (scene, fix) => {
@@ -145,6 +152,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
     code: 'no-leader',
     build: async (scene) => {
       scene.host(1).start({ 'initial-cluster': initialCluster([1, 2, 3].map((number) => scene.host(number))) });
+      await eventually(async () => expect((await fetch(`${scene.host(1).peerUrl}/members`)).ok).toBe(true));
       return [endpointsOf(scene.host(1))];
     },
     cure: async (scene, fix) => {
@@ -159,6 +167,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       const hosts = [1, 2, 3].map((number) => scene.host(number));
       for (const host of hosts)
         host.start({ 'initial-cluster': initialCluster(hosts), 'initial-cluster-token': host.name });
+      for (const host of hosts) await host.logs(MISMATCH);
       return [endpointsOf(...hosts)];
     },
     cure: async (scene) => {
@@ -175,6 +184,8 @@ describeIncidents('a member does not join, or the cluster never forms', [
       const [first, , third] = await scene.three();
       await third.stop();
       third.start({ 'listen-peer-urls': `http://${scene.address(9)}:9380` });
+      await scene.settles();
+      await first.logs(/prober detected unhealthy|health check for peer/);
       return [endpointsOf(first)];
     },
     cure: async (scene, fix) => {
@@ -188,6 +199,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
     build: async (scene) => {
       const [first, , third] = await scene.three();
       third.process.pause();
+      for (const host of [first, scene.host(2)]) await host.serves();
       return [endpointsOf(first, third)];
     },
     cure: async (scene, fix) => {

@@ -190,7 +190,11 @@ describeIncidents('the database fills again and again', [
 
 /** For each scene, the function that closes its client. */
 const clients = new WeakMap<Scene, () => void>();
-const endClient: Incident['cure'] = async (scene) => clients.get(scene)?.();
+const endClient: Incident['cure'] = async (scene) => {
+  clients.get(scene)?.();
+  await scene.host(1).shows(/^etcd_debugging_mvcc_watcher_total 0/m);
+  await scene.host(1).shows(/^etcd_debugging_mvcc_slow_watcher_total 0/m);
+};
 
 describeIncidents('memory grows', [
   {
@@ -217,6 +221,7 @@ describeIncidents('memory grows', [
     build: async (scene) => {
       const host = await scene.one();
       clients.set(scene, openWatchers(host, 2500, { isRead: true }));
+      await host.shows(/^etcd_debugging_mvcc_watcher_total 2500/m);
       return [endpointsOf(host)];
     },
     cure: endClient,

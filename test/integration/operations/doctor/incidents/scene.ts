@@ -133,6 +133,14 @@ export class Host {
     });
   }
 
+  /** Waits until the member's metrics have a line that matches. */
+  shows(line: RegExp): Promise<void> {
+    return eventually(async () => {
+      const metrics = await (await fetch(`${this.metricsUrl}/metrics`)).text();
+      if (!line.test(metrics)) throw new Error(`the metrics of ${this.name} do not show ${line}`);
+    });
+  }
+
   /** Runs Go's etcdctl at this host until it succeeds, and returns its stdout. */
   go(...args: string[]): Promise<string> {
     return eventually(() => this.#scene.go(`--endpoints=${this.clientUrl}`, ...args));
@@ -199,6 +207,12 @@ export class Scene {
   async #startAll(hosts: readonly Host[], flags: Flags): Promise<void> {
     for (const host of hosts) host.start({ 'initial-cluster': initialCluster(hosts), ...flags });
     for (const host of hosts) await host.serves();
+  }
+
+  /** Waits until every running member serves. In the second round, each applies what the others have published. */
+  async settles(): Promise<void> {
+    const running = [...this.#hosts.values()].filter(isRunning);
+    for (const host of [...running, ...running]) await host.serves();
   }
 
   /** Runs Go's etcdctl once. @throws Error if it fails */

@@ -81,7 +81,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       const [first, second, third] = await scene.three();
       await first.stop();
       first.start({ 'force-new-cluster': 'true', 'listen-peer-urls': `http://${scene.address(9)}:9380` });
-      await first.serves();
+      await scene.settles();
       return [endpointsOf(first, second, third)];
     },
     cure: async (scene, fix) => {
@@ -109,7 +109,7 @@ describeIncidents("a node's address changed", [
       await third.stop();
       third.address = scene.address(9);
       third.start({ 'initial-cluster': initialCluster(allThree(scene)) });
-      await third.serves();
+      await scene.settles();
       expect(await first.go('member', 'list')).toContain(third.clientUrl);
       return [endpointsOf(first)];
     },
