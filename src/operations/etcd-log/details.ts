@@ -5,6 +5,7 @@ import { quoteLine } from './quote.ts';
 import { answeredRead } from './rules.ts';
 
 const MAX_DETAIL_LENGTH = 120;
+const DEFAULT_QUOTA_BYTES = 2 ** 31;
 const UNITS_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** Returns the first of the fields that the entry has, or else the first group of the pattern in its text. */
@@ -65,13 +66,17 @@ export function isQuorumRead({ fields: { request, response }, text }: Entry): bo
   return answeredRead.response.test(response) && !answeredRead.withoutQuorum.test(request);
 }
 
+/** A negative quota means that there is none. */
+export const reachesQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
+  quotaBytes > 0 && Number(fields['backend-size-bytes']) >= quotaBytes;
+
 /** What an entry says about the process that wrote it. */
 export interface Identity {
   version?: string | undefined;
   name?: string | undefined;
   memberId?: string | undefined;
   dataDirectory?: string | undefined;
-  quota?: string | undefined;
+  quotaBytes?: number | undefined;
 }
 
 const OWN_ID =
@@ -90,6 +95,6 @@ export function identityOf(entry: Entry): Identity {
     version: safe(find(entry, ['etcd-version'], /^etcd Version: (\S+)/)),
     name: safe(/Name:(\S+)/.exec(attributes)?.[1] ?? find(entry, ['name'], /^name = (\S+)/)),
     dataDirectory: safe(find(entry, ['data-dir'], /^data dir = (\S+)/)),
-    quota: typeof quota === 'number' ? String(quota) : undefined,
+    quotaBytes: typeof quota === 'number' ? quota || DEFAULT_QUOTA_BYTES : undefined,
   };
 }

@@ -39,7 +39,7 @@ export interface Run {
   /** In hexadecimal. */
   readonly memberId: string | undefined;
   readonly dataDirectory: string | undefined;
-  readonly quota: string | undefined;
+  readonly quotaBytes: number | undefined;
   /** Whether the member had a quorum and served clients at some time. */
   readonly wasReady: boolean;
   /** Whether the last line reports a read that was answered, and that needed a quorum. */

@@ -1,6 +1,6 @@
 /** Groups runs by member, so that one member's good start does not hide another member's failure. */
-import { mergedEvents } from './events.ts';
-import type { MemberLog, Run } from './log.ts';
+import { mergedEvents, ruleOf } from './events.ts';
+import type { LogEvent, MemberLog, Run } from './log.ts';
 
 interface Group {
   readonly stream: string;
@@ -15,12 +15,14 @@ const MAX_RUNS = 100;
 /** Only the latest runs keep all their events, which bounds the memory for a log with very many starts. */
 const MAX_DETAILED_RUNS = 5;
 
-const alarmsOf = ({ events }: Run): Run['events'] => events.filter(({ topic }) => topic === 'alarm');
+const alarmsOf = ({ events }: Run): LogEvent[] => events.filter(({ topic }) => topic === 'alarm');
 
 /** Passes the alarms and the incidents of a run that is dropped on to the next run. */
 function heirOf(dropped: Run, next: Run): Run {
-  const isNews = alarmsOf(next).length > 0 || Object.values(next.endsOfProblems).includes('certain');
-  const events = isNews ? next.events : [...alarmsOf(dropped), ...next.events];
+  const stillStands = (event: LogEvent): boolean =>
+    next.endsOfProblems[ruleOf(event).problem ?? 'quota'] !== 'certain' &&
+    !next.events.some(({ code }) => code === event.code);
+  const events = [...alarmsOf(dropped).filter(stillStands), ...next.events];
   return { ...next, events, incidents: mergedEvents([...dropped.incidents, ...next.incidents]) };
 }
 

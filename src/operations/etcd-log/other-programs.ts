@@ -6,7 +6,8 @@ import { lineOf } from './run-record.ts';
 
 interface Kept {
   readonly text: string;
-  readonly position: Position;
+  /** The place of its latest repetition. */
+  position: Position;
   /** The text without its figures, by which a repetition is recognized. */
   readonly kind: string;
 }
@@ -38,7 +39,11 @@ export class OtherPrograms {
     if (level === 'info' ? !(ABOUT_ETCD.test(text) && TROUBLE.test(text)) : !level && !TROUBLE.test(text)) return;
     const kept = level === 'warn' ? this.#warnings : this.#errors;
     const kind = text.replace(/\d+/g, '');
-    if (kept.some((each) => each.kind.startsWith(kind))) return;
+    const repeated = kept.find((each) => each.kind.startsWith(kind));
+    if (repeated !== undefined) {
+      repeated.position = position;
+      return;
+    }
     const unrelatedAt = kept.findIndex((each) => !ABOUT_ETCD.test(each.text));
     if (kept.length === MAX_KEPT) kept.splice(Math.max(0, unrelatedAt), 1);
     kept.push({ text, position, kind });

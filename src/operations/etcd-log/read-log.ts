@@ -49,12 +49,14 @@ export async function readLog(
     }
   }
   splitter.endFile();
-  const { etcdLineCount, members, others } = splitter;
+  const { members, others } = splitter;
+  const found = members.toMembers();
   if (splitter.hasTooManyStreams || members.hasTooMany) gap ??= 'too-many-members';
   return {
     lineCount,
-    etcdLineCount,
-    members: members.toMembers(),
+    // The lines of a temporary etcd say nothing about the member.
+    etcdLineCount: found.length === 0 ? 0 : splitter.etcdLineCount,
+    members: found,
     otherErrors: others.errors,
     distribution: others.distribution,
     gap,

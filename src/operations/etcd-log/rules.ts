@@ -64,6 +64,8 @@ export interface Rule {
   readonly needsError?: true;
   /** A member that has served writes the same words for a harmless reason. */
   readonly needsStart?: true;
+  /** The line counts only if the size that it gives for the database reaches the quota. */
+  readonly needsFullDatabase?: true;
   /** The line also counts if a client, or the program that embeds etcd, has written it. */
   readonly isFromWrapper?: true;
 }
@@ -400,6 +402,15 @@ export const rules = {
     topic: 'alarm',
     effect: 'fault',
     problem: 'corruption',
+  },
+  // From 3.6 on, etcd can raise the alarm and refuse writes without a line, but it logs both sizes when it starts.
+  'started-over-quota': {
+    pattern: /^recovered v3 backend/,
+    code: 'alarm-nospace',
+    topic: 'alarm',
+    effect: 'fault',
+    problem: 'quota',
+    needsFullDatabase: true,
   },
   'quota-exceeded': {
     pattern: /exceeded backend quota|database space exceeded|(?:alarm|ALARM).*NOSPACE/,

@@ -7,6 +7,7 @@ import {
   identityOf,
   isQuorumRead,
   peerOf,
+  reachesQuota,
   responseBytesOf,
 } from './details.ts';
 import type { Entry } from './entry.ts';
@@ -114,6 +115,7 @@ export class RunRecord {
     if (entry.level === 'info' && entry.writer === 'etcd') this.#isQuiet = false;
     this.isTemporary ||= !this.wasReady && match?.marker?.marks === 'noise' && temporaryData.test(entry.text);
     if (match?.rule?.needsStart && this.wasReady) return;
+    if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
     if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position);
     const event = match?.rule === undefined ? undefined : this.#count(match.name, entry, position, match.isCut);
     // A fault of a peer or a caller never ends the process.
@@ -188,11 +190,11 @@ export class RunRecord {
   }
 
   #identify(entry: Entry): void {
-    const { version, name, dataDirectory, quota } = identityOf(entry);
+    const { version, name, dataDirectory, quotaBytes } = identityOf(entry);
     this.identity.version ??= version;
     this.identity.name ??= name;
     this.identity.dataDirectory ??= dataDirectory;
-    this.identity.quota ??= quota;
+    this.identity.quotaBytes ??= quotaBytes;
     this.isTemporary ||= temporaryData.test(dataDirectory ?? '');
   }
 
@@ -273,7 +275,7 @@ export class RunRecord {
   }
 
   toRun(): Run {
-    const { version, name, memberId, dataDirectory, quota } = this.identity;
+    const { version, name, memberId, dataDirectory, quotaBytes } = this.identity;
     const events = [...this.#episodes.values()].map(({ event }) => event);
     const lastLines = this.#lastEntries.map(({ text, position }) => lineOf(text, position));
     const ending = this.#finalEnding(lastLines);
@@ -289,7 +291,7 @@ export class RunRecord {
       name,
       memberId,
       dataDirectory,
-      quota,
+      quotaBytes,
       wasReady: this.wasReady,
       endsWithAnswer: this.#endsWithAnswer,
       ending,

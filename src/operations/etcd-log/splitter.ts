@@ -11,7 +11,7 @@ import { quoteLine } from './quote.ts';
 import { complaint, crash } from './rules.ts';
 import { lineOf, RunRecord } from './run-record.ts';
 import { FULL_TIME } from './times.ts';
-import { BOOT, isEtcdProgram, messageAboutEtcd, otherExitOf } from './supervisor-lines.ts';
+import { BOOT, isEtcdProgram, messageAboutEtcd, type OtherExit, otherExitOf } from './supervisor-lines.ts';
 import { UnitRuns } from './unit-runs.ts';
 
 /** The lines of one container, pod, host or file. */
@@ -150,8 +150,7 @@ export class RunSplitter {
   #close(stream: Stream, run: RunRecord | undefined, isFollowed: boolean = false): void {
     if (run === undefined || (isFollowed && run.isEmpty)) return;
     // A temporary etcd that fails has a copy of the member's data, and keeps the member from starting.
-    if (run.isTemporary && !run.hasFailed) this.etcdLineCount -= run.etcdLineCount;
-    else this.members.add(stream.label, run.toRun());
+    if (!run.isTemporary || run.hasFailed) this.members.add(stream.label, run.toRun());
   }
 
   #endBoot(stream: Stream): void {
@@ -170,14 +169,21 @@ export class RunSplitter {
     }
     const known = this.#streams.get(wrapper.origin) ?? (wrapper.origin === '' ? this.#lastStream : undefined);
     const exit = otherExitOf(entry.text);
-    if (exit !== undefined) {
-      const run = (exit.container === undefined ? known : this.#containerStream(exit.container))?.current;
-      if (run !== undefined) run.exit = { end: exit.end, line: lineOf(entry.text, position), isPending: false };
-      return run !== undefined;
-    }
+    if (exit !== undefined) return this.#addOtherExit(exit, known, lineOf(entry.text, position));
     const stream = messageAboutEtcd(entry.text, wrapper, known) ? this.#streamOf(placed) : undefined;
     if (stream !== undefined) this.#addUnitMessage(stream, entry.text, lineOf(entry.text, position));
     return stream !== undefined;
+  }
+
+  #addOtherExit({ end, container, pid }: OtherExit, known: Stream | undefined, line: LogLine): boolean {
+    const stream = container === undefined ? known : this.#containerStream(container);
+    const run = stream?.current;
+    // The kernel's line can come late, after the next process has started.
+    if (run === undefined || (pid !== undefined && stream?.program === 'etcd' && pid !== (run.pid ?? pid)))
+      return false;
+    // systemd's report of the same exit may follow the kernel's line.
+    run.exit = { end, line, isPending: pid !== undefined && !run.hasExited };
+    return true;
   }
 
   #addUnitMessage(stream: Stream, message: string, line: LogLine): void {

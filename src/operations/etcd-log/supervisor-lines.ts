@@ -10,7 +10,7 @@ export const BOOT = /^-- (?:Boot [\da-f]+|Reboot) --$/;
 const HOST = /k3s(?!-agent)|k0s(?!worker)|Lightweight Kubernetes/i;
 /** A whole journal also has the jobs and services around etcd. */
 const HELPER =
-  /backup|snapshot|defrag|compact|export|proxy|gateway|cert|health|timer|mount|slice|container [\da-f]{12}/i;
+  /backup|snapshot|defrag|compact|export|proxy|gateway|cert|health|timer|mount|slice|session|container [\da-f]{12}/i;
 const UNIT_NAME = /^(?:Unit |Start\w+ |Stopp\w+ |Failed to start )?([\w@.-]+)\.service\b/;
 /** These messages name the program, and not the unit. */
 const PROGRAM_NAME = /^Failed at step \w+ spawning (\S+)|^Process: \d+ ExecStart=(\S+)/;
@@ -36,9 +36,16 @@ export function messageAboutEtcd(
   return /etcd/i.test(name) || (stream !== undefined && HOST.test(name));
 }
 
+export interface OtherExit {
+  readonly end: SupervisedEnd;
+  readonly container?: string;
+  readonly pid?: string;
+}
+
 /** Reads the exit that Compose or the kernel reports. */
-export function otherExitOf(text: string): { readonly end: SupervisedEnd; readonly container?: string } | undefined {
-  if (/Killed process \d+ \(etcd\)/.test(text)) return { end: { kind: 'out-of-memory' } };
+export function otherExitOf(text: string): OtherExit | undefined {
+  const pid = /Killed process (\d+) \(etcd\)/.exec(text)?.[1];
+  if (pid !== undefined) return { end: { kind: 'out-of-memory' }, pid };
   const [, container, code] = /^(\S+) exited with code (\d+)/.exec(text) ?? [];
   if (container === undefined) return undefined;
   const status = Number(code);

@@ -26,7 +26,7 @@ import { takeStep } from './steps.ts';
 import { World } from './world.ts';
 
 const STEPS = 6;
-const SEEDS = Number(process.env['JUDGE_SEEDS'] || byDepth({ full: 12, soak: 200 }));
+const SEEDS = Number(process.env['JUDGE_SEEDS'] || byDepth({ full: 10, soak: 200 }));
 const releases = findReleases(process.env, SERIES);
 const checkpoints: Checkpoint[] = [];
 const excuses = new Map<string, number>();

@@ -64,7 +64,7 @@ function describe(problem: LoggedProblem): Detection {
 }
 
 function caveatOf({ event, level, precedesEnd, member }: LoggedProblem): string {
-  if (precedesEnd) return '. etcd ended soon after that, so this is probably the reason';
+  if (precedesEnd) return '. etcd ended soon after that, so this may be the reason';
   if (event.mayBeOver) return '. The alarm may have been disarmed since, which etcd does not log from 3.6 on';
   if (level !== 'unknown') return '';
   return member.last.isQuiet

@@ -11,7 +11,8 @@ import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volume
 import { timeText } from '../times.ts';
 
 export const dataNotWritable = failure('data-not-writable', {
-  summary: "etcd's user cannot open the member's files, as after a restore by root.",
+  summary:
+    "etcd's user cannot open or write the member's files, as after a restore by root or on a read-only file system.",
   explains: ['member-stopped'],
   node: forEach(situations, ({ node, isRunning }) => {
     const problem = node.writeProblem();
@@ -53,7 +54,7 @@ export const dataUnreadable = failure('data-unreadable', {
 });
 
 export const dataLocked = failure('data-locked', {
-  summary: "Another process holds the lock on the member's database.",
+  summary: "Another process holds the lock on the member's database or write-ahead log.",
   explains: ['member-stopped', 'member-not-serving'],
   node: forEach(situations, ({ node, own, isRunning }) => {
     // If the member runs but its process was not recognised, the process that holds the database's file lock is

@@ -40,7 +40,8 @@ export const dataDiffer = failure('data-differ', {
 const notCaughtUp = (gap: Gap): Detections => ({ level: 'unknown', text: `${whereIs(gap)}, and has not caught up` });
 
 export const memberLagging = warning('member-lagging', {
-  summary: 'A member is 1,000 entries behind the leader. From 5,000 entries on, it refuses requests.',
+  summary:
+    'A member is 1,000 entries behind the leader. From 5,000 entries on, it refuses requests. In a log, snapshots fail to reach a member.',
   explains: ['read-failed'],
   lag: [
     forEach(lags, ({ lag = 0 }) => {

@@ -31,7 +31,7 @@ import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 
 export const memberStopped = failure('member-stopped', {
-  summary: 'etcd does not run on this node, or its log ends with a stop from outside, and no cause was found.',
+  summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
   explains: ['member-down', 'member-unreachable', 'member-not-started', 'learner-not-started', 'learner-unreachable'],
   isLastResort: true,
   node: forEach(situations, async (situation, facts) => {

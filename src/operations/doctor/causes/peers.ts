@@ -85,7 +85,8 @@ export const peerUrlUnreachable = failure('peer-url-unreachable', {
 const hasLeader = ({ own }: Situation): boolean => own !== undefined && followsLeader(own);
 
 export const peerNameUnresolved = failure('peer-name-unresolved', {
-  summary: 'The node cannot resolve the name of any other member.',
+  summary:
+    'The node cannot resolve the name of any other member, or the log shows a host of a peer URL that does not resolve.',
   explains: ['member-not-serving'],
   node: forEach(situations, async (situation) => {
     const { node, other, asked, isRunning } = situation;

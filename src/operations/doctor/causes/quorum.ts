@@ -163,7 +163,8 @@ export const termsDiffer = warning('terms-differ', {
 });
 
 export const frequentElections = warning('frequent-elections', {
-  summary: 'A member has seen more than 10 elections, at a rate above one per hour.',
+  summary:
+    'A member has seen more than 10 elections, at a rate above one per hour. In a log, it has lost its leader four times.',
   leader: forEach(sampledMembers, async ({ subject, samples }, facts) => {
     const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
     const startedSeconds = metricValue(samples, 'process_start_time_seconds');

@@ -46,7 +46,8 @@ export const slowBackendCommit = warning('slow-backend-commit', {
 });
 
 export const diskStalls = warning('disk-stalls', {
-  summary: 'At least once a day, a sync takes over 1 s or a commit takes over 2 s.',
+  summary:
+    'At least once a day, a sync takes over 1 s or a commit takes over 2 s. In a log, one recent sync over 1 s is enough.',
   explains,
   disk: forEach(disks, (disk) => {
     // One stall of the disk delays both the write-ahead log and the database, so only one of them is reported.

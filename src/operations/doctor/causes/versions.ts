@@ -27,7 +27,7 @@ export const versionsDiffer = warning('versions-differ', {
 });
 
 export const downgradeInProgress = warning('downgrade-in-progress', {
-  summary: 'A downgrade is under way.',
+  summary: 'A downgrade is under way. A member whose release is not its target cannot start.',
   versions: async (facts) => {
     const { list, target } = await versionsOf(facts);
     if (target === undefined) return false;

@@ -66,7 +66,8 @@ function observeGiven({ records, subject, member, last, current, hasServed }: Lo
   const runs = member?.runs ?? [];
   const lines = runs.reduce((sum, { etcdLineCount }) => sum + etcdLineCount, 0);
   const since = atTime(runs[0]?.first).replace(' at', ', beginning at');
-  const text = `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line`;
+  const alarm = /^3\.[0-5]\./.test(last.version ?? '') ? '' : ', and from 3.6 on an alarm need not leave a line';
+  const text = `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line${alarm}`;
   const values = { source: records.sources.join(', '), lines, runs: member?.runCount ?? 0 };
   return [measured(values, subject), skipped('end-of-log', text, subject)];
 }

@@ -157,11 +157,13 @@ async function problemsOf(
 /** A member that fails also loses its peers and its leader. */
 const isSideEffect = (event: LogEvent): boolean => isSymptom(event) || event.code === 'wrong-member';
 
-/** A rejected caller never ends etcd, and a symptom leads nowhere. */
+/** Leaves out the causes that never end etcd, and the symptoms, which lead nowhere. */
 function precedesEnd({ stopped, failed }: LoggedMember, event: LogEvent): boolean {
   const run = failed ?? (stopped?.end.kind === 'planned' ? undefined : stopped?.logged);
   if (run === undefined || ('event' in run.ending && run.ending.event !== undefined)) return false;
-  if (!run.events.includes(event) || isSideEffect(event) || ruleOf(event).per === 'caller') return false;
+  const { per } = ruleOf(event);
+  const isHarmless = per === 'caller' || event.code === 'clock-differs' || event.code === 'force-new-cluster';
+  if (!run.events.includes(event) || isSideEffect(event) || isHarmless) return false;
   return !((run.last.timeMs ?? 0) - (event.last.timeMs ?? Number.NaN) > LEAD_MS);
 }
 

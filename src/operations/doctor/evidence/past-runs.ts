@@ -49,10 +49,17 @@ function indexOf({ first, last }: Run, supervised: readonly SupervisedRun[]): nu
   return supervised.findLastIndex(({ startMs }) => Math.floor(startMs) <= latestMs);
 }
 
+/** A command such as `etcd --version` in ExecStartPre= writes lines too, but is no member. */
+const isMember = ({ ending, isQuiet, wasReady, memberId }: Run): boolean =>
+  ending.kind !== 'silent' || isQuiet || wasReady || memberId !== undefined;
+
 /** A program such as k0s restarts etcd inside one run of its unit. The unit's end is then the end of the last etcd. */
 function runsWithin(supervised: SupervisedRun, logged: readonly Run[]): PastRun[] {
   const own = logged.filter(({ etcdLineCount }) => etcdLineCount > 0);
-  const inner = own.slice(0, -1).map((run) => combined(run, undefined));
+  const inner = own
+    .slice(0, -1)
+    .filter(isMember)
+    .map((run) => combined(run, undefined));
   const last = combined(own.at(-1) ?? logged.at(-1), supervised);
   return [...inner, inner.length === 0 ? last : { ...last, startMs: last.logged?.first.timeMs }];
 }

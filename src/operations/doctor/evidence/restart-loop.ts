@@ -1,5 +1,6 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
 import type { Kubelet, Supervisor } from '../../../node/facts/index.ts';
+import { type Run, ruleOf } from '../../etcd-log/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
@@ -58,12 +59,21 @@ export function isUnderPresentSettings({ endMs }: Pick<PastRun, 'endMs'>, superv
   return endMs === undefined || endMs >= Math.max(supervisor?.sinceMs ?? 0, changedMs ?? 0);
 }
 
+/** These lines are warnings or errors, so a log without the level `info` has them too. */
+const endsWithErrorOfStart = ({ events, last }: Run): boolean =>
+  events.some(
+    (event) =>
+      (event.rule === 'not-published' || ruleOf(event).effect === 'stops') &&
+      !((last.timeMs ?? 0) - (event.last.timeMs ?? 0) > START_MS),
+  );
+
 function failedToStart(run: EndedRun): boolean {
   const { end, logged } = run;
   if (end.kind === 'never-started' || end.kind === 'start-timeout') return true;
   if (logged?.wasReady) return false;
   // The line with the version has the same level as the line that says that etcd is ready.
   if (logged?.version !== undefined) return true;
+  if (logged !== undefined && endsWithErrorOfStart(logged)) return true;
   return (end.kind === 'error' || end.kind === 'panic') && !(durationMsOf(run) > START_MS);
 }
 

@@ -7,7 +7,7 @@ import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/i
 import { factsOf, up } from '../../operations/doctor/facts.ts';
 
 const linesOf = (report: DoctorReport, columns?: number): string[] =>
-  [...doctorReport(report).lines({ hex: false, columns })].map(String);
+  [...doctorReport(report, true).lines({ hex: false, columns })].map(String);
 
 const FRESH_METRICS = parseMetrics(
   'etcd_server_slow_apply_total 0\netcd_debugging_mvcc_watcher_total 0\nprocess_open_fds 20\nprocess_max_fds 1024\n' +
@@ -23,9 +23,9 @@ function freshCluster(version: string): Promise<DoctorReport> {
 }
 
 describe.each(['3.3.15', '3.7.1'])('a fresh healthy cluster of etcd %s', (version) => {
-  it('the report of a fresh healthy cluster takes at most 12 lines of a terminal', async () => {
+  it('the report of a fresh healthy cluster takes at most 13 lines of a terminal', async () => {
     const lines = linesOf(await freshCluster(version), 80);
-    expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(12);
+    expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(13);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });
 

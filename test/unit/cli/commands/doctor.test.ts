@@ -195,6 +195,13 @@ describe('doctor', () => {
     expect((await doctor({}, ['--only=disk'], options)).out).toContain('\u001b[33mWARN\u001b[39m  disk');
   });
 
+  it('with endpoints alone, only a whole report on a terminal says that the nodes and the log were not examined', async () => {
+    const terminal = { tty: true, columns: 80, env: { NO_COLOR: '1' } };
+    expect((await doctor({}, [], terminal)).out).toMatch(/^note {2}the nodes and etcd's log were not examined.*node$/m);
+    expect((await doctor({}, ['--only=disk'], terminal)).out).not.toContain('not examined');
+    expect((await doctor({}, [])).out).not.toContain('not examined');
+  });
+
   it("on a terminal, doctor's report starts with a cluster overview and is wrapped to the terminal's width", async () => {
     isServed = false;
     const { out } = await doctor({}, ['--only=disk,files,quota'], { tty: true, columns: 60, env: { NO_COLOR: '1' } });

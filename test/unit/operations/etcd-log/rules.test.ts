@@ -37,6 +37,11 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     level: 'fatal',
     msg: 'discovery failed: error validating peerURLs {ClusterID:1}: PeerURLs: no match found for existing member (2, [http://b:2380]), last resolver error (failed to resolve "http://b:2380" (lookup b on 127.0.0.1:53: no such host))',
   },
+  'started-over-quota': {
+    reason: 'it needs two lines, which test/unit/cli/commands/doctor-verdict.test.ts has',
+    level: 'info',
+    msg: '',
+  },
   'port-forbidden': {
     reason: 'the recorder runs as root',
     level: 'fatal',
@@ -91,9 +96,12 @@ describe('the rules, on logs that real etcd wrote', () => {
     }
   });
 
-  it.each(Object.entries(NOT_RECORDED))('%s is found in a line with its message', async (rule, { level, msg }) => {
-    expect(rulesOf(await onlyMember(zap(0, level, msg)))).toEqual([rule]);
-  });
+  it.each(Object.entries(NOT_RECORDED).filter(([, { msg }]) => msg !== ''))(
+    '%s is found in a line with its message',
+    async (rule, { level, msg }) => {
+      expect(rulesOf(await onlyMember(zap(0, level, msg)))).toEqual([rule]);
+    },
+  );
 
   it.each(recordings.filter(({ rule }) => rule === 'healthy'))(
     '$name of $release shows no problem',

@@ -214,6 +214,10 @@ export const memberWordings = {
     fix: `keep the data of all members, and compare it: ${etcdctl`doctor --hash`}`,
     examines: true,
   }),
+  'started-over-quota': () => ({
+    ...noSpace(),
+    says: 'its database was larger than its quota when it started, so the cluster refuses writes and raises the alarm NOSPACE',
+  }),
   'quota-exceeded': noSpace,
   'request-without-space': noSpace,
 } satisfies Wordings;

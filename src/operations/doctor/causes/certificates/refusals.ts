@@ -112,7 +112,7 @@ export const certificateUntrusted = failure('certificate-untrusted', {
 });
 
 export const certificateRefused = failure('certificate-refused', {
-  summary: "This client and a member do not accept each other's certificates.",
+  summary: "A member and this client, or a caller or peer in its log, do not accept each other's certificates.",
   explains: ['no-answer'],
   members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
     text: `does not answer at ${endpoint}: ${error.summary()}`,

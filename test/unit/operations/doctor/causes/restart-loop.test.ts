@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
+import { zap } from '../../etcd-log/read.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   ago,
@@ -19,6 +20,8 @@ import {
   unit,
 } from './past-runs.ts';
 
+const QUIET_START = 'simple token is not cryptographically signed';
+const QUIET_STOP = 'stopping insecure grpc server due to error';
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describeCause('restart-loop', {
@@ -109,6 +112,13 @@ describeCause('restart-loop', {
     ),
     'a log alone, in which one kill follows four signals': given(
       logOf(...repeated(4, READY, TERMINATED), [READY], [READY]),
+    ),
+    'a log without the level info, in which a probe has ended five starts that had no quorum': given(
+      [1, 2, 3, 4, 5]
+        .flatMap((at) =>
+          [QUIET_START, 'failed to publish local member', QUIET_STOP].map((msg) => zap(at * 20, 'warn', msg)),
+        )
+        .join('') + zap(120, 'warn', QUIET_START),
     ),
     'a log alone, in which a good start follows failed starts': given(logOf(...repeated(5, UNBOUND), [READY])),
   },
