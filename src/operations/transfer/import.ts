@@ -1,4 +1,4 @@
-import { assert, compareBytes, etcdctl, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { assert, compareBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
@@ -176,7 +176,7 @@ export async function checkImport(
 }
 
 function noSpaceError({ details, hasAlarm }: NoSpaceError): OperationError {
-  const free = hasAlarm ? `free space: ${etcdctl`alarm resolve`}` : 'compact and defragment the database';
+  const free = `compact and defragment the database${hasAlarm ? '; then disarm the alarm' : ''}`;
   return new OperationError('no-space', 'the database has no space for the keys: nothing was imported', {
     details: [...details, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
   });

@@ -1,6 +1,5 @@
 /** Tells the user about the keys of the v2 API that a restore leaves behind. */
-import { FileError, nodeFiles, quote } from '../../../base/index.ts';
-import { OperationError } from '../../../base/operation-error.ts';
+import { messageOf, nodeFiles, quote } from '../../../base/index.ts';
 import { readV2Keys } from '../../../offline/rescue/index.ts';
 import { thisMachine } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -19,8 +18,7 @@ export async function warnAboutV2Keys(context: Context, { dataDir, walDir }: Omi
     return true;
   } catch (error) {
     // Damaged files are a common reason for a restore, and must not stop it.
-    if (!(error instanceof FileError || error instanceof OperationError)) throw error;
-    context.note(`Warning: could not check ${member} for keys of the v2 API: ${error.message}. ${consequence}`);
+    context.note(`Warning: could not check ${member} for keys of the v2 API: ${messageOf(error)}. ${consequence}`);
     return false;
   }
 }

@@ -3,6 +3,7 @@ import { denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts
 import { scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };
+const withCheckpoint = { checkpoint: '/cp' };
 const many = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`p/${100 + at}`, 'old']));
 const asCopied = (from: KeyStore): Record<string, string> =>
   Object.fromEntries(Object.entries(from.keys()).map(([key, value]) => [key.replace('p/', 'q/'), value]));
@@ -28,8 +29,8 @@ describe('a compaction of the source', () => {
   it.each([
     [plain, 1],
     [plain, 14],
-    [{}, 1],
-    [{}, 4],
+    [withCheckpoint, 1],
+    [withCheckpoint, 4],
   ])('a mirror with --once and %j finishes a first copy that is compacted %i times', async (options, times) => {
     const { from, to, run } = scene(new KeyStore(many));
     compactDuringReads(from, times);
@@ -60,7 +61,7 @@ describe('a compaction of the source', () => {
     expect(to.keys()).not.toHaveProperty('q/101');
   });
 
-  it.each([plain, {}])(
+  it.each([plain, withCheckpoint])(
     'a mirror with %j says that the copy is incomplete if every read is compacted',
     async (options) => {
       const { from, run } = scene(new KeyStore(many));

@@ -1,6 +1,10 @@
 import { execSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { nodeFiles } from '../../../../../src/base/index.ts';
+import { memberStoreJson } from '../../../../../src/offline/snapshot/member-store.ts';
+import { v2Node } from '../../../../../src/storage/schema/index.ts';
+import { writeSnapFile } from '../../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import type { FakeIoOptions } from '../../../../support/fake-io.ts';
 import { DEBIAN_UNIT, manifest } from '../../../../support/node-layouts.ts';
@@ -67,6 +71,29 @@ describe('a restore on a node', () => {
     expect([restored.code, existsSync(root.at('/data'))]).toEqual([code, code === 0]);
     expect(restored.err.includes('cannot tell which directory')).toBe(code === 1);
     expect((await run(['help', 'recovery'])).out.includes('Warning: etcd runs with')).toBe(code === 1);
+  });
+
+  it("a restore into another directory warns about the v2 keys of the node's member", async () => {
+    const { root, restore } = nodeWith({ ...unit('--data-dir=/data'), '/data/member/snap/db': '' });
+    const member = { id: 1n, name: 'm', peerUrls: ['http://localhost:2380'], clientUrls: [], isLearner: false };
+    const store = JSON.parse(memberStoreJson([member]));
+    store.Root.Children[1] = v2Node('/1', 0, '', { flannel: v2Node('/1/flannel', 1, 'v', null) });
+    const confState = { voters: [1n], learners: [], voters_outgoing: [], learners_next: [] };
+    const data = Buffer.from(JSON.stringify(store));
+    writeSnapFile(nodeFiles, root.at('/data/member/snap'), { index: 5n, term: 1n, confState, data });
+    expect(await restore('/new')).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('has keys of the v2 API: 1, such as "/flannel"'),
+    });
+  });
+
+  it("a restore goes on with a warning if it cannot read the old member's v2 keys", async () => {
+    const segment = '/data/member/wal/0000000000000000-0000000000000000.wal';
+    const { restore } = nodeWith({ ...unit('--data-dir=/data'), [`${segment}/is-a-directory`]: '' });
+    expect(await restore('/new')).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/could not check the member in .* for keys of the v2 API/),
+    });
   });
 
   it('restore --as refuses a --wal-dir that etcd does not have', async () => {
