@@ -133,7 +133,10 @@ export async function* eachKey(pages: AsyncIterable<Iterable<KeyValue>>): AsyncG
 
 /** Whether a read failed because the history is compacted beyond its revision. */
 export const isCompacted = (error: unknown): boolean =>
-  error instanceof ClientError && error.code === StatusCode.OutOfRange && failedWith(error, 'compacted');
+  error instanceof ClientError &&
+  // etcd's gRPC proxy passes the message on, but not the code.
+  (error.code === StatusCode.OutOfRange || error.code === StatusCode.Unknown) &&
+  failedWith(error, 'compacted');
 
 /** Whether a read failed because the member has not reached its revision. */
 export const isFutureRevision = (error: unknown): boolean => failedWith(error, 'future-revision');
