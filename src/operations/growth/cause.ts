@@ -3,7 +3,7 @@ import type { Sample } from '../../client/inspect/index.ts';
 import type { RangeResponse } from '../../protocol/wire/index.ts';
 import { type AnsweringMember, type MetricsDependencies, metricValue, withMetrics } from '../cluster/index.ts';
 import { type Compaction, readCompaction } from './compaction.ts';
-import { readRecentWrites, recordSize } from './recent-writes.ts';
+import { readRecentWrites, type RecentWrites, recordSize } from './recent-writes.ts';
 
 /** Describes which data fills the used part of a database file. */
 export interface Growth {
@@ -44,7 +44,7 @@ export async function explainGrowth(
   const compaction = await readCompaction(deps, state, samples, now);
   // An empty database is at revision 1.
   const revisions = Math.max(0, Number(header?.revision ?? 0n) - Math.max(1, Number(compaction.revision)));
-  const writes = revisions > 0 ? await readRecentWrites(deps, state, sampleCount(revisions, inUse)) : undefined;
+  const writes = revisions > 0 ? await sampleWrites(deps, state, revisions, inUse) : undefined;
   const keys = metricValue(samples, 'etcd_debugging_mvcc_keys_total') ?? Number((await readKeys(deps, state, 1)).count);
   const facts = { compaction, revisions, keys, busiest: writes?.busiest };
   if ((writes?.historyBytesPerRevision ?? 0) * revisions >= LARGE_SHARE * inUse) return { ...facts, holds: 'history' };
@@ -56,6 +56,20 @@ export async function explainGrowth(
   if (!compaction.isAutomatic && revisions >= 2 * keys) return { ...facts, holds: 'history' };
   // If the sample did not cover all keys, the large keys may be among the rest.
   return { ...facts, holds: kvs.length < keys ? 'keys' : 'freed-pages' };
+}
+
+/** Begins with a few revisions, because the latest revisions may be far larger than the average revision. */
+async function sampleWrites(
+  deps: MetricsDependencies,
+  state: AnsweringMember,
+  revisions: number,
+  inUse: number,
+): Promise<RecentWrites | undefined> {
+  const few = Math.min(revisions, SAMPLE.minCount);
+  const latest = await readRecentWrites(deps, state, few);
+  if (latest === undefined) return undefined;
+  const count = sampleCount(revisions, Math.max(inUse, revisions * latest.bytesPerRevision));
+  return count > few ? readRecentWrites(deps, state, count) : latest;
 }
 
 /** How many keys or revisions to sample, given that all `count` of them take up to `bytes` together. */

@@ -4,6 +4,7 @@ import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import type { AnsweringMember, MetricsDependencies } from '../cluster/index.ts';
 
 export interface RecentWrites {
+  readonly bytesPerRevision: number;
   /** How much history a revision adds on average. A new key adds none until it is changed or deleted. */
   readonly historyBytesPerRevision: number;
   /**
@@ -42,7 +43,11 @@ export async function readRecentWrites(
     for await (const update of client.watch.watch(spec, { signal: done.signal })) {
       for (const event of update.events) if ((event.kv?.mod_revision ?? 0n) <= last) events.push(event);
       if ((update.events.at(-1)?.kv?.mod_revision ?? 0n) < last) continue;
-      return { historyBytesPerRevision: totalSize(withoutNewKeys(events)) / revisions, busiest: busiestOf(events) };
+      return {
+        bytesPerRevision: totalSize(events) / revisions,
+        historyBytesPerRevision: totalSize(withoutNewKeys(events)) / revisions,
+        busiest: busiestOf(events),
+      };
     }
     return undefined;
   } finally {
