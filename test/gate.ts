@@ -22,7 +22,7 @@ export const GATE = [
   ...inFolder('matrix', 'coverage', 'files', 'members', 'reads', 'writes'),
   ...inFolder('integration/offline/files', 'backup-series', 'database', 'restore', 'supervised', 'wal'),
   ...inFolder('integration/offline/rescue', 'compact', 'rescue'),
-  ...inFolder('integration/operations', 'recovery/recovery', 'releases/etcd-3.3'),
+  ...inFolder('integration/operations', 'past/choices', 'recovery/recovery', 'releases/etcd-3.3'),
 
   // The incidents that are marked `isInGate`.
   ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),

@@ -8,11 +8,13 @@ import {
   quotaOf,
   viewCluster,
 } from '../../operations/cluster/index.ts';
+import { PastReader, type PastResources, storeOn } from '../../operations/history/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { KeyReader } from '../../operations/keys/index.ts';
 import type { ListEntry } from '../../operations/list/index.ts';
 import { clusterKeys, type KeySource } from '../../operations/source/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
+import { temporarySnapshots } from '../command-parts/past-reading.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../connection/index.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
@@ -26,9 +28,9 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
   const { context: stored, client: config } = context.settings;
   const bounds = (signal: AbortSignal): CallBounds => ({ ...context.freshBounds(), signal });
   /** Creates a new reader for each user action, so that each action checks again that the member is up to date. */
-  const keysOf = (access: ClusterAccess, signal: AbortSignal): KeySource =>
+  const keysOf = (access: ClusterAccess, signal: AbortSignal, past?: PastResources): KeySource =>
     clusterKeys(
-      { access, signal },
+      { access, signal, past },
       (key) => KeyReader.on(client, { access, signal, onWarning: () => undefined }, key),
       revision,
     );
@@ -36,7 +38,7 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
     name: stored?.name ?? hostsOf(config.endpoints),
     delimiter,
     ...(revision > 0n && { past: { revision, latest: clusterSource(context, client, delimiter) } }),
-    keys(signal) {
+    keys(signal, listener) {
       const keys = keysOf(clusterAccess(context), signal);
       return {
         ...keys,
@@ -50,7 +52,12 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
             yield* readable;
           }
         },
-        history: (range, options) => withAccess(context, (own) => keysOf(own, signal).history(range, options)),
+        history(range, options) {
+          const past = listener && { ...listener, snapshots: temporarySnapshots(context.io, listener.onDownload) };
+          return withAccess(context, (own) => keysOf(own, signal, past).history(range, options)).finally(() =>
+            past?.snapshots.close(),
+          );
+        },
       };
     },
     cluster: liveSource(context, client),
@@ -73,6 +80,11 @@ function liveSource(context: Context, client: Client): LiveSource {
         if (canceled) throw new Error(cancelReason);
         yield events;
       }
+    },
+    async isGentleToWatch(prefix, start, signal) {
+      const range = prefixRange(prefix);
+      const store = await storeOn(client, clusterAccess(context), range, signal);
+      return new PastReader(store, { signal }).isGentleToWatch({ range, start });
     },
     members: () =>
       withAccess(context, async (access) => {

@@ -1,6 +1,7 @@
 import type { WatchSpec } from '../../client/index.ts';
 import type { MemberState } from '../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../operations/doctor/index.ts';
+import type { PastResources } from '../../operations/history/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
 import type { Event } from '../../protocol/wire/index.ts';
 
@@ -11,11 +12,17 @@ export interface Source {
   /** The path of the snapshot; undefined for a cluster. */
   readonly file?: string;
   /** Returns a key reader for one user action. The signal cancels its reads. */
-  keys(signal: AbortSignal): KeySource;
+  keys(signal: AbortSignal, listener?: PastListener): KeySource;
   /** Set if keys and values are read at an earlier revision. The history of a key still includes later revisions. */
   readonly past?: { readonly revision: bigint; readonly latest: Source };
   /** Absent for a snapshot. */
   readonly cluster?: LiveSource;
+}
+
+/** Is told what it takes to read a large history. */
+export interface PastListener extends Pick<PastResources, 'confirm'> {
+  /** Reports the bytes of a temporary snapshot. */
+  readonly onDownload: (done: number, total: number) => void;
 }
 
 export interface LiveSource {
@@ -27,6 +34,8 @@ export interface LiveSource {
     signal: AbortSignal,
     options?: Pick<WatchSpec, 'startRevision' | 'prevKv'>,
   ): AsyncIterable<readonly Event[]>;
+  /** Whether other clients will not notice a watch that starts at a past revision. */
+  isGentleToWatch(prefix: Uint8Array, revision: bigint, signal: AbortSignal): Promise<boolean>;
   members(): Promise<readonly MemberWithQuota[]>;
   doctor(): Promise<DoctorReport>;
 }

@@ -49,6 +49,8 @@ export abstract class View {
   isLoading = false;
   /** Whether the cluster has changed since the view was loaded. */
   isStale = false;
+  /** Whether a reload reads only what is new, so that it need not wait after a long load. */
+  protected readonly reloadsOnlyChanges: boolean = false;
   protected readonly host: Host;
   protected readonly scroll = new Scroll();
   #loading = new AbortController();
@@ -106,7 +108,10 @@ export abstract class View {
     if (signal.aborted) return;
     this.error = error;
     this.isLoading = false;
-    this.#reloadAtMs = error === undefined ? startMs + RELOAD_PAUSE_FACTOR * (performance.now() - startMs) : 0;
+    this.#reloadAtMs =
+      error === undefined && !this.reloadsOnlyChanges
+        ? startMs + RELOAD_PAUSE_FACTOR * (performance.now() - startMs)
+        : 0;
     this.host.redraw();
   }
 }

@@ -1,11 +1,11 @@
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
-import { type AnySource, withSource } from './snapshot-source.ts';
+import { type SourceOptions, withSource } from './snapshot-source.ts';
 
 /** Opens a database to read its keys, and closes it after `work`. */
 export async function withKeys<T>(
   context: Pick<Context, 'io' | 'note'>,
-  source: AnySource,
+  source: SourceOptions,
   work: (database: Database, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const { openDatabase } = await import('../../offline/snapshot/index.ts');

@@ -17,9 +17,6 @@ export interface SourceOptions {
   readonly timeout: number;
 }
 
-/** The input of `withSource`: a path, or the stream of a snapshot that is being downloaded. */
-export type AnySource = Omit<SourceOptions, 'path'> & { readonly path: SnapshotSource };
-
 /** Returns stdin for `-`, and a stream for the path of a pipe. @throws {CliError} exit code 128 if stdin is a terminal */
 export function snapshotSource({ stdin }: Io, path: SnapshotSource): SnapshotSource {
   if (typeof path !== 'string') return path;
@@ -61,12 +58,12 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
  */
 export async function withSource<T>(
   context: Pick<Context, 'io' | 'note'>,
-  { path: given, timeout }: AnySource,
+  { path: given, timeout }: SourceOptions,
   work: (path: string, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {
   const { openSource } = await import('../../offline/snapshot/source/database-source.ts');
   const { io } = context;
-  const path = typeof given === 'string' ? await chooseBackup(context, given, 'warn') : given;
+  const path = await chooseBackup(context, given, 'warn');
   const signal = io.interrupts();
   return orInterrupted(signal, async () => {
     const source = await withDamageHint(path, () =>

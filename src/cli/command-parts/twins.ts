@@ -1,5 +1,6 @@
 /** Defines "twins": pairs of commands that read keys, such as `du` for a cluster and `snapshot du` for a file. */
 import { formatMs } from '../../base/index.ts';
+import type { PastDependencies } from '../../operations/history/index.ts';
 import { openKeyReader, type ReadDependencies } from '../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../operations/source/index.ts';
 import { lockFlags } from './lock-flags.ts';
@@ -114,14 +115,14 @@ export function readCluster<T>(
 /** Passes the keys of the file or the cluster to `work`. @param bar shows the progress when reading from a cluster */
 export async function withKeySource<T>(
   context: Context,
-  origin: Origin & { readonly revision?: bigint; readonly allowStale?: boolean },
+  origin: Origin & Pick<PastDependencies, 'past'> & { readonly revision?: bigint; readonly allowStale?: boolean },
   work: (source: KeySource) => Promise<T>,
   bar?: ProgressBar,
 ): Promise<T> {
-  const { path, timeout, revision, allowStale } = origin;
+  const { path, timeout, revision, allowStale, past } = origin;
   if (path === undefined) {
     const read = (dependencies: ReadDependencies): Promise<T> =>
-      work(clusterKeys(dependencies, (key) => openKeyReader(dependencies, key, allowStale), revision));
+      work(clusterKeys({ ...dependencies, past }, (key) => openKeyReader(dependencies, key, allowStale), revision));
     return readCluster(context, origin, read, bar);
   }
   const { withKeys } = await import('./snapshot-keys.ts');

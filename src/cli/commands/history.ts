@@ -19,7 +19,7 @@ import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, int64, uint } from '../flags/index.ts';
 import { progressBar } from '../io/progress.ts';
-import { spoolOptions } from '../io/spooled-output.ts';
+import { gentleSpoolOptions, withPast } from '../command-parts/past-reading.ts';
 import { printLines } from '../command-parts/print-lines.ts';
 import { keyRange } from '../command-parts/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../command-parts/twins.ts';
@@ -65,7 +65,7 @@ interface Found extends KeyHistory {
 }
 
 function run(context: Context, options: Options & Origin): Promise<void> {
-  const spool = new Spool(spoolOptions(context.io));
+  const spool = new Spool(gentleSpoolOptions(context.io));
   return printHistory(context, { ...options, spool }).finally(() => spool.close());
 }
 
@@ -78,11 +78,14 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   // The manager of a change is found by comparing two versions, so it needs both values even with --keys-only.
   const namesManagers = isSimple && context.io.stdout.isTty;
   const reading = { ...options, withPrevious: isDiff || namesManagers, keysOnly: keysOnly && !namesManagers };
-  const found = await withKeySource(
-    context,
-    options,
-    (source) => findHistory(source, reading, encryption),
-    progressBar(context.io, 'revisions'),
+  const otherWay = 'or ask for fewer changes with --limit or --rev, or read a backup with etcdutl snapshot history';
+  const found = await withPast(context, { otherWay }, (past) =>
+    withKeySource(
+      context,
+      { ...options, past },
+      (source) => findHistory(source, reading, encryption),
+      progressBar(context.io, 'revisions'),
+    ),
   );
   const { header, events, compactRevision } = found;
   const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && isDiff));
@@ -126,14 +129,14 @@ async function findHistory(
 }
 
 function printNotes(context: Context, { range, selection, fromRevision }: Options, found: Found): void {
-  const { header, events, compactRevision, omitted, warnings, isOnlyPrefix, unknownKinds } = found;
+  const { header, events, compactRevision, omitted, omitsMore, warnings, isOnlyPrefix, unknownKinds } = found;
   const latest = header?.revision ?? 0n;
   for (const warning of warnings) context.note(`Warning: ${warning}`);
   if (selection !== undefined) warnOfUnknownKinds(context, selection, unknownKinds, 'changes');
   if (isOnlyPrefix) context.note(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
   else if (fromRevision > latest) context.note(`no versions found: the latest revision is ${latest}`);
   else if (events.length === 0) context.inform('no versions found');
-  if (omitted > 0) context.inform(`older changes not shown: ${omitted} (--limit)`);
+  if (omitted > 0) context.inform(`older changes not shown: ${omitsMore ? 'at least ' : ''}${omitted} (--limit)`);
   if (compactRevision > 0n)
     context.note(`the history is compacted at revision ${compactRevision}: earlier changes may be missing`);
 }

@@ -18,6 +18,8 @@ export function progressBar(io: Pick<Io, 'stderr'>, label: string, format: Amoun
   let first: { readonly done: number; readonly atMs: number } | undefined;
   return {
     update(done, total) {
+      // Some commands call this for each revision, and formatting a number is slow.
+      if (!io.stderr.isTty) return;
       const atMs = performance.now();
       first ??= { done, atMs };
       const seconds = (atMs - first.atMs) / 1000;

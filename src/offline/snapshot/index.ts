@@ -17,7 +17,7 @@ export {
 export { diffKeys, type KeyChange } from './read/diff-keys.ts';
 export { SnapshotError, type SnapshotFault } from './errors.ts';
 export { hashKv, type HashKvOptions, type KvHash } from './read/hash-kv.ts';
-export { eachChange } from './read/each-change.ts';
+export { changeAt, eachChange } from './read/each-change.ts';
 export { eachRecord } from './read/each-record.ts';
 export { groupKeys, groupKeysBy, type GroupOptions, type KeyGroup, prefixLength } from './read/key-groups.ts';
 export { canCountersFollow, canFollow, type Lineage, lineage, withDatabase } from './read/lineage.ts';

@@ -35,6 +35,8 @@ export interface KeyHistory {
   readonly events: List<Event>;
   /** The number of older events that `limit` left out. */
   readonly omitted: number;
+  /** Whether the older changes were not all read, so that `omitted` is only a minimum. */
+  readonly omitsMore?: boolean | undefined;
   /** 0 if the history is complete from `fromRevision` on. */
   readonly compactRevision: bigint;
   readonly warnings: readonly string[];
@@ -120,15 +122,22 @@ export class Collector {
     this.#kept = new KeptEvents(spool);
   }
 
-  /** @param replaced the version before this event, in case that version has not been added */
+  /**
+   * Copies the bytes of the pairs, which may be views into a file's buffer.
+   * @param replaced the version before this event, in case that version has not been added
+   */
   add(type: Event['type'], stored: KeyValue, replaced?: KeyValue): void {
     if (this.#matches?.(stored.key) === false) return;
-    const kv = this.#keysOnly ? { ...stored, value: NO_VALUE } : stored;
+    const kv = copyOf(this.#keysOnly ? { ...stored, value: NO_VALUE } : stored);
     const previous = this.#latest?.replace(type, kv);
     if (kv.mod_revision < this.#fromRevision) return;
     if (kv.mod_revision !== this.#inRevision[0]?.kv?.mod_revision) this.#endRevision();
     // etcd 3.3 also sends a previous version for a key that one transaction has deleted and created again.
-    this.#inRevision.push({ type, kv, prev_kv: previous ?? (kv.version === 1n ? undefined : replaced) });
+    this.#inRevision.push({
+      type,
+      kv,
+      prev_kv: previous ?? (kv.version === 1n ? undefined : replaced && copyOf(replaced)),
+    });
     if (++this.#count % EVENTS_PER_COLLECTION === 0) collectGarbage();
   }
 
@@ -152,6 +161,8 @@ export class Collector {
     return this.#pending.toSorted((a, b) => Number(revisionOf(b) - revisionOf(a))).slice(0, this.#limit);
   }
 }
+
+const copyOf = (kv: KeyValue): KeyValue => ({ ...kv, key: Buffer.from(kv.key), value: Buffer.from(kv.value) });
 
 const nameOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
 

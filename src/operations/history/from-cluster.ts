@@ -1,16 +1,22 @@
 import { type KeyRange, rawText } from '../../base/index.ts';
+import { memorySpool } from '../../base/spool.ts';
+import { SpooledList } from '../../base/spooled-list.ts';
 import { eachKey, isCompacted } from '../../client/pages.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
-import { replay } from './replay.ts';
-import { connectCurrent, type Store } from './store.ts';
+import { eventPacking } from './event-packing.ts';
+import { type PastDependencies, PastReader } from './past-reader.ts';
+import type { Route } from './route.ts';
+import { connectCurrent } from './store.ts';
 
-interface HistoryDependencies {
+interface HistoryDependencies extends PastDependencies {
   readonly access: ClusterAccess;
-  readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: { readonly done: bigint; readonly total: bigint }) => void) | undefined;
 }
+
+type Changes = Pick<KeyHistory, 'events' | 'omitted' | 'omitsMore'>;
 
 const MAX_ATTEMPTS = 5;
 
@@ -23,36 +29,80 @@ export async function readHistory(
   range: KeyRange,
   options: HistoryOptions,
 ): Promise<KeyHistory> {
-  const { access, signal, onProgress } = dependencies;
-  let store = await connectCurrent(access, range, signal);
-  // The compacted revision is only learned when the server cancels a watch.
+  const { access, signal } = dependencies;
+  const connect = async () => new PastReader(await connectCurrent(access, range, signal), dependencies);
+  let reader = await connect();
+  // The compacted revision is only learned when a read fails.
   let compactRevision = 0n;
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    if (compactRevision > store.revision) store = await connectCurrent(access, range, signal);
-    const { header, revision, warnings } = store;
-    const from = compactRevision;
-    const collector = new Collector(options);
-    const written = from > 0n ? await addCompacted(collector, store, range, from) : undefined;
-    const start = from || startOf(options, revision);
-    // After a late start, only the server knows the version before the first event of each key.
-    const watched = { ...range, withPrevious: options.withPrevious && from === 0n && start > 1n };
-    const base = from || start - 1n;
-    let reached = 0n;
-    const cutAt = await replay(store, watched, start, signal, (type, kv, previous) => {
-      if (kv.mod_revision > from || (type === DELETE && !written?.has(rawText(kv.key))))
-        collector.add(type, kv, previous);
-      if (kv.mod_revision === reached) return;
-      reached = kv.mod_revision;
-      onProgress?.({ done: reached - base, total: revision - base });
-    });
-    if (cutAt === undefined) return { header, ...collector.result(), compactRevision, warnings };
-    compactRevision = cutAt;
+    if (compactRevision > reader.store.revision) reader = await connect();
+    const { header, warnings } = reader.store;
+    const changes =
+      (await readNewest(reader, range, options, compactRevision)) ??
+      (await readAll(dependencies, reader, range, options, compactRevision));
+    if (typeof changes !== 'bigint') return { header, ...changes, compactRevision, warnings };
+    compactRevision = changes;
   }
   throw new OperationError('compacted', 'the history is compacted faster than it can be read');
 }
 
 /**
- * Returns the revision at which the watch starts: one before the first that is wanted. A compaction at the wanted
+ * Looks for the changes that a limit leaves in the newest revisions alone.
+ * @returns undefined if there are too few changes, or the revision of a new compaction
+ */
+async function readNewest(
+  reader: PastReader,
+  range: KeyRange,
+  options: HistoryOptions,
+  compacted: bigint,
+): Promise<Changes | bigint | undefined> {
+  if (options.limit === 0) return undefined;
+  const start = compacted || startOf(options, reader.store.revision);
+  const question = { range, start, withPrevious: options.withPrevious ? ('all' as const) : undefined };
+  // One more change proves that the limit leaves something out.
+  for await (const route of reader.recentRoutes(question, options.limit + 1)) {
+    const collector = new Collector(options);
+    const cutAt = await route.replay((type, kv, previous) =>
+      collector.add(type, kv, options.withPrevious ? previous : undefined),
+    );
+    if (cutAt !== undefined) return cutAt;
+    const changes = collector.result();
+    if (changes.omitted > 0) return { ...changes, omitsMore: true };
+  }
+  return undefined;
+}
+
+/** @returns the revision of a new compaction, if there is one */
+async function readAll(
+  { onProgress }: HistoryDependencies,
+  reader: PastReader,
+  range: KeyRange,
+  options: HistoryOptions,
+  compacted: bigint,
+): Promise<Changes | bigint> {
+  const { revision } = reader.store;
+  const start = compacted || startOf(options, revision);
+  // After a late start, the collector does not get the version before the first event of each key.
+  const needsPrevious = options.withPrevious && compacted === 0n && start > 1n;
+  const route = await reader.route({ range, start, withPrevious: needsPrevious ? 'all' : undefined });
+  const collector = new Collector(options);
+  const written = compacted > 0n ? await addCompacted(collector, route, range) : new Set<string>();
+  if (written === undefined) return reader.compactionAfter(range, compacted);
+  const isNew = (type: number, kv: KeyValue): boolean =>
+    kv.mod_revision > compacted || (type === DELETE && !written.has(rawText(kv.key)));
+  const base = compacted || start - 1n;
+  let reached = 0n;
+  const cutAt = await route.replay((type, kv, previous) => {
+    if (isNew(type, kv)) collector.add(type, kv, needsPrevious ? previous : undefined);
+    if (kv.mod_revision === reached) return;
+    reached = kv.mod_revision;
+    onProgress?.({ done: reached - base, total: revision - base });
+  });
+  return cutAt ?? collector.result();
+}
+
+/**
+ * Returns the revision at which reading starts: one before the first that is wanted. A compaction at the wanted
  * revision may have removed its deletions, and the server reports it only to a watch that starts earlier.
  */
 function startOf({ fromRevision = 0n }: HistoryOptions, latest: bigint): bigint {
@@ -61,23 +111,44 @@ function startOf({ fromRevision = 0n }: HistoryOptions, latest: bigint): bigint 
 }
 
 /**
- * Adds the versions that a compaction has kept. If another compaction has happened since, the next watch reports it.
- * @returns the keys that were written at `revision`, perhaps after a deletion in the same transaction
+ * Adds the versions that the compaction at the route's start has kept.
+ * @returns the keys that were written at that revision, perhaps after a deletion in the same transaction. Undefined if
+ * another compaction has happened since.
  */
-async function addCompacted(
-  collector: Collector,
-  store: Store,
-  range: KeyRange,
-  revision: bigint,
-): Promise<Set<string>> {
+async function addCompacted(collector: Collector, route: Route, range: KeyRange): Promise<Set<string> | undefined> {
   const written = new Set<string>();
   try {
-    for await (const kv of eachKey(store.pagesAt(range, revision))) {
+    for await (const kv of eachKey(route.pagesAt(range, route.start))) {
       collector.add(PUT, kv);
-      if (kv.mod_revision === revision) written.add(rawText(kv.key));
+      if (kv.mod_revision === route.start) written.add(rawText(kv.key));
     }
+    return written;
   } catch (error) {
     if (!isCompacted(error)) throw error;
+    return undefined;
   }
-  return written;
+}
+
+/**
+ * Brings a limited history up to date, and reads only the revisions after it.
+ * @param read reads the history of the same range from a revision on, with the same limit
+ */
+export async function extendHistory(
+  known: KeyHistory,
+  limit: number,
+  read: (fromRevision: bigint) => Promise<KeyHistory>,
+): Promise<KeyHistory> {
+  const last = known.header?.revision ?? 0n;
+  const newer = await read(last + 1n);
+  const isRestored = (newer.header?.revision ?? 0n) < last || newer.header?.cluster_id !== known.header?.cluster_id;
+  if (isRestored || newer.compactRevision > 0n) return read(0n);
+  const events = new SpooledList(eventPacking, memorySpool());
+  for (const event of [...newer.events, ...known.events]) events.push(event);
+  return {
+    ...newer,
+    events: events.items().slice(0, limit),
+    omitted: newer.omitted + known.omitted + Math.max(0, events.length - limit),
+    omitsMore: newer.omitsMore || known.omitsMore,
+    compactRevision: known.compactRevision,
+  };
 }

@@ -14,11 +14,11 @@ export async function readSnapshotHistory(
   await eachRecord(database, { range, signal }, (key, _size, record) => {
     const { createRevision, version, lease, value } = record.keyValue;
     collector.add(record.revision.isTombstone ? DELETE : PUT, {
-      key: Buffer.from(key),
+      key,
       create_revision: createRevision,
       mod_revision: record.revision.main,
       version,
-      value: Buffer.from(value),
+      value,
       lease,
     });
   });

@@ -1,7 +1,13 @@
-/** history/: the versions and deletions of a range of keys, from a cluster or a snapshot. It writes nothing. */
+/**
+ * history/: the versions and deletions of a range of keys, from a cluster or a snapshot. It writes nothing to the
+ * cluster. `PastReader` chooses how the past of a cluster is read.
+ */
 export type { HistoryOptions, KeyHistory } from './collector.ts';
-export { readHistory } from './from-cluster.ts';
+export { extendHistory, readHistory } from './from-cluster.ts';
 export { readSnapshotHistory } from './from-snapshot.ts';
-export { connectCurrent, type Store } from './store.ts';
-export { replay } from './replay.ts';
+export { type CostlyWatch, type PastDependencies, PastReader, type PastResources } from './past-reader.ts';
+export type { Question } from './route.ts';
+export { connectCurrent, type Store, storeOn } from './store.ts';
+export { gentleFiles } from './temporary-disk.ts';
+export { TemporarySnapshots } from './temporary-snapshots.ts';
 export { clusterVersions, type KeyVersion, type ReadVersions, snapshotVersions, type Versions } from './versions.ts';

@@ -25,19 +25,24 @@ const MAX_STALE_WATCHES = 8;
 const WATCHES_PER_PICK = 3;
 const ALL_KEYS = allKeys();
 
-type Visit = (type: Event['type'], kv: KeyValue, previous: KeyValue | undefined) => void;
+export type Visit = (type: Event['type'], kv: KeyValue, previous: KeyValue | undefined) => void;
 
-/** With `withPrevious`, the server also sends the version that each event has replaced. */
-type Watched = KeyRange & { readonly withPrevious?: boolean };
+export interface Watched extends KeyRange {
+  /** Whether the server also sends the version that each event has replaced. */
+  readonly withPrevious?: boolean;
+  /** Whether to begin with the watch of all keys, if the user may read them. */
+  readonly prefersAllKeys?: boolean;
+}
 
 /**
  * Why a watch ended. A bigint is the compacted revision. Any other value but `complete` means that a new watch must
  * continue.
  */
-type End = 'complete' | 'stale' | 'unanswered' | 'unfinished' | bigint;
+type End = 'complete' | 'stale' | 'denied' | 'unanswered' | 'unfinished' | bigint;
 
 /**
- * Visits the events of a range from `startRevision` to the store's revision.
+ * Visits the events of a range from `startRevision` to the store's revision. From an old revision, this stalls the
+ * cluster, so let `PastReader` choose.
  * @returns the compacted revision if some of them are compacted
  * @throws ClientError; OperationError `canceled`, `stalled`, `stale-answer`
  */
@@ -55,7 +60,8 @@ class Replay {
   readonly #visit: Visit;
   /** The first revision that has not been visited. */
   #next: bigint;
-  #watchesAll = false;
+  /** Why all keys are watched instead of the range. */
+  #watchesAll: 'preferred' | 'needed' | undefined;
   /** Whether the last revision may have no event. That happens at revision 1, and after a compaction or a restore. */
   readonly #mayBeEmpty: boolean;
   /** Whether the server has answered the current watch. */
@@ -66,6 +72,7 @@ class Replay {
     this.#range = range;
     this.#next = startRevision;
     this.#visit = visit;
+    this.#watchesAll = range.prefersAllKeys ? 'preferred' : undefined;
     this.#mayBeEmpty = startRevision === store.revision;
   }
 
@@ -75,7 +82,8 @@ class Replay {
       const end = await this.#watch(client, signal);
       if (typeof end === 'bigint') return end;
       if (end === 'complete') return undefined;
-      if (end === 'unanswered') this.#watchesAll = true;
+      if (end === 'unanswered') this.#watchesAll = 'needed';
+      if (end === 'denied') this.#watchesAll = undefined;
       if (end !== 'stale') continue;
       if (++stale === MAX_STALE_WATCHES)
         throw this.#stalled('every watch went to a member that has not reached this revision');
@@ -117,9 +125,11 @@ class Replay {
     const { header, events } = update;
     const { revision, versionOf } = this.#store;
     if (update.compactRevision > 0n) return update.compactRevision;
+    if (this.#watchesAll === 'preferred' && hasReason(update.cancelReason, 'permission-denied')) return 'denied';
     if (update.canceled) throw this.#cancellation(update);
-    if (isBehind(update, revision) || (header?.cluster_id && header.cluster_id !== this.#store.header?.cluster_id))
-      return 'stale';
+    // The header of a batch of past events may have the batch's last revision instead of the member's revision.
+    const isLagging = events.length === 0 && isBehind(update, revision);
+    if (isLagging || (header?.cluster_id && header.cluster_id !== this.#store.header?.cluster_id)) return 'stale';
     const version = versionOf(header?.member_id ?? 0n);
     poller.answersEarly = version === undefined || !supports(version, 'orderedProgress');
     if (update.isProgressNotify)

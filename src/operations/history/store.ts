@@ -3,6 +3,7 @@ import type { CallBounds, Client } from '../../client/index.ts';
 import { readPages } from '../../client/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
 import { KeyReader } from '../keys/index.ts';
 
 /** A cluster's keys at the revision of one linearizable read. */
@@ -17,6 +18,8 @@ export interface Store {
   readonly revision: bigint;
   /** Returns a member's etcd version. It is known only for the member that sent its status. */
   readonly versionOf: (memberId: bigint) => string | undefined;
+  /** The size of the member's database without its free pages. Undefined if the user may not read the status. */
+  readonly usedBytes: number | undefined;
   readonly warnings: readonly string[];
   readonly requestTimeoutMs: number;
   readonly bounds: () => CallBounds;
@@ -33,8 +36,32 @@ export async function connectCurrent(access: ClusterAccess, { key }: KeyRange, s
   const warnings: string[] = [];
   const onWarning = (text: string): void => void (warnings.includes(text) || warnings.push(text));
   const reader = await KeyReader.open({ access, signal, onWarning }, key);
-  const { client, header, status } = await reader.requireLinearizable(key);
+  const { status } = await reader.requireLinearizable(key);
   reader.source.warnings.forEach(onWarning);
+  return storeOf(reader, access, status, warnings);
+}
+
+/** Like `connectCurrent`, but opens no connection. It is for commands that run for days. */
+export async function storeOn(
+  client: Client,
+  access: ClusterAccess,
+  { key }: KeyRange,
+  signal?: AbortSignal,
+): Promise<Store> {
+  const reader = await KeyReader.on(client, { access, signal, onWarning: () => undefined }, key);
+  const status = await readStatus(client, reader.bounds()).catch((error: unknown) =>
+    isDenied(requestFailure(error)) ? undefined : Promise.reject(error),
+  );
+  return storeOf(reader, access, status, []);
+}
+
+function storeOf(
+  reader: KeyReader,
+  access: ClusterAccess,
+  status: MemberStatus | undefined,
+  warnings: readonly string[],
+): Store {
+  const { client, header } = reader.source;
   async function* pagesAt(range: KeyRange, revision: bigint): AsyncGenerator<readonly KeyValue[]> {
     for await (const page of (await readPages(reader.range, { ...range, revision })).pages) yield [...page];
   }
@@ -43,6 +70,8 @@ export async function connectCurrent(access: ClusterAccess, { key }: KeyRange, s
     header,
     revision: header?.revision ?? 0n,
     versionOf: (memberId) => (memberId === (status?.header?.member_id ?? 0n) ? status?.version : undefined),
+    // etcd 3.3 sends only the size of the file.
+    usedBytes: status && Number(status.dbSizeInUse ?? status.dbSize),
     warnings,
     requestTimeoutMs: access.requestTimeoutMs,
     bounds: () => reader.bounds(),

@@ -3,8 +3,7 @@ import { type KeyRange, rawText, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { DELETE } from './collector.ts';
-import { replay } from './replay.ts';
-import type { Store } from './store.ts';
+import type { PastReader } from './past-reader.ts';
 
 export interface KeyVersion {
   readonly key: Uint8Array;
@@ -39,12 +38,13 @@ function collector(matches: (key: string) => boolean) {
 
 /** The function throws ClientError, OperationError, or the signal's reason. */
 export const clusterVersions =
-  (store: Store, signal: AbortSignal | undefined): ReadVersions =>
+  (reader: PastReader): ReadVersions =>
   async (range, matches) => {
-    // The compacted revision is only learned when the server cancels a watch.
+    // The compacted revision is only learned when a read fails.
     for (let attempt = 0, compacted = 0n; attempt < MAX_ATTEMPTS; attempt++) {
       const { byKey, add } = collector(matches);
-      const cutAt = await replay(store, range, compacted || 1n, signal, (type, kv) => {
+      const route = await reader.route({ range, start: compacted || 1n });
+      const cutAt = await route.replay((type, kv) => {
         if (kv.mod_revision > compacted) add(kv.key, kv.mod_revision, type === DELETE ? undefined : kv.value);
       });
       if (cutAt !== undefined) {
@@ -52,7 +52,7 @@ export const clusterVersions =
         continue;
       }
       for (const [name, versions] of compacted > 0n ? byKey : []) {
-        const { kvs } = await store.range({ key: utf8Encode(name), revision: compacted });
+        const { kvs } = await reader.store.range({ key: utf8Encode(name), revision: compacted });
         for (const { key, mod_revision: revision, value } of kvs) versions.unshift({ key, revision, value });
       }
       return { byKey, compacted };

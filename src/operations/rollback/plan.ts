@@ -6,7 +6,7 @@ import { ClientError } from '../../client/index.ts';
 import { isKubernetes } from '../../kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { connectCurrent, type Store } from '../history/index.ts';
+import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
 import { expiredLeases, isLockKey } from '../transfer/index.ts';
 import { type Change, changePacking, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
@@ -51,9 +51,8 @@ export interface RollbackPlan {
   readonly warnings: readonly string[];
 }
 
-interface PlanDependencies {
+interface PlanDependencies extends PastDependencies {
   readonly access: ClusterAccess;
-  readonly signal?: AbortSignal | undefined;
   /** Must stay open until the plan is applied and reported. By default the plan is kept in memory. */
   readonly spool?: Spool;
 }
@@ -64,7 +63,7 @@ interface PlanDependencies {
  *   `unsafe-volumes`
  */
 export async function planRollback(
-  { access, signal, spool = memorySpool() }: PlanDependencies,
+  { access, signal, past, spool = memorySpool() }: PlanDependencies,
   options: RollbackOptions,
 ): Promise<RollbackPlan> {
   const { range, target, dropExpiredLeases, includeLocks } = options;
@@ -76,7 +75,8 @@ export async function planRollback(
   const laterRevisions = new Set<bigint>();
   const locks: Skipped[] = [];
   const doubts: string[] = [];
-  const reading = { store, spool, signal, onWarning: (text: string) => void doubts.push(text) };
+  const reader = new PastReader(store, { past, signal });
+  const reading = { reader, spool, onWarning: (text: string) => void doubts.push(text) };
   const hasKeys = await eachDifference(reading, range, target, (difference) => {
     const { current, wanted, isModified } = difference;
     const change = changeOf(difference);
@@ -107,8 +107,7 @@ export async function planRollback(
     laterRevisions: revisionsOf([...laterRevisions]),
     deletions,
     permanent,
-    keysUnderPrefix:
-      hasKeys || range.range_end.length > 0 ? [] : await differingUnder({ store, spool, signal }, options),
+    keysUnderPrefix: hasKeys || range.range_end.length > 0 ? [] : await differingUnder({ reader, spool }, options),
     warnings: [...store.warnings, ...doubts, ...warnings],
   };
 }

@@ -1,13 +1,17 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
-import type { KeyRange } from '../../base/index.ts';
+import { type KeyRange, singleKey } from '../../base/index.ts';
 import type { Spool } from '../../base/spool.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { clusterVersions, type ReadVersions, replay, type Store } from '../history/index.ts';
+import { clusterVersions, type PastReader, type Question, type ReadVersions } from '../history/index.ts';
 import { isSame, joinByKey, type Pages, type Version } from './changes.ts';
 import { type Revisions, spanOf } from './revisions.ts';
 import { INITIAL, Traces } from './traces.ts';
+import { pagesOfRanges } from './undone-keys.ts';
+
+/** The version is only valid during the call. */
+type VisitChange = (version: Version, isDeletion: boolean) => void;
 
 /** Where earlier states are read: the cluster's history, or a snapshot. */
 export interface Past {
@@ -16,8 +20,12 @@ export interface Past {
   /** The latest revision of this history or snapshot. */
   readonly revision: bigint;
   pagesAt(range: KeyRange, revision: bigint): Pages;
-  /** Visits the changes from a revision on, in order. The version is only valid during the call. */
-  events(range: KeyRange, from: bigint, visit: (version: Version, isDeletion: boolean) => void): Promise<void>;
+  /**
+   * Visits all changes since the first of some revisions. The changes of each key are in order. Keys that these
+   * revisions have not changed may be left out.
+   * @returns whether it is certain that no other change is missing
+   */
+  events(range: KeyRange, revisions: Revisions, visit: VisitChange): Promise<boolean>;
   readonly versions: ReadVersions;
 }
 
@@ -38,9 +46,8 @@ export interface Difference {
 }
 
 interface Reading {
-  readonly store: Store;
+  readonly reader: PastReader;
   readonly spool: Spool;
-  readonly signal?: AbortSignal | undefined;
   readonly onWarning?: (text: string) => void;
 }
 
@@ -55,7 +62,7 @@ export async function eachDifference(
   target: RollbackTarget,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
-  const { store } = reading;
+  const { store } = reading.reader;
   const past = target.snapshot ?? clusterPast(reading);
   if (target.kind === 'undo') return eachUndone(reading, past, range, target.revisions, visit);
   // Revision 1 is the empty store, and etcd would read revision 0 as the current revision. A snapshot does its own
@@ -86,20 +93,28 @@ async function eachUndone(
   revisions: Revisions,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
-  const { store } = reading;
+  const { store } = reading.reader;
   const [first, last] = spanOf(revisions);
   for (const revision of [first, last]) requireRevision(revision, 2n, past);
   const traces = new Traces(revisions, reading.spool);
-  await past.events(range, first, (version, isDeletion) => traces.add(version, isDeletion ? 'deletion' : 'put'));
+  const isExact = await past.events(range, revisions, (version, isDeletion) =>
+    traces.add(version, isDeletion ? 'deletion' : 'put'),
+  );
+  // A watch sends whole revisions in order. Unless it has reached the last revision to undo, only a comparison of the
+  // whole range shows whether it has left out a key.
+  const knowsKeys = isExact || traces.lastRevision >= last;
+  // Even without a key to undo, one key is read, because that read fails if the revision is compacted.
+  const ranges = knowsKeys && past.isLive ? (traces.undoneKeys.ranges() ?? [singleKey(range.key)]) : [range];
   const isLaterKnown = past.isLive || (await markLaterWrites(reading, past, range, traces));
   let unconfirmed = 0;
   let hasKeys = false;
-  const states = [store.pagesAt(range, store.revision), past.pagesAt(range, first - 1n)] as const;
+  const states = [pagesOfRanges(store, ranges, store.revision), pagesOfRanges(past, ranges, first - 1n)] as const;
   await joinByKey(states, traces, (key, current, initial, trace) => {
     // A key that was created after the start of the revisions to undo, and deleted since, exists neither before them
     // nor now.
     if (current === undefined && initial === undefined && trace?.run === undefined) return;
     hasKeys = true;
+    if (knowsKeys && trace?.run === undefined) return;
     const isLatest = current?.mod_revision === (trace ? trace.latest : initial)?.mod_revision;
     // If the events do not lead to the key's current version, some events are missing. That can happen because a watch
     // never ends, and older etcd releases do not reliably report when it has caught up.
@@ -132,10 +147,11 @@ async function eachUndone(
  * back to the snapshot.
  */
 async function markLaterWrites(reading: Reading, snapshot: Past, range: KeyRange, traces: Traces): Promise<boolean> {
-  if (snapshot.revision >= reading.store.revision || !traces.hasUndoneDeletion) return true;
+  const { revision } = reading.reader.store;
+  if (snapshot.revision >= revision || !traces.hasUndoneDeletion) return true;
   const mark = (version: Version): void => traces.add(version, 'after-snapshot');
-  const cutAt = await readEvents(reading, range, snapshot.revision + 1n, mark);
-  if (cutAt !== undefined && cutAt < reading.store.revision) await readEvents(reading, range, cutAt, mark);
+  const { cutAt } = await readEvents(reading, { range, start: snapshot.revision + 1n }, mark);
+  if (cutAt !== undefined && cutAt < revision) await readEvents(reading, { range, start: cutAt }, mark);
   return cutAt === undefined;
 }
 
@@ -144,29 +160,35 @@ const compacted = (revision: bigint): OperationError =>
 
 export const clusterPast = (reading: Reading): Past => ({
   isLive: true,
-  revision: reading.store.revision,
-  versions: clusterVersions(reading.store, reading.signal),
+  revision: reading.reader.store.revision,
+  versions: clusterVersions(reading.reader),
   async *pagesAt(range, revision) {
     try {
-      yield* reading.store.pagesAt(range, revision);
+      yield* reading.reader.store.pagesAt(range, revision);
     } catch (error) {
       throw isCompacted(error) ? compacted(revision) : error;
     }
   },
-  async events(range, from, visit) {
-    if ((await readEvents(reading, range, from, visit)) !== undefined) throw compacted(from - 1n);
+  async events(range, revisions, visit) {
+    const [start, last] = spanOf(revisions);
+    // The revisions between two intervals are not undone, so they can hide a change that is.
+    const keysChangedUntil = revisions.length === 1 ? last : undefined;
+    const { cutAt, isExact } = await readEvents(reading, { range, start, keysChangedUntil }, visit);
+    if (cutAt !== undefined) throw compacted(start - 1n);
+    return isExact;
   },
 });
 
-/** Visits the cluster's changes from a revision on. Returns the compacted revision if some of them are compacted. */
+/** Visits the cluster's changes from a revision on. `cutAt` is the compacted revision if some of them are compacted. */
 async function readEvents(
-  { store, signal, onWarning }: Reading,
-  range: KeyRange,
-  from: bigint,
-  visit: Parameters<Past['events']>[2],
-): Promise<bigint | undefined> {
+  { reader, onWarning }: Reading,
+  question: Question,
+  visit: VisitChange,
+): Promise<{ readonly cutAt?: bigint | undefined; readonly isExact: boolean }> {
+  const route = await reader.route(question);
   try {
-    return await replay(store, range, from, signal, (type, kv) => visit(kv, type === Event_EventType.DELETE));
+    const cutAt = await route.replay((type, kv) => visit(kv, type === Event_EventType.DELETE));
+    return { cutAt, isExact: route.isExact };
   } catch (error) {
     // A stalled watch is only a warning. The comparison with the current keys detects every missing event, except for
     // keys that were created and deleted again.
@@ -174,6 +196,6 @@ async function readEvents(
     onWarning?.(
       'could not confirm that the whole history was read: a key that was created and deleted again may go unnoticed',
     );
-    return undefined;
+    return { isExact: false };
   }
 }

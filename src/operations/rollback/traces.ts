@@ -3,7 +3,8 @@ import { equalBytes } from '../../base/index.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { nameOf, type Version } from './changes.ts';
-import { includesRevision, type Revisions } from './revisions.ts';
+import { includesRevision, type Revisions, spanOf } from './revisions.ts';
+import { UndoneKeys } from './undone-keys.ts';
 
 /** Stands for a key's state before its first change in the revisions that are read. */
 export const INITIAL = Symbol('initial');
@@ -20,6 +21,8 @@ interface Trace {
 
 /** `after-snapshot` marks a change from the cluster's history that is newer than the snapshot being read. */
 const KINDS = ['put', 'deletion', 'after-snapshot'] as const;
+
+const NO_VALUE = new Uint8Array(0);
 
 type Write = Version & { readonly kind: (typeof KINDS)[number] };
 
@@ -38,21 +41,36 @@ const writePacking: Packing<Write> = {
   }),
 };
 
-/** Takes the writes in the order of their revisions, and yields a trace for each key in the order of the keys. */
+/**
+ * Takes the writes of each key in order, and yields a trace for each key in the order of the keys. Only the traces with
+ * a `run` are complete once a write after the revisions to undo was added.
+ */
 export class Traces implements Iterable<Trace> {
   /** Whether one of the revisions to undo has deleted a key. */
   hasUndoneDeletion = false;
+  /** The highest revision of a write. */
+  lastRevision = 0n;
+  readonly undoneKeys = new UndoneKeys();
   readonly #revisions: Revisions;
+  readonly #lastUndone: bigint;
   readonly #writes: SpooledList<Write>;
 
   constructor(revisions: Revisions, spool: Spool) {
     this.#revisions = revisions;
+    [, this.#lastUndone] = spanOf(revisions);
     this.#writes = new SpooledList(writePacking, spool);
   }
 
   add({ key, value, lease, create_revision, mod_revision }: Version, kind: Write['kind']): void {
-    this.hasUndoneDeletion ||= kind === 'deletion' && includesRevision(this.#revisions, mod_revision);
-    this.#writes.push({ key, value, lease, create_revision, mod_revision, kind });
+    if (mod_revision > this.lastRevision) this.lastRevision = mod_revision;
+    const isLater = mod_revision > this.#lastUndone;
+    if (isLater && !this.undoneKeys.mayHave(key)) return;
+    if (kind !== 'after-snapshot' && includesRevision(this.#revisions, mod_revision)) {
+      this.undoneKeys.add(key);
+      this.hasUndoneDeletion ||= kind === 'deletion';
+    }
+    // The value of a later write is never restored, so only its revision matters.
+    this.#writes.push({ key, value: isLater ? NO_VALUE : value, lease, create_revision, mod_revision, kind });
   }
 
   *[Symbol.iterator](): Generator<Trace, undefined> {

@@ -3,7 +3,7 @@ import { eachKey, keyAfter, type ReadRange, readPages } from '../../client/pages
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
-import { readHistory } from '../history/index.ts';
+import { type PastDependencies, readHistory } from '../history/index.ts';
 import type { ReadDependencies } from '../keys/index.ts';
 import { listInParts, listKubernetes, listTree } from '../list/index.ts';
 import { keyOf, type KeySource, type ScannedKey } from './key-source.ts';
@@ -21,7 +21,7 @@ interface RangeReader {
  * @param requestedRevision 0: the revision at which the first range is read
  */
 export function clusterKeys(
-  { access, signal, onProgress }: Pick<ReadDependencies, 'access' | 'signal' | 'onProgress'>,
+  { access, signal, onProgress, past }: Pick<ReadDependencies, 'access' | 'onProgress'> & PastDependencies,
   open: (key: Uint8Array) => RangeReader | Promise<RangeReader>,
   requestedRevision = 0n,
 ): KeySource {
@@ -88,7 +88,7 @@ export function clusterKeys(
     },
     history: (range, options) =>
       readHistory(
-        { access, signal, onProgress: ({ done, total }) => onProgress?.(Number(done), Number(total)) },
+        { access, signal, past, onProgress: ({ done, total }) => onProgress?.(Number(done), Number(total)) },
         range,
         options,
       ),

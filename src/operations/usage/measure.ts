@@ -1,8 +1,9 @@
-import { type Clock, formatMs, prefixRange } from '../../base/index.ts';
+import { childController, prefixRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
+import type { TemporarySnapshots } from '../history/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
 import { clusterKeys, type KeySource, narrow, type Narrowing, type ScanSource, snapshotKeys } from '../source/index.ts';
 import { Tally, type Usage, UsageCounter, type UsageRow } from './counter.ts';
@@ -153,70 +154,34 @@ async function scanCluster(
 }
 
 interface HistoryDependencies extends ReadDependencies {
-  readonly clock: Clock;
-  /** Stores a snapshot for the duration of `work`. */
-  readonly withDatabase: <T>(
-    snapshot: AsyncIterable<Uint8Array>,
-    work: (database: Database, signal: AbortSignal) => Promise<T>,
-  ) => Promise<T>;
+  readonly snapshots: TemporarySnapshots;
 }
 
-/**
- * Like `measureUsage`, but also counts superseded and deleted revisions. It downloads a snapshot, and reports its
- * progress in bytes of that snapshot.
- */
+/** Like `measureUsage`, but also counts superseded and deleted revisions. It downloads a snapshot. */
 export async function measureHistory(dependencies: HistoryDependencies, options: UsageOptions): Promise<Usage> {
   const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
   // The shared levels cannot be counted in advance, because deleted keys may have other prefixes than the live keys.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;
-  return withCurrentSnapshot(reader, dependencies, async (database, signal) =>
-    sumUsage(await narrow(snapshotKeys(database, signal), options.filterOf), { ...options, history: true }, shared),
-  );
+  const database = await currentSnapshot(reader, dependencies);
+  const keys = snapshotKeys(database, childController(dependencies.signal).signal);
+  return sumUsage(await narrow(keys, options.filterOf), { ...options, history: true }, shared);
 }
 
-/** Calls `work` for the first downloaded snapshot that has reached the revision of the reader's linearizable read. */
-async function withCurrentSnapshot(
+/** Returns the first downloaded snapshot that has reached the revision of the reader's linearizable read. */
+async function currentSnapshot(
   reader: KeyReader,
-  dependencies: HistoryDependencies,
-  work: (database: Database, signal: AbortSignal) => Promise<Usage>,
-): Promise<Usage> {
+  { access, snapshots, signal }: HistoryDependencies,
+): Promise<Database> {
   const { positionOf } = await import('../../offline/snapshot/read/position.ts');
   const { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } = await import('../backup/index.ts');
+  let { client } = reader.source;
   for (let attempt = 1; ; attempt++) {
-    let doubt: string | undefined;
-    const usage = await dependencies.withDatabase(download(reader, dependencies), async (database, signal) => {
-      ({ doubt } = lagOf(positionOf(database), reader.source));
-      return doubt === undefined ? work(database, signal) : undefined;
-    });
-    if (usage !== undefined) return usage;
+    const database = await snapshots.download({ client, stallMs: access.requestTimeoutMs, signal });
+    const { doubt } = lagOf(positionOf(database), reader.source);
+    if (doubt === undefined) return database;
+    snapshots.discard(database);
     if (attempt === MAX_DOWNLOADS)
       throw new OperationError('not-current', `the snapshot lacks recent writes: ${doubt}`);
-    if (attempt % DOWNLOADS_PER_PICK === 0) await reader.reconnect();
-  }
-}
-
-/** Yields a snapshot. The request timeout applies to each chunk. */
-async function* download(
-  { call }: KeyReader,
-  { access, clock, onProgress }: HistoryDependencies,
-): AsyncGenerator<Uint8Array, undefined> {
-  const stalled = new AbortController();
-  const startTimer = (): (() => void) => clock.after(access.requestTimeoutMs, () => stalled.abort());
-  const chunks = await call(async ({ maintenance }) => maintenance.snapshot({ signal: stalled.signal }));
-  let stopTimer = startTimer();
-  let size = 0;
-  try {
-    for await (const { blob, remaining_bytes: left } of chunks) {
-      stopTimer();
-      yield blob;
-      size += blob.length;
-      onProgress?.(size, size + Number(left));
-      stopTimer = startTimer();
-    }
-  } catch (error) {
-    if (!stalled.signal.aborted) throw error;
-    throw new OperationError('stalled', `the member sent no data for ${formatMs(access.requestTimeoutMs)}`);
-  } finally {
-    stopTimer();
+    if (attempt % DOWNLOADS_PER_PICK === 0) client = await reader.reconnect();
   }
 }

@@ -1,7 +1,7 @@
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { sleep } from '../cluster/index.ts';
-import { connectCurrent, replay, type Store } from '../history/index.ts';
+import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
 import {
   type AddChange,
   afterCompaction,
@@ -11,9 +11,8 @@ import {
   startCount,
 } from './count.ts';
 
-interface Dependencies {
+interface Dependencies extends PastDependencies {
   readonly access: ClusterAccess;
-  readonly signal?: AbortSignal | undefined;
   /** Reports revisions while the history is read, and milliseconds while new writes are counted. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
@@ -28,15 +27,17 @@ const ROUND_MS = 1000;
  */
 export async function countPastWrites(dependencies: Dependencies, options: CountOptions): Promise<CountedWrites> {
   const { access, signal, onProgress } = dependencies;
-  let store = await connectCurrent(access, options.range, signal);
-  // The compacted revision is only learned when the server cancels a watch.
+  const connect = async () => new PastReader(await connectCurrent(access, options.range, signal), dependencies);
+  let reader = await connect();
+  // The compacted revision is only learned when a read fails.
   let compacted = 0n;
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    if (compacted > store.revision) store = await connectCurrent(access, options.range, signal);
+    if (compacted > reader.store.revision) reader = await connect();
+    const { store } = reader;
     const { first, missed } = afterCompaction(options.firstRevision, compacted);
     const { counter, add } = await startCount(options);
     const total = Number(store.revision - first);
-    const cutAt = await readChanges(store, first, options, signal, (kv, previous) => {
+    const cutAt = await readChanges(reader, first, options, (kv, previous) => {
       add(kv, previous);
       onProgress?.(Number(kv.mod_revision - first), total);
     });
@@ -54,10 +55,11 @@ export async function countPastWrites(dependencies: Dependencies, options: Count
  * @throws ClientError, OperationError, the signal's reason
  */
 export async function countNewWrites(
-  { access, signal, onProgress }: Dependencies,
+  dependencies: Dependencies,
   options: CountOptions,
   { durationMs, stop }: { readonly durationMs: number; readonly stop: AbortSignal },
 ): Promise<CountedWrites> {
+  const { access, signal, onProgress } = dependencies;
   const { counter, add } = await startCount(options);
   const start = await connectCurrent(access, options.range, signal);
   const startMs = performance.now();
@@ -65,7 +67,7 @@ export async function countNewWrites(
   let next = start.revision + 1n;
 
   async function countUpTo(store: Store): Promise<void> {
-    const cutAt = await readChanges(store, next, options, signal, (kv, previous) => {
+    const cutAt = await readChanges(new PastReader(store, dependencies), next, options, (kv, previous) => {
       add(kv, previous);
       next = kv.mod_revision + 1n;
     });
@@ -99,12 +101,13 @@ export async function countNewWrites(
 
 /** Reads the changes from `first` to the store's revision. @returns the compacted revision if some are compacted */
 async function readChanges(
-  store: Store,
+  reader: PastReader,
   first: bigint,
   { range }: CountOptions,
-  signal: AbortSignal | undefined,
   add: AddChange,
 ): Promise<bigint | undefined> {
-  if (first > store.revision) return undefined;
-  return replay(store, { ...range, withPrevious: true }, first, signal, (_type, kv, previous) => add(kv, previous));
+  if (first > reader.store.revision) return undefined;
+  const route = await reader.route({ range, start: first, withPrevious: 'puts' });
+  // etcd 3.3 also sends a previous version for a key that one transaction has deleted and created again.
+  return route.replay((_type, kv, previous) => add(kv, kv.version === 1n ? undefined : previous));
 }

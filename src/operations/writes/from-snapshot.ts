@@ -10,6 +10,6 @@ export async function countSnapshotWrites(
   const { revision: last, compacted } = revisionBounds(database, 0n);
   const { first, missed } = afterCompaction(options.firstRevision, compacted > 0n ? compacted : 0n);
   const { counter, add } = await startCount(options);
-  await eachChange(database, { range: options.range, firstRevision: first, signal }, add);
+  await eachChange(database, { range: options.range, firstRevision: first, withPrevious: 'puts', signal }, add);
   return { counter, revisions: { first, last }, missed, warnings: [] };
 }

@@ -2,12 +2,13 @@ import { printable, prefixRange } from '../../../base/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
+import { HistoryLoader, MAX_VERSIONS, omittedText } from '../history-loader.ts';
 import { type Line, span } from '../line.ts';
 import { shorten } from '../shorten.ts';
 import { idOf } from '../source.ts';
 import type { Size } from '../terminal.ts';
 import { type Host, View } from '../view.ts';
-import { HistoryView, MAX_VERSIONS, SIGN_STYLES } from './key.ts';
+import { HistoryView, SIGN_STYLES } from './key.ts';
 
 type PastChange = Omit<Change, 'atMs'>;
 
@@ -43,27 +44,38 @@ export abstract class ChangeListView<Item extends PastChange> extends View {
 export class PrefixHistoryView extends ChangeListView<PastChange> {
   readonly title: string;
   readonly #prefix: Uint8Array;
+  readonly #loader: HistoryLoader;
   #remarks: readonly Line[] = [];
 
   constructor(host: Host, prefix: Uint8Array) {
     super(host);
     this.title = `History of ${prefix.length === 0 ? 'all keys' : `the keys below ${printable(prefix)}`}`;
     this.#prefix = prefix;
+    this.#loader = new HistoryLoader(host, prefixRange(prefix), false);
   }
 
   command(): string {
     return commandsOn(this.host, this.#prefix).prefixHistory(MAX_VERSIONS);
   }
 
-  lines({ width, height }: Size): Line[] {
-    return [...this.#remarks, ...this.changeLines({ width, height: height - this.#remarks.length })];
+  lines(size: Size): Line[] {
+    const height = size.height - this.#remarks.length;
+    return this.#loader.lines(size) ?? [...this.#remarks, ...this.changeLines({ ...size, height })];
+  }
+
+  override onKey(key: string): boolean {
+    if (!this.#loader.takesConsent(key)) return super.onKey(key);
+    this.load();
+    return true;
+  }
+
+  override reload(): void {
+    this.#loader.forget();
+    super.reload();
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const history = await this.host.source
-      .keys(signal)
-      .history(prefixRange(this.#prefix), { limit: MAX_VERSIONS, withPrevious: false });
-    signal.throwIfAborted();
+    const history = await this.#loader.load(signal);
     this.changes = [...history.events].flatMap((event) =>
       event.kv ? [{ key: idOf(event.kv.key), sign: signOf(event), revision: event.kv.mod_revision }] : [],
     );
@@ -71,9 +83,12 @@ export class PrefixHistoryView extends ChangeListView<PastChange> {
   }
 }
 
-const remarksOn = ({ events, omitted, compactRevision, warnings }: KeyHistory): Line[] => [
-  ...warnings.map((warning) => [span(warning, 'yellow')]),
-  ...(events.length === 0 ? [[span('No changes.')]] : []),
-  ...(omitted > 0 ? [[span(`${omitted} older changes are not shown.`, 'dim')]] : []),
-  ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
-];
+function remarksOn(history: KeyHistory): Line[] {
+  const { events, omitted, compactRevision, warnings } = history;
+  return [
+    ...warnings.map((warning) => [span(warning, 'yellow')]),
+    ...(events.length === 0 ? [[span('No changes.')]] : []),
+    ...(omitted > 0 ? [[span(omittedText(history, 'changes'), 'dim')]] : []),
+    ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
+  ];
+}

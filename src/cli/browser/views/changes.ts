@@ -113,8 +113,11 @@ export class ChangesView extends ChangeListView<Change> {
    * finding a manager needs the previous value, which would double the traffic of all other screens.
    */
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const first = this.#firstChange;
+    const seen = this.#firstChange;
     this.#firstChange = undefined;
+    // If the prefix is quiet and the cluster is busy, that change may be too many revisions ago.
+    const first = seen && (await this.#cluster.isGentleToWatch(this.#prefix, seen.revision, signal)) ? seen : undefined;
+    signal.throwIfAborted();
     this.#restartReason = this.#failure;
     this.#failure = undefined;
     const log = new WriteLog(this.#prefix, this.host.source.delimiter, first?.atMs ?? Date.now());

@@ -8,12 +8,13 @@ import { decodedText } from '../../printers/decoded/text.ts';
 import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { type ExportedValue, exportedValue, forClipboard, saveValue } from '../export-value.ts';
+import { HistoryLoader, omittedText } from '../history-loader.ts';
 import { type Line, span, type Style } from '../line.ts';
 import { hasManagedFields, isSecret, shownValue } from '../shown-value.ts';
 import { idOf } from '../source.ts';
+import type { Size } from '../terminal.ts';
 import { type Host, TextView } from '../view.ts';
 
-export const MAX_VERSIONS = 100;
 const HIDDEN: Line = [span('This value may be a secret. Press x to show it.', 'yellow')];
 const ACTIONS = { '+': 'created', '~': 'changed', '-': 'deleted' } as const;
 
@@ -158,6 +159,8 @@ function yamlLine(line: string): Line {
 /** The versions of a key, the newest first, each with the lines that it changed. */
 export class HistoryView extends KeyView {
   readonly title = `History of ${printable(this.key)}`;
+  protected override readonly reloadsOnlyChanges = true;
+  readonly #loader = new HistoryLoader(this.host, singleKey(this.key), true);
   #loaded: { readonly history: KeyHistory; readonly decode: Decoder } | undefined;
 
   get hints(): string {
@@ -168,10 +171,23 @@ export class HistoryView extends KeyView {
     return commandsOn(this.host, this.key).history;
   }
 
+  override lines(size: Size): Line[] {
+    return this.#loader.lines(size) ?? super.lines(size);
+  }
+
+  override onKey(key: string): boolean {
+    if (!this.#loader.takesConsent(key)) return super.onKey(key);
+    this.load();
+    return true;
+  }
+
+  override reload(): void {
+    this.#loader.forget();
+    super.reload();
+  }
+
   protected async fetch(signal: AbortSignal): Promise<void> {
-    const history = await this.host.source
-      .keys(signal)
-      .history(singleKey(this.key), { limit: MAX_VERSIONS, withPrevious: true });
+    const history = await this.#loader.load(signal);
     const versions = [...history.events].flatMap(({ kv, prev_kv }) => [kv, prev_kv]).filter((kv) => kv !== undefined);
     const decode = await decoderFor(versions, this.host.encryption);
     signal.throwIfAborted();
@@ -203,7 +219,7 @@ export class HistoryView extends KeyView {
       ...(this.isHidden ? [HIDDEN] : []),
       ...(events.length === 0 ? [[span('No changes.')]] : []),
       ...[...events].flatMap(eventLines),
-      ...(omitted > 0 ? [[span(`${omitted} older versions are not shown.`, 'dim')]] : []),
+      ...(omitted > 0 ? [[span(omittedText(history, 'versions'), 'dim')]] : []),
       ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
     ];
   }

@@ -33,7 +33,7 @@ export function manifestPrinter(
     const namespace = wholeNamespace(selection, kvs);
     const place = namespace === undefined ? undefined : { root: kvs[0] && rootOf(keyOf(kvs[0])), name: namespace };
     if (kvs.length === 0) {
-      // Reading a cluster's history takes a watch, which a mistyped key does not justify.
+      // Reading a cluster's history may take a snapshot, which a mistyped key does not justify.
       const isSearched = source.isSnapshot || selection?.namespace !== undefined;
       const hints = place
         ? await namespaceInHistory(source, place, encryption)

@@ -1,4 +1,4 @@
-import { formatSize, prefixRange, systemClock } from '../../../base/index.ts';
+import { prefixRange } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { narrow } from '../../../operations/source/index.ts';
@@ -17,6 +17,7 @@ import { badArgs } from '../../errors/errors.ts';
 import { bool, int } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
+import { withPast } from '../../command-parts/past-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, readCluster, withKeySource } from '../../command-parts/twins.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
@@ -77,20 +78,8 @@ async function measureCluster(context: Context, options: Options): Promise<Usage
       (dependencies) => measureUsage(dependencies, options),
       progressBar(context.io, 'keys'),
     );
-  const { withKeys } = await import('../../command-parts/snapshot-keys.ts');
-  return readCluster(
-    context,
-    options,
-    (dependencies) =>
-      measureHistory(
-        {
-          ...dependencies,
-          clock: systemClock,
-          withDatabase: (path, work) => withKeys(context, { path, timeout: 0 }, work),
-        },
-        options,
-      ),
-    progressBar(context.io, 'snapshot', formatSize),
+  return withPast(context, {}, ({ snapshots }) =>
+    readCluster(context, options, (dependencies) => measureHistory({ ...dependencies, snapshots }, options)),
   );
 }
 

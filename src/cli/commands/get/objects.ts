@@ -1,7 +1,7 @@
 import { etcdctl } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isCompacted, type ReadRange } from '../../../client/pages.ts';
-import { clusterVersions, connectCurrent } from '../../../operations/history/index.ts';
+import { clusterVersions, connectCurrent, PastReader } from '../../../operations/history/index.ts';
 import { clusterKeys, type KeySource } from '../../../operations/source/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
@@ -9,6 +9,7 @@ import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { withPast } from '../../command-parts/past-reading.ts';
 import type { TypedRead, ValueOptions } from '../../command-parts/values/flags.ts';
 import type { ObjectSource } from '../../command-parts/values/object-source.ts';
 
@@ -35,7 +36,7 @@ export function clusterSource(
     range: { key, range_end },
     async versions(keys, matches) {
       const store = await connectCurrent(clusterAccess(context), keys);
-      return clusterVersions(store, undefined)(keys, matches);
+      return withPast(context, {}, (past) => clusterVersions(new PastReader(store, { past }))(keys, matches));
     },
     // The suggested command includes `--rev`, so that it still reads the original objects after the user has recreated
     // them.

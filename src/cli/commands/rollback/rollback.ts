@@ -23,7 +23,7 @@ import { checkPrefix, explainRefusal, requireComplete, stopError } from './advic
 import { undoCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
-import { spoolOptions } from '../../io/spooled-output.ts';
+import { gentleSpoolOptions, withPast } from '../../command-parts/past-reading.ts';
 import { flags, type Options, options } from './options.ts';
 import { withSnapshotPast } from './snapshot-past.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
@@ -85,8 +85,14 @@ async function makePlan(context: Context, options: Options, spool: Spool, signal
     undoRev.length > 0
       ? ({ kind: 'undo', revisions: undoRev } as const)
       : ({ kind: 'revision', revision: toRev } as const);
+  const otherWay = 'or restore the keys with --to-rev=N, which reads no history but also reverts later changes';
   const plan = (snapshot?: Past): Promise<RollbackPlan> =>
-    planRollback({ access: clusterAccess(context), spool, signal }, { ...common, target: { ...target, snapshot } });
+    withPast(context, { otherWay, interrupts: signal }, (past) =>
+      planRollback(
+        { access: clusterAccess(context), spool, signal, past },
+        { ...common, target: { ...target, snapshot } },
+      ),
+    );
   return from === '' ? plan() : withSnapshotPast(context, options, signal, plan);
 }
 
@@ -128,7 +134,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
 }
 
 function run(context: Context, options: Options): Promise<void> {
-  const spool = new Spool(spoolOptions(context.io));
+  const spool = new Spool(gentleSpoolOptions(context.io));
   return rollBack(context, options, spool).finally(() => spool.close());
 }
 

@@ -1,7 +1,7 @@
 import { etcdutl, nodeFiles } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
-import type { Past } from '../../../operations/rollback/index.ts';
+import { type Past, spanOf } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -53,15 +53,18 @@ export async function withSnapshotPast<T>(
           throw new OperationError('compacted', `revision ${revision} has been compacted`);
         for await (const live of liveKeys(database, { range, revision, signal })) yield [live.read()];
       },
-      events: (range, first, visit) =>
-        eachRecord(database, { range, signal }, (key, _size, { revision, keyValue }) => {
+      async events(range, revisions, visit) {
+        const [first] = spanOf(revisions);
+        await eachRecord(database, { range, signal }, (key, _size, { revision, keyValue }) => {
           if (revision.main < first) return;
           const { value, lease, createRevision } = keyValue;
           visit(
             { key, value, lease, create_revision: createRevision, mod_revision: revision.main },
             revision.isTombstone,
           );
-        }),
+        });
+        return true;
+      },
     });
   });
 }

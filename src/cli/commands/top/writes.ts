@@ -1,5 +1,5 @@
 import { prefixRange } from '../../../base/index.ts';
-import { openKeyReader } from '../../../operations/keys/index.ts';
+import { openKeyReader, type ReadDependencies } from '../../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../../operations/source/index.ts';
 import {
   type CountedWrites,
@@ -11,6 +11,7 @@ import {
 import { type FilterOf, withKeyFilter } from '../../command-parts/key-filter.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { withPast } from '../../command-parts/past-reading.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { progressBar } from '../../io/progress.ts';
@@ -64,14 +65,11 @@ async function count(
     update: (doneMs: number) => line.show(`counting writes: ${Math.ceil((durationMs - doneMs) / 1000)}s left`),
     clear: () => line.clear(),
   };
-  return readWithProgress(
-    context,
-    async (dependencies) => {
-      const request = await optionsFor(clusterKeys(dependencies, (key) => openKeyReader(dependencies, key)));
-      return stop === undefined
-        ? countPastWrites(dependencies, request)
-        : countNewWrites(dependencies, request, { durationMs, stop });
-    },
-    stop === undefined ? progressBar(context.io, 'revisions') : countdown,
-  );
+  const read = async (dependencies: ReadDependencies): Promise<CountedWrites> => {
+    const request = await optionsFor(clusterKeys(dependencies, (key) => openKeyReader(dependencies, key)));
+    if (stop !== undefined) return countNewWrites(dependencies, request, { durationMs, stop });
+    const otherWay = 'or count only new writes with --for=30s, or read a backup with --snapshot=FILE';
+    return withPast(context, { otherWay }, (past) => countPastWrites({ ...dependencies, past }, request));
+  };
+  return readWithProgress(context, read, stop === undefined ? progressBar(context.io, 'revisions') : countdown);
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runPrinted } from '../../../support/printed-commands.ts';
-import { builds, commandOn, ENTER, LEFT, SECRET, setUpFor, temporaryFile } from './set-up.ts';
+import { builds, commandOn, DOWN, ENTER, LEFT, SECRET, setUpFor, temporaryFile } from './set-up.ts';
 
 describe.each(builds)('browse, %s', (_build, etcdctl) => {
   const setUp = setUpFor(etcdctl);
@@ -162,5 +162,24 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     expect(await screen.type('?', '\nHelp\n')).not.toContain('? help');
     await screen.type('?', 'needle');
     expect(await screen.type(`${LEFT}w`, '0 writes')).not.toContain('enter history');
+  });
+
+  it('browse reads a large history from a snapshot, and asks a user who may not take one', async () => {
+    const { client, open } = await setUp({ auth: { rootPassword: 'root' } });
+    for (let count = 0; count < 120; count++) await client.put('/big/value').value(Buffer.alloc(1_000_000));
+    await (await client.role('app').create()).grant({ permission: 'Read', range: client.range({ prefix: '/app/' }) });
+    await (await client.user('app').create('app')).addRole('app');
+    const asRoot = open(['browse', '--user=root:root', '/app/db/']);
+    await asRoot.shows('> password');
+    await asRoot.type(DOWN, '> url');
+    await asRoot.type('H', '+ db:5432');
+    await client.put('/app/db/url').value('later');
+    expect(await asRoot.shows('+ later')).toContain('created');
+
+    const asUser = open(['browse', '--user=app:app', '/app/db/']);
+    await asUser.shows('> password');
+    await asUser.type(DOWN, '> url');
+    expect(await asUser.type('H', 'Press Y to read the history anyway')).toContain('role root');
+    await asUser.type('Y', '+ later');
   });
 });

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type KeyRange, prefixRange } from '../../../../src/base/index.ts';
 import { ClientError, type WatchSpec, type WatchUpdate } from '../../../../src/client/index.ts';
 import {
+  extendHistory,
   type HistoryOptions,
   type KeyHistory,
   readHistory,
@@ -274,4 +275,38 @@ it.each([
   });
   expect(linesOf(history)).toEqual(lines);
   expect(history).toMatchObject({ compactRevision, header: { revision: 4n }, warnings: [] });
+});
+
+describe('a history that is brought up to date', () => {
+  async function extend(store: FakeStore, change: () => void) {
+    const known = await read(store, { limit: 2 });
+    change();
+    const starts: bigint[] = [];
+    const history = await extendHistory(known, 2, (fromRevision) => {
+      starts.push(fromRevision);
+      return read(store, { limit: 2, fromRevision });
+    });
+    return { lines: linesOf(history), omitted: history.omitted, starts };
+  }
+
+  it('extending a history reads only the new revisions, and keeps the limit', async () => {
+    const store = new FakeStore().write('a=1', 'a=2', 'a=3');
+    expect(await extend(store, () => store.write('a=4'))).toEqual({
+      lines: ['5 a=4', '4 a=3'],
+      omitted: 2,
+      starts: [5n],
+    });
+  });
+
+  it('extending a history reads all of it again if the new revisions are compacted', async () => {
+    const store = new FakeStore().write('a=1', 'a=2');
+    const compact = () => void (store.write('a=3', 'a=4').compacted = 5n);
+    expect(await extend(store, compact)).toEqual({ lines: ['5 a=4'], omitted: 0, starts: [4n, 0n] });
+  });
+
+  it('extending a history reads all of it again if the revision has gone back', async () => {
+    const store = new FakeStore().write('a=1', 'a=2');
+    const restore = () => void (store.records.pop(), store.revision--);
+    expect(await extend(store, restore)).toEqual({ lines: ['2 a=1'], omitted: 0, starts: [4n, 0n] });
+  });
 });

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../../../../src/base/index.ts';
 import type { Client } from '../../../../src/client/index.ts';
@@ -12,10 +10,10 @@ import {
   type Usage,
   type UsageOptions,
 } from '../../../../src/operations/usage/index.ts';
-import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
+import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
 import { fakeClient, stream } from '../../../support/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
-import { databaseOf } from '../../cli/commands/offline/scratch.ts';
+import { databaseOf, withDigest } from '../../cli/commands/offline/scratch.ts';
 import { History } from '../../offline/snapshot/history.ts';
 
 const all: UsageOptions = { prefix: bytes(''), by: 'prefix', depth: 1, delimiter: bytes('/') };
@@ -93,14 +91,11 @@ function serving(maintenance: Client['maintenance'], clock = new VirtualClock())
     ...store.client,
     maintenance: Object.create(store.client.maintenance, { snapshot: { value: snapshot } }),
   };
-  const withDatabase: Parameters<typeof measureHistory>[0]['withDatabase'] = async (chunks, work) => {
-    const directory = mkdtempSync(join(tmpdir(), 'usage-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    for await (const chunk of chunks) writeFileSync(join(directory, 'db'), chunk, { flag: 'a' });
-    const database = openDatabase(join(directory, 'db'));
-    return work(database, new AbortController().signal).finally(() => database.close());
-  };
-  return { ...store.reading(), access: { ...store.access, connect: async () => client }, clock, withDatabase };
+  const reading = store.reading();
+  const { onProgress } = reading;
+  const snapshots = new TemporarySnapshots({ directories: [tmpdir()], clock, onProgress });
+  onTestFinished(() => snapshots.close());
+  return { ...reading, access: { ...store.access, connect: async () => client }, snapshots };
 }
 
 describe('measureHistory', () => {
@@ -114,7 +109,7 @@ describe('measureHistory', () => {
       ['/j/a/1', '12345'],
     ]);
     history.commit([['/j/a/1', undefined]]);
-    const blob = databaseOf(history);
+    const blob = withDigest(databaseOf(history));
     const dependencies = serving(
       fakeClient({ maintenance: { snapshot: stream([{ blob, remaining_bytes: 32n }]) } }).maintenance,
     );

@@ -1,0 +1,90 @@
+/** Provides what a command needs to read a large history: temporary snapshots, and the user's consent. */
+import { once } from 'node:events';
+import { formatSize, messageOf } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import type { SpoolOptions } from '../../base/spool.ts';
+import {
+  type CostlyWatch,
+  type PastResources,
+  TemporarySnapshots,
+  gentleFiles,
+} from '../../operations/history/index.ts';
+import { confirm } from '../io/confirm.ts';
+import type { Io } from '../io/io.ts';
+import { progressBar } from '../io/progress.ts';
+import { spoolOptions } from '../io/spooled-output.ts';
+import type { Context } from '../program/context.ts';
+import { temporaryDirectory } from './interruptible.ts';
+
+/** It is on a disk even on the systems whose /tmp is in memory. */
+const LARGE_TEMPORARY_DIRECTORY = '/var/tmp';
+
+export const temporarySnapshots = (io: Io, onProgress: (done: number, total: number) => void): TemporarySnapshots =>
+  new TemporarySnapshots({
+    directories: [temporaryDirectory(io), ...(io.env['TMPDIR'] ? [] : [LARGE_TEMPORARY_DIRECTORY])],
+    onProgress,
+  });
+
+interface Options {
+  /** A hint that says how this command can do without a large history. */
+  readonly otherWay?: string;
+  /** The signal of `io.interrupts()`, if the command has called it. It ends the wait for an answer. */
+  readonly interrupts?: AbortSignal | undefined;
+}
+
+/** Runs `work`, and then removes the snapshots. A costly watch is announced once, and on a terminal needs a yes. */
+export async function withPast<T>(
+  context: Context,
+  { otherWay, interrupts }: Options,
+  work: (past: PastResources) => Promise<T>,
+): Promise<T> {
+  const { io, settings } = context;
+  const bar = progressBar(io, 'snapshot', formatSize);
+  const snapshots = temporarySnapshots(io, (done, total) => (done < total ? bar.update(done, total) : bar.clear()));
+  let answer: Promise<void> | undefined;
+  const ask = async (watch: CostlyWatch): Promise<void> => {
+    bar.clear();
+    const hints = [remedyText(watch), otherWay].flatMap((hint) => (hint === undefined ? [] : `hint: ${hint}`));
+    context.note([...costLines(watch), ...hints].join('\n  '));
+    const asking = confirm(io, settings.yes, { text: 'Read the history anyway?' }).catch((cause: unknown) => {
+      // As an OperationError, a no ends only the search if the history is needed just for a hint.
+      throw new OperationError('not-confirmed', messageOf(cause), { cause });
+    });
+    await (interrupts === undefined ? asking : Promise.race([asking, once(interrupts, 'abort')]));
+    interrupts?.throwIfAborted();
+  };
+  try {
+    return await work({ snapshots, confirm: (watch) => (answer ??= ask(watch)) });
+  } finally {
+    bar.clear();
+    snapshots.close();
+  }
+}
+
+/** Returns a warning, and lines with the cost and the cause. */
+export function costLines({ revisions, scanBytes, maxScans, obstacle }: CostlyWatch): string[] {
+  const times = maxScans === 1 ? '' : `, up to ${maxScans.toLocaleString('en')} times`;
+  const reason =
+    obstacle.kind === 'denied'
+      ? 'it needs the role root'
+      : obstacle.kind === 'no-room'
+        ? `${formatSize(obstacle.neededBytes)} cannot be written to ${obstacle.directory}`
+        : `the server refuses it: ${obstacle.message}`;
+  return [
+    'Warning: reading this history may slow the cluster down',
+    `etcd has to scan about ${formatSize(Math.round(scanBytes))} (${revisions.toLocaleString('en')} revisions)${times}`,
+    'during each scan, writes wait and the member needs up to that much more memory',
+    `cause: a snapshot would avoid the scans, but ${reason}`,
+  ];
+}
+
+function remedyText({ obstacle }: CostlyWatch): string | undefined {
+  if (obstacle.kind === 'denied') return 'run the command as a user with the role root';
+  return obstacle.kind === 'no-room' ? 'set TMPDIR to a writable directory with room for the snapshot' : undefined;
+}
+
+/** Options for a spool that may grow as large as the history. */
+export const gentleSpoolOptions = (io: Io): SpoolOptions => ({
+  ...spoolOptions(io),
+  files: gentleFiles,
+});

@@ -1,0 +1,104 @@
+/** Reads the history of a running cluster from a snapshot of that cluster. */
+import { equalBytes, type KeyRange } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { isCompacted } from '../../client/pages.ts';
+import type { Database } from '../../offline/snapshot/index.ts';
+import { isTransient } from '../cluster/index.ts';
+import { DELETE, PUT } from './collector.ts';
+import { replay } from './replay.ts';
+import { compactedRoute, type Question, type Route, watchedOf } from './route.ts';
+import type { Store } from './store.ts';
+import type { TemporarySnapshots } from './temporary-snapshots.ts';
+
+const MAX_DOWNLOADS = 4;
+
+/** Commands that read a small history do not need the code for database files. */
+const loadReaders = () => import('../../offline/snapshot/index.ts');
+
+interface Dependencies {
+  readonly store: Store;
+  readonly snapshots: TemporarySnapshots;
+  readonly signal: AbortSignal | undefined;
+  /** Whether the revisions from `start` on may be read with a watch. */
+  readonly mayWatch: (start: bigint) => Promise<boolean>;
+}
+
+/**
+ * Returns a snapshot that holds the store's history, except perhaps for its last few revisions. Behind a proxy, a
+ * download may come from a member that is behind, or from another cluster. The cluster may also have been restored.
+ * @throws the errors of a download; OperationError `stale-answer`
+ */
+export async function snapshotOf(dependencies: Dependencies): Promise<Database> {
+  const { store, snapshots, signal } = dependencies;
+  const { latest } = snapshots;
+  if (latest !== undefined && (await holdsHistory(dependencies, latest))) return latest;
+  let { client } = store;
+  for (let attempt = 1; attempt <= MAX_DOWNLOADS; attempt++) {
+    try {
+      const database = await snapshots.download({ client, stallMs: store.requestTimeoutMs, signal });
+      if (await holdsHistory(dependencies, database)) return database;
+      snapshots.discard(database);
+    } catch (error) {
+      // If the member has gone down, another member can send the snapshot.
+      const isBroken = isTransient(error) || (error instanceof OperationError && error.reason === 'stalled');
+      if (!isBroken || attempt > 1) throw error;
+    }
+    client = await store.reconnect();
+  }
+  throw new OperationError('stale-answer', `no snapshot had the cluster's history up to revision ${store.revision}`, {
+    details: [
+      'the cluster was restored, or the endpoint leads to members whose data differ',
+      "hint: if the endpoint is a proxy, give a member's own address with --endpoints=URL",
+    ],
+  });
+}
+
+/** A snapshot names no cluster, so the newest change that both should have is compared. */
+async function holdsHistory({ store, mayWatch }: Dependencies, database: Database): Promise<boolean> {
+  const { changeAt, revisionBounds } = await loadReaders();
+  const { revision: last } = revisionBounds(database, 0n);
+  const isBehind = last < store.revision;
+  if (isBehind && !(await mayWatch(last + 1n))) return false;
+  const revision = isBehind ? last : store.revision;
+  const change = changeAt(database, revision);
+  try {
+    // Also without a change to compare, this read fails if the cluster's revision has gone back.
+    const kv = (await store.range({ key: change?.key ?? Uint8Array.of(0), revision })).kvs.at(0);
+    if (change === undefined) return true;
+    if (kv === undefined) return change.version === 0n;
+    return kv.mod_revision === revision && kv.version === change.version && equalBytes(kv.value, change.value);
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+    // The history is then read from this snapshot alone, and is not mixed with the cluster's history.
+    return !isBehind;
+  }
+}
+
+/** Reads the changes up to the store's revision from a snapshot, and any changes that it lacks with a watch. */
+export async function snapshotRoute(
+  { store, signal }: Pick<Dependencies, 'store' | 'signal'>,
+  database: Database,
+  question: Question,
+): Promise<Route> {
+  const { eachChange, liveKeys, revisionBounds } = await loadReaders();
+  const { revision: last, compacted } = revisionBounds(database, 0n);
+  const { range, start, withPrevious } = question;
+  if (compacted > start) return compactedRoute(store, start, compacted);
+  async function* pagesAt(keys: KeyRange, revision: bigint) {
+    if (revision > last) yield* store.pagesAt(keys, revision);
+    else for await (const live of liveKeys(database, { range: keys, revision, signal })) yield [live.read()];
+  }
+  return {
+    start,
+    isExact: last >= store.revision,
+    pagesAt,
+    async replay(visit) {
+      const revisions = { firstRevision: start, lastRevision: store.revision };
+      await eachChange(database, { range, ...revisions, withPrevious, signal }, (kv, previous) =>
+        visit(kv.version === 0n ? DELETE : PUT, kv, previous),
+      );
+      if (last >= store.revision) return undefined;
+      return replay(store, watchedOf(question), last < start ? start : last + 1n, signal, visit);
+    },
+  };
+}
