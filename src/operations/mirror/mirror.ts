@@ -73,7 +73,7 @@ async function runWithCheckpoint(
     const canFollow = await session.check(resync, onWarning);
     // --resync applies only once: the user agreed to overwrite the clusters as they are now, not after a later restore.
     resync = false;
-    if (options.once || !canFollow) await session.align();
+    if (options.once || !canFollow || !(await session.isGentleToFollow(dependencies.source))) await session.align();
     lastWarning = undefined;
     if (!options.once) await session.follow();
   };

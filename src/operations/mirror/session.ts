@@ -1,5 +1,7 @@
 import { hexOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { PastReader, storeOn } from '../history/index.ts';
 import { align } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
@@ -74,6 +76,19 @@ export class Session {
     return false;
   }
 
+  /**
+   * Whether the source can send the changes since the checkpoint without stalling its other clients. After a long pause,
+   * comparing the keys costs the source much less.
+   */
+  isGentleToFollow(access: ClusterAccess): Promise<boolean> {
+    const { source } = this.#mirror;
+    const { range } = source;
+    return source.call(async (client) => {
+      const reader = new PastReader(await storeOn(client, access, range), {});
+      return reader.isGentleToWatch({ range, start: this.#copied.revision + 1n });
+    });
+  }
+
   /** Makes the destination equal to the source. */
   async align(): Promise<void> {
     const { source, destination } = this.#mirror;
@@ -97,6 +112,8 @@ export class Session {
     try {
       for await (const update of watchSource(mirror, this.#copied.revision + 1n, {
         yieldResumed: true,
+        // The client would resume the watch at its last event, however many revisions ago that was.
+        onConnection: (isConnected) => (isConnected ? undefined : end()),
         signal: stop.signal,
       })) {
         if (update.created || update.compactRevision > 0n) return;
