@@ -413,7 +413,7 @@ export const rules = {
     needsFullDatabase: true,
   },
   'quota-exceeded': {
-    pattern: /exceeded backend quota|database space exceeded|(?:alarm|ALARM).*NOSPACE/,
+    pattern: /exceeded backend quota|database space exceeded|^(?!.*disarm).*(?:alarm|ALARM).*NOSPACE/,
     code: 'alarm-nospace',
     topic: 'alarm',
     effect: 'fault',

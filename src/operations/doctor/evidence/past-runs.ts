@@ -1,4 +1,5 @@
 /** The list of a member's runs. It combines etcd's log with its supervisor's records, wherever they were read. */
+import { groupBy } from '../../../base/index.ts';
 import type { SupervisedRun, Supervisor } from '../../../node/facts/index.ts';
 import type { Position, Run, SupervisedEnd } from '../../etcd-log/index.ts';
 
@@ -34,7 +35,8 @@ const TERMINATED_STATUS = 128 + 15;
 /** Returns the runs, the oldest first. */
 export function pastRuns(logged: readonly Run[], supervisor: Supervisor | undefined): PastRun[] {
   const supervised = supervisor?.runs ?? [];
-  const within = (at: number): Run[] => logged.filter((run) => indexOf(run, supervised) === at);
+  const byIndex = groupBy(logged, (run) => String(indexOf(run, supervised)));
+  const within = (at: number): readonly Run[] => byIndex.get(String(at)) ?? [];
   const runs = [
     ...within(-1).map((run) => combined(run, undefined)),
     ...supervised.flatMap((run, at) => runsWithin(run, within(at))),

@@ -91,7 +91,8 @@ function lastSeries({ ended, current, supervisor }: Runs): EndedRun[] {
   let series: EndedRun[] = [];
   for (const run of ended) {
     const isApart = (run.endMs ?? Number.NaN) - (series.at(-1)?.endMs ?? Number.NaN) > MAX_PERIOD_MS;
-    const hasOutlasted = durationMsOf(run) > (loopOfSeries(series)?.overAfterMs ?? Number.NaN);
+    const lastedMs = durationMsOf(run);
+    const hasOutlasted = lastedMs > OVER_AFTER.minMs && lastedMs > (loopOfSeries(series)?.overAfterMs ?? Number.NaN);
     if (isApart || hasOutlasted) series = [];
     else if (!failedToStart(run) && run.end.kind !== 'unknown' && series.slice(-1).every(failedToStart))
       series = afterGoodStart(series);
