@@ -93,6 +93,12 @@ describe('reading a stream', () => {
     expect(rulesOf(await onlyMember(log))).toEqual(['unexplained']);
   });
 
+  it("a journal's record that is too long to be read whole belongs to the member of the records around it", async () => {
+    const long = zap(1, 'warn', 'apply request took too long', { took: '200ms', request: 'k'.repeat(100_000) });
+    const log = eachLine(goodStart() + long, (MESSAGE) => JSON.stringify({ MESSAGE, _HOSTNAME: 'node-1' }));
+    expect((await read(log)).members).toMatchObject([{ label: 'm1', runCount: 1 }]);
+  });
+
   it.each([
     ['a web server', '2030/01/01 10:00:00 [emerg] 1#1: open() "/var/log/a/b" failed: permission denied'],
     ['another unit', 'Dec 27 10:00:00 node-1 kubelet[3]: write /var/lib/x/y: no space left on device'],
