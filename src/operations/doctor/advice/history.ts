@@ -26,10 +26,7 @@ export function historyOf(member: History, events: readonly LogEvent[], reported
   const { subject, records } = member;
   const isReported = ({ code, rule, line }: LogEvent): boolean =>
     reported.some((event) => event.code === code && (event.rule !== rule || event.line.timeMs === line.timeMs));
-  // On a node, doctor's own visits to the peer port are among the rejected connections.
-  const isOwnVisit = (event: LogEvent): boolean =>
-    !records.isGiven && ruleOf(event).per === 'caller' && event.details.listener !== 'client';
-  const incidents = events.filter((event) => !isReported(event) && !isOwnVisit(event));
+  const incidents = events.filter((event) => !isReported(event) && (records.isGiven || !mayBeOwnVisit(event)));
   const callers = incidents.filter((event) => ruleOf(event).per === 'caller');
   const shown = incidents.filter((event) => callers.indexOf(event) < MAX_CALLERS);
   return [...endsOf(member), ...shown.map(toldEvent)]
@@ -40,6 +37,10 @@ export function historyOf(member: History, events: readonly LogEvent[], reported
       past: { kind, count, text, ...isoTime('firstTime', first), ...isoTime('lastTime', last) },
     }));
 }
+
+/** doctor's own visits to a peer port are rejected too. Older releases do not say which port was called. */
+const mayBeOwnVisit = ({ rule, details: { listener } }: LogEvent): boolean =>
+  listener === 'peer' || (listener === undefined && rule === 'caller-without-certificate');
 
 /** A time without a zone or a year cannot be given to a program. */
 const isoTime = (name: string, { timeMs, clock }: Partial<Position> = {}): Record<string, string> =>
@@ -65,20 +66,18 @@ function endsOf({ ended, stopped, loop }: History): Told[] {
     .map((runs) => {
       const last = runs.at(-1) ?? runs[0];
       const when = { count: runs.length, first: endTimeOf(runs[0]), last: endTimeOf(last) };
-      return {
-        ...when,
-        kind: last.end.kind,
-        text: `earlier,${whenText(when)}: etcd ${endText(last.end)}`.replace(',:', ':'),
-      };
+      const times = whenText(when);
+      return { ...when, kind: last.end.kind, text: `earlier${times && `,${times}`}: etcd ${endText(last.end)}` };
     });
 }
 
 function toldEvent(event: LogEvent): Told {
   const { code, count, line, last, details } = event;
   const when = { count, first: line, last };
+  const own = details.listener === 'client' ? '' : '. At a peer port, doctor itself may be that caller';
   const text =
     ruleOf(event).per === 'caller'
-      ? `it has rejected ${details.caller ?? 'a caller'}${whenText(when)}: ${quoted([line])}. etcd does not log the connections that it accepts, so that caller may fail at every try`
+      ? `it has rejected ${details.caller ?? 'a caller'}${whenText(when)}: ${quoted([line])}. etcd does not log the connections that it accepts, so that caller may fail at every try${own}`
       : `earlier, its log said${whenText(when)}${longestOf(event)}: ${quoted([line])}`;
   return { ...when, kind: code, text };
 }

@@ -154,5 +154,9 @@ describe("the state confirms or refutes a node's log", () => {
     };
     expect(await onHealthyMember(rejections(2))).toMatchObject([{ code: 'certificate-untrusted', level: 'warn' }]);
     expect(await onHealthyMember(rejections(100))).toEqual([]);
+    const { results } = await examine(factsOf(undefined, recordsOf(rejections(100), { name: 'm1', isRunning: true })), [
+      'log',
+    ]);
+    expect(results[0]?.history).toMatchObject([{ kind: 'certificate-untrusted', count: 30 }]);
   });
 });
