@@ -98,7 +98,8 @@ export class RunSplitter {
   #streamOf({ entry, wrapper }: PlacedEntry): Stream | undefined {
     const label = wrapper.origin || labelOf(entry.prefix);
     // Stacks and wrapped lines often lack the prefix of the lines around them, and a cut record has lost its host.
-    if (label === '' && (entry.level === undefined || entry.isCut) && this.#lastStream !== undefined) return this.#lastStream;
+    if (label === '' && (entry.level === undefined || entry.isCut) && this.#lastStream !== undefined)
+      return this.#lastStream;
     let stream = this.#streams.get(label);
     if (stream === undefined) {
       this.hasTooManyStreams ||= this.#streams.size === MAX_STREAMS;

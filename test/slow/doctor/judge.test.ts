@@ -67,7 +67,7 @@ async function judgeStep(world: World, steps: readonly string[], tail: number): 
     const report = await doctor(world, at, view);
     const judgement = judge(at, view, report);
     const isLive = view === 'local' || view === 'endpoints';
-    const hasChanged = isLive && judgement.faults.length > 0 && (await world.epoch()) !== epoch;
+    const hasChanged = isLive && judgement.faults.length > 0 && (await world.hasChanged(epoch));
     judged.push({ ...report, ...(hasChanged ? { faults: [], excuses: ['state changed'] } : judgement) });
   }
   if (log !== '') checkpoints.push(at);

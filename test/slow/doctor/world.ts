@@ -87,11 +87,16 @@ export class World {
     return this.scene.go(`--endpoints=${host.clientUrl}`, ...args).catch(() => undefined);
   }
 
-  /** Changes if there has been an election, or if the process has ended. */
+  /** Whether an election or the end of a shutdown has happened since `epoch` was called. */
+  async hasChanged(epoch: string): Promise<boolean> {
+    return (this.process === 'stopping' && !this.host.process.alive) || (await this.epoch()) !== epoch;
+  }
+
+  /** The raft term, if the member can lose an election. */
   async epoch(): Promise<string> {
     const isAsked = this.process === 'running' && this.peers.length > 0 && !this.standing.has('quorum');
     const status = isAsked ? await this.ask(this.host, 'endpoint', 'status', '-w=json') : '';
-    return `${this.host.process.alive} ${/"raftTerm":\d+/.exec(status ?? '')?.[0]}`;
+    return /"raftTerm":\d+/.exec(status ?? '')?.[0] ?? '';
   }
 
   /** Waits until Go's etcdctl sees the state that the steps have aimed at, and returns what it has seen. */
