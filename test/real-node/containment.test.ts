@@ -23,6 +23,14 @@ describeOnNode('a real node', { kind: 'systemd' }, (node) => {
     expect((await node.must(`readlink ${path}`)).trim()).not.toBe(readlinkSync(path));
   });
 
+  it('gives units the controllers for memory and CPU', async () => {
+    const limited = 'systemd-run --quiet --pipe --property=MemoryMax=20M --property=CPUQuota=50%';
+    const files =
+      '/sys/fs/cgroup/{,memory/,cpu/}system.slice/limited.service/{memory.{max,limit_in_bytes},cpu.{max,cfs_quota_us}}';
+    const { out } = await node.run(`${limited} --unit=limited bash -c 'cat ${files}'`);
+    expect(out).toMatch(/^20971520\n50000\b/);
+  });
+
   it('has no network device but loopback, and no disk', async () => {
     expect(await node.must("ip -json link show up | jq -r '.[].ifname'; find /dev -type b")).toBe('lo\n');
   });

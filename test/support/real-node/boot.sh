@@ -72,7 +72,7 @@ mount_kernel_files() {
 # In a cgroup namespace, these mounts show only the node's own subtree.
 mount_cgroups() {
   local target type options
-  if [[ $(stat -fc %T /sys/fs/cgroup) == cgroup2fs ]]; then
+  if has_only_cgroup_v2; then
     mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
     return
   fi

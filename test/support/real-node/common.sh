@@ -22,6 +22,10 @@ within() {
   done
 }
 
+has_only_cgroup_v2() {
+  [[ $(stat -fc %T /sys/fs/cgroup) == cgroup2fs ]]
+}
+
 # cgroups_of PID: prints the folders of the process's cgroups, one for each mounted hierarchy of cgroup v1 or v2.
 cgroups_of() {
   local controllers path mounted_at
@@ -39,4 +43,17 @@ cgroups_of() {
 join_cgroups() {
   local group
   for group; do echo "$BASHPID" >"$group/cgroup.procs"; done
+}
+
+# copy_programs FOLDER PROGRAM...: makes the folder the root of an image with these programs and their libraries.
+copy_programs() {
+  local folder=$1
+  shift
+  chmod 755 "$folder"
+  mkdir -p "$folder/usr/local/bin"
+  mkdir -m 1777 "$folder/tmp"
+  cp -L "$@" "$folder/usr/local/bin/"
+  # sleep brings in the loader, which some programs need although ldd calls them static.
+  { ldd "$@" /usr/bin/sleep 2>/dev/null || true; } |
+    awk '/^\t/ { for (i = 1; i <= NF; i++) if ($i ~ /^\//) print $i }' | sort -u | xargs -r cp -L --parents -t "$folder"
 }

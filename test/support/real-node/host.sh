@@ -10,9 +10,13 @@ here=$(dirname "$(readlink -f "$0")")
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/etcdctl-ci/real-node
 # The cache is found by this name, so change the name whenever you change the packages.
-base=$cache/bookworm
-PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less
-NAMESPACES=(--pid --mount --net --uts --ipc --cgroup --fork --kill-child)
+base=$cache/bookworm-docker
+PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less
+NAMESPACES=(--pid --mount --net --uts --ipc --fork --kill-child)
+# The kubelet needs these controllers. The tests of limits need cpu and memory.
+CONTROLLERS=(cpu cpuset memory pids)
+# With cgroup v2, the processes of the caller's cgroup are moved into a child with this name.
+CALLERS=real-node-callers
 
 # These units would change the host's kernel, or need a console or the network.
 MASKED_UNITS=(
@@ -22,16 +26,25 @@ MASKED_UNITS=(
   dev-hugepages.mount
 )
 
+parent_cgroups() {
+  cgroups_of $$ | sed "s#/$CALLERS\$##"
+}
+
 obstacle() {
-  local program group
+  local program group controller
   [[ $(id -u) == 0 ]] || { echo 'needs root' && return; }
   for program in unshare nsenter setpriv findmnt flock pgrep ip; do
     command -v $program >/dev/null || { echo "needs the program $program" && return; }
   done
-  unshare "${NAMESPACES[@]}" true 2>/dev/null || { echo 'needs the right to create namespaces' && return; }
+  unshare "${NAMESPACES[@]}" --cgroup true 2>/dev/null || { echo 'needs the right to create namespaces' && return; }
   grep -qw overlay /proc/filesystems || { echo 'needs overlayfs' && return; }
-  for group in $(cgroups_of $$); do
+  for group in $(parent_cgroups); do
     [[ -w $group ]] || { echo "needs the right to create a cgroup in $group" && return; }
+    has_only_cgroup_v2 || continue
+    for controller in "${CONTROLLERS[@]}"; do
+      grep -qw "$controller" "$group/cgroup.controllers" ||
+        { echo "needs the cgroup controller $controller (systemd-run --scope -p Delegate=yes gives it)" && return; }
+    done
   done
   [[ -d $base ]] || command -v mmdebstrap >/dev/null || echo 'needs mmdebstrap, to build the base system'
 }
@@ -80,19 +93,36 @@ write_files() {
   : >"$upper/etc/resolv.conf"
   tr -d - </proc/sys/kernel/random/uuid >"$upper/etc/machine-id"
   for unit in "${MASKED_UNITS[@]}"; do ln -s /dev/null "$upper/etc/systemd/system/$unit"; done
-  hide etc/systemd/system/multi-user.target.wants/containerd.service
-  [[ $kind == kubeadm ]] || return 0
+  for unit in multi-user.target.wants/{containerd,docker}.service sockets.target.wants/docker.socket; do
+    hide "etc/systemd/system/$unit"
+  done
+  [[ $kind != systemd ]] || return 0
 
-  cp -r "$here/kubeadm-files/." "$upper"
-  # A kubeadm node has no etcd package.
+  cp -r "$here/$kind-files/." "$upper"
+  # These nodes have no etcd package.
   for file in $(cd "$base" && find etc usr/bin usr/lib/systemd -name 'etcd*' ! -type d); do hide "$file"; done
   rm -rf "$run/var/lib/etcd"
+}
+
+# enable_controllers CGROUP: cgroup v2 gives controllers only to the children of a cgroup that has no processes itself.
+# The machine's root is exempt, but the root of a container is not.
+enable_controllers() {
+  local pid
+  if [[ -e $1/cgroup.type ]]; then
+    mkdir -p "$1/$CALLERS"
+    for pid in $(<"$1/cgroup.procs"); do echo "$pid" >"$1/$CALLERS/cgroup.procs" || true; done
+  fi
+  sed -E 's/\w+/+&/g' "$1/cgroup.controllers" >"$1/cgroup.subtree_control"
 }
 
 # The node's cgroups lie below the caller's cgroups, whose limits therefore still apply.
 create_cgroups() {
   local parent group file
-  for parent in $(cgroups_of $$); do
+  for parent in $(parent_cgroups); do
+    # A process may be forked while the others are moved.
+    if has_only_cgroup_v2; then
+      within 10 enable_controllers "$parent" || fail "cannot enable the controllers of $parent"
+    fi
     group=$parent/real-node.${run##*.}
     echo "$group" >>"$run/cgroups"
     mkdir "$group"
@@ -119,14 +149,16 @@ up() {
 
   write_files "$kind"
   create_cgroups
-  (
-    join_cgroups $(cat "$run/cgroups")
-    exec unshare "${NAMESPACES[@]}" bash "$here/boot.sh" "$base" "$run" "$here" /opt/real-node "$@"
-  ) </dev/null >"$run/boot.log" 2>&1 9<&- &
+  # Only the node's first process joins the node's cgroups. With cgroup v2, a process that stayed in the node's root
+  # would keep systemd from enabling controllers.
+  unshare "${NAMESPACES[@]}" bash -c '. "$1/common.sh"; join_cgroups $(<"$2/cgroups"); exec unshare --cgroup "${@:3}"' \
+    - "$here" "$run" bash "$here/boot.sh" "$base" "$run" "$here" /opt/real-node "$@" </dev/null >"$run/boot.log" 2>&1 9<&- &
   outer=$!
   disown
   within 60 pgrep -P $outer -x systemd || fail "systemd did not start: $(cat "$run/boot.log")"
   init=$(pgrep -P $outer -x systemd)
+  # Commands join the cgroups of systemd, which must have left the root by then.
+  within 60 grep -q '/init\.scope$' "/proc/$init/cgroup" || fail "systemd did not start: $(cat "$run/boot.log")"
   echo "$init"
   # stdin also ends if the test's process is killed.
   while read -r _; do :; done
@@ -142,5 +174,5 @@ case ${1:-} in
   check) obstacle ;;
   base) lock_cache; build_base ;;
   up) lock_cache; up "${@:2}" ;;
-  *) fail 'usage: host.sh check | base | up systemd|kubeadm [SOURCE TARGET]...' ;;
+  *) fail 'usage: host.sh check | base | up systemd|kubeadm|docker [SOURCE TARGET]...' ;;
 esac

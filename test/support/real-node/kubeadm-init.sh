@@ -12,13 +12,7 @@ image() {
   local name=$1 config=$2 folder
   shift 2
   folder=$(mktemp -d -p /var/tmp)
-  chmod 755 "$folder"
-  mkdir -p "$folder/usr/local/bin"
-  mkdir -m 1777 "$folder/tmp"
-  cp -L "$@" "$folder/usr/local/bin/"
-  # sleep brings in the loader, which some programs need although ldd calls them static.
-  { ldd "$@" /usr/bin/sleep 2>/dev/null || true; } |
-    awk '/^\t/ { for (i = 1; i <= NF; i++) if ($i ~ /^\//) print $i }' | sort -u | xargs -r cp -L --parents -t "$folder"
+  copy_programs "$folder" "$@"
   make-image "localhost/$name" "$folder" "$config"
   rm -r "$folder"
 }

@@ -1,4 +1,4 @@
-/** A disposable Debian machine with the real systemd, journald, containerd and kubelet: docs/internals/real-node.md. */
+/** A disposable Debian machine with the real systemd, journald, containerd, Docker and kubelet: docs/internals/real-node.md. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
@@ -40,7 +40,7 @@ export class RealNode {
     return `/proc/${this.#systemdPid}/root`;
   }
 
-  /** Returns when etcd is running. Call `remove` afterwards, even if this fails. */
+  /** Returns when etcd, or else Docker, is running. Call `remove` afterwards, even if this fails. */
   async boot(): Promise<void> {
     this.#systemdPid = await this.#startSystemd();
     await this.until('systemctl is-active multi-user.target');
@@ -50,6 +50,7 @@ export class RealNode {
       await this.must(`/opt/real-node/kubeadm-init.sh
         cp -r /root/.kube /home/${USER} && chown -R ${USER}: /home/${USER}/.kube`);
     }
+    if (this.#options.kind === 'docker') await this.must('/opt/real-node/docker-init.sh');
     await this.install('node');
   }
 

@@ -5,9 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases, SERIES } from '../binaries.ts';
 
 export interface NodeOptions {
-  /** `systemd` runs Debian's package as etcd.service. `kubeadm` runs etcd and the control plane as static pods. */
-  readonly kind: 'systemd' | 'kubeadm';
-  /** The node's etcd. Default: the package's own for `systemd`, and the newest that is found for `kubeadm`. */
+  /**
+   * `systemd` runs Debian's package as etcd.service. `kubeadm` runs etcd and the control plane as static pods. `docker`
+   * has the image `etcd:1`, and no container yet.
+   */
+  readonly kind: 'systemd' | 'kubeadm' | 'docker';
+  /** The node's etcd. Default: the package's own for `systemd`, and the newest that is found for the other kinds. */
   readonly etcd?: EtcdRelease | undefined;
 }
 
@@ -15,7 +18,11 @@ export const BUILDS = ['node', 'standalone'] as const;
 export type Build = (typeof BUILDS)[number];
 
 /** Go's etcdctl of the node's etcd release. */
-export const GO_ETCDCTL = { systemd: '/usr/bin/etcdctl', kubeadm: '/opt/etcd/etcdctl' } as const;
+export const GO_ETCDCTL = {
+  systemd: '/usr/bin/etcdctl',
+  kubeadm: '/opt/etcd/etcdctl',
+  docker: '/opt/etcd/etcdctl',
+} as const;
 
 type Mount = readonly [onHost: string, inNode: string];
 
@@ -25,15 +32,14 @@ const NODE_PROGRAMS = ['kubeadm', 'kubectl', 'kubelet'];
 const POD_PROGRAMS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 const kubeProgram = (name: string): string => join(process.env['KUBE_BIN'] ?? '/nonexistent', name);
-const kubeadmEtcd = ({ etcd }: NodeOptions): EtcdRelease | undefined =>
-  etcd ?? findReleases(process.env, SERIES).at(-1);
+const imageEtcd = ({ etcd }: NodeOptions): EtcdRelease | undefined => etcd ?? findReleases(process.env, SERIES).at(-1);
 
 /** Returns which program the host lacks for this node, or undefined if it has all programs. */
 export function missingProgram(options: NodeOptions): string | undefined {
-  if (options.kind !== 'kubeadm') return undefined;
+  if (options.kind === 'systemd') return undefined;
   const missing = [...NODE_PROGRAMS, ...POD_PROGRAMS].find((name) => !existsSync(kubeProgram(name)));
-  if (missing !== undefined) return `needs ${missing} (KUBE_BIN=<directory>)`;
-  return kubeadmEtcd(options) === undefined ? 'needs a real etcd (ETCD_BIN_35=<directory>)' : undefined;
+  if (missing !== undefined && options.kind === 'kubeadm') return `needs ${missing} (KUBE_BIN=<directory>)`;
+  return imageEtcd(options) === undefined ? 'needs a real etcd (ETCD_BIN_35=<directory>)' : undefined;
 }
 
 export function toolsOf(build: Build): Readonly<Record<'etcdctl' | 'etcdutl', string>> {
@@ -50,9 +56,10 @@ export function mountsOf(options: NodeOptions): Mount[] {
     ),
   ];
   if (options.kind === 'systemd') return [...ours, ...etcdMounts(options.etcd, '/usr/bin')];
+  if (options.kind === 'docker') return [...ours, ...etcdMounts(imageEtcd(options), '/opt/etcd')];
   return [
     ...ours,
-    ...etcdMounts(kubeadmEtcd(options), '/opt/etcd'),
+    ...etcdMounts(imageEtcd(options), '/opt/etcd'),
     ...NODE_PROGRAMS.map((name): Mount => [kubeProgram(name), `/usr/bin/${name}`]),
     ...POD_PROGRAMS.map((name): Mount => [kubeProgram(name), `/opt/kubernetes/${name}`]),
   ];
