@@ -35,7 +35,15 @@ export interface ClientConfig {
   };
   /** If set, all connections go through this tunnel instead of the network or a proxy. */
   readonly tunnel?: ClientTunnel | undefined;
+  /** Addresses that mean something else on this machine than to the members, such as the names of containers. */
+  readonly redirects?: Redirects | undefined;
 }
+
+/**
+ * Maps `HOST:PORT`, in lower case and without brackets, to the address that is dialled instead. Undefined refuses the
+ * connection, because whatever answers there is not the member.
+ */
+export type Redirects = ReadonlyMap<string, { readonly host: string; readonly port: string } | undefined>;
 
 export interface ClientTunnel extends Tunnel {
   /**
@@ -53,7 +61,7 @@ export interface ClientTunnel extends Tunnel {
 
 /** The settings that every connection to a member needs, whatever its protocol. */
 export type Reach = {
-  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel']?: ClientConfig[Name] | undefined;
+  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel' | 'redirects']?: ClientConfig[Name] | undefined;
 };
 
 /** Names of the TLS files, which are read when the client is opened. */

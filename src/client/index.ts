@@ -17,7 +17,7 @@ export type {
   WatchSpec,
   WatchUpdate,
 } from './api.ts';
-export type { ClientConfig, ClientTunnel, Credentials, Reach, TlsFiles } from './config.ts';
+export type { ClientConfig, ClientTunnel, Credentials, Reach, Redirects, TlsFiles } from './config.ts';
 export {
   ClientError,
   type ClientErrorKind,

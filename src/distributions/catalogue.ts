@@ -6,7 +6,7 @@ import { kops } from './records/kops.ts';
 import { kubeadm } from './records/kubeadm.ts';
 import { kubespray } from './records/kubespray.ts';
 import { openshift } from './records/openshift.ts';
-import { bareProcess, debian, rhel, systemd } from './records/plain.ts';
+import { bareProcess, debian, docker, rhel, systemd } from './records/plain.ts';
 import { k3s, rke2 } from './records/rancher.ts';
 import { talos } from './records/talos.ts';
 
@@ -24,6 +24,7 @@ const records = {
   debian,
   rhel,
   systemd,
+  docker,
   process: bareProcess,
 };
 

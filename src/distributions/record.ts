@@ -16,6 +16,8 @@ export interface DistributionRecord {
   readonly endpointsVariable?: string;
   /** Whether its image removes root's password from etcd's environment, so that only a shell in the container has it. */
   readonly hidesPassword?: boolean;
+  /** The variables that the start script of its image sets, unless the container has them already. */
+  readonly imageDefaults?: Readonly<Record<string, string>>;
   /** Where the distribution leaves copies of the data directory that it never deletes. */
   readonly dataCopies?: { readonly folder: string; readonly prefix: string };
   /** Undefined if no program generates the member's manifest, unit or configuration file. */

@@ -57,7 +57,7 @@ function summaryOf(voters: readonly Voter[], missing: number): Explanation {
   }
   return {
     cause: `there is no leader, though ${answer}`,
-    hint: 'try again; if it persists, check the peer URLs and peer certificates: the members do not reach each other',
+    hint: `try again; if it persists, ${voters.length === 1 ? 'check whether the member is short of CPU or memory, or waits for its disk' : 'check the peer URLs and peer certificates: the members do not reach each other'}`,
   };
 }
 

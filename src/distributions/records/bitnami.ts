@@ -10,6 +10,11 @@ export const bitnami: DistributionRecord = {
   },
   managesMembers: true,
   hidesPassword: true,
+  imageDefaults: {
+    ETCD_DATA_DIR: '/bitnami/etcd/data',
+    ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
+    ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
+  },
   settings: {
     flags: "extraEnvVars of the chart's values",
     release: "image.tag of the chart's values",

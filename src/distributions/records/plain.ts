@@ -14,5 +14,7 @@ export const rhel = unitWith("RHEL's package", ['/etc/etcd/etcd.conf']);
 export const systemd = unitWith('systemd', ['/etc/etcd/etcd.conf.yml', '/etc/etcd/etcd.conf.yaml'], {
   logLine: /\betcd\.service\b/,
 });
+/** A container of Docker that no known distribution has set up. */
+export const docker: DistributionRecord = { title: 'Docker', signs: {}, managesMembers: false, log: [] };
 /** A process that no known distribution has started. */
 export const bareProcess: DistributionRecord = { title: 'a process', signs: {}, managesMembers: false, log: [] };

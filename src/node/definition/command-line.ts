@@ -10,7 +10,9 @@ export interface EtcdCall {
 }
 
 const MAX_DEPTH = 100;
-const wrappers = new Set('exec env nice ionice chrt taskset numactl nohup setsid tini dumb-init'.split(' '));
+const wrappers = new Set(
+  'exec env nice ionice chrt taskset numactl nohup setsid tini dumb-init docker-init catatonit'.split(' '),
+);
 
 export const isEtcdProgram = (word: string): boolean => /^([^=]*\/)?etcd(-v?[\d.]+)?$/.test(word);
 

@@ -31,8 +31,8 @@ export interface MemberDefinition {
   /**
    * Where the settings were read from. `workload` is a manifest that contains a pod template, such as a StatefulSet.
    */
-  readonly kind: 'pod' | 'workload' | 'unit' | 'environment-file' | 'config-file' | 'process';
-  /** The manifest, unit, environment file or configuration file, or `/proc/PID`. */
+  readonly kind: 'pod' | 'workload' | 'container' | 'unit' | 'environment-file' | 'config-file' | 'process';
+  /** The manifest, unit, environment file or configuration file, `/proc/PID`, or `the container NAME`. */
   readonly source: string;
   /** With a configuration file, etcd ignores the values of flags and variables, but still rejects unknown flags. */
   readonly settings: readonly MemberSetting[];
@@ -44,13 +44,15 @@ export interface MemberDefinition {
   /** Undefined if it is not known. */
   readonly dataDir: string | undefined;
   readonly walDir: string | undefined;
-  /** The values of `--data-dir` and `--wal-dir` that no hostPath volume of the member's pod covers. */
+  /** The values of `--data-dir` and `--wal-dir` that no volume of the member's pod or container covers. */
   readonly containerOnlyDirectories: readonly string[];
   /**
    * A folder that must exist for systemd to start the member. The path is as the member sees it, not translated by
    * `pathOf`.
    */
   readonly requiredFolder?: string | undefined;
+  /** The command of a unit that starts etcd through another program. */
+  readonly starter?: readonly string[] | undefined;
   /** All environment variables, including ETCDCTL_* variables. They may hold secrets. */
   readonly env: ReadonlyMap<string, string>;
   /** The names of the variables that are set but empty. They are not in `env` or `settings`. */
@@ -85,6 +87,9 @@ export interface Launch {
   readonly files: NamedFiles;
   /** For a container, whether an absolute path in it lies on a volume from the node. */
   readonly isFromNode?: (path: string) => boolean;
+  /** For a container, whether `pathOf` leads to the files at an absolute path. */
+  readonly isVisible?: (path: string) => boolean;
+  readonly starter?: readonly string[] | undefined;
   /** Translates an absolute path from the member's view of the file system to this process's view. */
   pathOf(path: string): string;
 }
@@ -132,9 +137,14 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
   const directory = (flag: string, fallback?: string): string | undefined => {
     const { value } = settingOf(read, flag) ?? { value: '' };
     const path = value === '' ? fallback : value;
-    return path === undefined || (cwd === undefined && !path.startsWith('/')) ? undefined : pathOf(path);
+    if (path === undefined || (cwd === undefined && !path.startsWith('/'))) return undefined;
+    return launch.isVisible?.(posix.resolve(cwd ?? '/', path)) === false ? undefined : pathOf(path);
   };
   const name = settingOf(read, 'name') ?? { value: 'default' };
+  const defaultDataDir = name.value && `${name.value}.etcd`;
+  // A script may give etcd a directory that the settings do not show.
+  const usesDefault = kind === 'container' && gaps.length === 0 && settingOf(read, 'data-dir') === undefined;
+  const dataDir = usesDefault && defaultDataDir ? posix.resolve(cwd ?? '/', defaultDataDir) : valueOf(read, 'data-dir');
   const isOpen = args.some(
     (arg, at) => known(arg.replace(/=.*/s, '')) === undefined && !/^-[^=]*$/.test(args[at - 1] ?? ''),
   );
@@ -145,11 +155,12 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     user,
     files,
     gaps: isOpen ? [...gaps, `${source} has arguments that are known only when etcd starts`] : gaps,
-    dataDir: directory('data-dir', name.value && `${name.value}.etcd`),
+    dataDir: directory('data-dir', defaultDataDir),
     walDir: directory('wal-dir'),
-    containerOnlyDirectories: ['data-dir', 'wal-dir']
-      .flatMap((flag) => valueOf(read, flag) ?? [])
+    containerOnlyDirectories: [dataDir, valueOf(read, 'wal-dir')]
+      .flatMap((path) => path ?? [])
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
+    starter: launch.starter,
     warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,
     env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),

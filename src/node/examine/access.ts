@@ -25,7 +25,7 @@ export function writeProblem({ user, running }: LocalMember, definition: MemberD
   // never give etcd's user a shared folder such as /var/lib.
   const parent = dirname(dataDir);
   const isOnNode = kind !== 'pod' && running === undefined;
-  const parents = isOnNode && basename(parent).includes('etcd') ? [parent] : [];
+  const parents = isOnNode && kind !== 'container' && basename(parent).includes('etcd') ? [parent] : [];
   return ifReadable(() => {
     const problem = accessProblem(nodeFiles, dataDirPaths(dataDir, walDir), user, parents);
     if (problem !== undefined) return problem;

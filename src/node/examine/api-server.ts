@@ -3,7 +3,7 @@ import { basename, join, posix } from 'node:path';
 import { ifReadable } from '../../base/index.ts';
 import type { ApiServer } from '../facts/index.ts';
 import { flagSettings, type Launch } from '../definition/definition.ts';
-import { commandOf, processFolders, startTimeMs } from '../find/processes.ts';
+import { commandOf, processFolders, startTimeMs } from '../files/proc.ts';
 import { apiServerLaunch } from '../supervisors/kubelet/find.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, linkTarget, statOf } from '../files/node-root.ts';

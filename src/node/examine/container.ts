@@ -1,37 +1,55 @@
 /** What `/proc` and the manifest show about the file systems and the program of a member. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
+import { findEtcd } from '../definition/command-line.ts';
+import { type MemberDefinition, valueOf } from '../definition/definition.ts';
 import type { LocalNode } from '../facts/index.ts';
-import { valueOf } from '../definition/definition.ts';
+import { below, exists, isWithin, linkTarget, resolveLinks } from '../files/node-root.ts';
+import { commandOf, mountsOf, mountWith, textIn } from '../files/proc.ts';
 import type { LocalMember } from '../member/local-member.ts';
-import { below, exists, linkTarget } from '../files/node-root.ts';
-
-const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
 
 /** Whether a path of a process is on no mount but its root, and that root is the writable layer of a container. */
 function isInLayer(process: string, path: string): boolean {
-  // The process may have ended.
-  const table = attempt(() => readFileSync(join(process, 'mountinfo'), 'utf8')) ?? '';
-  const mounts = [...table.matchAll(/^(?:\S+ ){4}(\S+) .* - (\S+) /gm)].map(([, point = '', type]) => ({
-    point: point.replaceAll(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
-    type,
-  }));
-  const covering = mounts.filter(({ point }) => isWithin(path, point));
-  return covering.every(({ point }) => point === '/') && covering.some(({ type }) => type?.endsWith('overlay'));
+  const mount = mountWith(mountsOf(process), path);
+  return mount?.point === '/' && /overlay/.test(mount.type);
 }
 
-export function unmountedData({ running, nextStart }: LocalMember): LocalNode['unmountedData'] {
-  if (running?.dataDir !== undefined) {
-    // A data directory that the node has too is not given by its path in /proc.
-    const ownRoot = join(running.source, 'root');
-    const path = running.dataDir.slice(ownRoot.length);
-    if (isWithin(running.dataDir, ownRoot) && isInLayer(running.source, path)) return { path, isInUse: true };
-  }
+/**
+ * Whether this process is in a container that exists to run etcd. A development container or a live system may have
+ * an overlay as its root too, and is not replaced when etcd restarts.
+ */
+function isInsideOwnContainer(process: string): boolean {
+  // Container runtimes mount this file.
+  if (!mountsOf(process).some(({ point }) => point === '/etc/hosts')) return false;
+  if (basename(process) === '1') return true;
+  const first = commandOf(join(dirname(process), '1'));
+  if (attempt(() => findEtcd(first, new Map(), '')) !== undefined) return true;
+  return /^PPid:\s+1$/m.test(textIn(process, 'status')) && first.some((word) => /entrypoint/.test(word));
+}
+
+/** Returns the data directory as the process sees it, if that directory exists only in a container. */
+function dataInLayer({ source, dataDir }: MemberDefinition, root: string): string | undefined {
+  if (dataDir === undefined) return undefined;
+  // From outside, a data directory that the node has too is not given by its path in /proc.
+  const ownRoot = join(source, 'root');
+  const isOutside = isWithin(dataDir, ownRoot);
+  if (!isOutside && !isInsideOwnContainer(source)) return undefined;
+  const path = isOutside
+    ? dataDir.slice(ownRoot.length)
+    : attempt(() => resolveLinks(root, dataDir.slice(root.length)));
+  return path !== undefined && isInLayer(source, path) ? path : undefined;
+}
+
+export function unmountedData({ running, nextStart, container, root }: LocalMember): LocalNode['unmountedData'] {
+  const inUse = running && dataInLayer(running, root);
+  if (inUse !== undefined) return { path: inUse, isInUse: true, ...(container && { container: container.name }) };
   // If the process already runs with a directory of that name, its mounts have decided above.
-  const inUse = ['data-dir', 'wal-dir'].map((flag) => running && valueOf(running, flag));
-  const path = nextStart?.containerOnlyDirectories.find((each) => !inUse.includes(each));
-  return path === undefined ? undefined : { path, isInUse: false };
+  const used = ['data-dir', 'wal-dir'].map((flag) => running && valueOf(running, flag));
+  const path = nextStart?.containerOnlyDirectories.find((each) => !used.includes(each));
+  if (path === undefined) return undefined;
+  // Docker keeps the files of a stopped container, and the kubelet does not.
+  const isInUse = nextStart?.kind === 'container' && container?.startedMs !== undefined;
+  return { path, isInUse, ...(container && { container: container.name }) };
 }
 
 /** Linux marks the program of a process as deleted if another file has taken its place. */

@@ -8,12 +8,11 @@ import { recordOf } from '../../distributions/index.ts';
 import { dialingPair, type LocalNode, type MemberSettings, type PairFiles } from '../facts/index.ts';
 import { standardChain, standardKey } from '../../protocol/grpc/index.ts';
 import { refusedSettings } from '../../upgrade/index.ts';
-import { serverCertificate } from '../member/certificates.ts';
 import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NamedFiles } from '../files/named-files.ts';
-import { below, linkTarget, statOf } from '../files/node-root.ts';
-import { clientUrl } from '../member/urls.ts';
+import { below, statOf } from '../files/node-root.ts';
+import { isInNodeNetwork } from '../member/reach.ts';
 import { deniedReader, writeProblem } from './access.ts';
 import { findApiServer } from './api-server.ts';
 import { replacedProgram, unmountedData } from './container.ts';
@@ -22,6 +21,7 @@ import { nodeNetwork } from './network.ts';
 import { nodeAdvice } from './node-advice.ts';
 import { proxyVariable } from './proxy-variable.ts';
 import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
+import { throttlingOf } from './throttling.ts';
 
 /**
  * The timeout is short, because an outdated address in `--initial-cluster` may never answer and would delay the report.
@@ -33,7 +33,7 @@ const PROBE_TIMEOUT_MS = 1500;
  * configuration file was found.
  */
 export function localNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
-  const { running, definition, advice, root, distribution, isIsolated } = local;
+  const { running, definition, advice, root, distribution } = local;
   if (definition === undefined || advice === undefined) return undefined;
   const next = local.nextStart ?? definition;
   const timeoutMs = Math.min(requestTimeoutMs, PROBE_TIMEOUT_MS);
@@ -48,7 +48,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
   }
   const readFile = (path: string): Buffer => (readers.get(path) ?? definition.files).read(path);
   const load = ({ cert, key }: PairFiles) => ({ cert: standardChain(readFile(cert)), key: standardKey(readFile(key)) });
-  const reach = { variables: config.variables };
+  const reach = { variables: config.variables, redirects: config.redirects };
   return {
     settings,
     process,
@@ -59,8 +59,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
       !recordOf(distribution).service?.embedsEtcd &&
       ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
     isGenerated: recordOf(distribution).settings?.regenerated === 'at-each-start',
-    // If the definition has no usable URL, the user has given --endpoints.
-    clientUrl: attempt(() => clientUrl({ definition, isIsolated, certificate: serverCertificate(definition) })),
+    clientUrl: local.clientUrl,
     differences: local.differences.map(({ text }) => text),
     definitionError: local.nextStartError,
     refusedSettings: refusedSettings(next, advice),
@@ -74,6 +73,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
     toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
     advice: nodeAdvice(local, next, advice),
     openFiles: () => running && attempt(() => openFilesOf(running.source)),
+    throttling: () => (running && attempt(() => throttlingOf(running.source, root))) ?? [],
     proxyVariable: (url) => running && proxyVariable(running.env, url),
     readFile,
     deniedReader: (path) => deniedReader(local, path),
@@ -114,12 +114,8 @@ function openFilesOf(folder: string): ReturnType<LocalNode['openFiles']> {
   return limit === undefined ? undefined : { open: readdirSync(join(folder, 'fd')).length, limit: Number(limit) };
 }
 
-/** With `--local-root`, this process may be in a container with a network of its own. */
-function sharesNetwork({ isIsolated, root, running }: LocalMember): boolean {
-  if (running !== undefined || root === '') return !isIsolated;
-  const ofNode = linkTarget(join(below(root, '/proc'), '1/ns/net'));
-  return ofNode === undefined || ofNode === linkTarget('/proc/self/ns/net');
-}
+const sharesNetwork = ({ isIsolated, root, running }: LocalMember): boolean =>
+  !isIsolated && (running !== undefined || isInNodeNetwork(root));
 
 /**
  * @param hasApiServer if true, the API server's certificate is left out here, because it is taken from the API server's

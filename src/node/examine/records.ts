@@ -2,21 +2,20 @@
 import { readFileSync } from 'node:fs';
 import { attempt, systemCommand } from '../../base/index.ts';
 import { logPlaceOf, recordOf } from '../../distributions/index.ts';
-import type { MemberRecords, SupervisedRun, Supervisor } from '../facts/index.ts';
+import type { MemberRecords, Supervisor } from '../facts/index.ts';
 import { valueOf } from '../definition/definition.ts';
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, exists } from '../files/node-root.ts';
 import { FoundLogs, readEnd } from '../logs/found-logs.ts';
-import { Journal } from '../logs/journal.ts';
+import { entriesIn, Journal } from '../logs/journal.ts';
+import { readMemoryKills, withKills } from '../logs/memory-kills.ts';
 import { type SystemTools, systemTools } from '../logs/system-tools.ts';
 import { supervisorOf } from '../supervisors/index.ts';
-import type { Reading } from '../supervisors/supervisor.ts';
+import type { Reading, Recorded } from '../supervisors/supervisor.ts';
 
 const STANDARD_OUTPUTS = new Set(['default', 'stderr', 'stdout', '/dev/stderr', '/dev/stdout', 'systemd/journal']);
-/** The kernel reports a kill for lack of memory at about the time at which the supervisor sees the exit. */
-const KILL_REPORT_MS = 5000;
 
 interface Search extends Reading {
   readonly local: LocalMember;
@@ -45,7 +44,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     logCommand: isSupervisorUsed
       ? supervised.logCommand
       : (fileCommand ?? logPlaceOf(local.distribution, 'command')?.command),
-    supervisor: supervised && (await withMemoryKills(supervised.supervisor, search)),
+    supervisor: supervised && (await withMemoryKills(supervised, search)),
   };
 }
 
@@ -83,15 +82,10 @@ async function readFiles({ local, logs }: Search, output: string | undefined): P
   }
 }
 
-const isUnexplained = ({ end }: SupervisedRun): boolean => end?.kind === 'killed' && !end.isRequested;
-
-/** With cgroup v1, systemd does not learn why the kernel has killed a process. The kernel's own log tells. */
-async function withMemoryKills(supervisor: Supervisor, { local, journal }: Search): Promise<Supervisor> {
-  if (!supervisor.runs.some(isUnexplained) || recordOf(local.distribution).service?.embedsEtcd) return supervisor;
-  const killsMs = await journal.memoryKills('etcd');
-  const runs = supervisor.runs.map((run): SupervisedRun => {
-    const isReported = killsMs.some((killMs) => Math.abs(killMs - (run.endMs ?? 0)) < KILL_REPORT_MS);
-    return isUnexplained(run) && isReported ? { ...run, end: { kind: 'out-of-memory' } } : run;
-  });
-  return { ...supervisor, runs };
+async function withMemoryKills({ supervisor, ownsCgroup, journalLines }: Recorded, { journal }: Search) {
+  if (supervisor === undefined) return undefined;
+  const kills = await readMemoryKills(journal, supervisor.runs);
+  if (kills.length === 0) return supervisor;
+  const lines = journalLines === undefined ? [] : entriesIn(journalLines);
+  return { ...supervisor, runs: withKills(supervisor.runs, kills, { lines, ownsCgroup }) };
 }

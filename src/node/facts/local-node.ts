@@ -176,6 +176,15 @@ export type SettingMistake =
       readonly owner: string | undefined;
     };
 
+/** A limit of a cgroup that holds etcd's process back for much of the time. */
+export type Throttling = {
+  readonly cgroup: string;
+  /** A number of CPUs, or of bytes. */
+  readonly limit: number;
+  /** The share of the periods in which the quota ran out, or of the last minute that was spent waiting for memory. */
+  readonly percent: number;
+} & ({ readonly kind: 'cpu' } | { readonly kind: 'memory' });
+
 export interface LocalNode {
   /**
    * The settings for the member's next start. They come from its manifest, unit or configuration file, or else from its
@@ -201,9 +210,11 @@ export interface LocalNode {
   mistakes(): readonly SettingMistake[];
   /**
    * The data directory in the member's container, if it is outside every volume. Unless `isInUse`, that holds only for
-   * the next start.
+   * the next start. `container` is the name of a Docker container.
    */
-  readonly unmountedData?: { readonly path: string; readonly isInUse: boolean } | undefined;
+  readonly unmountedData?:
+    | { readonly path: string; readonly isInUse: boolean; readonly container?: string | undefined }
+    | undefined;
   /** The path of the running program, if another file has taken its place since the start. */
   readonly replacedProgram?: string | undefined;
   /** Further manifests of the member that the kubelet reads too. */
@@ -218,6 +229,7 @@ export interface LocalNode {
   readonly advice: NodeAdvice;
   /** The open file descriptors of the process, and their limit. Undefined if they cannot be seen. */
   openFiles(): { readonly open: number; readonly limit: number } | undefined;
+  throttling?(): readonly Throttling[];
   /** Returns the name of the variable that makes the member's process reach a peer URL through a proxy. */
   proxyVariable(url: string): string | undefined;
   /** @throws FileError */

@@ -31,7 +31,7 @@ export interface UnreadPlace {
   readonly isDenied?: boolean;
 }
 
-export type Supervisor = Systemd | Kubelet;
+export type Supervisor = Systemd | Kubelet | Docker;
 
 interface Supervision {
   /** The latest runs, the oldest first. The list may lack runs that the log has. */
@@ -70,6 +70,17 @@ export interface Kubelet extends Supervision {
   readonly stopReason: StopReason | undefined;
   /** Set if the kubelet uses systemd's cgroup driver and containerd does not. */
   readonly differingDrivers: { readonly cgroupVersion: 1 | 2 } | undefined;
+}
+
+export interface Docker extends Supervision, Pick<Kubelet, 'countedSinceMs' | 'isBackingOff'> {
+  readonly kind: 'docker';
+  readonly container: string;
+  /** When somebody last started the container. Undefined if the log does not reach back so far. */
+  readonly changedMs: number | undefined;
+  /** The number of Docker's own restarts since then. */
+  readonly restartCount: number;
+  /** `--memory-swap` divided by `--memory`. Undefined if swap is not limited. */
+  readonly swapRatio: number | undefined;
 }
 
 export interface StopReason {

@@ -98,6 +98,9 @@ export class NamedFiles {
       // Check only the files that etcd reads. Other files, such as a copy made by root, do not matter.
       const names = namesIn(folder).filter((name) => /^db$|\.(wal|snap|snap\.db)$/.test(name));
       for (const name of names) this.check(join(folder, name));
+      // The other code follows a link in a container's volume to the node's file, and not to the container's file.
+      const isOnNode = folder.startsWith(`${this.#root}/`) && !folder.startsWith(`${this.#root}/proc/`);
+      for (const name of isOnNode ? names : []) resolveLinks(this.#root, join(folder, name).slice(this.#root.length));
     }
   }
 

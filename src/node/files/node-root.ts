@@ -33,26 +33,50 @@ export function below(root: string, path: string): string {
  * read
  */
 export function resolveLinks(root: string, path: string): string {
-  const parts = path.split('/');
   const linkOwners: Controller[] = [];
+  const resolved = followLinks(
+    path,
+    (inner) => {
+      const source = join(root, inner);
+      const target = linkTarget(source);
+      const uid = target !== undefined && isRoot() ? ifPresent(source, () => lstatSync(source).uid) : undefined;
+      if (uid) linkOwners.push({ user: userWithId(root, uid), source });
+      return target;
+    },
+    join(root, path),
+  );
+  for (const owner of linkOwners) checkAs(owner, root, resolved);
+  return resolved;
+}
+
+/**
+ * Resolves the symbolic links in a path, one part after the other.
+ * @param targetOf returns the target of the link at a path, or undefined if that path is no link
+ * @param shown the path for the error message
+ */
+export function followLinks(
+  path: string,
+  targetOf: (path: string) => string | undefined,
+  shown: string = path,
+): string {
+  const parts = path.split('/');
   let resolved = '/';
   let links = 0;
   for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
     const next = posix.join(resolved, part);
-    const source = join(root, next);
-    const target = next === '/' ? undefined : linkTarget(source);
+    const target = next === '/' ? undefined : targetOf(next);
     if (target === undefined) resolved = next;
-    else if (++links > MAX_LINKS) throw new FileError('open', join(root, path), 'ELOOP', 'too many symbolic links');
+    else if (++links > MAX_LINKS) throw new FileError('open', shown, 'ELOOP', 'too many symbolic links');
     else {
-      const uid = isRoot() ? ifPresent(source, () => lstatSync(source).uid) : undefined;
-      if (uid) linkOwners.push({ user: userWithId(root, uid), source });
       parts.unshift(...target.split('/'));
       if (target.startsWith('/')) resolved = '/';
     }
   }
-  for (const owner of linkOwners) checkAs(owner, root, resolved);
   return resolved;
 }
+
+export const isWithin = (path: string, folder: string): boolean =>
+  `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
 
 export function linkTarget(path: string): string | undefined {
   try {

@@ -39,7 +39,10 @@ export function openAs(controller: Controller, base: string, path: string, acces
   const flags = access | constants.O_NONBLOCK | constants.O_NOFOLLOW;
   let folder: number | undefined;
   try {
-    folder = base === '' ? undefined : openSync(base, 'r');
+    folder = base === '' ? undefined : openSync(base, constants.O_RDONLY | constants.O_NONBLOCK);
+    // A container can mount a single file, which is then the base itself.
+    if (folder !== undefined && path === '/')
+      return asUser(controller.user, () => openSync(`/proc/self/fd/${folder}`, access | constants.O_NONBLOCK));
     const reached = folder === undefined ? path : `/proc/self/fd/${folder}${path}`;
     return asUser(controller.user, () => openSync(reached, flags));
   } catch (cause) {

@@ -14,6 +14,8 @@ export interface NodeUser extends UserIds {
 /** The ID of the user `nobody` and of its group. They have only the rights that everybody has. */
 const NOBODY = 65534;
 
+export const NOBODY_USER: NodeUser = { name: 'nobody', uid: NOBODY, gid: NOBODY, groups: [] };
+
 function rowsOf(root: string, file: string): string[][] {
   try {
     return readFileSync(join(root, file), 'utf8')
@@ -45,7 +47,7 @@ export function writersOf(root: string, { uid, gid, mode }: Stats): NodeUser[] {
     const primary = rowsOf(root, '/etc/passwd').flatMap(([name = '', , , own]) => (own === String(gid) ? name : []));
     writers.push(...[...members.split(','), ...primary].flatMap((name) => (name && userNamed(root, name)) || []));
   }
-  if ((mode & 0o002) !== 0) writers.push({ name: 'nobody', uid: NOBODY, gid: NOBODY, groups: [] });
+  if ((mode & 0o002) !== 0) writers.push(NOBODY_USER);
   return writers.filter((user) => user.uid !== 0);
 }
 

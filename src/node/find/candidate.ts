@@ -3,6 +3,7 @@ import type { MemberDefinition } from '../definition/definition.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import { exists } from '../files/node-root.ts';
 import type { NodeConnection } from '../member/connection.ts';
+import type { DockerContainer } from '../supervisors/docker/containers.ts';
 
 /**
  * Something on the node that may be the member for `--local`: an etcd process, a manifest, unit or settings file, or
@@ -37,6 +38,12 @@ export interface Candidate {
   readonly pid?: string | undefined;
   /** The real name of its systemd unit. */
   readonly unit?: string | undefined;
+  /** The ID of the Docker container that it runs in. */
+  readonly containerId?: string | undefined;
+  /** Docker's record of that container, if it can be read. */
+  readonly container?: DockerContainer | undefined;
+  /** The distribution that its process has without regard to Docker. `--local-member` accepts this name too. */
+  readonly alias?: string | undefined;
   /** Whether the process runs in another network namespace, where its loopback address cannot be reached from here. */
   readonly isIsolated?: boolean | undefined;
   /** Further manifests in the kubelet's folder that run the same member, such as `etcd.yaml.bak`. */

@@ -5,6 +5,7 @@ import { type Distribution, distributions, recordOf } from '../../distributions/
 import { isDenied } from '../files/node-root.ts';
 import { usualConnection } from '../member/usual-files.ts';
 import { type Candidate, hasData, nameOf } from './candidate.ts';
+import { isLeftover, withUnitsOfContainers } from './containers.ts';
 import { withProcesses } from './pairing.ts';
 import { processes } from './processes.ts';
 import { supervisors } from '../supervisors/index.ts';
@@ -12,7 +13,7 @@ import { supervisors } from '../supervisors/index.ts';
 export interface Search {
   /** The directory that stands for `/`; empty for this machine's. */
   readonly root: string;
-  /** A candidate's name, source or process ID, or the member's etcd name. Empty selects the node's only member. */
+  /** A candidate's name, source, process ID or container, or the member's etcd name. Empty selects the node's only member. */
   readonly member: string;
   /** Whether running processes are left out. */
   readonly readsFilesOnly?: boolean;
@@ -27,7 +28,7 @@ export interface Search {
 
 /** Returns all members of the node, each once. */
 export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Search): Candidate[] {
-  const defined = supervisors.flatMap((supervisor) => supervisor.find(root));
+  const defined = withUnitsOfContainers(supervisors.flatMap((supervisor) => supervisor.find(root)));
   const found = withProcesses(defined, readsFilesOnly ? [] : processes(root), root);
   const isFound = (name: string): boolean => found.some((each) => !each.isIsolated && nameOf(each) === name);
   const usual = distributions.flatMap((distribution): Candidate[] => {
@@ -52,10 +53,14 @@ const narrowed = (list: Candidate[], keeps: (each: Candidate) => boolean) =>
  */
 function isDisplaced(candidate: Candidate, rivals: readonly Candidate[]): boolean {
   const { running, nextStart, purpose, isFallback } = candidate;
-  if (running !== undefined || nextStart === undefined) return false;
+  if (running !== undefined) return false;
+  if (candidate.container !== undefined) return isLeftover(candidate, rivals);
+  if (nextStart === undefined) return false;
   if (!isFallback && hasData(nextStart) !== false) return false;
   return rivals.some((rival) => {
     if (rival.purpose !== purpose || rival.isLookalike) return false;
+    if (rival.container !== undefined && rival.isFallback)
+      return isFallback || (rival.running !== undefined && !rival.isIsolated);
     // An etcd in an application's pod, which has its own network, must not win over the node's own stopped member, even
     // if that member's data was wiped.
     if (rival.running !== undefined) return isFallback || !rival.isIsolated || rival.nextStart !== undefined;
@@ -64,12 +69,17 @@ function isDisplaced(candidate: Candidate, rivals: readonly Candidate[]): boolea
 }
 
 /**
- * Finds candidates by `--local-member`. Candidate names and process IDs take precedence over etcd member names, so a
+ * Finds candidates by `--local-member`. Candidate names, process IDs and containers take precedence over etcd member names, so a
  * member called `kubeadm` or `123` is not chosen by mistake.
  */
 function named(all: readonly Candidate[], member: string): Candidate[] {
   const found = all.filter((each) => [nameOf(each), each.pid, each.source, each.running?.source].includes(member));
   if (found.length > 0) return found;
+  const containers = all.filter(
+    ({ container, containerId, alias }) =>
+      [container?.name, alias].includes(member) || (member.length >= 12 && containerId?.startsWith(member)),
+  );
+  if (containers.length > 0) return containers;
   const byEtcdName = all.filter(({ running, nextStart }) =>
     [running, nextStart].some((view) => view !== undefined && valueOf(view, 'name') === member),
   );
@@ -97,12 +107,12 @@ export function choose(all: readonly Candidate[], { member, root, prefers = [] }
   const listed = main.length > 1 ? preferred : all;
   const isUnique = (one: Candidate): boolean => listed.every((each) => each === one || nameOf(each) !== nameOf(one));
   const details = listed.map((each) => {
-    const name = isUnique(each) ? nameOf(each) : (each.pid ?? each.source);
+    const name = each.container?.name ?? (isUnique(each) ? nameOf(each) : (each.pid ?? each.source));
     return printable(`--local-member=${shellWord(name)}: ${each.source}`);
   });
   const message =
     main.length > 1
-      ? `which cluster is meant? found ${main.map(nameOf).join(', ')}`
+      ? `which cluster is meant? found ${main.map((each) => each.container?.name ?? nameOf(each)).join(', ')}`
       : member === ''
         ? 'this node has no member of the main cluster'
         : whyNot(member, root);

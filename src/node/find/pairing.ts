@@ -23,6 +23,9 @@ const inOurNetwork =
   (file, process) =>
     !process.isIsolated && evidence(file, process);
 
+const hasSameContainer: Evidence = (file, process) =>
+  file.containerId !== undefined && file.containerId === process.containerId;
+
 const hasSameUnit: Evidence = (file, process) => file.unit !== undefined && file.unit === process.unit;
 
 /**
@@ -30,6 +33,7 @@ const hasSameUnit: Evidence = (file, process) => file.unit !== undefined && file
  * because any setting in the file may have been edited since the process started.
  */
 const evidences: readonly Evidence[] = [
+  hasSameContainer,
   hasSameUnit,
   inBoth(({ dataDir }) => dataDir, isSameFile),
   inBoth(({ configFile }) => configFile, isSameFile),
@@ -43,6 +47,8 @@ const evidences: readonly Evidence[] = [
  * member's arguments, and such a process must not be taken for the member.
  */
 function mayBeStartedBy(file: Candidate, process: Candidate): boolean {
+  // The containers of one Compose file have much the same settings, so only the cgroup tells them apart.
+  if (file.containerId !== undefined) return hasSameContainer(file, process) && process.running !== undefined;
   const uid = process.running?.user?.uid;
   if (uid === undefined) return false;
   const { user, dataDir } = file.nextStart ?? {};
@@ -87,6 +93,9 @@ function joined({ error, ...file }: Candidate, process: Candidate, root: string)
     nextStartError: error,
     pid: process.pid,
     isIsolated: process.isIsolated,
-    isFallback: false,
+    containerId: process.containerId,
+    container: file.container ?? process.container,
+    alias: process.alias,
+    isFallback: file.container !== undefined && process.isFallback === true,
   };
 }

@@ -1,17 +1,17 @@
-import { readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { recordOf } from '../../distributions/index.ts';
 import { splitAssignment } from '../../shell/index.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, valueOf, type Variables } from '../definition/definition.ts';
 import { distributionOf } from '../definition/distributions.ts';
 import { NamedFiles } from '../files/named-files.ts';
-import { below, exists, inodeOf, linkTarget, namesIn, readBytes } from '../files/node-root.ts';
+import { below, exists, inodeOf, linkTarget } from '../files/node-root.ts';
+import { cgroupsOf, commandOf, pathsOnNode, processFolders, startTicksOf, textIn, wordsIn } from '../files/proc.ts';
+import { containerIdOf, containerWithId } from '../supervisors/docker/containers.ts';
+import { distributionInDocker } from '../supervisors/docker/find.ts';
 import { type NodeUser, userWithId } from '../files/users.ts';
 import { attempt, type Candidate, purposeIn } from './candidate.ts';
-
-export const processFolders = (proc: string): string[] =>
-  namesIn(proc).flatMap((pid) => (/^\d+$/.test(pid) ? join(proc, pid) : []));
 
 /**
  * Finds the running members, oldest first. k0s, kops and Bitnami's image keep no settings file, so only the process
@@ -20,13 +20,17 @@ export const processFolders = (proc: string): string[] =>
 export function processes(root: string): Candidate[] {
   const proc = below(root, '/proc');
   const ownNetwork = linkTarget(join(proc, 'self/ns/net'));
+  const ownContainerId = containerIdOf(join(proc, 'self'));
   const found = processFolders(proc).flatMap((source) => {
     const [program = '', ...args] = commandOf(source);
     if (!isEtcdProgram(program) || !startsMember(args)) return [];
     const network = linkTarget(join(source, 'ns/net'));
     const isIsolated = network !== undefined && ownNetwork !== undefined && network !== ownNetwork;
+    // Inside etcd's container, neither Docker's files nor its commands are at hand.
+    const containerId = [containerIdOf(source)].find((id) => id !== ownContainerId);
     return attempt('process', source, () => [ofProcess(source, root)]).map((each) => ({
       ...each,
+      ...(containerId && inContainer(each, containerId, root)),
       pid: basename(source),
       unit: unitOf(source),
       isIsolated,
@@ -50,47 +54,12 @@ export function seenThrough({ source }: Candidate, nextStart: MemberDefinition, 
   }
 }
 
-/** Returns the words of a process's command line; none if it has ended. */
-export function commandOf(folder: string): string[] {
-  try {
-    return wordsIn(join(folder, 'cmdline'));
-  } catch {
-    return []; // The process has exited.
-  }
-}
-
-const wordsIn = (file: string): string[] => readBytes(file).toString().replace(/\0$/, '').split('\0');
-
-function textIn(folder: string, name: string): string {
-  try {
-    return readFileSync(join(folder, name), 'utf8');
-  } catch {
-    return '';
-  }
-}
-
 /**
  * Reads a process's systemd unit from its cgroup. Only systemd creates cgroups directly in system.slice. Seen from a
  * container, the cgroup path starts with `/..`.
  */
 const unitOf = (folder: string): string | undefined =>
-  /^\d+:[^:]*:(?:\/\.\.)*\/system\.slice\/([^/\n]+\.service)$/m.exec(textIn(folder, 'cgroup'))?.[1];
-
-/**
- * Returns when a process started, in clock ticks since boot: the 22nd field of /proc/PID/stat. Fields are counted from
- * the `)` after the program's name, because the name may contain spaces.
- */
-const startTicksOf = (folder: string): number => Number(textIn(folder, 'stat').split(') ').at(-1)?.split(' ')[19] ?? 0);
-
-/** /proc gives a process's start time in ticks since boot, with 100 ticks per second. */
-const TICK_MS = 10;
-
-/** @param folder `/proc/PID` */
-export function startTimeMs(folder: string): number | undefined {
-  const bootSeconds = /^btime (\d+)$/m.exec(textIn(dirname(folder), 'stat'))?.[1];
-  const ticks = startTicksOf(folder);
-  return bootSeconds === undefined || ticks === 0 ? undefined : Number(bootSeconds) * 1000 + ticks * TICK_MS;
-}
+  /^\d+:[^:]*:(?:\/\.\.)*\/system\.slice\/([^/\n]+\.service)$/m.exec(cgroupsOf(folder))?.[1];
 
 /**
  * Returns the user who started a process. It uses the real IDs instead of the effective IDs, because an unprivileged
@@ -106,6 +75,12 @@ function userOf(folder: string, root: string): NodeUser {
     gid: numbers('Gid')?.[0] ?? owner.gid,
     groups: numbers('Groups') ?? [],
   };
+}
+
+function inContainer({ running, distribution }: Candidate, containerId: string, root: string): Partial<Candidate> {
+  const container = containerWithId(root, containerId);
+  const found = running && distributionInDocker(running);
+  return { containerId, container, distribution: found ?? 'docker', alias: distribution };
 }
 
 function ofProcess(source: string, root: string): Candidate {
@@ -130,7 +105,9 @@ function runningView(source: string, root: string, nextStart: MemberDefinition |
     if (!exists(ownRoot)) return mounted;
     // A path on the node is preferred to a path in /proc, because it stays valid after the process exits.
     const inProcess = below(ownRoot, path);
-    const found = [mounted, onNode].find((each) => inodeOf(each) === inodeOf(inProcess)) ?? inProcess;
+    const isSame = (each: string): boolean => inodeOf(each) === inodeOf(inProcess);
+    const inVolume = () => pathsOnNode(source, inProcess.slice(ownRoot.length)).map((each) => join(root, each));
+    const found = [mounted, onNode].find(isSame) ?? inVolume().find(isSame) ?? inProcess;
     innerPaths.set(found, path);
     return found;
   };

@@ -3,7 +3,7 @@ import { closeSync, fstatSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { FileError, inputLimits, messageOf } from '../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
-import { readLog } from '../../operations/etcd-log/index.ts';
+import { type EtcdLog, readLog } from '../../operations/etcd-log/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import { isDenied } from '../files/node-root.ts';
 
@@ -13,6 +13,7 @@ export const LAST_LINES = 5000;
 export class FoundLogs {
   readonly #found: { readonly place: string; readonly bytes: Buffer }[] = [];
   readonly #unread: UnreadPlace[] = [];
+  #reading: Promise<EtcdLog> | undefined;
 
   get isEmpty(): boolean {
     return this.#found.length === 0;
@@ -24,6 +25,7 @@ export class FoundLogs {
       const bytes = await read();
       if (bytes.length === 0) this.miss(place);
       else this.#found.push({ place, bytes });
+      this.#reading = undefined;
     } catch (error) {
       this.miss(place, error);
     }
@@ -35,7 +37,7 @@ export class FoundLogs {
   }
 
   async read(): Promise<Pick<MemberRecords, 'log' | 'sources' | 'unread'>> {
-    const log = await readLog(this.#found.map(({ bytes }) => Readable.from([bytes])));
+    const log = await (this.#reading ??= readLog(this.#found.map(({ bytes }) => Readable.from([bytes]))));
     const places = this.#found.map(({ place }) => place);
     if (log.etcdLineCount > 0) return { log, sources: places, unread: this.#unread };
     return { log: undefined, sources: [], unread: [...places.map((place) => ({ place })), ...this.#unread] };

@@ -8,9 +8,23 @@ import type { SystemTools } from './system-tools.ts';
 export interface JournalEntry {
   readonly timeMs: number;
   readonly message: string;
+  /** The ID and the name of the process that has written the entry. */
+  readonly pid?: string;
+  readonly program?: string;
 }
 
 const MAX_ENTRIES = 1000;
+
+export const entriesIn = (json: Buffer): JournalEntry[] =>
+  json
+    .toString()
+    .split('\n')
+    .flatMap((line) => {
+      const entry = attempt((): JsonObject => JSON.parse(line));
+      if (!isObject(entry)) return [];
+      const timeMs = Number(textAt(entry, '__REALTIME_TIMESTAMP')) / 1000;
+      return { timeMs, message: textAt(entry, 'MESSAGE'), pid: textAt(entry, '_PID'), program: textAt(entry, '_COMM') };
+    });
 
 export class Journal {
   readonly #root: string;
@@ -38,15 +52,7 @@ export class Journal {
 
   /** Returns no entries if the journal cannot be read. */
   async entries(...matches: readonly string[]): Promise<JournalEntry[]> {
-    const output = await this.json(matches, MAX_ENTRIES).catch(() => '');
-    return output
-      .toString()
-      .split('\n')
-      .flatMap((line) => {
-        const entry = attempt((): JsonObject => JSON.parse(line));
-        if (!isObject(entry)) return [];
-        return { timeMs: Number(textAt(entry, '__REALTIME_TIMESTAMP')) / 1000, message: textAt(entry, 'MESSAGE') };
-      });
+    return entriesIn(await this.json(matches, MAX_ENTRIES).catch(() => Buffer.alloc(0)));
   }
 
   /** Returns no properties if systemd cannot be asked. With `--local-root`, systemctl would ask the wrong systemd. */
@@ -56,12 +62,5 @@ export class Journal {
       () => '',
     );
     return new Map([...output.toString().matchAll(/^(\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value]));
-  }
-
-  /** Returns the times at which the kernel has killed a program of this name for lack of memory. */
-  async memoryKills(program: string): Promise<number[]> {
-    const entries = await this.entries('--dmesg', '--priority=err');
-    const kills = entries.filter(({ message }) => /Killed process \d+ \((.*?)\)/.exec(message)?.[1] === program);
-    return kills.map(({ timeMs }) => timeMs);
   }
 }

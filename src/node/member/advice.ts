@@ -46,7 +46,7 @@ const isPackagedUnit = (file: string): boolean => /\/lib\/systemd\/system\/[^/]+
 /** @param definition the settings for the member's next start, or the settings of its process if those are unknown */
 export function adviceFor(distribution: Distribution | undefined, definition: Definition): DefinitionAdvice {
   const { title, settings } = distribution === undefined ? {} : recordOf(distribution);
-  const generator = settings?.isOnlyManifest && definition.kind === 'unit' ? undefined : settings;
+  const generator = settings?.isOnlyManifest && ['unit', 'container'].includes(definition.kind) ? undefined : settings;
   const undoesEdits = generator?.regenerated === 'at-each-start';
   const originOf = (kind: MemberSetting['kind']) => (kind === 'variable' && generator?.variables) || generator?.flags;
 
@@ -62,6 +62,8 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
   function placed({ text, file }: { text: string; file: string }): string {
     if (definition.kind === 'process' && file === definition.source)
       return `${text} ${generator?.isOnlyManifest ? "in etcd's manifest" : 'where etcd is started'}`;
+    if (definition.kind === 'container' && file === definition.source)
+      return `${text} in the Compose file or the \`docker run\` command of ${file} (then create that container again)`;
     if (isPackagedUnit(file)) return `${text} in a drop-in file (systemctl edit ${basename(file)})`;
     return `${text} in ${file}${/\.service(\.d\/[^/]+)?$/.test(file) ? ' (then run systemctl daemon-reload)' : ''}`;
   }

@@ -1,7 +1,7 @@
 import { printable } from '../../base/index.ts';
 import { type MemberDefinition, type MemberSetting, settingOf } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
-import { startTimeMs } from '../find/processes.ts';
+import { startTimeMs } from '../files/proc.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
 
 /** A setting that will change when the member starts again. */

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { attempt, messageOf, type PrintedFlags } from '../../base/index.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import { type MemberDefinition, settingOf } from '../definition/definition.ts';
-import { type Candidate, nameOf } from '../find/candidate.ts';
+import { type Candidate, hasData, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { withProcesses } from '../find/pairing.ts';
 import { processes } from '../find/processes.ts';
@@ -11,7 +11,7 @@ import { differencesOf } from './differences.ts';
 import { stoppedPods } from '../supervisors/kubelet/find.ts';
 import { isDenied } from '../files/node-root.ts';
 
-export interface InstalledMember {
+export interface InstalledMember extends Pick<Candidate, 'containerId' | 'container'> {
   readonly distribution: Distribution;
   /** The directory that stands for the node's `/`; empty for this machine's. */
   readonly root: string;
@@ -77,9 +77,10 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
 }
 
 const selectorOf = (candidate: Candidate, all: readonly Candidate[]): string =>
-  all.some((other) => other !== candidate && nameOf(other) === nameOf(candidate))
+  candidate.container?.name ??
+  (all.some((other) => other !== candidate && nameOf(other) === nameOf(candidate))
     ? candidate.source
-    : nameOf(candidate);
+    : nameOf(candidate));
 
 const isDefined = ({ nextStart, error }: Candidate): boolean => nextStart !== undefined || error !== undefined;
 
@@ -94,9 +95,17 @@ function withStoppedPods(found: readonly Candidate[], root: string): Candidate[]
   return [...found.filter((each) => !stopped.some((pod) => nameOf(pod) === nameOf(each))), ...stopped];
 }
 
+/** A directory outside a container's volumes has no place on the node, so it keeps the path that the container uses. */
+function withLastingPaths(definition: MemberDefinition): MemberDefinition {
+  if (definition.kind !== 'container') return definition;
+  const lasting = (path: string | undefined): string | undefined =>
+    definition.containerOnlyDirectories.find((inner) => definition.pathOf(inner) === path) ?? path;
+  return { ...definition, dataDir: lasting(definition.dataDir), walDir: lasting(definition.walDir) };
+}
+
 function installed(candidate: Candidate, root: string, connection: PrintedFlags): InstalledMember | undefined {
-  const { distribution, running, unit, manifestCopies = [], isFallback: mayBeUnused = false } = candidate;
-  const definition = candidate.nextStart;
+  const { distribution, running, unit, containerId, container, manifestCopies = [], isFallback = false } = candidate;
+  const definition = candidate.nextStart && withLastingPaths(candidate.nextStart);
   if (definition?.dataDir === undefined) return undefined;
   const isComplete = definition.gaps.length === 0;
   // etcd's default directory is only a guess if some settings could not be read.
@@ -109,9 +118,13 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
     name,
     dataDir: definition.dataDir,
     runsElsewhere:
-      running && differencesOf(running, definition).find(({ flag }) => /^(data|wal)-dir$/.test(flag))?.text,
+      running &&
+      candidate.nextStart &&
+      differencesOf(running, candidate.nextStart).find(({ flag }) => /^(data|wal)-dir$/.test(flag))?.text,
     unit,
-    mayBeUnused,
+    containerId,
+    container,
+    mayBeUnused: isFallback && (container === undefined || (container.state === 'stopped' && !hasData(definition))),
     manifestCopies,
     connection,
   };

@@ -1,4 +1,5 @@
-import { messageOf, printable } from '../../base/index.ts';
+import { attempt, messageOf, printable } from '../../base/index.ts';
+import { addressOf, isLoopback } from '../../base/member-urls.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import { adviceFor } from './advice.ts';
@@ -10,6 +11,8 @@ import { type Candidate, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { isDenied } from '../files/node-root.ts';
+import { dockerLogCommand } from '../supervisors/docker/index.ts';
+import { type Reach, reachOf } from './reach.ts';
 import { advertisedUrls, clientUrl, metricsUrls } from './urls.ts';
 import type { NodeUser } from '../files/users.ts';
 import { usualConnection } from './usual-files.ts';
@@ -25,8 +28,15 @@ export interface LocalMember {
   readonly root: string;
   /** The name of its systemd unit. */
   readonly unit: string | undefined;
+  /** The ID of its Docker container, and Docker's record of that container if it can be read. */
+  readonly containerId: string | undefined;
+  readonly container: Candidate['container'];
   /** Whether it runs in another network namespace than this process. */
   readonly isIsolated: boolean;
+  /** The URL at which this process reaches the member, if there is such a URL. */
+  readonly clientUrl: string | undefined;
+  /** Leads the addresses that only mean something to containers to the right container. */
+  readonly redirects: Reach['redirects'];
   /** The settings in its manifest, unit or configuration file. k0s, kops and Bitnami's image have no such file. */
   readonly nextStart: MemberDefinition | undefined;
   /**
@@ -78,9 +88,10 @@ export function findLocalMember(
   given: Given = {},
   withoutOverridden = (found: NodeConnection): NodeConnection => found,
 ): LocalMember {
+  let chosen: Candidate | undefined;
   try {
     const all = candidatesOf(search);
-    const chosen = choose(all, search);
+    chosen = choose(all, search);
     if (chosen === undefined) throw nothingFound(caller, search);
     const candidate = search.acceptsCertificates && chosen.error ? withUsualFiles(chosen, search.root) : chosen;
     if (candidate.error !== undefined) throw candidate.error;
@@ -91,32 +102,33 @@ export function findLocalMember(
         ? []
         : [...(nextStart ? differencesOf(running, nextStart) : []), ...editedConfig(running, distribution)];
     const nextStartError = candidate.nextStartError === undefined ? undefined : messageOf(candidate.nextStartError);
+    const reach = reachOf(candidate, all, search.root);
     const credentials = credentialsView(candidate);
-    const whole = credentials === undefined ? usual : connectionOf(caller, candidate, credentials, search.root, given);
+    const whole =
+      credentials === undefined
+        ? usual
+        : connectionOf(caller, { ...candidate, ...reach }, credentials, search.root, given);
     const connection = withoutOverridden(whole);
     for (const path of [connection.cacert, connection.cert, connection.key]) {
       if (path) (credentials?.files ?? new NamedFiles(search.root)).read(path);
     }
     const peerCaFile = credentials && fileOf(credentials, 'peer-trusted-ca-file');
     if (peerCaFile !== undefined) credentials?.files.check(peerCaFile);
-    const warnings = [
-      ...(candidate.warnings ?? []),
-      ...(nextStart?.warnings ?? []),
-      ...(nextStartError === undefined ? [] : [`etcd runs, but its definition cannot be read: ${nextStartError}`]),
-      ...differences.map(({ text }) => text),
-      ...manifestCopies.map(
-        (file) => `the kubelet also reads ${file}, and may start etcd from that copy: move it out of the folder`,
-      ),
-    ];
-    const others = all.filter((each) => each.purpose !== undefined && candidate.purpose === undefined);
-    const also = others.map((each) => `; also here: --local-member=${nameOf(each)}`).join('');
+    const others = all.filter((each) => each !== candidate && isAlternative(each, candidate));
+    const flags = others.map((each) => `--local-member=${each.container?.name ?? nameOf(each)}`);
+    const also = flags.length === 0 ? '' : `; also here: ${flags.join(', ')}`;
     return {
       distribution,
       running,
       pid,
       root: search.root,
       unit: candidate.unit,
-      isIsolated: candidate.isIsolated === true,
+      containerId: candidate.containerId,
+      container: candidate.container,
+      isIsolated: reach.isIsolated,
+      clientUrl:
+        definition && attempt(() => clientUrl({ ...reach, definition, certificate: serverCertificate(definition) })),
+      redirects: withoutGiven(reach.redirects, given.endpoints),
       nextStart,
       nextStartError,
       definition,
@@ -128,15 +140,46 @@ export function findLocalMember(
       advertisedUrls: definition === undefined ? [] : advertisedUrls(definition),
       peerCaFile,
       summary: printable(`Local member: ${nameOf(candidate)}, ${originOf(candidate)}${also}`),
-      warnings: warnings.map(printable),
+      warnings: warningsOf(candidate, differences).map(printable),
     };
   } catch (error) {
-    if (error instanceof OperationError) throw error;
-    const hint = isDenied(error)
-      ? 'run as root'
-      : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
-    throw new OperationError('unreadable-member', messageOf(error), { details: [`hint: ${hint}`], cause: error });
+    throw error instanceof OperationError ? error : withHints(error, chosen);
   }
+}
+
+function warningsOf(candidate: Candidate, differences: readonly Difference[]): string[] {
+  const { nextStart, nextStartError, manifestCopies = [] } = candidate;
+  return [
+    ...(candidate.warnings ?? []),
+    ...(nextStart?.warnings ?? []),
+    ...(nextStartError === undefined
+      ? []
+      : [`etcd runs, but its definition cannot be read: ${messageOf(nextStartError)}`]),
+    ...differences.map(({ text }) => text),
+    ...manifestCopies.map(
+      (file) => `the kubelet also reads ${file}, and may start etcd from that copy: move it out of the folder`,
+    ),
+  ];
+}
+
+function withHints(error: unknown, chosen: Candidate | undefined): OperationError {
+  const hint = isDenied(error)
+    ? 'run as root'
+    : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
+  const log = chosen?.containerId && dockerLogCommand(chosen.containerId, chosen.container);
+  const details = [`hint: ${hint}`, ...(log ? [`hint: to see the log of etcd's container: ${log}`] : [])];
+  return new OperationError('unreadable-member', messageOf(error), { details, cause: error });
+}
+
+const isAlternative = ({ purpose, container }: Candidate, chosen: Candidate): boolean =>
+  (purpose !== undefined && chosen.purpose === undefined) || (container !== undefined && container.state !== 'stopped');
+
+/** An address of the node that the user has typed means what it says. */
+function withoutGiven(redirects: Reach['redirects'], endpoints: readonly string[] = []): Reach['redirects'] {
+  const typed = endpoints.flatMap((url) => addressOf(url) ?? []).filter(({ host }) => isLoopback(host));
+  return (
+    redirects && new Map([...redirects].filter(([key]) => !typed.some(({ host, port }) => key === `${host}:${port}`)))
+  );
 }
 
 function withUsualFiles(failed: Candidate, root: string): Candidate {
@@ -181,8 +224,10 @@ function credentialsView({ running, nextStart }: Candidate): MemberDefinition | 
 const nothingFound = ({ userId }: Caller, { root }: Search): OperationError =>
   new OperationError('no-member', `no etcd member was found ${root === '' ? 'on this machine' : `below ${root}`}`, {
     details: [
-      'there is no static pod, service or process of etcd, and no server of k3s or RKE2',
-      ...(userId === undefined || userId === 0 ? [] : ['hint: run as root, if processes of other users are hidden']),
+      'there is no static pod, service, Docker container or process of etcd, and no server of k3s or RKE2',
+      ...(userId === undefined || userId === 0
+        ? []
+        : ["hint: run as root, if processes of other users or Docker's files are hidden"]),
       "hint: in a container, name the folder with the node's files: --local-root=/host",
       'hint: elsewhere, name the cluster with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE',
     ],
@@ -194,12 +239,13 @@ const nothingFound = ({ userId }: Caller, { root }: Search): OperationError =>
  */
 function connectionOf(
   { env }: Caller,
-  { distribution, running, isIsolated = false }: Candidate,
+  member: Candidate & Reach,
   definition: MemberDefinition,
   root: string,
   given: Given,
 ): NodeConnection {
-  const vantage = { definition: running ?? definition, isIsolated, certificate: serverCertificate(definition) };
+  const { distribution, running, nextStart, isIsolated } = member;
+  const vantage = { ...member, definition: running ?? definition, certificate: serverCertificate(definition) };
   const endpoints = given.endpoints ?? [clientUrl(vantage)];
   const metrics = metricsUrls(vantage);
   const hasTls = vantage.certificate !== undefined || fileOf(definition, 'cert-file') !== undefined;
@@ -215,6 +261,8 @@ function connectionOf(
     endpoints,
     ...(cacert !== undefined && { cacert }),
     ...(usesTls && given.cert === undefined && clientPair(definition, distribution, root)),
+    // A start script may remove the password from etcd's process, but the container's settings still have it.
+    ...(!hasUser && nextStart?.kind === 'container' && userOf(nextStart, {})),
     ...(!hasUser && userOf(definition, hidesPassword && !isIsolated && isInImage ? env : {})),
     ...(metrics.length > 0 && { metricsUrls: metrics }),
   };

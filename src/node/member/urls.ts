@@ -3,12 +3,11 @@ import { isIP } from 'node:net';
 import { TextError } from '../../base/index.ts';
 import { isLoopback, isWildcard, urlOf } from '../../base/member-urls.ts';
 import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
+import type { Reach } from './reach.ts';
 
 /** How this process can reach a member. */
-export interface Vantage {
+export interface Vantage extends Reach {
   readonly definition: MemberDefinition;
-  /** Whether the member is in another network namespace, where its loopback address cannot be reached from here. */
-  readonly isIsolated: boolean;
   /** The member's server certificate, if it can be read. */
   readonly certificate: X509Certificate | undefined;
 }
@@ -57,7 +56,8 @@ export function clientUrl(vantage: Vantage): string {
   const isUnknown = setting !== undefined && setting.value === undefined;
   const url = best(tcp, isUnknown || tcp.length > 0 ? advertised : [], vantage);
   if (url !== undefined) return url;
-  if (isIsolated) throw new TextError(`${definition.source} has its own network, and advertises no other address`);
+  if (isIsolated)
+    throw new TextError(`${definition.source} has its own network, and no address in it can be reached from here`);
   throw new TextError(
     setting?.value === undefined
       ? `the client URLs in ${definition.source} are known only when etcd starts`
@@ -86,21 +86,39 @@ export function metricsUrls(vantage: Vantage): string[] {
  * Picks a host for which the server certificate is valid. Loopback is preferred, because it bypasses firewalls and load
  * balancers.
  */
-function best(listened: Address[], advertised: Address[], { isIsolated, certificate }: Vantage): string | undefined {
+function best(listened: Address[], advertised: Address[], vantage: Vantage): string | undefined {
+  const { certificate } = vantage;
+  const reachable = (vantage.isIsolated ? fromOutside : fromInside)(listened, advertised, vantage);
+  const isNamed = ({ scheme, host }: Address): boolean =>
+    scheme === 'http' || (isIP(host) === 0 ? certificate?.checkHost(host) : certificate?.checkIP(host)) !== undefined;
+  const address = (certificate && reachable.find(isNamed)) ?? reachable[0];
+  return address && format(address);
+}
+
+function fromInside(listened: Address[], advertised: Address[]): Address[] {
   const all = listened.flatMap((address) => {
     // With either `0.0.0.0` or `::`, Go listens on both IPv4 and IPv6.
     const hosts = isWildcard(address.host) ? USUAL_LOOPBACK : [address.host];
     const hasAlias = hosts.some((host) => USUAL_LOOPBACK.includes(host));
     return [...hosts, ...(hasAlias ? ['localhost'] : [])].map((host) => ({ ...address, host }));
   });
-  const reachable = [
+  return [
     ...all.filter(({ host }) => USUAL_LOOPBACK.includes(host)),
     ...all.filter(({ host }) => isLoopback(host)),
     ...all,
     ...advertised,
-  ].filter(({ host }) => !isWildcard(host) && !(isIsolated && isLoopback(host)));
-  const isNamed = ({ scheme, host }: Address): boolean =>
-    scheme === 'http' || (isIP(host) === 0 ? certificate?.checkHost(host) : certificate?.checkIP(host)) !== undefined;
-  const address = (certificate && reachable.find(isNamed)) ?? reachable[0];
-  return address && format(address);
+  ].filter(({ host }) => !isWildcard(host));
+}
+
+/** A name that an isolated member advertises comes last, because often only its own network resolves that name. */
+function fromOutside(listened: Address[], advertised: Address[], reach: Reach): Address[] {
+  const isForOthers = ({ host }: Address): boolean => !isWildcard(host) && !isLoopback(host);
+  const named = [...listened, ...advertised].filter((each) => reach.mayLeadThere?.(each) ?? isForOthers(each));
+  const outside = listened.flatMap((address) =>
+    (reach.outside?.(address) ?? []).map((place) => ({ ...address, ...place })),
+  );
+  const usable = named.filter(({ host }) => !isWildcard(host));
+  // Without Docker's records, an address in the member's settings is more certain than the network's own address.
+  const certain = reach.redirects === undefined ? usable.filter(({ host }) => isIP(host) !== 0) : [];
+  return [...certain, ...outside, ...usable];
 }

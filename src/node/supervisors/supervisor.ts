@@ -19,7 +19,7 @@ export interface NodeSupervisor {
   read(member: Supervised, reading: Reading): Promise<Recorded | undefined>;
 }
 
-export interface Supervised extends Pick<Candidate, 'unit' | 'running'> {
+export interface Supervised extends Pick<Candidate, 'unit' | 'running' | 'containerId' | 'container'> {
   readonly distribution: Distribution;
   /** The directory that stands for the node's `/`; empty for this machine's. */
   readonly root: string;
@@ -52,7 +52,12 @@ export interface Reading {
 }
 
 export interface Recorded {
-  readonly supervisor: Supervisor;
+  /** Undefined if the supervisor's records cannot be read. */
+  readonly supervisor: Supervisor | undefined;
   /** A command that prints the end of the log. */
   readonly logCommand: string;
+  /** Whether a cgroup in the kernel's report of a kill is the member's. */
+  readonly ownsCgroup: (cgroup: string) => boolean;
+  /** The member's entries in the journal as JSON, if they show etcd's process IDs. */
+  readonly journalLines?: Buffer | undefined;
 }

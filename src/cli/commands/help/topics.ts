@@ -76,10 +76,13 @@ warned about keys of the v2 API. No snapshot has these keys, so the old data is 
 function origin(tool: string, installation: Installation | undefined): string {
   if (installation?.main?.runsElsewhere !== undefined)
     return `Warning: ${installation.main.runsElsewhere}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
+  const [unmounted] = installation?.main?.definition.containerOnlyDirectories ?? [];
+  if (unmounted !== undefined)
+    return `Warning: no volume covers etcd's directory ${unmounted}, so a restore on this host cannot reach it.\nAfter step 1, give etcd a volume there, and run this help again.`;
   if (installation?.main !== undefined)
     return "The commands below are for this node's member. Run this help on each host to get its commands.";
   const placeholders = "Replace NAME and DATA-DIR with the member's --name and with its data directory on the host.";
   if (installation?.unknown?.needsRoot)
     return `${placeholders}\nOnly root can read the settings of this node's member. To get its commands, run:${block([systemCommand(tool, 'help', 'recovery')])}`;
-  return `${placeholders}\nOn a host with etcd's unit or manifest, this help fills them in, and shows how to stop and start etcd.`;
+  return `${placeholders}\nOn a host with etcd's unit, manifest or container, this help fills them in, and shows how to stop and start etcd.`;
 }

@@ -84,6 +84,7 @@ async function destinationConfig(io: Io, endpoint: string, flags: DestinationFla
     user: await readCredentials(io, login, 'Destination Password: '),
     jwt: undefined,
     tunnel: undefined,
+    redirects: undefined,
   };
 }
 

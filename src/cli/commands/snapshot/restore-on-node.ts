@@ -95,11 +95,11 @@ export class RestoreOnNode {
 }
 
 /** Without old files to take the owner from, a restore by root leaves files that etcd's user cannot open. */
-function ownerCommands({ definition: { user } }: InstalledMember, { dataDir, walDir }: Target): string[] {
+function ownerCommands({ definition: { user, kind } }: InstalledMember, { dataDir, walDir }: Target): string[] {
   if (user === undefined) return [];
   const paths = dataDirPaths(resolve(dataDir), walDir === '' ? undefined : resolve(walDir));
   // The command must never give etcd's user a shared folder such as /var/lib.
-  const parents = [dirname(paths.dataDir)].filter((parent) => /etcd[^/]*$/.test(parent));
+  const parents = [dirname(paths.dataDir)].filter((parent) => kind !== 'container' && /etcd[^/]*$/.test(parent));
   const problem = ifReadable(() => accessProblem(nodeFiles, paths, user, parents));
   return problem === undefined ? [] : [problem.command];
 }

@@ -69,6 +69,8 @@ export function placementOf({ members, main }: Installation, target: Target, com
 
 function changeOf({ distribution, definition }: InstalledMember, target: Target, isDataDir: boolean): string {
   const [flag, path] = isDataDir ? ['data-dir', target.dataDir] : ['wal-dir', logOf(target)];
+  if (definition.kind === 'container')
+    return `create ${definition.source} again, with ${resolve(path)} mounted at its --${flag}`;
   if (definition.kind !== 'pod') return adviceFor(distribution, definition).setFlag(flag, resolve(path));
   return `in ${definition.source}, give --${flag} a volume whose hostPath is ${resolve(path)}`;
 }
@@ -92,6 +94,11 @@ function logMismatch({ dataDir, definition }: InstalledMember, target: Target): 
 function volumeMismatch({ definition }: InstalledMember): Mismatch | undefined {
   const [directory] = definition.containerOnlyDirectories;
   if (directory === undefined) return undefined;
+  if (definition.kind === 'container') {
+    const change = `create ${definition.source} again, with a volume at ${directory}, and restore into that volume`;
+    const message = `this node's etcd would not read the restored data: ${definition.source} has no volume for ${directory}`;
+    return { message, hint: change, change };
+  }
   const change = `in ${definition.source}, mount a hostPath volume at ${directory}`;
   const message = `this node's etcd would not read the restored data: its pod has no hostPath volume for ${directory}`;
   return { message, hint: change, change };

@@ -83,7 +83,7 @@ export function withLocal(settings: Settings, { local, hasOwnEndpoints }: Applie
   const { connection, peerCaFile, definition } = local;
   const compactionRetention = definition && valueOf(definition, 'auto-compaction-retention');
   const localMember = { metricsUrls: connection.metricsUrls ?? [], peerCaFile, compactionRetention };
-  const client = { ...settings.client, localMember };
+  const client = { ...settings.client, localMember, redirects: local.redirects };
   if (hasOwnEndpoints) return { ...settings, client, local };
   const { dataDir, walDir } = definition ?? {};
   const inspect = dataDir === undefined ? '' : `; if it does not start: ${etcdutl`inspect ${dataDir} ${{ walDir }}`}`;

@@ -14,6 +14,11 @@ export const kubelet: NodeSupervisor = {
     const unit = recordOf(distribution).serviceLog?.find((place) => place.kind === 'journal')?.unit ?? 'kubelet';
     const usual = { namespace: 'kube-system', container: 'etcd', ...logPlaceOf(distribution, 'pod'), unit };
     const pod = staticPodOf(member, usual);
-    return { supervisor: await readStaticPod(member, pod, reading), logCommand: podLogCommand(root, pod) };
+    return {
+      supervisor: await readStaticPod(member, pod, reading),
+      logCommand: podLogCommand(root, pod),
+      // The UID of a static pod is a hash. The UIDs of other pods have dashes.
+      ownsCgroup: (cgroup) => /pod[\da-f]{32}/.test(cgroup),
+    };
   },
 };

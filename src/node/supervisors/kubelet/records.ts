@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../base/index.ts';
-import { processFolders } from '../../find/processes.ts';
+import { processFolders } from '../../files/proc.ts';
 import type { Kubelet, SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../operations/etcd-log/index.ts';
 import { valueOf } from '../../definition/definition.ts';

@@ -37,10 +37,16 @@ export const systemd: NodeSupervisor = {
     const match = logsOnlyToFiles ? `_SYSTEMD_UNIT=${unit}` : `--unit=${unit}`;
     // A distribution's service rewrites etcd's settings at each start, so their time does not show an edit.
     const edited = recordOf(member.distribution).service === undefined ? settingsFiles(member.nextStart) : [];
+    const lines = journal.json([match]);
     const [supervisor] = await Promise.all([
       readUnit(journal, unit, edited, bootMs),
-      logs.add(`the journal of ${unit}`, () => journal.json([match])),
+      logs.add(`the journal of ${unit}`, () => lines),
     ]);
-    return { supervisor, logCommand: systemCommand('journalctl', '--no-pager', '--lines=200', `--unit=${unit}`) };
+    return {
+      supervisor,
+      logCommand: systemCommand('journalctl', '--no-pager', '--lines=200', `--unit=${unit}`),
+      ownsCgroup: (cgroup) => cgroup.split('/').includes(unit),
+      journalLines: await lines.catch(() => undefined),
+    };
   },
 };

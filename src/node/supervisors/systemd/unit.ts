@@ -81,6 +81,7 @@ export function unitLaunch(
     files: ofUnit.withDefinitionFiles(...environmentFiles),
     ...(call ?? { args: [], env }),
     gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
+    starter: call ? undefined : words,
     warnings,
     argFiles,
     cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',

@@ -16,7 +16,7 @@ export function endText(end: End): string {
     case 'silent':
       return 'was probably killed, because its log ends without an error or a shutdown';
     case 'out-of-memory':
-      return 'was killed for lack of memory';
+      return `was killed for lack of memory${shortageText(end.shortage)}`;
     case 'reboot':
       return 'ended without a shutdown when its node went down';
     case 'start-timeout':
@@ -33,6 +33,20 @@ export function endText(end: End): string {
   return 'has left no record of its end';
 }
 
+type Shortage = (End & { readonly kind: 'out-of-memory' })['shortage'];
+
+function shortageText(shortage: Shortage): string {
+  if (typeof shortage === 'object') return ` in the cgroup ${shortage.cgroup}`;
+  return shortage === undefined ? '' : shortage === 'node' ? ' on its whole node' : ' at its own limit';
+}
+
+function shortageFix(shortage: Shortage): string {
+  if (typeof shortage === 'object')
+    return `raise the memory limit of ${shortage.cgroup}, which etcd shares with the other programs in that cgroup, or move etcd out of it`;
+  if (shortage !== 'node') return FREE_MEMORY;
+  return `give the node more memory, or limit the programs that used it up: \`${systemCommand('journalctl', '_TRANSPORT=kernel', '--lines=300')}\` lists them before the kill. If etcd is the largest, stop the clients that read very many keys at once. A higher limit for etcd does not help`;
+}
+
 const FREE_MEMORY =
   "give the node or etcd's container more memory, or stop the clients that read very many keys at once";
 
@@ -40,7 +54,7 @@ export const runSystemctl = (...words: readonly string[]): string => `run \`${sy
 
 /** Returns the steps against the reason for a run's end. Undefined if etcd's own error is the reason. */
 export function endFix(history: History, end: End): string | undefined {
-  if (end.kind === 'out-of-memory') return FREE_MEMORY;
+  if (end.kind === 'out-of-memory') return shortageFix(end.shortage);
   if (end.kind === 'killed' && end.isRequested) return 'stop the script or the person that runs `systemctl kill`';
   if (end.kind === 'killed' || end.kind === 'silent')
     return `find out what kills etcd, and stop it. If \`${systemCommand('journalctl', '--dmesg', '--priority=err')}\` on its node shows kills for lack of memory, ${FREE_MEMORY}. Otherwise look for a watchdog, a security agent or a script`;
@@ -52,6 +66,8 @@ export function endFix(history: History, end: End): string | undefined {
 function signalFix({ supervisor, ended }: History): string {
   if (supervisor?.kind === 'systemd')
     return `find the script or program that sends the signal, and stop it: see what ran at these times in \`${systemCommand('journalctl', '--since=-1h')}\`, and who depends on ${shellWord(supervisor.unit)}`;
+  if (supervisor?.kind === 'docker')
+    return `find the script or program that sends the signal, and stop it. Docker has restarted the container by itself, so the signal did not come from \`docker stop\``;
   const probes =
     ended.at(-1)?.logged?.wasReady === false
       ? 'etcd never had a quorum in its last run, so a probe has probably failed: start the other members at the same time'
@@ -61,12 +77,15 @@ function signalFix({ supervisor, ended }: History): string {
   return `${probes}. The pod's events and the kubelet's log tell why the kubelet has ended etcd`;
 }
 
-/** Adds the step that starts etcd, unless etcd runs or the kubelet starts it by itself. */
+/** Adds the step that starts etcd, unless etcd runs or its supervisor starts it by itself. */
 export function thenStart(
   { current, situation, supervisor }: History,
   ...steps: readonly (string | undefined)[]
 ): string {
-  const needsStart = current === undefined && supervisor?.kind !== 'kubelet';
+  const needsStart =
+    current === undefined &&
+    supervisor?.kind !== 'kubelet' &&
+    !(supervisor?.kind === 'docker' && supervisor.isBackingOff);
   // systemd refuses to start a unit that has just failed several times.
   const reset = supervisor?.kind === 'systemd' ? runSystemctl('reset-failed', supervisor.unit) : undefined;
   return inTurn(...steps, ...(needsStart ? [reset, situation?.node.advice.start ?? 'start etcd'] : []));

@@ -10,6 +10,7 @@ import { listSome } from '../lists.ts';
 import { atTime } from '../times.ts';
 import { thenStart } from './endings.ts';
 import { wordings } from './log-wording/index.ts';
+import { ALONE_FIX } from './reach.ts';
 
 const LARGE_RESPONSE_BYTES = 5_000_000;
 
@@ -27,11 +28,13 @@ export const fromLog = (code: FindingCode): Detector =>
 function describe(problem: LoggedProblem): Detection {
   const { member, event, reason, parties, isEnding, level, isGoneNow, symptom } = problem;
   const { rule, details, line, count } = event;
-  const { says, fix, examines, coveredBy } = wordings[rule]({
+  const { says, examines, coveredBy, ...wording } = wordings[rule]({
     setting: details.setting ?? 'a setting',
     who: listSome(parties) || (rule.startsWith('caller') ? 'a caller' : 'a peer'),
     inspect: inspectCommand(member),
   });
+  const members = member.situation?.own?.cluster.members ?? member.situation?.storedList?.members;
+  const fix = event.code === 'no-leader' && members?.length === 1 ? ALONE_FIX : wording.fix;
   const values = { rule, count, ...(member.records.isGiven && { line: line.number }) };
   const found = { level, coveredBy, values };
   if (symptom !== undefined) {

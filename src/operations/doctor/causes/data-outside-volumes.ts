@@ -9,14 +9,17 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
   comesFirst: true,
   node: forEach(situations, ({ node: { unmountedData, data, settings, isGenerated }, own, now }) => {
     if (unmountedData === undefined || (isGenerated && !unmountedData.isInUse)) return false;
-    const { path, isInUse } = unmountedData;
-    const mount = `mount the node's folder with the data that you want at ${path} (in a manifest: hostPath and mountPath)`;
+    const { path, isInUse, container } = unmountedData;
+    const mount = `mount the node's folder with the data that you want at ${path} (${container ? `with Docker: --volume, in a new container` : 'in a manifest: hostPath and mountPath'})`;
     if (!isInUse) {
-      const text = `${settings.source} has the data directory ${path}, which is outside every volume of the container, so etcd starts without data and loses its writes at each restart`;
+      const text = `${settings.source} has the data directory ${path}, which is outside every volume of the container, so etcd starts without data and loses its writes ${container ? 'when the container is replaced' : 'at each restart'}`;
       return { text, fix: mount, values: { path } };
     }
     const copy = `in-container-${timeInName(now)}`;
-    const save = own ? etcdctl`snapshot save ${copy}.db` : systemCommand('cp', '-a', data?.path ?? path, copy);
+    const copyFiles = container
+      ? systemCommand('docker', 'cp', `${container}:${path}`, copy)
+      : systemCommand('cp', '-a', data?.path ?? path, copy);
+    const save = own ? etcdctl`snapshot save ${copy}.db` : copyFiles;
     return {
       text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data`,
       fix: `before you restart etcd or edit its definition, save the data with \`${save}\`; then ${mount}`,

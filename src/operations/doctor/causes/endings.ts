@@ -1,11 +1,18 @@
 /** The causes that end etcd from outside, or keep it from being started. etcd's own log says little about them. */
-import { formatSize, shellWord } from '../../../base/index.ts';
+import { formatSize, shellWord, systemCommand } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
 import { isLoopback, urlOf } from '../../../base/member-urls.ts';
 import { endFix, endText, runSystemctl, thenStart } from '../advice/endings.ts';
 import { failedStepOf } from '../advice/systemd-steps.ts';
 import { type Detections, failure, forEach } from '../cause.ts';
-import { type History, histories, memoryKillsOf, neededBytes } from '../evidence/histories.ts';
+import {
+  type History,
+  histories,
+  isKilledForOthers,
+  memoryKillsOf,
+  neededBytes,
+  otherMemoryKillsOf,
+} from '../evidence/histories.ts';
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
 import type { Kubelet, MemoryLimit, Probe, StopReason } from '../../../node/facts/index.ts';
@@ -28,7 +35,8 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
   const { current, condition, records } = history;
   const span = spanMs === undefined ? '' : ` within ${roughDuration(spanMs)}`;
   const period = periodMs === undefined ? '' : `, about every ${roughDuration(periodMs)}`;
-  const isExplained = memoryKillsOf(history) || failingProbe(history) || differingDrivers(history);
+  const isExplained =
+    (!isKilledForOthers(last) && memoryKillsOf(history)) || failingProbe(history) || differingDrivers(history);
   const fix = isExplained ? undefined : loopFix(history, last.end);
   const over =
     current === undefined ? '' : `. The loop counts as over once etcd has run for ${roughDuration(overAfterMs)}`;
@@ -66,7 +74,7 @@ function loopFix(history: History, end: RestartLoop['last']['end']): string | un
 
 export const memoryLimit = failure('memory-limit', {
   summary:
-    'etcd was killed at the memory limit of its pod or unit. A single kill of a member that runs again is a warning.',
+    'etcd was killed at the memory limit of its pod, unit or container. A single kill of a member that runs again is a warning.',
   explains: ['restart-loop', 'member-killed'],
   log: forEach(histories, describeMemoryKills),
 });
@@ -76,14 +84,18 @@ function describeMemoryKills(history: History): Detections {
   if (found === undefined) return undefined;
   const { limit, kills, isCertain } = found;
   const { databaseBytes, stopped, loop, nowMs = 0 } = history;
-  const isRepeated = kills.filter(({ endMs = 0 }) => nowMs - endMs < HOUR_MS).length > 1;
+  // Docker does not always show that the limit has been raised since.
+  const isRepeated =
+    history.supervisor?.kind !== 'docker' && kills.filter(({ endMs = 0 }) => nowMs - endMs < HOUR_MS).length > 1;
   const isAcute = isRepeated || loop !== undefined || (stopped !== undefined && kills.includes(stopped));
   const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(kills.at(-1))}`;
   const killed = isCertain ? `was killed for lack of memory${when}` : `was killed${when}, probably at its memory limit`;
   const database = databaseBytes === undefined ? '' : `, and its database has ${formatSize(databaseBytes)}`;
   const suggestedGib = Math.ceil(Math.max(2 * limit.bytes, 2 * neededBytes(databaseBytes)) / GIB);
   const isRoomy = limit.bytes >= 2 * neededBytes(databaseBytes);
-  const elsewhere = isRoomy ? '. The limit is generous, so also check whether the node itself ran out of memory' : '';
+  const isConfirmed = kills.some(({ end }) => end.kind === 'out-of-memory' && end.shortage === 'own-limit');
+  const elsewhere =
+    isRoomy && !isConfirmed ? '. The limit is generous, so also check whether the node itself ran out of memory' : '';
   return {
     level: isAcute ? 'fail' : 'warn',
     text: `etcd ${killed}: ${limit.setting} is ${formatSize(limit.bytes)}${database}`,
@@ -93,15 +105,25 @@ function describeMemoryKills(history: History): Detections {
 }
 
 function raiseLimit({ supervisor }: History, { setting, place }: MemoryLimit, gib: number): string[] {
+  if (supervisor?.kind === 'docker') {
+    // Docker refuses a limit above the limit for memory and swap together.
+    const swap = supervisor.swapRatio === undefined ? '-1' : `${Math.ceil(gib * supervisor.swapRatio)}g`;
+    const update = systemCommand('docker', 'update', `--memory=${gib}g`, `--memory-swap=${swap}`, supervisor.container);
+    return [
+      `run \`${update}\`, and raise or remove the limit in the container's Compose file or \`docker run\` command too`,
+    ];
+  }
   if (supervisor?.kind !== 'systemd') return [`set ${setting} to ${gib}Gi in ${place}, or remove the limit`];
   return [`set ${setting}=${gib}G in ${place}, or remove the limit`, runSystemctl('daemon-reload')];
 }
 
 export const memberKilled = failure('member-killed', {
-  summary: 'etcd is down because it was killed, or because systemd ended a start that took too long.',
+  summary:
+    'etcd is down because it was killed, or because systemd ended a start that took too long. A recent kill for lack of memory is a warning if etcd runs again.',
   explains: ['member-stopped'],
   log: forEach(histories, (history) => {
     const { stopped, loop, supervisor } = history;
+    if (stopped === undefined && loop === undefined) return describeRecentKills(history);
     if (stopped === undefined || loop !== undefined || !isUnderPresentSettings(stopped, supervisor)) return undefined;
     if (memoryKillsOf(history)?.kills.includes(stopped) || describeFailedStart(history)) return undefined;
     const { end } = stopped;
@@ -110,6 +132,19 @@ export const memberKilled = failure('member-killed', {
     return { text: `etcd is down: its last run ended${at(stopped)}, and ${endText(end)}`, fix };
   }),
 });
+
+function describeRecentKills(history: History): Detections {
+  const kills = otherMemoryKillsOf(history);
+  const last = kills.at(-1);
+  if (last === undefined) return undefined;
+  const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(last)}`;
+  return {
+    level: 'warn',
+    text: `etcd ${endText(last.end)}${when}`,
+    fix: endFix(history, last.end),
+    values: { kills: kills.length },
+  };
+}
 
 export const neverStarted = failure('never-started', {
   summary: 'systemd, the kubelet or the container runtime cannot start etcd, or the kubelet is not running.',
@@ -134,6 +169,11 @@ function describeFailedStart(history: History): Detections {
     return {
       text: `the kubelet cannot start etcd: ${error}`,
       fix: `correct the cause of this error, in ${supervisor.definition} or on the node. The kubelet then starts etcd by itself`,
+    };
+  if (supervisor?.kind === 'docker')
+    return {
+      text: `Docker cannot start the container ${supervisor.container}: ${error}`,
+      fix: thenStart(history, "correct the cause of this error, on the node or in the container's settings"),
     };
   const inUnit =
     supervisor && `, in the files that \`systemctl cat ${shellWord(supervisor.unit)}\` shows or on the node`;

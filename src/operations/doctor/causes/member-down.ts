@@ -1,10 +1,11 @@
 /** Members that do not run, or that run and serve no clients. Most of these findings are symptoms. */
 import { etcdctl, etcdutl, flagWord } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { majorityOf } from '../../cluster/index.ts';
+import { majorityOf, votersOf } from '../../cluster/index.ts';
 import { endText } from '../advice/endings.ts';
 import { stopOf } from '../advice/logged.ts';
 import {
+  ALONE_FIX,
   BLOCKED,
   FIREWALL_FIX,
   findOutWhyDown,
@@ -147,7 +148,7 @@ const waits = (member: MemberCondition): string =>
 const levelFor = ({ subject }: MemberCondition) => (subject.isLearner ? 'warn' : 'fail');
 const LOCKED = "This client's certificates are not accepted at that port";
 
-function notServing(member: MemberCondition): Detections {
+function notServing(member: MemberCondition, facts: Facts): Detections {
   const { kind, endpoint, error } = member;
   const coveredBy = ['member-stopping'] as const;
   const found = (text: string, fix: string): Detection => ({ level: levelFor(member), text, fix, coveredBy });
@@ -157,6 +158,11 @@ function notServing(member: MemberCondition): Detections {
     return found(
       `${runs(member)} and accepts connections at ${endpoint}, but answers no request. Either it is being defragmented, or it waits for its disk`,
       'look at the end of its log. If it has begun to defragment, wait for that to finish; otherwise check its disk',
+    );
+  if (kind === 'stalled' && !member.subject.isLearner && votersOf(facts).length === 1)
+    return found(
+      `${runs(member)}, but it serves no clients`,
+      `${ALONE_FIX}; to check its open files too, ${onItsHost()}`,
     );
   if (kind === 'stalled')
     return found(
@@ -187,8 +193,8 @@ export const memberNotServing = failure('member-not-serving', {
       coveredBy: ['member-stopping'],
     })),
     when(silentConditions, 'not-joined', ({ url, cluster, running, voters }) => ({
-      text: `is running (its peer port answers at ${url}), as are enough members for a quorum (${running} of ${voters}), but it has not joined them`,
-      fix: `${PEERS_FIX}; or, ${onItsHost()}`,
+      text: `is running (its peer port answers at ${url}), ${voters === 1 ? 'but it serves no clients' : `as are enough members for a quorum (${running} of ${voters}), but it has not joined them`}`,
+      fix: `${voters === 1 ? ALONE_FIX : PEERS_FIX}; or, ${onItsHost()}`,
       values: { cluster_id: formatId(cluster.clusterId), answering: running, needed: majorityOf(voters) },
     })),
   ],

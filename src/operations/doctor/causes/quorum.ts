@@ -10,7 +10,7 @@ import {
   metricValue,
   votersOf,
 } from '../../cluster/index.ts';
-import { PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../advice/reach.ts';
+import { ALONE_FIX, PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../advice/reach.ts';
 import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
@@ -39,7 +39,11 @@ async function fromStatuses(facts: Facts): Promise<Detections> {
   }
   const text = `there is no leader: ${answering} of ${voters.length} voting members answer, ${needed} are needed`;
   const failures = (await voterConditions(facts)).map(({ failure }) => failure);
-  return { text, fix: answering < needed ? startOthersFix(failures) : PEERS_FIX, values };
+  return {
+    text,
+    fix: answering < needed ? startOthersFix(failures) : voters.length === 1 ? ALONE_FIX : PEERS_FIX,
+    values,
+  };
 }
 
 const fromPeerPorts = forEach(silentConditions, (found) => {
@@ -110,7 +114,8 @@ export const readFailed = failure('read-failed', {
   leader: async (facts) =>
     (await facts.reads()).map(({ member: subject, error }) => {
       const text = `reports a leader, but cannot serve a linearizable read: ${error}`;
-      return error !== undefined && { subject, text, fix: `see the "lag" and "alarms" checks; ${PEER_FIX}` };
+      const fix = votersOf(facts).length === 1 ? ALONE_FIX : `see the "lag" and "alarms" checks; ${PEER_FIX}`;
+      return error !== undefined && { subject, text, fix };
     }),
 });
 

@@ -1,10 +1,11 @@
 /** Slow disks, slow networks, and the load that makes requests slow. */
-import { etcdctl, formatMs, formatSize } from '../../../base/index.ts';
+import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
 import { DISK_PARTS, FIND_STALLS, stallsText } from '../advice/stalls.ts';
 import { type Detections, forEach, warning, when } from '../cause.ts';
 import { disks, type Latency, roundTrips } from '../evidence/latency.ts';
 import { loads, SLOW_MS } from '../evidence/load.ts';
 import { memberName } from '../evidence/subject.ts';
+import { throttlings } from '../evidence/throttling.ts';
 import { counted } from '../lists.ts';
 import { sinceStart } from '../times.ts';
 
@@ -84,8 +85,20 @@ export const expensiveReads = warning('expensive-reads', {
 });
 
 export const cpuStarved = warning('cpu-starved', {
-  summary: "A member's process waits for the CPU for 40% of the time.",
-  explains: ['slow-wal-fsync', 'slow-backend-commit', 'disk-stalls', 'slow-network'],
+  summary: "A member's process waits for the CPU for 40% of the time, or a slow member often uses up its CPU quota.",
+  explains: [
+    'slow-wal-fsync',
+    'slow-backend-commit',
+    'disk-stalls',
+    'slow-network',
+    'read-failed',
+    'member-not-serving',
+  ],
+  node: when(throttlings, 'cpu', ({ cgroup, limit, percent }) => ({
+    text: `is short of CPU: its cgroup ${printable(cgroup)} may use ${Number(limit.toFixed(2))} CPUs, and has used that up in ${percent}% of the periods in which it ran`,
+    fix: 'raise or remove that limit: CPUQuota of a unit, --cpus of a container, or resources.limits.cpu of a pod',
+    values: { cpu_limit: limit, throttled_percent: percent },
+  })),
   load: when(loads, 'starved', ({ pausedPercent, values }) => ({
     text: `is short of CPU: for ${pausedPercent}% of the time, it did not answer requests that need neither disk nor peers`,
     fix: CPU_FIX,
@@ -96,6 +109,11 @@ export const cpuStarved = warning('cpu-starved', {
 export const slowRequests = warning('slow-requests', {
   summary:
     '5% of the requests take over 100 ms, or a heartbeat is late every minute. With `--log`, requests that time out are a failure.',
+  node: when(throttlings, 'memory', ({ cgroup, limit, percent }) => ({
+    text: `is short of memory: its cgroup ${printable(cgroup)} is at its limit of ${formatSize(limit)}, and has waited for memory for ${percent}% of the last minute`,
+    fix: 'raise or remove that limit: MemoryMax or MemoryHigh of a unit, --memory of a container, or resources.limits.memory of a pod',
+    values: { limit_bytes: limit, stalled_percent: percent },
+  })),
   load: when(loads, 'slow', (load) => {
     const { isSlow, isLate, isDiskSlow, slow, requests, lateHeartbeats, defrags, hours } = load;
     const symptoms = [

@@ -39,7 +39,9 @@ function observeRecords({ name, log: found, sources, unread, logCommand }: Membe
   const places = unread.length === 0 ? '' : ` in ${unread.map(({ place }) => place).join(' or ')}`;
   const text = failed ? `its log cannot be read: ${failed.error}` : `no log of etcd was found${places}`;
   const other =
-    unread.length === 0 && logCommand !== undefined ? `${GIVE_LOG}. This prints it: ${logCommand}` : GIVE_LOG;
+    (unread.length === 0 || failed) && logCommand !== undefined
+      ? `${GIVE_LOG}. This prints it: ${logCommand}`
+      : GIVE_LOG;
   return skipped('no-log', text, subject, failed?.isDenied ? 'run doctor as root' : other);
 }
 

@@ -5,7 +5,7 @@ import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
 import { endedWithoutRecord, type PastRun, pastRuns } from './past-runs.ts';
 import type { MemberRecords, MemoryLimit } from '../../../node/facts/index.ts';
-import { type EndedRun, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
+import { type EndedRun, isUnderPresentSettings, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
 import type { Subject } from './subject.ts';
 
 /** `unknown` means that etcd has or may have a process, and that nothing shows whether it serves. */
@@ -140,22 +140,33 @@ export interface MemoryKills {
   readonly isCertain: boolean;
 }
 
-export function memoryKillsOf({
-  supervisor,
-  ended,
-  stopped,
-  nowMs = 0,
-  databaseBytes,
-}: History): MemoryKills | undefined {
+/** Whether the kernel has killed etcd although etcd was below its own limit. */
+export const isKilledForOthers = ({ end }: EndedRun): boolean =>
+  end.kind === 'out-of-memory' && end.shortage !== undefined && end.shortage !== 'own-limit';
+
+const recentEnds = ({ ended, stopped, nowMs = 0 }: History): EndedRun[] =>
+  ended.filter((run) => run === stopped || nowMs - (run.endMs ?? 0) < MEMORY_KILL_MS);
+
+export function memoryKillsOf(history: History): MemoryKills | undefined {
+  const { supervisor, databaseBytes } = history;
   const limit = supervisor?.memoryLimit;
   if (limit === undefined) return undefined;
   const sinceMs = Math.max(supervisor?.sinceMs ?? 0, limit.changedMs ?? 0);
-  const recent = ended.filter((run) => {
-    const { endMs = 0 } = run;
-    return endMs >= sinceMs && (run === stopped || nowMs - endMs < MEMORY_KILL_MS);
-  });
+  const recent = recentEnds(history).filter((run) => (run.endMs ?? 0) >= sinceMs && !isKilledForOthers(run));
   const certain = recent.filter(({ end }) => end.kind === 'out-of-memory');
   if (certain.length > 0) return { limit, kills: certain, isCertain: true };
   const kills = recent.filter(({ end }) => end.kind === 'silent' || (end.kind === 'killed' && !end.isRequested));
   return kills.length > 0 && limit.bytes < neededBytes(databaseBytes) ? { limit, kills, isCertain: false } : undefined;
+}
+
+/** Returns the recent kills for lack of memory that no limit of etcd's own explains. */
+export function otherMemoryKillsOf(history: History): EndedRun[] {
+  const { supervisor } = history;
+  if (supervisor === undefined) return [];
+  const isUnexplained = (run: EndedRun): boolean =>
+    run.end.kind === 'out-of-memory' &&
+    run.end.shortage === undefined &&
+    supervisor.memoryLimit === undefined &&
+    isUnderPresentSettings(run, supervisor);
+  return recentEnds(history).filter((run) => isKilledForOthers(run) || isUnexplained(run));
 }

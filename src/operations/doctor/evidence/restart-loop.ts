@@ -1,6 +1,6 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
-import type { Kubelet, Supervisor } from '../../../node/facts/index.ts';
 import { type Run, ruleOf } from '../../etcd-log/index.ts';
+import type { Docker, Kubelet, Supervisor } from '../../../node/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
@@ -55,7 +55,7 @@ const durationMsOf = ({ startMs = Number.NaN, endMs = Number.NaN }: PastRun): nu
 
 /** Whether the run ended since the node's boot, and under the present manifest, unit and settings. */
 export function isUnderPresentSettings({ endMs }: Pick<PastRun, 'endMs'>, supervisor: Supervisor | undefined): boolean {
-  const changedMs = supervisor?.kind === 'systemd' ? supervisor.changedMs : undefined;
+  const changedMs = supervisor?.kind === 'kubelet' ? undefined : supervisor?.changedMs;
   return endMs === undefined || endMs >= Math.max(supervisor?.sinceMs ?? 0, changedMs ?? 0);
 }
 
@@ -116,9 +116,9 @@ function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
   return { count: runs.length, periodMs, spanMs, overAfterMs: overAfterMs(periodsMs), runs, last };
 }
 
-/** The kubelet's count also includes reboots and incidents of long ago, so the count alone does not show a loop. */
-function loopOfCount(kubelet: Kubelet, last: EndedRun, isUp: boolean): RestartLoop | undefined {
-  const { restartCount, countedSinceMs = 0, isBackingOff, runs } = kubelet;
+/** A count of restarts also includes incidents of long ago, so the count alone does not show a loop. */
+function loopOfCount(counter: Kubelet | Docker, last: EndedRun, isUp: boolean): RestartLoop | undefined {
+  const { restartCount, countedSinceMs = 0, isBackingOff, runs } = counter;
   const count = restartCount + (isUp ? 0 : 1);
   const { startMs = 0, endMs = Number.POSITIVE_INFINITY } = last;
   if (runs.length > restartCount || endMs - startMs > MAX_PERIOD_MS) return undefined;
@@ -136,7 +136,8 @@ export function restartLoopOf(runs: Runs): RestartLoop | undefined {
   const series = lastSeries(runs);
   const last = series.at(-1);
   if (last === undefined) return undefined;
-  const counted = supervisor?.kind === 'kubelet' ? loopOfCount(supervisor, last, current !== undefined) : undefined;
+  const counted =
+    supervisor && supervisor.kind !== 'systemd' ? loopOfCount(supervisor, last, current !== undefined) : undefined;
   const listed = loopOfSeries(series);
   const loop = listed !== undefined && listed.count >= (counted?.count ?? 0) ? listed : counted;
   return loop !== undefined && (current?.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;

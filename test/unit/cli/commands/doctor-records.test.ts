@@ -179,7 +179,7 @@ describe('the journal and log files', () => {
     };
     const endWith = async (program: string) => {
       const kernel = journalOf(`Memory cgroup out of memory: Killed process 7 (${program}) total-vm:1kB`);
-      return (await recordsOf(root, { ...unit, '--dmesg': kernel })).supervisor?.runs[0]?.end?.kind;
+      return (await recordsOf(root, { ...unit, '_TRANSPORT=kernel': kernel })).supervisor?.runs[0]?.end?.kind;
     };
     expect([await endWith('etcd'), await endWith('java')]).toEqual(['out-of-memory', 'killed']);
   });

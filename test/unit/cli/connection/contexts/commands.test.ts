@@ -113,7 +113,7 @@ describe('context add', () => {
     [
       ['add', 'a', '--from=gke'],
       128,
-      '--from must be one of alias, context, flags, local, bitnami, debian, k0s, k3s, kops, kubeadm, kubespray, openshift, process, rhel, rke2, systemd, talos, not "gke"',
+      '--from must be one of alias, context, flags, local, bitnami, debian, docker, k0s, k3s, kops, kubeadm, kubespray, openshift, process, rhel, rke2, systemd, talos, not "gke"',
     ],
     [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no alias argument'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],

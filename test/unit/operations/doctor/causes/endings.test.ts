@@ -27,8 +27,14 @@ const limitOf = (mib: number, changedMs?: number) => ({
   memoryLimit: { bytes: mib * MIB, setting: 'MemoryMax', place: 'memory.conf', changedMs },
 });
 
+const NODE_FULL = { kind: 'out-of-memory', shortage: 'node' } as const;
+
 describeCause('memory-limit', {
   reports: {
+    'a kill that the kernel attributes to a generous limit, without a guess about the node': [
+      under(pod(runsOf([{ kind: 'out-of-memory', shortage: 'own-limit' }]), limitOf(4096))),
+      { fix: 'set MemoryMax to 8Gi in memory.conf, or remove the limit' },
+    ],
     'repeated kills for lack of memory': [
       under(unit(runsOf(times(2, OUT_OF_MEMORY)), limitOf(200))),
       {
@@ -75,6 +81,15 @@ describeCause('member-killed', {
       under(unit(runsOf([OUT_OF_MEMORY], { isUp: false }))),
       { fix: matching(/more memory/) },
     ],
+    'a recent kill because the node was out of memory, although the unit has a limit': [
+      under(unit(runsOf([NODE_FULL]), limitOf(200))),
+      { level: 'warn', text: matching(/on its whole node/), fix: matching(/^give the node more memory/) },
+    ],
+    'a recent kill at the limit of an enclosing cgroup': [
+      under(unit(runsOf([{ kind: 'out-of-memory', shortage: { cgroup: '/db.slice' } }]), limitOf(200))),
+      { level: 'warn', fix: matching(/^raise the memory limit of \/db.slice/) },
+    ],
+    'a recent kill for lack of memory without a limit': [under(unit(runsOf([OUT_OF_MEMORY]))), { level: 'warn' }],
     'a start that took too long for systemd': [
       under(unit(runsOf([{ kind: 'start-timeout' }], { isUp: false }))),
       { fix: matching(/quorum/) },
@@ -82,6 +97,7 @@ describeCause('member-killed', {
     "a log alone that ends with systemd's report of a kill": given(`${logOf([READY])}${EXIT}killed, status=9/KILL\n`),
   },
   ignores: {
+    'a kill for lack of memory two days ago': under(unit(runsOf([NODE_FULL], { since: 48 * HOUR }))),
     'a member that runs again after a kill': under(unit(runsOf([KILLED]))),
     'a member that was stopped on request': under(unit(runsOf([{ kind: 'planned' }], { isUp: false }))),
     'a kill that the memory limit explains': under(unit(runsOf([OUT_OF_MEMORY], { isUp: false }), limitOf(200))),
@@ -203,6 +219,11 @@ describeCause('cgroup-drivers-differ', {
     'differing drivers with cgroup v1': under(pod(runsOf([SIGNAL]), { differingDrivers: { cgroupVersion: 1 } })),
     'equal drivers': under(pod(runsOf(times(5, SIGNAL)))),
   },
+});
+
+it("a loop of kills on a node without memory is not blamed on the unit's limit", async () => {
+  const { findings } = await examine(under(unit(runsOf(times(3, NODE_FULL)), limitOf(200)))(), ['log']);
+  expect(findings).toMatchObject([{ code: 'restart-loop', fix: matching(/^give the node more memory/) }]);
 });
 
 it('the memory limit comes before the restart loop that it causes, and has the only fix', async () => {

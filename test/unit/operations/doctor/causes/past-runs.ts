@@ -6,6 +6,7 @@ import type {
   MemberRecords,
   SupervisedEnd,
   SupervisedRun,
+  Supervisor,
   Systemd,
 } from '../../../../../src/node/facts/index.ts';
 import { readLog } from '../../../../../src/operations/etcd-log/index.ts';
@@ -69,7 +70,7 @@ export const NO_RECORDS: MemberRecords = {
 
 /** The member m1 has a database of 100 MB. */
 export const under =
-  (supervisor: Systemd | Kubelet, version = '3.5.30', answers = true) =>
+  (supervisor: Supervisor, version = '3.5.30', answers = true) =>
   (): Facts => {
     const last = supervisor.runs.at(-1);
     const records = {

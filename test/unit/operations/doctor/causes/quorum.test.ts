@@ -51,7 +51,13 @@ const thirdRead = (outcome: { error: string } | { value: unknown }, refusesToken
   });
 
 describeCause('read-failed', {
-  reports: { 'a read that times out': [thirdRead({ error: 'context deadline exceeded' }), fails('m3')] },
+  reports: {
+    'a read that times out': [thirdRead({ error: 'context deadline exceeded' }), fails('m3')],
+    'a read that times out at the only member, without advice on the network': [
+      cluster([up(1)], { reads: async () => [{ member: up(1).member, error: 'context deadline exceeded' }] }),
+      { fix: 'it is the only voting member, so check whether it is short of CPU or memory, or waits for its disk' },
+    ],
+  },
   ignores: { 'a read that the user may not make': thirdRead({ value: undefined }) },
 });
 

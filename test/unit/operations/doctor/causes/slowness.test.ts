@@ -1,6 +1,6 @@
 import { parseMetrics } from '../../../../../src/client/inspect/index.ts';
 import { describeCause } from './describe-cause.ts';
-import { fails, metrics, uptime, warns } from './scenes.ts';
+import { fails, metrics, servingNode, silentNode, uptime, warns } from './scenes.ts';
 
 /** @param cases the number of observations for each duration in milliseconds */
 const histogram = (name: string, cases: Readonly<Record<number, number>>, labels = ''): string =>
@@ -99,9 +99,20 @@ describeCause('expensive-reads', {
 
 const pausing = (share: number, slow: number) => metrics(reads(slow), { pausedShare: async () => share });
 
+const throttled = (kind: 'cpu' | 'memory', limit: number) => ({
+  throttling: () => [{ kind, cgroup: '/system.slice/etcd.service', limit, percent: 93 }],
+});
+
 describeCause('cpu-starved', {
-  reports: { 'slow requests and pauses for 40% of the time': [pausing(0.4, 10), warns('m1', { paused_percent: 40 })] },
+  reports: {
+    'a member that uses up its CPU quota, and does not answer': [
+      silentNode(throttled('cpu', 0.05)),
+      warns('m1', { cpu_limit: 0.05, throttled_percent: 93 }),
+    ],
+    'slow requests and pauses for 40% of the time': [pausing(0.4, 10), warns('m1', { paused_percent: 40 })],
+  },
   ignores: {
+    'a member that uses up its CPU quota, but keeps up': servingNode(throttled('cpu', 0.05)),
     'slow requests and pauses for 39% of the time': pausing(0.39, 10),
     'pauses without more slow requests than a start causes': pausing(0.8, 9),
   },
@@ -112,6 +123,10 @@ const lateHeartbeats = (count: number) =>
 
 describeCause('slow-requests', {
   reports: {
+    'a member that waits for memory at its limit, and does not answer': [
+      silentNode(throttled('memory', 8e6)),
+      warns('m1', { limit_bytes: 8e6, stalled_percent: 93 }),
+    ],
     '5% of slow requests': [metrics(reads(500)), warns('m1', { slow_requests: 500, requests: 10_000 })],
     'a late heartbeat in every minute': [lateHeartbeats(120), warns('m1', { late_heartbeats: 120 })],
   },

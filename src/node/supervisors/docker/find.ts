@@ -1,0 +1,94 @@
+/** Finds the containers that run etcd, and reads how they start it. */
+import { posix } from 'node:path';
+import { attempt } from '../../../base/index.ts';
+import { distributionOfMember, recordOf } from '../../../distributions/index.ts';
+import { splitAssignment } from '../../../shell/index.ts';
+import { type EtcdCall, findEtcd, isEtcdProgram } from '../../definition/command-line.ts';
+import { definitionOf, type MemberDefinition, type Variables } from '../../definition/definition.ts';
+import { distributionOf } from '../../definition/distributions.ts';
+import { mappingOf, textOf } from '../../definition/mapping.ts';
+import { NamedFiles } from '../../files/named-files.ts';
+import { NOBODY_USER } from '../../files/users.ts';
+import type { Candidate } from '../../find/candidate.ts';
+import { type DockerContainer, dockerContainers, runSettingsOf, textsOf } from './containers.ts';
+import { ContainerFiles } from './files.ts';
+import { hasOwnNetwork } from './network.ts';
+
+/**
+ * A container is a fallback, because a node's own etcd is more likely to be meant than the etcd of an application on
+ * that node.
+ */
+export function etcdContainers(root: string): Candidate[] {
+  return dockerContainers(root, /etcd/i).flatMap((container): Candidate[] => {
+    const source = `the container ${container.name}`;
+    const call = attempt(() => etcdCallOf(container, source));
+    if (call === undefined) return [];
+    const found = {
+      source,
+      container,
+      containerId: container.id,
+      isIsolated: hasOwnNetwork(container),
+      isFallback: true,
+      warnings: mappingOf(container.config['State'])['Paused'] === true ? [`${source} is paused`] : [],
+    };
+    try {
+      const nextStart = definitionOfContainer(container, call, source, root);
+      return [{ ...found, distribution: distributionInDocker(nextStart), nextStart }];
+    } catch (error) {
+      return [{ ...found, distribution: 'docker', error }];
+    }
+  });
+}
+
+/** Without Kubernetes, the image of a chart is just an image: the chart's values and procedures do not apply. */
+export function distributionInDocker(definition: MemberDefinition): Candidate['distribution'] {
+  const found = distributionOf(definition);
+  return found === undefined || recordOf(found).imageDefaults !== undefined ? 'docker' : found;
+}
+
+type Call = EtcdCall & { readonly gaps?: readonly string[] };
+
+function etcdCallOf(container: DockerContainer, source: string): Call | undefined {
+  const { Env: variables, Image: image } = runSettingsOf(container);
+  const assignments = textsOf(variables).map(splitAssignment);
+  const env: Variables = new Map(assignments.map(([name, value = '']) => [name, { value, file: source }]));
+  const words = [textOf(container.config['Path']), ...textsOf(container.config['Args'])];
+  const direct = findEtcd(words, env, source);
+  if (direct !== undefined) return direct;
+
+  // An image's entry point is often a script that prepares the container, and then runs its arguments.
+  const [program = '', ...args] = words;
+  if (!/\.sh$|entrypoint/.test(posix.basename(program))) return undefined;
+  const at = args.findIndex(isEtcdProgram);
+  const isEtcdImage = /(^|\/)etcd(:|@|$)/.test(textOf(image)) || program.includes('/etcd/');
+  const runsDefault = args.length === 0 || /^-|\/run\.sh$/.test(args[0] ?? '');
+  const call = at === 0 ? findEtcd(args, env, source) : isEtcdImage && runsDefault ? { args, env } : undefined;
+  if (call === undefined) return undefined;
+  const distribution = distributionOfMember({
+    dataDir: undefined,
+    certFile: undefined,
+    variables: env,
+    runsApart: true,
+  });
+  const defaults = Object.entries((distribution && recordOf(distribution).imageDefaults) ?? {});
+  const withDefaults = new Map([...defaults.map(([name, value]) => [name, { value, file: source }] as const), ...env]);
+  return { ...call, env: withDefaults, gaps: [`${source} starts etcd through a script`] };
+}
+
+function definitionOfContainer(container: DockerContainer, call: Call, source: string, root: string): MemberDefinition {
+  const files = new ContainerFiles(container, root);
+  const user = files.user();
+  // The container can change the files in its volumes, so they are read with the rights of its user.
+  const controllers = [{ user: user ?? NOBODY_USER, source }];
+  return definitionOf({
+    ...call,
+    kind: 'container',
+    source,
+    user,
+    cwd: textOf(runSettingsOf(container)['WorkingDir']) || '/',
+    files: new NamedFiles(root, controllers, (path) => files.locate(path)),
+    isFromNode: (path) => files.isLasting(path),
+    isVisible: (path) => files.isVisible(path),
+    pathOf: (path) => files.pathOf(path),
+  });
+}

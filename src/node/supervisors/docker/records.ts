@@ -1,0 +1,123 @@
+/** Reads a container's log, and what Docker has recorded about its runs. */
+import { attempt, inputLimits } from '../../../base/index.ts';
+import { quoteLine, type Run } from '../../../operations/etcd-log/index.ts';
+import { mappingOf, textOf } from '../../definition/mapping.ts';
+import type { Docker, SupervisedEnd, SupervisedRun } from '../../facts/index.ts';
+import { NamedFiles } from '../../files/named-files.ts';
+import { below, exists, statOf } from '../../files/node-root.ts';
+import { readEnd } from '../../logs/found-logs.ts';
+import { entriesIn } from '../../logs/journal.ts';
+import { containerEnd } from '../kubelet/pod-spec.ts';
+import type { Reading } from '../supervisor.ts';
+import type { DockerContainer } from './containers.ts';
+
+/** Docker notes a start, and writes its files, some time after the event. */
+const RECORDING_MS = 10_000;
+
+export async function readContainer(container: DockerContainer, root: string, reading: Reading): Promise<Docker> {
+  const { name, config, hostConfig, state, createdMs } = container;
+  if (!reading.logsOnlyToFiles) await addLog(container, root, reading);
+  const { log } = await reading.logs.read();
+  const logged = (log?.members ?? []).flatMap(({ runs }) => runs).toSorted((a, b) => startOf(a) - startOf(b));
+  // Docker counts a restart as soon as it begins to wait for it, and resets the count when somebody starts the container.
+  const restartCount = Math.max(0, (Number(config['RestartCount']) || 0) - Number(state === 'restarting'));
+  const writtenMs = attempt(() => statOf(below(root, `${folderOf(container)}/hostconfig.json`))?.mtimeMs) ?? 0;
+  const runs = runsOf(container, logged, restartCount, writtenMs);
+  const changedMs = runs[runs.length - 1 - restartCount]?.startMs;
+  const bytes = Number(hostConfig['Memory']);
+  const limitChangedMs = isUpdated(container, writtenMs) ? writtenMs : changedMs;
+  return {
+    kind: 'docker',
+    container: name,
+    runs,
+    sinceMs: reading.bootMs,
+    changedMs,
+    restartCount,
+    countedSinceMs: Math.max(createdMs, reading.bootMs ?? 0),
+    isBackingOff: state === 'restarting',
+    memoryLimit:
+      bytes > 0 ? { bytes, setting: '--memory', place: `the container ${name}`, changedMs: limitChangedMs } : undefined,
+    swapRatio: Number(hostConfig['MemorySwap']) > 0 && bytes > 0 ? Number(hostConfig['MemorySwap']) / bytes : undefined,
+  };
+}
+
+const folderOf = ({ dataRoot, id }: DockerContainer): string => `${dataRoot}/containers/${id}`;
+const startOf = ({ first }: Run): number => first.timeMs ?? 0;
+
+/** Only `docker logs` can read the formats of the other logging drivers. */
+async function addLog(container: DockerContainer, root: string, { logs, journal }: Reading): Promise<void> {
+  const { id, name, hostConfig } = container;
+  const driver = mappingOf(hostConfig['LogConfig'])['Type'];
+  // Any user can write the field with the ID, but only the journal writes the fields with an underscore.
+  if (driver === 'journald')
+    return logs.add(`the journal of the container ${name}`, async () =>
+      asJsonFile(await journal.json([`CONTAINER_ID_FULL=${id}`, '_UID=0'])),
+    );
+  if (driver !== 'json-file') return undefined;
+  const file = below(root, `${folderOf(container)}/${id}-json.log`);
+  const isShort = (attempt(() => statOf(file)?.size) ?? 0) < inputLimits.logEnd.maxBytes;
+  const rotated = isShort && attempt(() => exists(`${file}.1`)) ? [`${file}.1`] : [];
+  for (const path of [...rotated, file]) await logs.add(path, () => readEnd(new NamedFiles(root), path));
+  return undefined;
+}
+
+/** Docker gives all of etcd's lines the priority of an error, and the container's ID in place of a program's name. */
+function asJsonFile(json: Buffer): Buffer {
+  const lines = entriesIn(json).map(({ message, timeMs }) => ({
+    log: `${message}\n`,
+    stream: 'stderr',
+    time: new Date(timeMs),
+  }));
+  return Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+}
+
+/** Docker writes the file at each start, end and health check. A write at another time comes from `docker update`. */
+const isUpdated = ({ config, startedMs = 0, finishedMs = 0 }: DockerContainer, writtenMs: number): boolean =>
+  !mappingOf(config['State'])['Health'] && writtenMs > Math.max(startedMs, finishedMs) + RECORDING_MS;
+
+/**
+ * Docker records only the latest start and the latest end, so the earlier runs come from the log.
+ * @param restartCount how many of the earlier runs Docker has followed with a start of its own accord
+ */
+function runsOf(container: DockerContainer, logged: readonly Run[], restartCount: number, writtenMs: number) {
+  const { startedMs, finishedMs, state } = container;
+  const recorded = mappingOf(container.config['State']);
+  const isOver =
+    startedMs !== undefined &&
+    finishedMs !== undefined &&
+    state !== 'running' &&
+    finishedMs >= startedMs - RECORDING_MS &&
+    recorded['Pid'] === 0;
+  const last = logged.at(-1);
+  const hasLogged =
+    last !== undefined &&
+    (isOver ? (last.last.timeMs ?? 0) >= startedMs - RECORDING_MS : startOf(last) > (finishedMs ?? 0));
+  const before = hasLogged ? logged.slice(0, -1) : logged;
+  const runs = before.map((run, at): SupervisedRun => {
+    const isRequested = at < before.length - restartCount && ['signal', 'closed'].includes(run.ending.kind);
+    return { startMs: startOf(run), end: isRequested ? { kind: 'planned' } : undefined };
+  });
+  if (!isOver && finishedMs !== undefined && (runs.length > 0 || restartCount > 0)) {
+    const previous = runs.pop() ?? { startMs: finishedMs };
+    // Docker 20 keeps this flag while the next run lasts.
+    const isKilled = recorded['OOMKilled'] === true;
+    runs.push({ ...previous, endMs: finishedMs, end: isKilled ? { kind: 'out-of-memory' } : previous.end });
+  }
+  if (startedMs !== undefined) {
+    const startMs = hasLogged ? Math.min(startedMs, startOf(last)) : startedMs;
+    const isRecorded = isOver && !recorded['Error'];
+    runs.push(isRecorded ? { startMs, endMs: finishedMs, end: endOf(container) } : { startMs });
+  }
+  if (state !== 'running' && textOf(recorded['Error']) !== '') {
+    const error = quoteLine(textOf(recorded['Error']));
+    runs.push({ startMs: writtenMs, endMs: writtenMs, end: { kind: 'never-started', error } });
+  }
+  return runs;
+}
+
+function endOf({ config, state }: DockerContainer): SupervisedEnd {
+  const { OOMKilled: isKilled, ExitCode: status } = mappingOf(config['State']);
+  const end = containerEnd(Number(status), isKilled === true && status !== 0 ? 'OOMKilled' : '', '');
+  const isRequested = state === 'stopped' && config['HasBeenManuallyStopped'] === true;
+  return isRequested && end.kind !== 'out-of-memory' ? { kind: 'planned' } : end;
+}
