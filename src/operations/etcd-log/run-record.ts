@@ -48,7 +48,7 @@ export class RunRecord {
   ending: Ending = { kind: 'open' };
   exit: Exit | undefined;
   etcdLineCount = 0;
-  #isQuiet = false;
+  isQuiet = false;
   #first: Position;
   #last: Position;
   readonly #episodes = new Map<string, Episode>();
@@ -88,13 +88,13 @@ export class RunRecord {
   }
 
   get #isStarting(): boolean {
-    return !this.wasReady && !this.#isQuiet && (this.isLaunched || this.startStep !== undefined);
+    return !this.wasReady && !this.isQuiet && (this.isLaunched || this.startStep !== undefined);
   }
 
   /** systemd reports the start of a unit of the type `notify` when etcd is ready, and of other units before etcd runs. */
   addStartReport(hasWaited: boolean): void {
     if (this.etcdLineCount > 0) this.#becomeReady();
-    else this.#isQuiet = hasWaited;
+    else this.isQuiet = hasWaited;
   }
 
   /** A few lines can come before the first line that marks a start. They are not a run. */
@@ -112,7 +112,7 @@ export class RunRecord {
   add(entry: Entry, match: Match | undefined, position: Position): void {
     if (entry.writer !== 'other') this.etcdLineCount++;
     this.#remember(entry, match, position);
-    if (entry.level === 'info' && entry.writer === 'etcd') this.#isQuiet = false;
+    if (entry.level === 'info' && entry.writer === 'etcd') this.isQuiet = false;
     this.isTemporary ||= !this.wasReady && match?.marker?.marks === 'noise' && temporaryData.test(entry.text);
     if (match?.rule?.needsStart && this.wasReady) return;
     if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
@@ -176,7 +176,7 @@ export class RunRecord {
 
   #mark({ marks, step, ends, mayEnd }: Marker, entry: Entry, position: Position): void {
     if (marks === 'start') {
-      if (this.startStep === undefined) this.#isQuiet = step === rules['first-warning'].step;
+      if (this.startStep === undefined) this.isQuiet = step === rules['first-warning'].step;
       this.startStep = step;
     }
     if (['start', 'identity', 'closing', 'closed'].includes(marks)) this.#identify(entry);
@@ -283,7 +283,7 @@ export class RunRecord {
     const routine = this.#lastRoutine;
     return {
       hasStart: this.isLaunched || this.startStep !== undefined,
-      isQuiet: this.#isQuiet,
+      isQuiet: this.isQuiet,
       first: this.#first,
       last: this.#last,
       etcdLineCount: this.etcdLineCount,

@@ -238,7 +238,9 @@ function beginsRun(run: RunRecord, entry: Entry, match: Match | undefined, posit
   const isRefusal = match?.rule?.code === 'setting-refused' && match.rule.effect === 'stops';
   if (isRefusal && (run.wasReady || run.ending.kind === 'signal' || run.ending.kind === 'closed')) return true;
   if (entry.level !== 'fatal' && match?.rule?.effect !== 'stops') return false;
-  return run.hasExited || run.hasFailedBefore(position, entry.text);
+  // Without the level `info`, no line marks a start that fails early.
+  const hasShutDown = run.isQuiet && run.ending.kind === 'closed';
+  return hasShutDown || run.hasExited || run.hasFailedBefore(position, entry.text);
 }
 
 /** Accepts only a prefix that looks like the names of a pod and a container. */

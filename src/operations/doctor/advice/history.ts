@@ -57,9 +57,11 @@ function whenText({ count, first, last }: Pick<Told, 'count' | 'first' | 'last'>
 const kindOf = ({ end }: EndedRun): string => endText(end).replace(/\d+/g, '');
 
 function endsOf({ ended, stopped, loop }: History): Told[] {
-  const isNews = (run: EndedRun): boolean => run !== stopped && !loop?.runs.includes(run);
+  // The finding about a loop gives only the reason for its last end.
+  const isTold = (run: EndedRun): boolean =>
+    run === stopped || (loop?.runs.includes(run) === true && kindOf(run) === kindOf(loop.last));
   const unplanned = ended.filter(({ end }) => end.kind !== 'planned' && end.kind !== 'unknown');
-  const groups = [...groupBy(unplanned, kindOf).values()].filter((runs) => runs.some(isNews));
+  const groups = [...groupBy(unplanned, kindOf).values()].filter((runs) => !runs.every(isTold));
   const errors = groups.filter(([{ end }]) => 'line' in end || 'error' in end).slice(0, -MAX_ERRORS);
   return groups
     .filter((runs) => !errors.includes(runs))

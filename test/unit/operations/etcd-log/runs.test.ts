@@ -61,6 +61,12 @@ describe('the runs of a log', () => {
     expect([member.runCount, member.runs.length]).toEqual([300, 100]);
   });
 
+  it('without the level info, a failure after a shutdown belongs to the next run', async () => {
+    const lines = ['simple token is not cryptographically signed', 'stopping insecure grpc server due to error'];
+    const { runs } = await onlyMember(lines.map((msg) => zap(0, 'warn', msg)).join('') + failure(1));
+    expect(runs).toMatchObject([{ isQuiet: true, ending: { kind: 'closed' } }, { ending: { kind: 'error' } }]);
+  });
+
   it('an error during a shutdown is not its reason', async () => {
     const signal = zap(1, 'info', 'received signal; shutting down', { signal: 'terminated' });
     expect((await onlyMember(goodStart() + signal + zap(1, 'fatal', 'listener failed'))).runs).toMatchObject([
