@@ -39,10 +39,12 @@ export function managerOfWrite(before: DecodedValue | 'created' | undefined, aft
   const renewed = entries.filter((entry) => !known.has(identityOf(entry)));
   if (renewed.length > 0) return onlyManager(renewed);
   // Times are whole seconds, so a manager's second write within a second renews no entry. But a manager owns the fields
-  // that it has just changed.
+  // that it has just changed. The entry of a write through the subresource `scale` has no time at all.
   const newest = entries.map(timeOf).toSorted().at(-1);
   return onlyManager(
-    entries.filter((entry) => timeOf(entry) === newest && ownsChange(entry['fieldsV1'], before.value, after.value)),
+    entries.filter(
+      (entry) => [newest, ''].includes(timeOf(entry)) && ownsChange(entry['fieldsV1'], before.value, after.value),
+    ),
   );
 }
 

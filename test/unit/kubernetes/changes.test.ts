@@ -42,6 +42,12 @@ describe('managerOfWrite', () => {
       'a',
     ],
     [
+      'a repeated write through scale, whose entry has no time, names the owner of the changed field',
+      object({ size: 1 }, [entry('a', 5, COLOUR), entry('hpa', 0, SIZE, { subresource: 'scale', time: undefined })]),
+      object({ size: 2 }, [entry('a', 5, COLOUR), entry('hpa', 0, SIZE, { subresource: 'scale', time: undefined })]),
+      'hpa',
+    ],
+    [
       "a manager's first write to a subresource names that manager",
       object({}, [entry('a', 1), entry('b', 1)]),
       object({}, [entry('a', 1), entry('a', 1, {}, { subresource: 'status' }), entry('b', 1)]),
