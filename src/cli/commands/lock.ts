@@ -1,10 +1,11 @@
+import { childController, formatMs, printable, systemClock } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import { Mutex, openSession, type Session } from '../../client/concurrency/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { int } from '../flags/index.ts';
+import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
 import { giveUp, heldUntil, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
@@ -13,11 +14,18 @@ const defaultTtlSeconds = 10;
 
 const flags = {
   ttl: int(defaultTtlSeconds, 'seconds after which the lock is released if its holder dies'),
+  timeout: duration(
+    '0s',
+    'give up with exit code 75 if another client still holds the lock after this time (0: no limit)',
+  ),
+  noWait: bool(false, 'give up at once with exit code 75 if another client holds the lock'),
 } as const;
 
 interface Options {
   readonly name: string;
   readonly ttlSeconds: number;
+  /** How long to wait for another holder. Undefined means no limit. */
+  readonly waitMs: number | undefined;
   /** The command to run while the lock is held. If empty, the lock is held until a signal arrives. */
   readonly exec: readonly string[];
 }
@@ -29,16 +37,19 @@ interface Held {
   readonly unlock: () => Promise<void>;
 }
 
-async function run(context: Context, { name, ttlSeconds, exec }: Options): Promise<void> {
+async function run(context: Context, options: Options): Promise<void> {
+  const { ttlSeconds, waitMs, exec } = options;
   const interrupted = context.io.interrupts();
   const client = await context.client();
-  const session = await openSession(client, ttlSeconds, { ...context.explicitBounds, signal: interrupted });
+  // A job that limits its wait must not hang if the cluster is down, either.
+  const bounds = waitMs === undefined ? context.explicitBounds : context.freshBounds();
+  const session = await openSession(client, ttlSeconds, { ...bounds, signal: interrupted });
   if (session.ttlSeconds !== ttlSeconds) {
     context.inform(`Warning: --ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
   }
   await withSession(context, session, async (startRevoking) => {
-    const mutex = new Mutex(session, name);
-    await mutex.lock(interrupted);
+    const mutex = new Mutex(session, options.name);
+    await acquire(context, mutex, options, interrupted);
     const unlock = (): Promise<void> => {
       const unlocking = giveUp('the lock', session, () => mutex.unlock(context.freshBounds()));
       startRevoking();
@@ -47,6 +58,35 @@ async function run(context: Context, { name, ttlSeconds, exec }: Options): Promi
     const held: Held = { mutex, session, interrupted, unlock };
     await (exec.length > 0 ? runHolding(context, held, exec) : hold(context, client, held));
   });
+}
+
+/** Waits for the lock. The time limit begins when another client turns out to hold the lock. */
+async function acquire(
+  context: Context,
+  mutex: Mutex,
+  { name, waitMs }: Options,
+  interrupted: AbortSignal,
+): Promise<void> {
+  const waiting = childController(interrupted);
+  let cancelTimer: (() => void) | undefined;
+  const onWaiting = (): void => {
+    if (waitMs === 0) return waiting.abort();
+    if (context.io.stderr.isTty) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
+    if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
+  };
+  try {
+    await mutex.lock(waiting.signal, onWaiting);
+  } catch (cause) {
+    if (interrupted.aborted || !waiting.signal.aborted) throw cause;
+    const after = waitMs ? ` after ${formatMs(waitMs)}` : '';
+    throw new CliError(
+      ExitCode.LockHeld,
+      `another client ${after && 'still '}holds the lock ${printable(name)}${after}`,
+      { cause },
+    );
+  } finally {
+    cancelTimer?.();
+  }
 }
 
 /** Prints the lock's key and holds the lock until a signal arrives. */
@@ -92,14 +132,20 @@ function failureOf({ code, signal, startError }: ChildExit): CliError | undefine
 
 export const command = defineCommand({
   usage: '<lockname> [exec-command arg1 arg2 ...]',
-  examples: ['etcdctl lock migration -- ./migrate.sh', 'etcdctl lock migration --ttl=30'],
+  examples: [
+    'etcdctl lock migration -- ./migrate.sh',
+    'etcdctl lock migration --ttl=30',
+    'etcdctl lock nightly --no-wait -- ./job.sh',
+  ],
   flags,
   mutatesCluster: true,
   waits: true,
   prints: ({ exec }) => (exec.length > 0 ? [] : ['get']),
-  options: ({ ttl }, { args: [name, ...exec] }): Options => {
+  options: ({ ttl, timeout, noWait }, { args: [name, ...exec] }): Options => {
     if (name === undefined) throw badArgs('lock takes a lock name argument and an optional command to execute');
-    return { name, ttlSeconds: ttl, exec };
+    if (timeout < 0) throw badArgs('--timeout must not be negative');
+    if (noWait && timeout > 0) throw badArgs('--no-wait cannot be combined with --timeout');
+    return { name, ttlSeconds: ttl, waitMs: noWait ? 0 : timeout || undefined, exec };
   },
   run,
 });

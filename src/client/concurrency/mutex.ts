@@ -49,15 +49,16 @@ export class Mutex {
 
   /**
    * Waits until this session holds the lock. On failure, or when `signal` fires first, the session's key is deleted.
+   * @param onWaiting is called if another session holds the lock
    * @throws ClientError, ConcurrencyError (`context canceled`, `mutex: session is expired`)
    */
-  async lock(signal?: AbortSignal): Promise<void> {
-    this.#header = await holdPlace(
-      this.#place,
-      signal,
-      sessionExpired,
-      async (waiting) => (await this.#enqueue(waiting)) ?? (await this.#awaitTurn(waiting)),
-    );
+  async lock(signal?: AbortSignal, onWaiting?: () => void): Promise<void> {
+    this.#header = await holdPlace(this.#place, signal, sessionExpired, async (waiting) => {
+      const header = await this.#enqueue(waiting);
+      if (header !== undefined) return header;
+      onWaiting?.();
+      return this.#awaitTurn(waiting);
+    });
   }
 
   /**
