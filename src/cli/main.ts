@@ -202,6 +202,9 @@ async function runOnline(
     if (!settings.context && !bypassed && typeof mutation === 'boolean') return await run();
     const { runGuarded } = await import('./program/guard.ts');
     return await runGuarded(context, { mutation, given: invocation.given, bypassed }, run);
+  } catch (error) {
+    if (command.completions !== 'keys' || settings.client.user === undefined) throw error;
+    throw await (await import('./program/denied-hint.ts')).withAllowedKeys(context, error, mutation === true);
   } finally {
     if (io.endsWithCommand !== true) context.close();
   }

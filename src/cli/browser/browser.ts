@@ -5,7 +5,7 @@ import { Activity, type Change } from './activity.ts';
 import { findFirstLevel, type FirstLevel } from './first-level.ts';
 import { fit, type Line, type Span, span, wrapLine } from './line.ts';
 import { whyUnused } from './shortcuts.ts';
-import { shorten } from './shorten.ts';
+import { shorten } from '../printers/shorten.ts';
 import { Sizes } from './sizes.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
 import { openTerminal, type Terminal } from './terminal.ts';

@@ -1,4 +1,4 @@
-import { equalBytes, prefixEnd, prefixRange } from '../../base/index.ts';
+import { prefixRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import {
   createInspector,
@@ -10,16 +10,15 @@ import {
 } from '../../operations/cluster/index.ts';
 import { PastReader, type PastResources, storeOn } from '../../operations/history/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
-import { KeyReader } from '../../operations/keys/index.ts';
+import { grantsOf, KeyReader } from '../../operations/keys/index.ts';
 import type { ListEntry } from '../../operations/list/index.ts';
 import { clusterKeys, type KeySource } from '../../operations/source/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { temporarySnapshots } from '../command-parts/past-reading.ts';
+import { readTtls } from '../command-parts/remaining-ttls.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../connection/index.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
-
-const WRITE_ONLY = 1;
 
 const isRefused = (error: unknown): boolean => error instanceof ClientError && isDenied(error);
 
@@ -86,6 +85,8 @@ function liveSource(context: Context, client: Client): LiveSource {
       const store = await storeOn(client, clusterAccess(context), range, signal);
       return new PastReader(store, { signal }).isGentleToWatch({ range, start });
     },
+    remainingTtl: async (lease, signal) =>
+      (await readTtls(client, [lease], { ...context.freshBounds(), signal })).get(lease),
     members: () =>
       withAccess(context, async (access) => {
         const { states } = await viewCluster(access);
@@ -122,22 +123,17 @@ async function withAccess<T>(context: Context, work: (access: ClusterAccess) => 
   }
 }
 
-/** Returns the keys and prefixes that the user's roles may read. etcd lets users read their own roles. */
+/** Returns the keys and prefixes below a prefix that the user's roles may read. */
 async function readableBelow(
-  { auth }: Client,
+  client: Client,
   user: string,
   prefix: Uint8Array,
   bounds: CallBounds,
 ): Promise<ListEntry[]> {
-  const { roles } = await auth.userGet({ name: user }, bounds);
   const entries = new Map<string, ListEntry>();
-  for (const role of roles) {
-    for (const { permType, key, range_end: end } of (await auth.roleGet({ role }, bounds)).perm) {
-      const isPrefix = equalBytes(end, prefixEnd(key));
-      if (permType !== WRITE_ONLY && (isPrefix || end.length === 0) && idOf(key).startsWith(idOf(prefix))) {
-        entries.set(`${isPrefix} ${idOf(key)}`, { name: key, isPrefix, keys: undefined });
-      }
-    }
+  for (const { key, isPrefix, mayRead } of await grantsOf(client, user, bounds)) {
+    if (mayRead && idOf(key).startsWith(idOf(prefix)))
+      entries.set(`${isPrefix} ${idOf(key)}`, { name: key, isPrefix, keys: undefined });
   }
   return [...entries.values()].toSorted((a, b) => Buffer.compare(a.name, b.name));
 }

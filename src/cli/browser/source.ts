@@ -36,6 +36,8 @@ export interface LiveSource {
   ): AsyncIterable<readonly Event[]>;
   /** Whether other clients will not notice a watch that starts at a past revision. */
   isGentleToWatch(prefix: Uint8Array, revision: bigint, signal: AbortSignal): Promise<boolean>;
+  /** Returns the seconds that a lease has left, -1 if it has expired, or undefined if the request fails. */
+  remainingTtl(lease: bigint, signal: AbortSignal): Promise<bigint | undefined>;
   members(): Promise<readonly MemberWithQuota[]>;
   doctor(): Promise<DoctorReport>;
 }

@@ -17,12 +17,18 @@ export function only(invocation: Invocation, message: string): string {
   return exactly(1, invocation, message)[0] ?? '';
 }
 
+/** JSON, YAML and `fields` print IDs in decimal. Such an ID has too many digits to be read as hexadecimal. */
+export const decimalIdHint = (text: string): string[] =>
+  /^\d{16,19}$/.test(text) && BigInt(text) < 2n ** 63n
+    ? [`hint: if that ID is decimal, as in the JSON output, write it as ${BigInt(text).toString(16)}`]
+    : [];
+
 /** Parses a lease ID: signed hexadecimal without 0x. */
 export function leaseIdArgument(text: string): bigint {
   try {
     return parseInt64(text, 16);
   } catch (error) {
-    throw badArgs(`bad lease ID arg (${messageOf(error)}), expecting ID in Hex`);
+    throw badArgs(`bad lease ID arg (${messageOf(error)}), expecting ID in Hex`, decimalIdHint(text));
   }
 }
 

@@ -1,4 +1,4 @@
-import { type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import { etcdutl, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
 import { Spool } from '../../base/spool.ts';
@@ -8,10 +8,10 @@ import type { HistoryOptions, KeyHistory } from '../../operations/history/index.
 import type { Selection } from '../../operations/objects/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
-import { hiddenChanges, managerText, valueLines } from '../printers/decoded/changes.ts';
+import { hiddenChanges, managerOf, valueLines } from '../printers/decoded/changes.ts';
 import { diffLines } from '../printers/decoded/line-diff.ts';
 import { decodedText } from '../printers/decoded/text.ts';
-import type { PrintedUpdate } from '../printers/index.ts';
+import type { PrintedEvent, PrintedUpdate } from '../printers/index.ts';
 import { printTo } from '../printers/sink.ts';
 import { keyText, valueText } from '../printers/stored.ts';
 import { eventTypeName, hex16 } from '../printers/text.ts';
@@ -20,6 +20,8 @@ import { badArgs } from '../errors/errors.ts';
 import { bool, int64, uint } from '../flags/index.ts';
 import { progressBar } from '../io/progress.ts';
 import { gentleSpoolOptions, withPast } from '../command-parts/past-reading.ts';
+import { isDocument } from '../connection/index.ts';
+import { hintAtWildcard } from '../command-parts/argument-hints.ts';
 import { printLines } from '../command-parts/print-lines.ts';
 import { keyRange } from '../command-parts/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../command-parts/twins.ts';
@@ -44,6 +46,7 @@ const flags = {
   limit: uint(0, 'show only the newest N changes'),
   rev: int64(0n, 'show only the changes of this revision and later revisions'),
   keysOnly: bool(false, 'show the changes without their values'),
+  managers: bool(false, 'name the field manager of each change of a Kubernetes object, also in a pipe'),
   ...selectionFlagsForKey,
   ...valueFlags,
 } as const;
@@ -55,6 +58,7 @@ interface Options extends Pick<HistoryOptions, 'limit' | 'spool'> {
   readonly fromRevision: bigint;
   readonly isDiff: boolean;
   readonly keysOnly: boolean;
+  readonly showsManagers: boolean;
   readonly values: ValueOptions;
 }
 
@@ -76,9 +80,11 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   const encryption = await readEncryptionConfig(values.encryptionConfig);
   const isSimple = settings.format === 'simple';
   // The manager of a change is found by comparing two versions, so it needs both values even with --keys-only.
-  const namesManagers = isSimple && context.io.stdout.isTty;
+  const namesManagers =
+    isDocument(settings.format) ||
+    ((isSimple || settings.format === 'table') && (options.showsManagers || context.io.stdout.isTty));
   const reading = { ...options, withPrevious: isDiff || namesManagers, keysOnly: keysOnly && !namesManagers };
-  const otherWay = 'or ask for fewer changes with --limit or --rev, or read a backup with etcdutl snapshot history';
+  const otherWay = `or ask for fewer changes with --limit or --rev, or read a backup: ${etcdutl`snapshot history FILE KEY`}`;
   const found = await withPast(context, { otherWay }, (past) =>
     withKeySource(
       context,
@@ -87,7 +93,11 @@ async function printHistory(context: Context, options: Options & Origin): Promis
       progressBar(context.io, 'revisions'),
     ),
   );
-  const { header, events, compactRevision } = found;
+  const { header, compactRevision } = found;
+  const decodeManagers = namesManagers ? await decoderFor(pairsOf(found.events), encryption) : undefined;
+  const events = decodeManagers
+    ? found.events.map((event) => withManager(event, decodeManagers, options))
+    : found.events;
   const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && isDiff));
   const isDecoded = values.form === 'decoded' || (decodesObjects && hasObjects(events));
   const decode = isDecoded
@@ -102,12 +112,22 @@ async function printHistory(context: Context, options: Options & Origin): Promis
     cancelReason: '',
     isProgressNotify: false,
   };
-  const decodeManagers = namesManagers ? (decode ?? (await decoderFor(pairsOf(events), encryption))) : undefined;
-  const style = { decode, decodeManagers, isDiff, keysOnly, isHex: settings.hex };
+  const style = { decode, isDiff, keysOnly, isHex: settings.hex };
   if (isSimple) printVersions(context, events, style);
   else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
   else print.watch(update);
   printNotes(context, options, found);
+}
+
+/** Adds the manager, and removes the values that were read only to find it. */
+function withManager(event: Event, decode: Decoder, { isDiff, keysOnly }: Options): PrintedEvent {
+  const { type, kv, prev_kv: previous } = event;
+  return {
+    type,
+    kv: kv && keysOnly ? { ...kv, value: new Uint8Array(0) } : kv,
+    prev_kv: isDiff ? previous : undefined,
+    manager: managerOf(event, decode),
+  };
 }
 
 async function findHistory(
@@ -128,7 +148,7 @@ async function findHistory(
   return { ...history, isOnlyPrefix: false, unknownKinds: filter.unknownKinds() };
 }
 
-function printNotes(context: Context, { range, selection, fromRevision }: Options, found: Found): void {
+function printNotes(context: Context, { range, selection, fromRevision, path }: Options & Origin, found: Found): void {
   const { header, events, compactRevision, omitted, omitsMore, warnings, isOnlyPrefix, unknownKinds } = found;
   const latest = header?.revision ?? 0n;
   for (const warning of warnings) context.note(`Warning: ${warning}`);
@@ -136,6 +156,7 @@ function printNotes(context: Context, { range, selection, fromRevision }: Option
   if (isOnlyPrefix) context.note(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
   else if (fromRevision > latest) context.note(`no versions found: the latest revision is ${latest}`);
   else if (events.length === 0) context.inform('no versions found');
+  if (events.length === 0 && path === undefined) hintAtWildcard(context, range.key);
   if (omitted > 0) context.inform(`older changes not shown: ${omitsMore ? 'at least ' : ''}${omitted} (--limit)`);
   if (compactRevision > 0n)
     context.note(`the history is compacted at revision ${compactRevision}: earlier changes may be missing`);
@@ -170,14 +191,12 @@ async function hasKeysBelow(source: KeySource, prefix: Uint8Array): Promise<bool
 
 interface Style {
   readonly decode: Decoder | undefined;
-  /** Undefined if the headings do not name field managers. */
-  readonly decodeManagers: Decoder | undefined;
   readonly isDiff: boolean;
   readonly keysOnly: boolean;
   readonly isHex: boolean;
 }
 
-function printVersions({ io, print }: Context, events: List<Event>, style: Style): void {
+function printVersions({ io, print }: Context, events: List<PrintedEvent>, style: Style): void {
   if (io.stdout.isTty || style.decode !== undefined || style.isDiff || style.keysOnly || style.isHex) {
     const texts = events.map((event) => versionText(event, style));
     return printLines(print, texts);
@@ -203,7 +222,7 @@ function isAsciiLine(bytes: Uint8Array): boolean {
 }
 
 /** Formats one event of a history: a title, and below it the value or its changed lines, indented. */
-function versionText(event: Event, style: Style): string {
+function versionText(event: PrintedEvent, style: Style): string {
   const { kv, prev_kv: previous } = event;
   if (kv === undefined) return '';
   let text = titleOf(event, kv, style);
@@ -212,13 +231,13 @@ function versionText(event: Event, style: Style): string {
   return text;
 }
 
-function titleOf(event: Event, kv: KeyValue, { isDiff, isHex, decodeManagers }: Style): string {
+function titleOf(event: PrintedEvent, kv: KeyValue, { isDiff, isHex }: Style): string {
   const title = `revision ${kv.mod_revision}: ${eventTypeName(event.type)} ${keyText(kv.key, isHex)}`;
   if (isDeletion(kv)) return title;
   const lease = kv.lease === 0n ? '' : `, lease ${hex16(kv.lease)}`;
   const compacted = isDiff && event.prev_kv === undefined && kv.version > 1n ? ', previous version compacted' : '';
-  const manager = decodeManagers && managerText(event, decodeManagers);
-  return `${title} (version ${kv.version}${lease}${compacted})${manager === undefined ? '' : ` by ${manager}`}`;
+  const { manager } = event;
+  return `${title} (version ${kv.version}${lease}${compacted})${manager === undefined ? '' : ` by ${printable(manager)}`}`;
 }
 
 const isDeletion = ({ version }: KeyValue): boolean => version === 0n;
@@ -242,7 +261,7 @@ export const { command, snapshotCommand } = defineTwins({
   argument: 'key',
   cluster: {
     long: `Show the versions and deletions of a key or a prefix, the newest first, back to the last compaction.
-On a terminal, the heading of a Kubernetes object names the field manager that made the change.
+On a terminal, with --managers, and in JSON and YAML, each change of a Kubernetes object names its field manager.
 etcdctl rollback restores an earlier state.`,
     examples: [
       'etcdctl history /app/config --diff',
@@ -257,13 +276,22 @@ etcdctl rollback restores an earlier state.`,
   flags,
   prints: ({ values }: Options) => [watchMethod(values)],
   options(key, values, { args, given }): Options {
-    const { prefix, limit, diff, rev, keysOnly } = values;
+    const { prefix, limit, diff, rev, keysOnly, managers } = values;
     const range = keyRange(key, { prefix, fromKey: false });
     const selection = selectionOf(values, given, args.length === 0 ? undefined : range);
     if (key === '' && args.length > 0 && !prefix) throw badArgs('the key is empty: add --prefix for all keys');
     if (rev < 0n) throw badArgs('--rev must not be negative');
     if (keysOnly && diff) throw badArgs('--keys-only cannot be combined with --diff, which compares values');
-    return { range, selection, limit, fromRevision: rev, isDiff: diff, keysOnly, values: valueOptions(values, given) };
+    return {
+      range,
+      selection,
+      limit,
+      fromRevision: rev,
+      isDiff: diff,
+      keysOnly,
+      showsManagers: managers,
+      values: valueOptions(values, given),
+    };
   },
   run,
 });

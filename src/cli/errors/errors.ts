@@ -31,7 +31,8 @@ export class SilentExit extends Error {
   }
 }
 
-export const badArgs = (message: string): CliError => new CliError(ExitCode.BadArgs, message);
+export const badArgs = (message: string, details: readonly string[] = []): CliError =>
+  new CliError(ExitCode.BadArgs, message, { details });
 export const badFeature = (message: string): CliError => new CliError(ExitCode.BadFeature, message);
 export const invalidInput = (message: string, details: readonly string[] = []): CliError =>
   new CliError(ExitCode.InvalidInput, message, { details });

@@ -9,6 +9,14 @@
 export { createPrinter, openFormat } from './create.ts';
 export type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
 export type { PrinterOptions, Writer } from './options.ts';
-export type { Format, GetPrintOptions, PrintedUpdate, Printer, PrinterMethod } from './printer.ts';
+export type {
+  Format,
+  GetPrintOptions,
+  PrintedEvent,
+  PrintedUpdate,
+  Printer,
+  PrinterMethod,
+  RemainingTtls,
+} from './printer.ts';
 export type { Facts } from './report.ts';
 export { formats } from './printer.ts';

@@ -10,7 +10,13 @@ import type { Sequence } from './sequence.ts';
 import type { StatusColumn } from './status-columns.ts';
 
 /** An update of a watch. `history` prints a whole history as one update, whose events it reads from a temporary file. */
-export type PrintedUpdate = Omit<WatchUpdate, 'events'> & { readonly events: Sequence<pb.Event> };
+export type PrintedUpdate = Omit<WatchUpdate, 'events'> & { readonly events: Sequence<PrintedEvent> };
+
+/** `history` adds the field manager that has changed a Kubernetes object. */
+export type PrintedEvent = pb.Event & { readonly manager?: string | undefined };
+
+/** The seconds that leases have left, by their IDs. An expired lease has -1. */
+export type RemainingTtls = ReadonlyMap<bigint, bigint>;
 
 /**
  * Has one method per response that Go's tools print. A format implements the methods that it supports. Other responses
@@ -35,7 +41,7 @@ export interface Printer {
   leaseGrant(response: pb.LeaseGrantResponse): void;
   leaseRevoke(id: bigint, response: pb.LeaseRevokeResponse): void;
   leaseTimeToLive(response: pb.LeaseTimeToLiveResponse, withKeys: boolean): void;
-  leaseList(response: pb.LeaseLeasesResponse): void;
+  leaseList(response: pb.LeaseLeasesResponse, ttls?: RemainingTtls): void;
   leaseKeepAlive(response: pb.LeaseKeepAliveResponse): void;
 
   /**
@@ -113,6 +119,8 @@ export interface GetPrintOptions {
   readonly valueOnly?: boolean;
   /** The response has no values, so that a table needs no column for them. */
   readonly keysOnly?: boolean;
+  /** If set, a table has a column with the time that each key has left. */
+  readonly ttls?: RemainingTtls | undefined;
 }
 
 /**

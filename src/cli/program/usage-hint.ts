@@ -6,6 +6,7 @@ import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts
 import { secondsHint } from '../flags/seconds-hint.ts';
 import type { Io } from '../io/io.ts';
 import type { TreeCommand } from './program.ts';
+import { recipeFor, timeFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { v2Hints } from './v2-hints.ts';
 
@@ -28,6 +29,8 @@ export function withUsageHint(
   const isKubectlHabit = ['o', 'output'].includes(error.flag) && hints.length === 1;
   if (hints.length > 0 && !isKubectlHabit) return usageError(error, hints);
   const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
+  const timeHints = timeFlagHint(typed ?? '', command.definition?.flags ?? {});
+  if (timeHints.length > 0) return new CliError(ExitCode.Error, error.message, { details: timeHints, cause: error });
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
   if (nearest) return usageError(error, [`did you mean --${nearest}?`]);
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));
@@ -81,6 +84,9 @@ function unknownCommand(
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
   if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
+  const recipe = path.length === 1 && path[0]?.readsVariables === true ? recipeFor(cause.typed) : [];
+  // A recipe is not wrapped, so that it can be pasted.
+  if (recipe.length > 0) return new CliError(ExitCode.Error, message, { details: recipe });
   if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
     return new CliError(ExitCode.Error, message, { details: ['hint: put the command before --'], cause });
   const suggestions = didYouMean(suggestCommands(path, cause.typed));

@@ -43,7 +43,7 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
     '--recursive -r': '--prefix',
     '--after-index': '--rev=REVISION, which is the first revision to show',
   };
-  const set = { ...ttl, '--swap-with-value --swap-with-index': COMPARE };
+  const set = { '--ttl': 'put has the same flag', '--swap-with-value --swap-with-index': COMPARE };
   const rm = { '--recursive -r --dir': '--prefix', '--with-value --with-index': COMPARE };
   return {
     '': { '-v': '--version' },

@@ -4,7 +4,7 @@ import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { HistoryLoader, MAX_VERSIONS, omittedText } from '../history-loader.ts';
 import { type Line, span } from '../line.ts';
-import { shorten } from '../shorten.ts';
+import { shorten } from '../../printers/shorten.ts';
 import { idOf } from '../source.ts';
 import type { Size } from '../terminal.ts';
 import { type Host, View } from '../view.ts';

@@ -75,6 +75,8 @@ export class ValueView extends KeyView {
   readonly title = printable(this.key);
   /** Undefined until it is loaded. */
   #value: readonly [KeyValue, DecodedValue] | 'missing' | undefined;
+  /** The time that the key's lease had left when the key was loaded. A renewal causes no event, so it is not counted down. */
+  #timeLeft = '';
 
   get hints(): string {
     const isShown = typeof this.#value === 'object' && !this.isHidden;
@@ -96,7 +98,12 @@ export class ValueView extends KeyView {
   protected async fetch(signal: AbortSignal): Promise<void> {
     const [kv] = await this.host.source.keys(signal).get([this.key]);
     const value = kv && ([kv, (await decoderFor([kv], this.host.encryption))(kv)] as const);
+    const ttl = kv?.lease ? await this.host.source.cluster?.remainingTtl(kv.lease, signal) : undefined;
     signal.throwIfAborted();
+    this.#timeLeft =
+      ttl === undefined
+        ? ''
+        : ` (${ttl < 0n ? 'expired' : `${ttl}s left at ${new Date().toTimeString().slice(0, 8)}`})`;
     this.#value = value ?? 'missing';
     this.showValues(value ? [value] : []);
   }
@@ -105,7 +112,7 @@ export class ValueView extends KeyView {
     if (this.#value === undefined) return [];
     if (this.#value === 'missing') return [[span('The key does not exist. Press H for its history.', 'yellow')]];
     const [kv, decoded] = this.#value;
-    const lease = kv.lease === 0n ? '' : `, lease ${kv.lease.toString(16)}`;
+    const lease = kv.lease === 0n ? '' : `, lease ${kv.lease.toString(16)}${this.#timeLeft}`;
     const about = `${decoded.type}, ${formatSize(BigInt(kv.value.length))}, version ${kv.version}, created r${kv.create_revision}, modified r${kv.mod_revision}${lease}`;
     if (this.isHidden) return [[span(about, 'dim')], HIDDEN];
     const lines = linesOf(shownValue(decoded, this.showsManagedFields));

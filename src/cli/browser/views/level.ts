@@ -4,7 +4,7 @@ import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
 import { fit, type Line, span } from '../line.ts';
-import { shorten } from '../shorten.ts';
+import { shorten } from '../../printers/shorten.ts';
 import { keySizes, type LevelSizes } from '../sizes.ts';
 import { idOf, type Source } from '../source.ts';
 import type { Size } from '../terminal.ts';

@@ -4,7 +4,7 @@ import type { DoctorReport } from '../../../operations/doctor/report.ts';
 import { findingGroups, passedChecks, sentenceOf } from '../../command-parts/doctor-report.ts';
 import { wrap } from '../../printers/table/wrap.ts';
 import { fit, type Line, type Span, span, type Style } from '../line.ts';
-import { shorten } from '../shorten.ts';
+import { shorten } from '../../printers/shorten.ts';
 import type { LiveSource, MemberWithQuota } from '../source.ts';
 import { type Host, TextView } from '../view.ts';
 

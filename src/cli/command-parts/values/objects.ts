@@ -5,7 +5,7 @@ import { readEncryptionConfig } from './encryption-config.ts';
 import { manifestPrinter } from './manifests.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import { decodingPrinter, type PrintRange } from './print.ts';
-import { isPlain } from './printer.ts';
+import { isPlain, plainPrinter } from './printer.ts';
 import { warnOfUnknownKinds } from './unknown-kinds.ts';
 
 /**
@@ -42,7 +42,7 @@ function printerFor(
   encryption: EncryptionConfig | undefined,
 ): PrintRange {
   const { values } = options;
-  if (isPlain(context, values.form)) return (response) => context.print.get(response, options);
+  if (isPlain(context, values.form)) return plainPrinter(context, values.form, options);
   if (values.form !== 'manifest') return decodingPrinter(context, values.form, options, encryption);
   return manifestPrinter(context, source, options, encryption);
 }

@@ -5,12 +5,12 @@ import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import type { GetPrintOptions } from '../../printers/index.ts';
+import type { GetPrintOptions, RemainingTtls } from '../../printers/index.ts';
 import type { ValueForm, ValueOptions } from './flags.ts';
 import { readEncryptionConfig } from './encryption-config.ts';
 
 /** Prints a response, or a part of one. */
-export type PrintRange = (response: RangeResponse) => void | Promise<void>;
+export type PrintRange = (response: RangeResponse, ttls?: RemainingTtls) => void | Promise<void>;
 
 export interface UpdatePrinter {
   readonly print: (update: WatchUpdate) => void | Promise<void>;
@@ -35,11 +35,11 @@ export function decodingPrinter(
   encryption: EncryptionConfig | undefined,
 ): PrintRange {
   if (form === 'raw') return rawPrinter(context);
-  return async (response) => {
+  return async (response, ttls) => {
     if (form === 'auto' && !response.kvs.some(({ value }) => isKubernetes(value)))
       return context.print.get(response, how);
     const decode = await decoderOf(form, response.kvs, encryption);
-    context.print.decodedGet(response, decode, { ...how, isImplicit: form === 'auto' });
+    context.print.decodedGet(response, decode, { ...how, ttls, isImplicit: form === 'auto' });
   };
 }
 

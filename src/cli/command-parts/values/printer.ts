@@ -1,3 +1,4 @@
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
 import type { GetPrintOptions, PrinterMethod } from '../../printers/index.ts';
 import type { ValueForm, ValueOptions } from './flags.ts';
@@ -11,12 +12,28 @@ export const rangeMethod = ({ form }: ValueOptions): PrinterMethod =>
 export const isPlain = ({ settings }: Context, form: ValueForm): boolean =>
   form === 'stored' || (form === 'auto' && settings.format !== 'yaml');
 
+/** Prints values as they are stored. */
+export const plainPrinter =
+  (context: Context, form: ValueForm, how: GetPrintOptions): PrintRange =>
+  (response, ttls) => {
+    context.print.get(response, { ...how, ttls });
+    if (form === 'auto') hintAtDecode(context, response.kvs);
+  };
+
+/** Names `--decode` if a terminal has got a Kubernetes object in protobuf, or an encrypted object. */
+export function hintAtDecode(context: Context, kvs: readonly KeyValue[]): void {
+  const { io, settings } = context;
+  if (!io.stdout.isTty || !io.stderr.isTty || (settings.format !== 'simple' && settings.format !== 'table')) return;
+  if (kvs.some(({ value }) => /^k8s(\0|:enc:)/.test(Buffer.from(value.subarray(0, 8)).toString('latin1'))))
+    context.note('hint: add --decode to read Kubernetes objects as YAML');
+}
+
 /**
  * Returns the function that prints the values of a range. Loads the Kubernetes decoders only if they may be needed.
  * @throws {CliError} before any request is sent, if the requested output is not possible
  */
 export async function rangePrinter(context: Context, options: ValueOptions, how: GetPrintOptions): Promise<PrintRange> {
-  if (isPlain(context, options.form)) return (response) => context.print.get(response, how);
+  if (isPlain(context, options.form)) return plainPrinter(context, options.form, how);
   return (await import('./print.ts')).objectPrinter(context, options, how);
 }
 

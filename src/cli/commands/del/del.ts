@@ -82,6 +82,8 @@ async function run(context: Context, options: Options): Promise<void> {
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
   const response = await kv.deleteRange(request, context.freshBounds());
   context.print.del(response);
+  if (response.deleted === 0n && context.io.stderr.isTty)
+    (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, request.key);
   if (request.range_end.length > 0 && response.deleted > 0n && response.header && context.io.stderr.isTty) {
     const { showUndoHint } = await import('./undo-hint.ts');
     showUndoHint(context, options.flags, options.invocation, response.header.revision);

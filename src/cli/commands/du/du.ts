@@ -1,4 +1,4 @@
-import { prefixRange } from '../../../base/index.ts';
+import { etcdctl, prefixRange } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { narrow } from '../../../operations/source/index.ts';
@@ -18,6 +18,7 @@ import { bool, int } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
+import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, readCluster, withKeySource } from '../../command-parts/twins.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
@@ -61,8 +62,10 @@ async function printSnapshot(context: Context, options: Options): Promise<void> 
 
 async function printCluster(context: Context, options: Options): Promise<void> {
   const { io, print, settings } = context;
+  hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot du ${file}`);
   const usage = await measureCluster(context, options);
   print.report(usageReport(usage));
+  if (usage.total?.keys === 0) hintAtWildcard(context, options.prefix);
   // The line about the database file is printed only on a terminal, because scripts expect the total in the last line.
   if (settings.format !== 'simple' || !io.stdout.isTty) return;
   const space = await readFileSpace({ access: clusterAccess(context), inspector: createInspector(settings.client) });

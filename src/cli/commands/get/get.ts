@@ -92,6 +92,8 @@ export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions
   return { request, keysOnly, countOnly, valueOnly, stream };
 }
 
+const ASTERISK = 0x2a;
+
 const positive = (value: bigint): bigint => (value > 0n ? value : 0n);
 
 /** Converts `--consistency` to the `serializable` field of a request. */
@@ -146,6 +148,8 @@ async function run(context: Context, options: Options): Promise<void> {
           options,
           addingLeases(context, options, await rangePrinter(context, options.values, options)),
         );
+  if (!found && context.io.stderr.isTty && options.request.key?.includes(ASTERISK))
+    (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, options.request.key);
   if (options.mustExist && !found) throw noSuchKey();
 }
 
@@ -153,8 +157,18 @@ async function run(context: Context, options: Options): Promise<void> {
 function addingLeases(context: Context, { keysOnly, request, values }: Options, print: PrintRange): PrintRange {
   const { format } = context.settings;
   const showsLeases = format === 'table' || (values.form === 'decoded' && format !== 'simple');
-  if (!keysOnly || !showsLeases) return print;
-  return async (response) => print(await (await import('./leases.ts')).withLeases(context, request, response));
+  if (!showsLeases) return print;
+  return async (stored) => {
+    const response = keysOnly ? await (await import('./leases.ts')).withLeases(context, request, stored) : stored;
+    const { ttlsForTable } = await import('../../command-parts/remaining-ttls.ts');
+    return print(
+      response,
+      await ttlsForTable(
+        context,
+        response.kvs.map(({ lease }) => lease),
+      ),
+    );
+  };
 }
 
 async function getRange(context: Context, options: Options, print: PrintRange): Promise<boolean> {

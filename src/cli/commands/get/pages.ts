@@ -15,6 +15,7 @@ import type { Output } from '../../io/io.ts';
 import type { GetPrintOptions } from '../../printers/index.ts';
 import { type RangePrinter, rangePrinterFor } from '../../printers/range/index.ts';
 import { withSpooledOutput } from '../../io/spooled-output.ts';
+import { hintAtDecode } from '../../command-parts/values/printer.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 
 export interface RangeOutput {
@@ -50,7 +51,10 @@ export async function printPages(
   // The memory buffer is large enough for the output of one page, so a temporary file is needed only if the program
   // that reads stdout falls behind.
   const found = await withSpooledOutput(context.io, printAll, 2 * pageSize.bytes);
-  if (found !== undefined) return found;
+  if (found !== undefined) {
+    hintAtDecode(context, first?.response.kvs ?? []);
+    return found;
+  }
   const read = pageReader(context, client, ({ kv }) => kv.range);
   const range = first ? pagesAfter(read, request, first, pageSize) : await readPages(read, request, pageSize);
   const { header, count, pages } = range;

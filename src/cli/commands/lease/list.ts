@@ -1,4 +1,5 @@
 import { defineCommand } from '../../program/command.ts';
+import { ttlsForTable } from '../../command-parts/remaining-ttls.ts';
 import { asBadConnection } from './failures.ts';
 
 export const command = defineCommand({
@@ -10,6 +11,13 @@ export const command = defineCommand({
   options: () => undefined,
   run: async (context) => {
     const { lease } = await context.client();
-    context.print.leaseList(await asBadConnection(lease.leaseLeases(context.bounds)));
+    const response = await asBadConnection(lease.leaseLeases(context.bounds));
+    context.print.leaseList(
+      response,
+      await ttlsForTable(
+        context,
+        response.leases.map(({ ID }) => ID),
+      ),
+    );
   },
 });

@@ -1,3 +1,5 @@
+import { etcdctl } from '../../../base/index.ts';
+import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListRequest } from '../../../operations/source/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -27,10 +29,12 @@ function run(context: Context, options: Options & Origin): Promise<void> {
   const { io, settings } = context;
   const { format } = settings;
   const request = { ...options, counts: options.tree || format !== 'simple' };
+  if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
   return withKeySource(context, options, async (source) => {
     const list = async (print: Printer): Promise<void> => {
       const entries = options.tree ? source.tree(request) : source.list(request);
-      await printInBatches(entries, format, (batch) => print.report(entriesReport(batch)));
+      const count = await printInBatches(entries, format, (batch) => print.report(entriesReport(batch)));
+      if (count === 0 && options.path === undefined) hintAtWildcard(context, options.prefix);
     };
     // Output from a cluster is spooled, because the revision could be compacted while a slow reader blocks stdout. A
     // file needs no spooling.

@@ -3,7 +3,8 @@ import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, type FlagValues, int, string } from '../../flags/index.ts';
+import { decimalIdHint } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 
 export const putFlags = {
@@ -47,7 +48,7 @@ function leaseId(text: string): bigint {
   try {
     return parseInt64(text, 16);
   } catch (error) {
-    throw badArgs(`bad lease ID (${messageOf(error)}), expecting ID in Hex`);
+    throw badArgs(`bad lease ID (${messageOf(error)}), expecting ID in Hex`, decimalIdHint(text));
   }
 }
 
@@ -63,14 +64,29 @@ export function putRequest(options: PutOptions, value: Uint8Array): Init<PutRequ
   };
 }
 
-async function run(context: Context, options: PutOptions & { readonly encryptionConfig: string }): Promise<void> {
+interface Options extends PutOptions {
+  readonly encryptionConfig: string;
+  /** 0 if the key gets no new lease. */
+  readonly ttlSeconds: number;
+}
+
+function ttlOf({ ttl }: { readonly ttl: number }, given: ReadonlySet<string>): number {
+  if (given.has('ttl') && ttl <= 0) throw badArgs('--ttl must be 1 second or more');
+  if (given.has('ttl') && (given.has('lease') || given.has('ignoreLease')))
+    throw badArgs('--ttl gives the key a new lease, so it cannot be combined with --lease or --ignore-lease');
+  return ttl;
+}
+
+async function run(context: Context, options: Options): Promise<void> {
   const value = options.value === undefined ? await valueFromStdin(context) : keyBytes(options.value);
   if (options.encryptionConfig !== '' || mayBeKubernetes(options.key, value)) {
     const { checkObject } = await import('./check.ts');
     await checkObject(context, keyBytes(options.key), value, options.encryptionConfig);
   }
+  const request = putRequest(options, value);
+  if (options.ttlSeconds > 0) return (await import('./with-ttl.ts')).putWithTtl(context, request, options.ttlSeconds);
   const { kv } = await context.client();
-  context.print.put(await kv.put(putRequest(options, value), context.bounds));
+  context.print.put(await kv.put(request, context.bounds));
 }
 
 /** A cheap check for Kubernetes keys and values, so that ordinary puts do not load the Kubernetes decoders. */
@@ -89,9 +105,14 @@ async function valueFromStdin(context: Context): Promise<Uint8Array> {
 export const command = defineCommand({
   usage: '[options] <key> <value> (<value> can also be given from stdin)',
   completions: 'keys',
-  examples: ['etcdctl put /app/mode fast', 'etcdctl put /app/config < config.json'],
+  examples: [
+    'etcdctl put /app/mode fast',
+    'etcdctl put /app/config < config.json',
+    'etcdctl put /app/maintenance on --ttl=600',
+  ],
   flags: {
     ...putFlags,
+    ttl: int(0, 'delete the key after this many seconds, by giving it a new lease'),
     encryptionConfig: string(
       '',
       'write an encrypted Kubernetes object only if this EncryptionConfiguration decrypts it',
@@ -99,6 +120,10 @@ export const command = defineCommand({
   },
   mutatesCluster: true,
   prints: () => ['put'],
-  options: (flags, { args }) => ({ ...putOptions(flags, args), encryptionConfig: flags.encryptionConfig }),
+  options: (flags, { args, given }): Options => ({
+    ...putOptions(flags, args),
+    encryptionConfig: flags.encryptionConfig,
+    ttlSeconds: ttlOf(flags, given),
+  }),
   run,
 });

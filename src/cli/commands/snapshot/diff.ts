@@ -1,3 +1,4 @@
+import { etcdctl } from '../../../base/index.ts';
 import { etcdutl, type KeyRange, messageOf, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
@@ -35,7 +36,11 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   const { prefix, exitCode, timeout } = values;
   const [first, second, key, ...more] = args;
   if (first === undefined || second === undefined || more.length > 0) {
-    throw badArgs('snapshot diff needs two filenames as arguments and an optional key');
+    const hints =
+      first === undefined || second !== undefined
+        ? []
+        : [`hint: to compare it with the cluster: ${etcdctl`snapshot save -`} | ${etcdctl`snapshot diff ${first} -`}`];
+    throw badArgs('snapshot diff needs two filenames as arguments and an optional key', hints);
   }
   if (first === '-' && second === '-') throw badArgs('only one of the two snapshots can come from stdin');
   const range = key === undefined ? undefined : keyRange(key, { prefix, fromKey: false });

@@ -1,5 +1,7 @@
+import { etcdctl } from '../../../base/index.ts';
 import { findLargestKeys, rankKeys } from '../../../operations/usage/index.ts';
 import { narrow } from '../../../operations/source/index.ts';
+import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import { withKeyFilter } from '../../command-parts/key-filter.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
@@ -21,6 +23,7 @@ async function printKeys(context: Context, request: KeyOptions): Promise<void> {
         ),
   );
   context.print.report(usageReport(usage));
+  if (usage.rows.length === 0 && path === undefined) hintAtWildcard(context, request.prefix);
 }
 
 export const command = defineCommand({
@@ -42,6 +45,11 @@ are grouped by prefix and by the field manager of Kubernetes' objects, unless --
   flags,
   prints: () => ['report', 'fields'],
   options,
-  run: async (context, request) =>
-    countsWrites(request) ? (await import('./writes.ts')).printWrites(context, request) : printKeys(context, request),
+  async run(context, request) {
+    const { path, prefix, by } = request;
+    if (path === undefined) hintAtSnapshot(context, prefix, (file) => etcdctl`top ${{ by, snapshot: file }}`);
+    return countsWrites(request)
+      ? (await import('./writes.ts')).printWrites(context, request)
+      : printKeys(context, request);
+  },
 });

@@ -13,9 +13,14 @@ import {
   writeFields,
 } from '../../printers/report.ts';
 import { Struct } from '../../printers/shapes/struct.ts';
+import { fitNames, widthOf } from '../../printers/shorten.ts';
+import { displayWidth } from '../../printers/table/width.ts';
 import { keyText } from '../../printers/stored.ts';
 import { nameField } from '../du/report.ts';
 import type { WriteOptions } from './options.ts';
+
+/** The space that `alignColumns` leaves between two columns. */
+const GAP_COLUMNS = 2;
 
 const size: Column<WriteGroup> = {
   name: 'bytes',
@@ -81,12 +86,19 @@ export function writesReport(ranking: WriteRanking, counted: CountedWrites, opti
   };
 }
 
-/** The counts come first and are aligned to the right, so that a long key cannot push them off the screen. */
+/** The counts come first and are aligned to the right. The names are shortened until each row fits its line. */
 function alignedLines(names: readonly Column<WriteGroup>[], rows: readonly WriteGroup[], view: View): string[] {
   if (rows.length === 0) return [];
-  const columns = [...counts, ...names];
-  const lines = [columns.map(titleOf), ...rows.map((row) => columns.map((column) => cellOf(column, row, view)))];
-  return alignColumns(lines, { rightAligned: counts.length });
+  const cellsOf = (column: Column<WriteGroup>): string[] => [
+    titleOf(column),
+    ...rows.map((row) => cellOf(column, row, view)),
+  ];
+  const numbers = counts.map(cellsOf);
+  const gaps = GAP_COLUMNS * (counts.length + names.length - 1);
+  const free = (view.columns ?? Infinity) - gaps - numbers.reduce((sum, cells) => sum + widthOf(cells), 0);
+  const columns = [...numbers, ...fitNames(names.map(cellsOf), free)];
+  const lines = Array.from({ length: rows.length + 1 }, (_, row) => columns.map((cells) => cells[row] ?? ''));
+  return alignColumns(lines, { rightAligned: counts.length, widthOf: displayWidth });
 }
 
 /** Says what was counted, and explains the columns that need it. */

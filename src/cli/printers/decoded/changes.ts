@@ -38,10 +38,14 @@ export function changeText(event: Event, decode: Decoder, now: Date): string {
 }
 
 /** Returns the printable name of the field manager that made a change, or undefined if the objects do not show it. */
-export function managerText({ kv, prev_kv: before }: Event, decode: Decoder): string | undefined {
-  if (kv === undefined || !isKubernetes(kv.value)) return undefined;
-  const manager = managerOfWrite(kv.version === 1n ? 'created' : before && decode(before), decode(kv));
+export function managerText(event: Event, decode: Decoder): string | undefined {
+  const manager = managerOf(event, decode);
   return manager === undefined ? undefined : printable(manager);
+}
+
+export function managerOf({ kv, prev_kv: before }: Event, decode: Decoder): string | undefined {
+  if (kv === undefined || !isKubernetes(kv.value)) return undefined;
+  return managerOfWrite(kv.version === 1n ? 'created' : before && decode(before), decode(kv));
 }
 
 /** A key that differs between two snapshots, with the changed lines of its value if it is in both. */

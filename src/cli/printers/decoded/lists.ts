@@ -78,10 +78,11 @@ function listPrinter(
       write({
         before: { header: headerOf(watchHeader(update), how) },
         name: 'events',
-        items: mapped(update.events, ({ type, kv, prev_kv }) => ({
+        items: mapped(update.events, ({ type, kv, prev_kv, manager }) => ({
           type: eventTypeName(type),
           ...(kv && entryOf(kv, decode, idText(how), how?.isImplicit)),
           prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how), how?.isImplicit),
+          manager,
         })),
         after: { compact_revision: update.compactRevision, canceled: update.canceled, created: update.created },
       }),

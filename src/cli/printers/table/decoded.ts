@@ -25,7 +25,8 @@ export function decodedTablePrinter(
   const show = showTo(options);
   const { hex: isHex } = options;
   return {
-    decodedGet: (response, decode) => showRange(show, response, { isHex, valueOf: valuesBy(decode) }, 'VALUE'),
+    decodedGet: (response, decode, how) =>
+      showRange(show, response, { isHex, valueOf: valuesBy(decode), ttls: how?.ttls }, 'VALUE'),
     decodedWatch: (update, decode) => showUpdate(show, update, { isHex, valueOf: valuesBy(decode) }),
     decodedDiff: (changes, decode) => {
       const { head, rows } = changeRows(changes, isHex);

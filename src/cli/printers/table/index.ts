@@ -10,7 +10,7 @@ import { hex16 } from '../text.ts';
 import { authTables } from './auth.ts';
 import { clusterTables } from './cluster.ts';
 import type { Listing } from './draw.ts';
-import { kvTables } from './kv.ts';
+import { kvTables, ttlText } from './kv.ts';
 import { rowsOf, type Show, showTo } from './show.ts';
 import { showStatus } from './status.ts';
 
@@ -46,7 +46,11 @@ function leaseTables(show: Show, isHex: boolean): Pick<Printer, Methods> {
     leaseGrant: showTtl,
     leaseRevoke: (id) => show({ head: ['LEASE', 'RESULT'], rows: [[hex16(id), 'revoked']] }),
     leaseTimeToLive: (response, withKeys) => show(timeToLive(response, withKeys, isHex)),
-    leaseList: ({ leases }) => show({ head: ['LEASE'], rows: rowsOf(leases, ({ ID }) => [hex16(ID)]) }),
+    leaseList: ({ leases }, ttls) =>
+      show({
+        head: ['LEASE', ...(ttls ? ['REMAINING TTL'] : [])],
+        rows: rowsOf(leases, ({ ID }) => [hex16(ID), ...(ttls ? [ttlText(ttls.get(ID))] : [])]),
+      }),
     leaseKeepAlive: showTtl,
   };
 }

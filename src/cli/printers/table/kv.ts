@@ -1,3 +1,4 @@
+import { printable } from '../../../base/index.ts';
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -6,7 +7,7 @@ import type {
   ResponseHeader,
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
-import type { PrintedUpdate, Printer } from '../printer.ts';
+import type { PrintedUpdate, Printer, RemainingTtls } from '../printer.ts';
 import { keyText, valueText } from '../stored.ts';
 import { eventTypeName, hex16 } from '../text.ts';
 import { rowsOf, type Show } from './show.ts';
@@ -17,6 +18,7 @@ export type ValueText = (kv: KeyValue) => string;
 interface How {
   readonly isHex: boolean;
   readonly valueOf: ValueText;
+  readonly ttls?: RemainingTtls | undefined;
 }
 
 const details = ['CREATE REVISION', 'MOD REVISION', 'VERSION', 'LEASE'];
@@ -42,7 +44,8 @@ export function kvTables(show: Show, isHex: boolean): Pick<Printer, 'get' | 'put
     }
   };
   return {
-    get: (response, options) => showRange(show, response, how, options?.keysOnly === true ? undefined : 'VALUE'),
+    get: (response, options) =>
+      showRange(show, response, { ...how, ttls: options?.ttls }, options?.keysOnly === true ? undefined : 'VALUE'),
     put: showPut,
     del: showDelete,
     txn: showTxn,
@@ -57,12 +60,17 @@ export const showRange = (show: Show, { kvs }: RangeResponse, how: How, valueTit
 
 /** @param valueTitle undefined for keys without values */
 function showKeys(show: Show, kvs: readonly KeyValue[], how: How, valueTitle: string | undefined): void {
-  if (valueTitle === undefined) {
-    show({ head: ['KEY', ...details], rows: rowsOf(kvs, (kv) => kvCells(kv, how).toSpliced(1, 1)), texts });
-    return;
-  }
-  show({ head: ['KEY', valueTitle, ...details], rows: rowsOf(kvs, (kv) => kvCells(kv, how)), texts });
+  const { ttls } = how;
+  const withoutValue = (cells: string[]): string[] => (valueTitle === undefined ? cells.toSpliced(1, 1) : cells);
+  show({
+    head: withoutValue(['KEY', valueTitle ?? '', ...details, ...(ttls ? ['TTL'] : [])]),
+    rows: rowsOf(kvs, (kv) => withoutValue([...kvCells(kv, how), ...(ttls ? [ttlText(ttls.get(kv.lease))] : [])])),
+    texts,
+  });
 }
+
+export const ttlText = (seconds: bigint | undefined): string =>
+  seconds === undefined ? '' : seconds < 0n ? 'expired' : `${seconds}s`;
 
 const kvCells = (kv: KeyValue, { isHex, valueOf }: How): string[] => [
   keyText(kv.key, isHex),
@@ -78,13 +86,25 @@ export function showUpdate(show: Show, { events, header, isProgressNotify }: Pri
   if (isProgressNotify) show({ head: ['PROGRESS REVISION'], rows: [[revisionOf(header)]] });
   if (events.length === 0) return;
   let hasPrevious = false;
-  for (const { prev_kv: before } of events) hasPrevious ||= before !== undefined;
+  let hasManager = false;
+  for (const { prev_kv: before, manager } of events) {
+    hasPrevious ||= before !== undefined;
+    hasManager ||= manager !== undefined;
+  }
   show({
-    head: ['EVENT', 'KEY', 'VALUE', ...details, ...(hasPrevious ? ['PREVIOUS VALUE'] : [])],
-    rows: rowsOf(events, ({ type, kv, prev_kv: before }) => [
+    head: [
+      'EVENT',
+      'KEY',
+      'VALUE',
+      ...details,
+      ...(hasPrevious ? ['PREVIOUS VALUE'] : []),
+      ...(hasManager ? ['MANAGER'] : []),
+    ],
+    rows: rowsOf(events, ({ type, kv, prev_kv: before, manager = '' }) => [
       eventTypeName(type),
       ...(kv === undefined ? ['', '', '', '', '', ''] : kvCells(kv, how)),
       ...(hasPrevious ? [before === undefined ? '' : how.valueOf(before)] : []),
+      ...(hasManager ? [printable(manager)] : []),
     ]),
     texts,
   });

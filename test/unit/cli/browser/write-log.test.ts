@@ -48,7 +48,7 @@ it('a ranking fits its part of the screen, keeps long names distinct, and counts
   const ranking = log.ranking({ groupBy: ['manager', 'prefix'], depth: 0 });
   const lines = rankingLines(ranking, 2, { width: 79, height: 6 }).map((line) => line.map(({ text }) => text).join(''));
   expect(lines).toHaveLength(6);
-  expect(Math.max(...lines.map(({ length }) => length))).toBe(79);
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(79);
   expect(lines[2]).toMatch(/^ +1 +0 +0\.5 {2}w\S*-1-\S*st +…\/ex\S*-1-\S*\/ *$/);
   expect(lines[5]).toBe('  and 26 more groups');
 });

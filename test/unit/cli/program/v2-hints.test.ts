@@ -7,7 +7,7 @@ const run = (line: string, env = {}) => runCli(line.split(' '), fakeClient(), { 
 describe('a command line of the v2 tool', () => {
   it.each([
     ['cluster-health', 'etcdctl endpoint health --cluster'],
-    ['set a b --ttl 5', 'etcdctl put KEY VALUE', '--lease'],
+    ['set a b --ttl 5', 'etcdctl put KEY VALUE', 'put has the same flag'],
     ['rm -r a', 'etcdctl del KEY', '--prefix'],
     ['mk a b', 'create("KEY") = "0"'],
     ['update a b', 'create("KEY") > "0"'],

@@ -1,4 +1,4 @@
-import { displayWidth } from '../printers/table/width.ts';
+import { displayWidth } from './table/width.ts';
 
 /**
  * Shortens a name to at most `width` columns. It keeps the beginning, the end, and the text around each position at
@@ -42,3 +42,25 @@ function around(name: string, anchors: readonly number[], radius: number): strin
 /** Moves an index by `step` if it is between the two halves of a surrogate pair. */
 const wholeCharacter = (name: string, at: number, step: number): number =>
   (name.codePointAt(at - 1) ?? 0) > 0xffff ? at + step : at;
+
+/** A manager gets at least this many columns beside a long prefix, which is enough for kube-controller-manager. */
+const MIN_FIRST_WIDTH = 23;
+
+/**
+ * Shortens columns of names, so that together they take at most `free` columns of the screen.
+ * @param columns the cells of each column, beginning with its title
+ */
+export function fitNames(columns: readonly (readonly string[])[], free: number): string[][] {
+  const [names, ...others] = columns;
+  if (names === undefined) return [];
+  const needed = widthOf(names);
+  const othersNeed = others.reduce((sum, column) => sum + widthOf(column), 0);
+  const share =
+    others.length === 1 ? Math.max(MIN_FIRST_WIDTH, Math.floor(free * 0.45)) : Math.floor(free / columns.length);
+  const width = Math.max(2, Math.min(needed, Math.max(share, free - othersNeed)));
+  // The root of Kubernetes' keys says least, so it is the first part to be left out.
+  const cells = needed > width ? names.map((name) => name.replace(/^\/registry\/(?=.)/, '…/')) : names;
+  return [cells.map((cell) => shorten(cell, width, cells.slice(1))), ...fitNames(others, free - width)];
+}
+
+export const widthOf = (cells: readonly string[]): number => Math.max(...cells.map((cell) => displayWidth(cell)));

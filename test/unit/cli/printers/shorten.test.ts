@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shorten } from '../../../../src/cli/browser/shorten.ts';
+import { shorten } from '../../../../src/cli/printers/shorten.ts';
 import { displayWidth } from '../../../../src/cli/printers/table/width.ts';
 
 const shortenAll = (names: readonly string[], width: number): string[] =>
