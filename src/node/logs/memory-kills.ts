@@ -65,35 +65,31 @@ export function withKills(
 ): SupervisedRun[] {
   const result = [...runs];
   for (const kill of kills) {
-    const [nearest] = runs
+    const [best] = runs
       .flatMap((run, at) => {
         const next = runs[at + 1];
+        const link =
+          mayBeKilled(run, next) && run.startMs <= kill.timeMs ? linkOf(kill, run, next, identity) : undefined;
         const delayMs = Math.abs(kill.timeMs - (run.endMs ?? next?.startMs ?? Number.NaN));
-        const isMatch =
-          mayBeKilled(run, next) && run.startMs <= kill.timeMs && delayMs < allowedDelayMs(kill, run, next, identity);
-        return isMatch ? { run, at, delayMs } : [];
+        const isMatch = link !== undefined && delayMs < (link === 'time' ? USUAL_DELAY_MS : MAX_DELAY_MS);
+        return isMatch ? { run, at, rank: link === 'pid' ? 0 : 1 + delayMs } : [];
       })
-      .toSorted((a, b) => a.delayMs - b.delayMs);
-    if (nearest) result[nearest.at] = { ...nearest.run, endMs: nearest.run.endMs ?? kill.timeMs, end: kill.end };
+      .toSorted((a, b) => a.rank - b.rank);
+    if (best) result[best.at] = { ...best.run, endMs: best.run.endMs ?? kill.timeMs, end: kill.end };
   }
   return result;
 }
 
-/** The process ID decides if the run's lines show it, and otherwise the cgroup. 0 means that the kill is not this run's. */
-function allowedDelayMs(
-  kill: MemoryKill,
-  run: SupervisedRun,
-  next: SupervisedRun | undefined,
-  identity: Identity,
-): number {
+/** Returns what links a kill to a run: the process ID if the run's lines show it, or else the cgroup, or only the time. */
+function linkOf(kill: MemoryKill, run: SupervisedRun, next: SupervisedRun | undefined, identity: Identity) {
+  const untilMs = next?.startMs ?? Number.POSITIVE_INFINITY;
   const lines = identity.lines.filter(
-    ({ timeMs, program }) =>
-      program === kill.program && timeMs >= run.startMs && timeMs < (next?.startMs ?? Number.POSITIVE_INFINITY),
+    ({ timeMs, program }) => program === kill.program && timeMs >= run.startMs && timeMs < untilMs,
   );
-  if (lines.length > 0) return lines.some(({ pid }) => pid === kill.pid) ? MAX_DELAY_MS : 0;
-  if (!isEtcdProgram(kill.program)) return 0;
-  if (kill.cgroup !== undefined) return identity.ownsCgroup(kill.cgroup) ? MAX_DELAY_MS : 0;
-  return run.end === undefined ? 0 : USUAL_DELAY_MS;
+  if (lines.length > 0) return lines.some(({ pid }) => pid === kill.pid) ? 'pid' : undefined;
+  if (!isEtcdProgram(kill.program)) return undefined;
+  if (kill.cgroup !== undefined) return identity.ownsCgroup(kill.cgroup) ? 'cgroup' : undefined;
+  return run.end === undefined ? undefined : 'time';
 }
 
 const journalTime = (timeMs: number): string => `@${Math.floor(timeMs / 1000)}`;

@@ -67,6 +67,36 @@ describe('reaching a container', () => {
   });
 });
 
+describe('reaching a process in a network of its own', () => {
+  const table = (address: string): string =>
+    ['127.0.0.1', address]
+      .filter(Boolean)
+      .map((each) => `     |-- ${each}\n        /32 host LOCAL\n`)
+      .join('');
+
+  it.each([
+    ["an address on the node's bridge", '10.88.0.5', 'http://10.88.0.5:2379'],
+    ['an address to which the node has no direct route', '10.0.2.100', 'http://store:2379'],
+    ["the node's own address", '10.88.0.1', 'http://store:2379'],
+    ['no address', '', undefined],
+  ])('--local takes a process with %s (%s) to be at %s', async (_, address, endpoint) => {
+    const host = new DockerHost();
+    host.process(9, ['etcd', '--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://store:2379']);
+    host.link('/proc/9/ns/net', 'net:[9]');
+    host.put('/proc/9/net/fib_trie', table(address));
+    host.put('/proc/self/net/fib_trie', table('10.88.0.1'));
+    host.put(
+      '/proc/self/net/route',
+      'eth0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\nbr0\t0000580A\t00000000\t0001\t0\t0\t0\t0000FFFF\t0\n',
+    );
+    const connected = await connect(host);
+    expect([connected.endpoint, connected.err.includes('has its own network')]).toEqual([
+      endpoint,
+      endpoint === undefined,
+    ]);
+  });
+});
+
 describe('choosing a container', () => {
   it.each([
     ['runs', {}],

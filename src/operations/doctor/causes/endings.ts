@@ -134,9 +134,10 @@ export const memberKilled = failure('member-killed', {
 });
 
 function describeRecentKills(history: History): Detections {
-  const kills = otherMemoryKillsOf(history);
-  const last = kills.at(-1);
+  const all = otherMemoryKillsOf(history);
+  const last = all.at(-1);
   if (last === undefined) return undefined;
+  const kills = all.filter(({ end }) => endText(end) === endText(last.end));
   const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(last)}`;
   return {
     level: 'warn',

@@ -1,0 +1,105 @@
+/**
+ * recorded/memory-kills.jsonl is the journal of Debian 12 with Linux 6.1 and cgroup v2, without most of etcd's lines.
+ * The kernel kills a container when the machine is full, and then at its limit. Then it kills etcd.service when the
+ * machine is full, twice at the limit of its slice (once before etcd has logged a line), and at the unit's limit.
+ */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { nodeRecords } from '../../../src/node/examine/index.ts';
+import { findLocalMember } from '../../../src/node/index.ts';
+import { memoryKillsIn } from '../../../src/node/logs/memory-kills.ts';
+import type { SystemTools } from '../../../src/node/logs/system-tools.ts';
+import type { NodeRoot } from '../../support/node-root.ts';
+import { node } from '../cli/connection/local/node.ts';
+import { DockerHost } from './docker-host.ts';
+
+type Entry = Readonly<Record<string, string>>;
+
+const recorded: readonly Entry[] = readFileSync(new URL('recorded/memory-kills.jsonl', import.meta.url), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line));
+
+const isOfKernel = (entry: Entry): boolean => entry['_TRANSPORT'] === 'kernel';
+
+const journalctl =
+  (journal: readonly Entry[]): SystemTools =>
+  async (_, args) => {
+    const isWanted = (entry: Entry): boolean => {
+      if (!args.includes('_TRANSPORT=kernel')) return !isOfKernel(entry);
+      return (
+        isOfKernel(entry) &&
+        (args.includes('--priority=err') ? entry['PRIORITY'] === '3' : args.includes(`PRIORITY=${entry['PRIORITY']}`))
+      );
+    };
+    return Buffer.from(
+      journal
+        .filter(isWanted)
+        .map((entry) => `${JSON.stringify(entry)}\n`)
+        .join(''),
+    );
+  };
+
+/** Returns the kernel's reason for each run that has ended, or else the kind of its end. */
+async function endsOn(root: NodeRoot, journal: readonly Entry[]) {
+  root.put('/var/log/journal/system.journal');
+  const member = findLocalMember({ env: {}, userId: 0 }, { root: root.path, member: '' });
+  const { supervisor } = await nodeRecords(member, journalctl(journal));
+  return supervisor?.runs.flatMap(({ end }) => (end?.kind === 'out-of-memory' && end.shortage) || (end?.kind ?? []));
+}
+
+const withKernel = (change: (entry: Entry) => Entry | []): Entry[] =>
+  recorded.flatMap((entry) => (isOfKernel(entry) ? change(entry) : entry));
+const replaced = (from: RegExp, to: string): Entry[] =>
+  withKernel((entry) => ({ ...entry, MESSAGE: (entry['MESSAGE'] ?? '').replaceAll(from, to) }));
+
+describe("the kernel's reason for a kill", () => {
+  const slice = { cgroup: '/db.slice' };
+
+  it("a full machine, the limit of a slice and the unit's own limit are told apart", async () => {
+    expect(await endsOn(await node('debian'), recorded)).toEqual(['node', slice, slice, 'own-limit']);
+  });
+
+  it('a report that comes half a minute late still belongs to the run with its process ID', async () => {
+    const late = withKernel((entry) => ({
+      ...entry,
+      __REALTIME_TIMESTAMP: String(Number(entry['__REALTIME_TIMESTAMP']) + 30e6),
+    }));
+    expect(await endsOn(await node('debian'), late)).toEqual(['node', slice, slice, 'own-limit']);
+  });
+
+  it("the kill of another etcd at the same time is not taken for the member's", async () => {
+    const journal = replaced(/(?<=process |pid=)\d+|(?<=task_memcg=\/db.slice\/)etcd/g, '9');
+    expect(await endsOn(await node('debian'), journal)).toEqual(['out-of-memory', 'killed', 'killed', 'killed']);
+  });
+
+  it.each([
+    ['milvus-etcd', ['node', 'own-limit']],
+    ['app-e1-1', []],
+  ] as const)('the runs of the container %s get the reasons %j by their cgroup', async (name, ends) => {
+    const [first = 0, second = 0] = recorded
+      .filter(({ MESSAGE = '' }) => MESSAGE.includes('Killed process'))
+      .map((entry) => Number(entry['__REALTIME_TIMESTAMP']) / 1000);
+    const starts = [first - 60_000, first + 3000, second + 3000].map((timeMs) => new Date(timeMs).toISOString());
+    const host = new DockerHost();
+    const state = { StartedAt: starts[2], FinishedAt: new Date(second + 1000).toISOString() };
+    const id = host.container(name, { state, config: { RestartCount: 2 } });
+    const log = '2030-01-01 00:00:00.000000 I | etcdmain: etcd Version: 3.3.15\n';
+    const lines = starts.map((time) => `${JSON.stringify({ log, stream: 'stderr', time })}\n`);
+    host.put(`/var/lib/docker/containers/${id}/${id}-json.log`, lines.join(''));
+    expect(await endsOn(host, recorded)).toEqual(ends);
+  });
+
+  it.each([
+    ['Out of memory', 'node'],
+    ['Memory cgroup out of memory', 'own-limit'],
+  ])('an old kernel gives the reason "%s" in a line of its own', (reason, shortage) => {
+    const lines = [
+      `${reason}: Kill process 7 (etcd) score 900 or sacrifice child`,
+      'Killed process 7 (etcd), UID 0, total-vm:1kB',
+    ];
+    expect(memoryKillsIn(lines.map((message) => ({ message, timeMs: 0 })))).toMatchObject([
+      { pid: '7', end: { shortage } },
+    ]);
+  });
+});
