@@ -4,7 +4,7 @@ import { nodeRecords } from '../../../src/node/examine/index.ts';
 import { findInstallation, findLocalMember, supervisionOf } from '../../../src/node/index.ts';
 import { nodeLayouts } from '../../support/node-layouts.ts';
 import { connect, ports } from '../cli/connection/local/node.ts';
-import { type Changes, DockerHost, type Name, STOPPED } from './docker-host.ts';
+import { type Changes, DockerHost, type Name, STOPPED } from '../../support/docker-host.ts';
 
 const VOLUME = '/var/lib/docker/volumes/mm/_data';
 const GUEST = 64321;

@@ -1,5 +1,5 @@
 /**
- * recorded/memory-kills.jsonl is the journal of Debian 12 with Linux 6.1 and cgroup v2, without most of etcd's lines.
+ * memory-kills.jsonl is the journal of Debian 12 with Linux 6.1 and cgroup v2, without most of etcd's lines.
  * The kernel kills a container when the machine is full, and then at its limit. Then it kills etcd.service when the
  * machine is full, twice at the limit of its slice (once before etcd has logged a line), and at the unit's limit.
  */
@@ -11,11 +11,14 @@ import { memoryKillsIn } from '../../../src/node/logs/memory-kills.ts';
 import type { SystemTools } from '../../../src/node/logs/system-tools.ts';
 import type { NodeRoot } from '../../support/node-root.ts';
 import { node } from '../cli/connection/local/node.ts';
-import { DockerHost } from './docker-host.ts';
+import { DockerHost } from '../../support/docker-host.ts';
 
 type Entry = Readonly<Record<string, string>>;
 
-const recorded: readonly Entry[] = readFileSync(new URL('recorded/memory-kills.jsonl', import.meta.url), 'utf8')
+const recorded: readonly Entry[] = readFileSync(
+  new URL('../../support/recorded-node/memory-kills.jsonl', import.meta.url),
+  'utf8',
+)
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line));

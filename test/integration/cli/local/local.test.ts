@@ -1,5 +1,5 @@
 /** `--local` on the layout of each distribution, rebuilt below another root, with real etcd. */
-import { mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
@@ -8,6 +8,7 @@ import { issueAuthority } from '../../../../src/server/pki/index.ts';
 import { type EtcdRelease, findRelease } from '../../../support/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
+import { DockerHost, STOPPED } from '../../../support/docker-host.ts';
 import { EtcdMember } from '../../../support/etcd-member.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { asArgs, type Built, nodeLayouts, ROOT_PASSWORD } from '../../../support/node-layouts.ts';
@@ -96,6 +97,41 @@ describeNewestEtcd('--local', (release) => {
     expect(await main(etcdctlTree, ['get', 'a', `--local-root=${root.path}`, '--command-timeout=500ms'], io)).toBe(1);
     const inspected = await runOffline('etcdutl', printedArguments(printedCommands(io.err())[0] ?? ''));
     expect(inspected).toMatchObject({ code: 0, out: expect.stringContaining(root.at('/var/lib/etcd')) });
+  });
+
+  it('--local reaches a container with TLS at its published port, and leaves that port alone once the container has stopped', async () => {
+    const { root, built, etcdctl } = await startNode(release, 'kubeadm');
+    const host = new DockerHost();
+    cpSync(root.at('/etc/kubernetes/pki/etcd'), host.at('/srv/pki'), { recursive: true });
+    const Ports = { '2379/tcp': [{ HostIp: '', HostPort: new URL(built.flags['advertise-client-urls']!).port }] };
+    const files = { 'cert-file': 'server.crt', 'key-file': 'server.key', 'trusted-ca-file': 'ca.crt' };
+    const config = {
+      Args: [
+        '--listen-client-urls=https://0.0.0.0:2379',
+        ...Object.entries(files).map(([flag, name]) => `--${flag}=/pki/${name}`),
+      ],
+      MountPoints: { '/pki': { Type: 'bind', Source: '/srv/pki' } },
+      NetworkSettings: { Ports, Networks: { app: { Aliases: ['store.invalid'] } } },
+    };
+    const put = (value: string, ...flags: string[]) => run(['put', 'a', value, `--local-root=${host.path}`, ...flags]);
+    host.container('milvus-etcd', { config });
+    expect(await put('running')).toMatchObject({ code: 0 });
+
+    // The alias leads to the container, whose certificate must still have the name that was asked for.
+    const failing = async (...flags: string[]): Promise<string> => {
+      const io = fakeIo({});
+      const args = ['put', 'a', 'wrong', `--local-root=${host.path}`, '--command-timeout=1s', ...flags];
+      expect(await main(etcdctlTree, args, io)).toBe(1);
+      return io.err();
+    };
+    const byAlias = '--endpoints=https://store.invalid:2379';
+    expect(await put('by alias', byAlias, '--insecure-skip-tls-verify')).toMatchObject({ code: 0 });
+    await failing(byAlias);
+
+    rmSync(host.at('/proc/867'), { recursive: true });
+    host.container('milvus-etcd', { ...STOPPED, config, hostConfig: { PortBindings: Ports } });
+    expect(await failing()).toContain('connection refused');
+    expect((await etcdctl('get', 'a', '--print-value-only')).out).toBe('by alias\n');
   });
 
   it('doctor --local warns if the peer CA has expired', async () => {

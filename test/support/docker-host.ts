@@ -1,16 +1,16 @@
 /**
- * Writes the files of Docker containers into a folder that stands for a node. recorded/docker-containers.jsonl has the
+ * Writes the files of Docker containers into a folder that stands for a node. recorded-node/docker-containers.jsonl has the
  * files of Docker 20.10 for three members in the network `app`, of which the first publishes 2379, and for a single
  * member that advertises 127.0.0.1:2379 and publishes that port as 12379.
  */
 import { readFileSync } from 'node:fs';
-import { type Mapping, mappingOf, textOf } from '../../../src/node/definition/mapping.ts';
-import { NodeRoot } from '../../support/node-root.ts';
+import { type Mapping, mappingOf, textOf } from '../../src/node/definition/mapping.ts';
+import { NodeRoot } from './node-root.ts';
 
 export type Name = 'app-e1-1' | 'app-e2-1' | 'app-e3-1' | 'milvus-etcd';
 
 const recorded: { config: Mapping; hostConfig: Mapping }[] = readFileSync(
-  new URL('recorded/docker-containers.jsonl', import.meta.url),
+  new URL('recorded-node/docker-containers.jsonl', import.meta.url),
   'utf8',
 )
   .trim()
