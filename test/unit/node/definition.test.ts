@@ -148,8 +148,7 @@ describe('an environment file that a unit names', () => {
   }
 
   it.each([
-    ['ETCD_A="a" # fast disk \n', ['ETCD_A=a# fast disk']],
-    ["ETCD_A='a' \"b\" c 'd'\r\nETCD_B = b # c", ["ETCD_A=abc 'd'", 'ETCD_B=b # c']],
+    ["ETCD_A='a' \"b\" c 'd'\r\nETCD_B = b#c", ["ETCD_A=abc 'd'", 'ETCD_B=b#c']],
     ['ETCD_A="\\a\\"\\$"\nETCD_B=b\\\n c\\  ', ['ETCD_A=\\a"$', 'ETCD_B=b c ']],
     [Buffer.from('# f\u00fcr\nETCD_A=a', 'latin1'), ['ETCD_A=a']],
   ])('the environment file %j gives the values that systemd gives', (content, expected) => {
@@ -158,11 +157,13 @@ describe('an environment file that a unit names', () => {
   });
 
   it.each([
+    ['ETCD_A="a" # fast disk \n', ['ETCD_A=a# fast disk'], 'takes the comment after ETCD_A'],
+    ['ETCD_A=a # fast disk', ['ETCD_A=a # fast disk'], 'takes the comment after ETCD_A'],
     ['\ufeffETCD_A=a\nETCD_B=b', ['ETCD_B=b'], 'begins with a byte order mark'],
     ['ETCD_A="a\nETCD_B=b', ['ETCD_A=a\nETCD_B=b'], 'has an unclosed quote'],
     [Buffer.from('ETCD_A=a\nETCD_B=f\u00fcr', 'latin1'), [], 'is not UTF-8 text'],
     [Buffer.from('\ufeffETCD_A=a', 'utf16le'), [], 'is not UTF-8 text'],
-  ])('settings that systemd loses are lost with a warning (%#)', (content, expected, warning) => {
+  ])('a setting that systemd loses or misreads gets a warning (%#)', (content, expected, warning) => {
     const definition = readByUnit(content);
     expect([written(definition), definition.warnings]).toEqual([expected, [expect.stringContaining(warning)]]);
   });

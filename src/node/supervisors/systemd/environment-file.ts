@@ -11,6 +11,8 @@ interface Assignment {
   readonly value: string;
   /** Whether the value runs to the end of the file, because a quote is not closed. */
   readonly isUnclosed: boolean;
+  /** Whether the value ends with what a shell would take for a comment. */
+  readonly hasComment: boolean;
 }
 
 const NAME = /^[a-z_]\w*$/i;
@@ -66,9 +68,11 @@ export function parseEnvironmentFile(text: string, file: string): Variables {
 const variablesOf = (assignments: readonly Assignment[], file: string): Variables =>
   new Map(assignments.flatMap(({ name, value }) => (NAME.test(name) ? [[name, { value, file }]] : [])));
 
-function warningAbout({ name, isUnclosed }: Assignment, file: string): string | undefined {
+function warningAbout({ name, isUnclosed, hasComment }: Assignment, file: string): string | undefined {
   if (name.startsWith(BYTE_ORDER_MARK) && NAME.test(name.slice(1)))
     return `systemd ignores ${name.slice(1)} in ${file}, because the file begins with a byte order mark`;
+  if (hasComment && /^ETCD_\w+$/.test(name))
+    return `systemd takes the comment after ${name} in ${file} for a part of the value`;
   if (!isUnclosed || !NAME.test(name)) return undefined;
   return `the value of ${name} in ${file} has an unclosed quote, so systemd takes the rest of the file for that value`;
 }
@@ -120,8 +124,14 @@ function assignmentsIn(text: string, continuesComments: boolean): Assignment[] {
       value += single ?? double.replaceAll(/\\(?:\n|(["\\`$]))/g, '$1');
       isUnclosed = !(singleEnd ?? doubleEnd);
     }
-    value += unescaped(take(tokens.unquoted)?.[1] ?? '');
-    assignments.push({ name: name.replace(/(?<![ \t])[ \t]+$/, ''), value, isUnclosed });
+    const [spaced = '', rest = ''] = take(tokens.unquoted) ?? [];
+    value += unescaped(rest);
+    assignments.push({
+      name: name.replace(/(?<![ \t])[ \t]+$/, ''),
+      value,
+      isUnclosed,
+      hasComment: /[ \t]#/.test(spaced),
+    });
   }
   return assignments;
 }
