@@ -79,7 +79,9 @@ export function withProcesses(files: readonly Candidate[], processes: readonly C
     const process = processOf.get(file);
     return process === undefined ? file : joined(file, process, root);
   });
-  const others = [...unpaired].map((process) => {
+  // A container is one member, even if its process cannot be read, or somebody has started a second etcd in it.
+  const apart = [...unpaired].filter((process) => !files.some((file) => hasSameContainer(file, process)));
+  const others = apart.map((process) => {
     const isLookalike = files.some((file) => !file.isFallback && evidences.some((each) => each(file, process)));
     return isLookalike ? { ...process, isFallback: true, isLookalike } : process;
   });

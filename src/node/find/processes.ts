@@ -20,7 +20,7 @@ import { attempt, type Candidate, purposeIn } from './candidate.ts';
 export function processes(root: string): Candidate[] {
   const proc = below(root, '/proc');
   const ownNetwork = linkTarget(join(proc, 'self/ns/net'));
-  const ownContainerId = containerIdOf(join(proc, 'self'));
+  const ownContainerId = root === '' ? containerIdOf(join(proc, 'self')) : undefined;
   const found = processFolders(proc).flatMap((source) => {
     const [program = '', ...args] = commandOf(source);
     if (!isEtcdProgram(program) || !startsMember(args)) return [];

@@ -48,10 +48,12 @@ export function supervisionOf(member: InstalledMember, moment: 'before-stop' | '
       .map((name) => systemCommand('mv', join(stopped, name), active));
   const onNode = (command: Command): string => systemCommand(...(root === '' ? [] : ['chroot', root]), ...command);
 
+  // A container that no Kubernetes distribution has set up belongs to an application, even on a control plane node.
+  const clients = distribution === 'docker' ? [] : CONTROL_PLANE;
   const ownManifest = control.kind === 'manifest' ? [basename(control.file)] : [];
-  const moves = moveOut([...CONTROL_PLANE, ...manifestCopies.map((path) => basename(path)), ...ownManifest]);
+  const moves = moveOut([...clients, ...manifestCopies.map((path) => basename(path)), ...ownManifest]);
   const stopPods = moves.length === 0 ? [] : [systemCommand('mkdir', '-p', stopped), ...moves];
-  const controlPlane = moveBack(CONTROL_PLANE);
+  const controlPlane = moveBack(clients);
   const startControlPlane =
     controlPlane.length === 0 ? [] : [...controlPlane, onNode(['systemctl', 'restart', 'kubelet'])];
   if (control.kind === 'manifest')

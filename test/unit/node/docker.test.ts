@@ -141,6 +141,11 @@ describe('choosing a container', () => {
     expect(find(host, 'milvus-etcd').pid).toBeUndefined();
   });
 
+  it('a container whose configuration file is missing is one member, and the error names that file', () => {
+    const host = hostWith({ 'milvus-etcd': { config: { Args: ['--config-file=/etcd/etcd.yaml'] } } });
+    expect(() => find(host)).toThrow(`${VOLUME}/etcd.yaml`);
+  });
+
   it("the containers are found in the data-root of Docker's settings", () => {
     const host = hostWith({ 'milvus-etcd': { ...STOPPED, dataRoot: '/mnt/docker' }, 'app-e1-1': STOPPED });
     host.put('/etc/docker/daemon.json', '{"data-root": "/mnt/docker/"}');
@@ -149,8 +154,9 @@ describe('choosing a container', () => {
 });
 
 describe("a container's files", () => {
-  it("a restore gets the volume's folder and Docker's commands", () => {
+  it("a restore gets the volume's folder and Docker's commands, and leaves the node's API server alone", () => {
     const host = hostWith({ 'milvus-etcd': {} });
+    host.put('/etc/kubernetes/manifests/kube-apiserver.yaml', 'kind: Pod');
     const { main } = installed(host);
     expect(main?.dataDir).toBe(host.at(VOLUME));
     expect(main && supervisionOf(main, 'now')).toMatchObject({
