@@ -48,11 +48,13 @@ async function endsOn(root: NodeRoot, journal: readonly Entry[]) {
   root.put('/var/log/journal/system.journal');
   const member = findLocalMember({ env: {}, userId: 0 }, { root: root.path, member: '' });
   const { supervisor } = await nodeRecords(member, journalctl(journal));
-  return supervisor?.runs.flatMap(({ end }) => (end?.kind === 'out-of-memory' && end.shortage) || (end?.kind ?? []));
+  return supervisor?.runs
+    .map(({ end }) => (end?.kind === 'out-of-memory' && end.shortage) || end?.kind)
+    .filter(Boolean);
 }
 
-const withKernel = (change: (entry: Entry) => Entry | []): Entry[] =>
-  recorded.flatMap((entry) => (isOfKernel(entry) ? change(entry) : entry));
+const withKernel = (change: (entry: Entry) => Entry): Entry[] =>
+  recorded.map((entry) => (isOfKernel(entry) ? change(entry) : entry));
 const replaced = (from: RegExp, to: string): Entry[] =>
   withKernel((entry) => ({ ...entry, MESSAGE: (entry['MESSAGE'] ?? '').replaceAll(from, to) }));
 
