@@ -31,6 +31,8 @@ export interface Run {
   readonly hasStart: boolean;
   /** Whether etcd has started without the level `info`. Its log then does not show that it serves, or that a problem ends. */
   readonly isQuiet: boolean;
+  /** Whether the run has a line that is no warning or error. Without such lines, even a shutdown may leave no line. */
+  readonly hasInfo: boolean;
   readonly first: Position;
   readonly last: Position;
   readonly etcdLineCount: number;

@@ -49,6 +49,7 @@ export class RunRecord {
   exit: Exit | undefined;
   etcdLineCount = 0;
   isQuiet = false;
+  #hasInfo = false;
   #first: Position;
   #last: Position;
   readonly #episodes = new Map<string, Episode>();
@@ -113,6 +114,7 @@ export class RunRecord {
     if (entry.writer !== 'other') this.etcdLineCount++;
     this.#remember(entry, match, position);
     if (entry.level === 'info' && entry.writer === 'etcd') this.isQuiet = false;
+    this.#hasInfo ||= entry.writer !== 'other' && (entry.level ?? 'info') === 'info';
     this.isTemporary ||= !this.wasReady && match?.marker?.marks === 'noise' && temporaryData.test(entry.text);
     if (match?.rule?.needsStart && this.wasReady) return;
     if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
@@ -284,6 +286,7 @@ export class RunRecord {
     return {
       hasStart: this.isLaunched || this.startStep !== undefined,
       isQuiet: this.isQuiet,
+      hasInfo: this.#hasInfo,
       first: this.#first,
       last: this.#last,
       etcdLineCount: this.etcdLineCount,

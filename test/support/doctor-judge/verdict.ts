@@ -21,10 +21,12 @@ export const EXCUSES = {
   'no sign of service':
     'A tail, a rotated log or a log without the level info need not show that etcd serves. The result may be "?".',
   'kill without a line': 'A kill leaves no line unless systemd reports it, so the log may pass.',
+  'stop without a line': 'Without the level info, some releases do not log a shutdown.',
   'alarm without a line': 'The lines that were given do not name the alarm.',
   'disarmed without a line':
     'From 3.6 on, etcd does not log that an alarm was disarmed. Unless the lines show a defragmentation, they may fail.',
-  'reason cut off': "The tail has only etcd's help text, and not the error before it.",
+  'reason cut off':
+    "The tail has only etcd's help text or systemd's report of the exit, and not the error before them.",
   'ends without a record':
     'The kubelet has removed the logs of failed starts, so a kill just after their cure looks like part of a loop.',
   'recent loop': 'etcd serves, but has just ended several times. Only time can show that the loop is over.',
@@ -109,8 +111,9 @@ class Case {
     const sinceAlarm = this.#lines.split(/NOSPACE|no space|quota;/);
     if (code === 'alarm-nospace' && this.#isLog && setup.release >= '3.6' && sinceAlarm.length > 1)
       return sinceAlarm.at(-1)?.includes('defragment') ? undefined : 'disarmed without a line';
-    if (code === 'log-not-understood' && truth.standing.includes('flag') && !this.#lines.includes('not defined'))
-      return this.#isLog ? 'reason cut off' : undefined;
+    const hasFailed = truth.standing.includes('flag') || truth.standing.includes('port');
+    if (code === 'log-not-understood' && hasFailed && typeof this.#view === 'number')
+      return /not defined|already in use/.test(this.#lines) ? undefined : 'reason cut off';
     if (code !== 'restart-loop') return undefined;
     if (truth.recentCrashes >= MIN_LOOP) return 'recent loop';
     const isPod = this.#view === 'local' && setup.wrapper !== 'systemd';
@@ -151,9 +154,11 @@ class Case {
 
   /** Returns why the lines cannot show a fault, or undefined if they show it. */
   #hidden(fault: Fault): Excuse | undefined {
-    const { wrapper } = this.#at.setup;
+    const { wrapper, isQuiet } = this.#at.setup;
     if (!this.#isLog) return undefined;
     if (fault === 'kill' && wrapper !== 'systemd') return 'kill without a line';
+    if (fault === 'stop' && wrapper !== 'systemd' && isQuiet && !this.#lines.includes('grpc server due'))
+      return 'stop without a line';
     if (fault === 'quota' && !/NOSPACE|quota;|space exceeded/.test(this.#lines)) return 'alarm without a line';
     return fault === 'peer' || fault === 'quorum' ? 'fault of a peer' : undefined;
   }

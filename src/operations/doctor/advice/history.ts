@@ -60,7 +60,9 @@ function endsOf({ ended, stopped, loop }: History): Told[] {
   // The finding about a loop gives only the reason for its last end.
   const isTold = (run: EndedRun): boolean =>
     run === stopped || (loop?.runs.includes(run) === true && kindOf(run) === kindOf(loop.last));
-  const unplanned = ended.filter(({ end }) => end.kind !== 'planned' && end.kind !== 'unknown');
+  const unplanned = ended.filter(
+    ({ end, logged }) => end.kind !== 'planned' && (end.kind !== 'unknown' || logged?.isQuiet),
+  );
   const groups = [...groupBy(unplanned, kindOf).values()].filter((runs) => !runs.every(isTold));
   const errors = groups.filter(([{ end }]) => 'line' in end || 'error' in end).slice(0, -MAX_ERRORS);
   return groups

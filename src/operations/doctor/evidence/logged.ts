@@ -173,6 +173,8 @@ function isConfirmed(facts: Facts, member: LoggedMember, event: LogEvent, peer: 
   if (event.topic === 'absence') return false;
   const answers = state?.status !== undefined;
   if (event.topic === 'alarm') return !answers;
+  // A log that was just rotated is a fragment too, but nobody has cut it out for these lines.
+  if (member.doubtful.includes(event)) return false;
   // The last complaints of a member that was stopped in order may be long out of date.
   if (current === undefined) return failed !== undefined;
   // The checks of the state judge these causes better.

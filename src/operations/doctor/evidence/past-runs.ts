@@ -74,7 +74,7 @@ export function endTimeOf({ endMs, logged }: PastRun): Partial<Position> {
 /** For a run that must have ended, because another run follows or because etcd has no process. */
 export function endedWithoutRecord(run: PastRun): PastRun {
   const { logged } = run;
-  const kind = logged?.isLastOfBoot ? 'reboot' : (logged?.etcdLineCount ?? 0) > 0 ? 'silent' : 'unknown';
+  const kind = logged?.isLastOfBoot ? 'reboot' : logged?.hasInfo ? 'silent' : 'unknown';
   return { ...run, end: run.end ?? { kind }, mayBeStopping: false };
 }
 
@@ -115,5 +115,5 @@ function endOf(logged: Run | undefined, supervised: SupervisedEnd | undefined, h
       : { kind: 'error', line: undefined, status };
   }
   if (hasExited) return { kind: 'unknown' };
-  return ending?.kind === 'silent' && !logged?.isLastOfBoot ? { kind: 'silent' } : undefined;
+  return ending?.kind === 'silent' && logged?.hasInfo && !logged.isLastOfBoot ? { kind: 'silent' } : undefined;
 }

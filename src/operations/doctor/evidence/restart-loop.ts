@@ -83,7 +83,14 @@ const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
 
 function endsSeries(run: EndedRun, supervisor: Supervisor | undefined): boolean {
   const isOfEarlierBoot = run.logged?.isLastOfBoot || (run.startMs ?? Number.NaN) < (supervisor?.sinceMs ?? 0);
-  return ['planned', 'reboot'].includes(run.end.kind) || isOfEarlierBoot || !isUnderPresentSettings(run, supervisor);
+  // In a log without the level `info`, a planned stop may leave no line.
+  const mayBePlanned = run.end.kind === 'unknown' && run.logged?.isQuiet && !failedToStart(run);
+  return (
+    mayBePlanned ||
+    ['planned', 'reboot'].includes(run.end.kind) ||
+    isOfEarlierBoot ||
+    !isUnderPresentSettings(run, supervisor)
+  );
 }
 
 /** Returns the latest runs that ended in quick succession, that nobody had asked to end, and that were not cured. */

@@ -120,6 +120,9 @@ describeCause('restart-loop', {
         )
         .join('') + zap(120, 'warn', QUIET_START),
     ),
+    'a log without the level info, in which no line says how five runs have ended': given(
+      [1, 2, 3, 4, 5, 6].map((at) => zap(at * 20, 'warn', QUIET_START)).join(''),
+    ),
     'a log alone, in which a good start follows failed starts': given(logOf(...repeated(5, UNBOUND), [READY])),
   },
 });
