@@ -34,7 +34,8 @@ export const k0s: DistributionRecord = {
   },
   restore: {
     before: ({ file }) => [
-      `in an archive made by k0s backup, replace etcd-snapshot.db with ${file}`,
+      `in a copy of an archive made by k0s backup, replace etcd-snapshot.db with ${file}`,
+      "if the archive's k0s.yaml sets spec.storage.etcd.peerAddress, change that to the address of the controller that you restore",
       'on every controller, stop etcd with `systemctl stop k0scontroller`',
       'run this on a new controller, or on a controller whose k0s folder you have moved away',
     ],

@@ -38,7 +38,7 @@ export const kops: DistributionRecord = {
   },
   restore: {
     before: ({ file }) => [
-      `choose a backup in the backup store, or gzip ${file} and store it as the etcd.backup.gz of a backup there`,
+      `choose a backup in the backup store. To restore ${file} instead, copy the folder of a backup to a new NAME there, and replace only the copy's etcd.backup.gz with the gzipped file`,
       'run this with a URL that ends in /backups/etcd/main, or in the name of another etcd cluster',
     ],
     command: () => 'etcd-manager-ctl --backup-store=URL restore-backup NAME',

@@ -23,7 +23,9 @@ export const kubespray: DistributionRecord = {
     renewal: {
       isIssuer: ({ certificate: { issuer, subject = '' } }) =>
         issuer === 'CN=etcd-ca' && /^CN=etcd-(member|admin|node)-.+$/.test(subject),
-      renew: () => "run kubespray's playbook cluster.yml with -e force_etcd_cert_refresh=true",
+      // With `-e NAME=true`, Ansible would pass a text instead of a boolean, and the playbook would fail.
+      renew: () =>
+        "run kubespray's playbook cluster.yml, which issues new certificates unless the inventory sets force_etcd_cert_refresh to false",
     },
   },
   log: [{ kind: 'journal', unit: 'etcd' }],

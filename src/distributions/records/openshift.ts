@@ -23,13 +23,16 @@ export const openshift: DistributionRecord = {
   },
   restore: {
     before: ({ file }) => [
-      'if a member still has intact data, run `/usr/local/bin/quorum-restore.sh` on its node instead, which needs no snapshot',
-      `in a folder made by cluster-backup.sh, replace snapshot_*.db with ${file} under the same name`,
-      'on every control plane node, stop etcd with `/usr/local/bin/disable-etcd.sh`, if your release has that script',
+      'from OpenShift 4.18 on, if a member still has intact data, run `/usr/local/bin/quorum-restore.sh` on its node instead, which needs no snapshot',
+      `in a copy of a folder made by cluster-backup.sh, replace snapshot_*.db with ${file} under the same name`,
+      'from 4.18 on, stop etcd on every control plane node with `/usr/local/bin/disable-etcd.sh`',
+      'before 4.18, on every control plane node except the node that you restore, move etcd-pod.yaml and kube-apiserver-pod.yaml out of /etc/kubernetes/manifests, wait until their containers have stopped, and move /var/lib/etcd away',
       'run this on one node',
     ],
     command: () => '/usr/local/bin/cluster-restore.sh FOLDER',
-    after: ['follow the steps that the script prints'],
+    after: [
+      'etcd now has only one member. Continue with "Restoring to a previous cluster state" in the documentation of your OpenShift release, which makes the etcd operator deploy the other members again',
+    ],
   },
   log: [{ kind: 'pod', namespace: 'openshift-etcd', container: 'etcd' }],
   serviceLog: [{ kind: 'journal', unit: 'kubelet' }],

@@ -119,3 +119,20 @@ it.each([
     installation: { distribution: layout },
   });
 });
+
+it.each([
+  [
+    'OpenShift',
+    '/var/lib/etcd',
+    '/etc/kubernetes/static-pod-resources/etcd-certs',
+    /before 4\.18.*move \/var\/lib\/etcd away[^]*cluster-restore\.sh[^]*deploy the other members/,
+  ],
+  ['Talos', '/var/lib/etcd', '/system/secrets/etcd', /It is ETCD if[^]*--system-labels-to-wipe=LABEL/],
+  ['kops', '/mnt/master-vol-1/data/token', '/file', /copy the folder of a backup to a new NAME/],
+  ['k0s', '/var/lib/k0s/etcd', '/file', /peerAddress[^]*k0s restore/],
+])(
+  'the restore procedure of %s has the steps that depend on the release or protect a backup',
+  (_, path, marker, steps) => {
+    expect(ownRestoreSteps(nodeFiles, new NodeRoot({ [marker]: '' }).at(path), 'now.db')?.join('\n')).toMatch(steps);
+  },
+);
