@@ -1,5 +1,5 @@
 import { groupBy, printable } from '../../base/index.ts';
-import { listSome } from '../../operations/doctor/lists.ts';
+import { counted, listSome } from '../../operations/doctor/lists.ts';
 import {
   type CheckResult,
   type DoctorReport,
@@ -11,11 +11,20 @@ import type { Paint } from '../printers/options.ts';
 import type { Report, View } from '../printers/report.ts';
 import { type Shape, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
-import { overviewLines, paragraphLines } from './doctor-terminal.ts';
+import { overviewLines, type Paragraph, paragraphLines, withConclusionInView } from './doctor-terminal.ts';
 
-/** @param hasOnlyEndpoints whether doctor had no way to the node or to the log */
-export const doctorReport = (report: DoctorReport, hasOnlyEndpoints: boolean = false): Report => ({
-  lines: (view) => doctorLines(report, view, hasOnlyEndpoints),
+/** These options change only the text on a terminal. */
+export interface TerminalOptions {
+  /** Whether doctor had no way to the node or to the log. */
+  readonly hasOnlyEndpoints?: boolean;
+  /** Whether to print each finding in full and in the order of the report, however long that is. */
+  readonly showsAll?: boolean;
+  /** The number of lines that the command prints after the report. */
+  readonly linesAfter?: number;
+}
+
+export const doctorReport = (report: DoctorReport, options: TerminalOptions = {}): Report => ({
+  lines: (view) => (view.columns === undefined ? pipeLines(report, view) : terminalLines(report, view, options)),
   shape: () => doctorShape(report),
   table: () => doctorTable(report),
 });
@@ -124,48 +133,99 @@ const marks: Readonly<Record<FindingGroup['level'], string>> = {
 const NOT_EXAMINED = { mark: 'note', text: "the nodes and etcd's log were not examined: that needs --local on a node" };
 const plain: Paint = { good: (text) => text, doubtful: (text) => text, bad: (text) => text };
 
-/**
- * Yields the report of `doctor`. If stdout is a pipe, each finding and each fix is one line, and one more line lists
- * the checks that passed.
- */
-function* doctorLines(report: DoctorReport, { paint, columns }: View, hasOnlyEndpoints: boolean): Generator<string> {
+function markOf(level: FindingGroup['level'] | Note['level'], { paint }: View): string {
   const colours = paint?.out ?? plain;
+  if (level === 'note') return level;
+  if (level === 'ok') return `${colours.good('ok')}  `;
+  return level === 'skipped' ? marks[level] : colours[level === 'fail' ? 'bad' : 'doubtful'](marks[level]);
+}
+
+const noteText = ({ member, text }: Note): string => printable(member === undefined ? text : `${member}: ${text}`);
+
+const summaryLine = (report: DoctorReport, groups: readonly FindingGroup[]): string =>
+  `${summary(groups)} in ${(report.tookMs / 1000).toFixed(1)} s`;
+
+/** Each finding and each fix is one line, and one more line lists the checks that passed. */
+function* pipeLines(report: DoctorReport, view: View): Generator<string> {
   const groups = joinUnknown(findingGroups(report));
-  const markOf = (level: FindingGroup['level']): string =>
-    level === 'skipped' ? marks[level] : colours[level === 'fail' ? 'bad' : 'doubtful'](marks[level]);
-  const okMark = `${colours.good('ok')}  `;
+  const notes = notesOf(report);
+  const entries = [
+    ...groups.map((group) => ({ ...group, text: sentenceOf(group) })),
+    ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined })),
+  ];
+  const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));
+  for (const { level, check, text, fix } of entries) {
+    yield `${markOf(level, view)}  ${check.padEnd(width)}  ${text}`;
+    if (fix !== undefined) yield `${' '.repeat(width + 8)}${fix}`;
+  }
+  const good = silentlyPassed(report, notes);
+  if (good.length > 0) yield `${markOf('ok', view)}  ${good.join(', ')}`;
+  if (groups.length > 0) yield summaryLine(report, groups);
+}
+
+function* terminalLines(report: DoctorReport, view: View, options: TerminalOptions): Generator<string> {
+  const { columns = 0 } = view;
+  const { hasOnlyEndpoints, showsAll, linesAfter = 0 } = options;
+  const findings = report.findings.filter(({ causeIndex }) => showsAll || causeIndex === undefined);
+  const groups = joinUnknown(findingGroups({ ...report, findings }));
+  const consequences = showsAll ? undefined : consequencesOf(report);
   const notes = notesOf(report);
   const good = silentlyPassed(report, notes);
-  const passed = good.length === 0 ? [] : [{ mark: okMark, text: good.join(', ') }];
-  const entries = [
+  const paragraphs: Paragraph[] = [
     ...groups.map((group) => ({
-      mark: markOf(group.level),
-      check: group.check,
-      text: sentenceOf(group),
+      mark: markOf(group.level, view),
+      text: `${group.check}: ${sentenceOf(group)}`,
+      consequences: consequences?.(group),
       fix: group.fix,
     })),
-    ...notes.map(({ check, level, member, text }) => ({
-      mark: level === 'ok' ? okMark : level,
-      check,
-      text: printable(member === undefined ? text : `${member}: ${text}`),
-      fix: undefined,
-    })),
+    ...notes.map((note) => ({ mark: markOf(note.level, view), text: `${note.check}: ${noteText(note)}` })),
+    ...(good.length === 0 ? [] : [{ mark: markOf('ok', view), text: good.join(', ') }]),
+    ...(hasOnlyEndpoints ? [NOT_EXAMINED] : []),
   ];
-  if (columns === undefined) {
-    const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));
-    for (const { mark, check, text, fix } of entries) {
-      yield `${mark}  ${check.padEnd(width)}  ${text}`;
-      if (fix !== undefined) yield `${' '.repeat(width + 8)}${fix}`;
-    }
-    yield* passed.map(({ mark, text }) => `${mark}  ${text}`);
-  } else {
-    if (report.overview !== undefined) yield* overviewLines(report.overview);
-    const findings = entries.map(({ mark, check, text, fix }) => ({ mark, text: `${check}: ${text}`, fix }));
-    yield* paragraphLines([...findings, ...passed, ...(hasOnlyEndpoints ? [NOT_EXAMINED] : [])], columns);
-  }
-  // On a terminal, a report without problems needs no count.
-  if (groups.some(({ isRoutine }) => columns === undefined || !isRoutine))
-    yield `${summary(groups)} in ${(report.tookMs / 1000).toFixed(1)} s`;
+  if (report.overview !== undefined) yield* overviewLines(report.overview);
+  const first = groups.findIndex(({ level, fix, isRoutine }) => fix !== undefined && level !== 'skipped' && !isRoutine);
+  yield* showsAll || first < 0
+    ? paragraphLines(paragraphs, columns)
+    : withConclusionInView(paragraphs, first, columns, linesAfter + 1);
+  // A report without problems needs no count.
+  if (groups.every(({ isRoutine }) => isRoutine)) return;
+  const more = findings.length < report.findings.length ? '; --verbose shows all' : '';
+  yield summaryLine(report, joinUnknown(findingGroups(report))) + more;
+}
+
+type ReportedFinding = DoctorReport['findings'][number];
+
+const keyOf = ({ code, text }: Pick<Remark, 'code' | 'text'>): string => `${code} ${text}`;
+
+/** Returns a function that names the consequences of a group of findings in a few words. */
+function consequencesOf({ findings }: DoctorReport): (group: FindingGroup) => string | undefined {
+  const byCause = groupBy(findings, ({ causeIndex }) => {
+    const cause = causeIndex === undefined ? undefined : findings[causeIndex];
+    return cause === undefined ? '' : keyOf({ ...cause, text: printable(cause.text) });
+  });
+  return (group) => {
+    const all = byCause.get(keyOf(group));
+    return all && consequenceText(all);
+  };
+}
+
+function consequenceText(all: readonly ReportedFinding[]): string {
+  const isGap = ({ code }: ReportedFinding): boolean => code === 'no-answer' || code === 'not-checked';
+  const symptoms = groupBy(
+    all.filter((finding) => !isGap(finding)),
+    ({ code }) => code,
+  );
+  const named = [...symptoms].map(([code, ofCode]) => {
+    const members = [...new Set(ofCode.flatMap(({ member }) => member ?? []).map(printable))];
+    return code.replaceAll('-', ' ') + (members.length === 0 ? '' : ` (${listSome(members)})`);
+  });
+  const isSilent = all.some((finding) => isGap(finding) && finding.level === 'fail');
+  const gaps = new Set(all.filter(isGap).map(({ check }) => check)).size;
+  return [
+    ...named,
+    ...(isSilent ? ['no endpoint answers'] : []),
+    ...(gaps === 0 ? [] : [counted(gaps, 'incomplete check')]),
+  ].join(', ');
 }
 
 export const sentenceOf = (group: FindingGroup): string =>

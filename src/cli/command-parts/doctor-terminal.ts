@@ -1,4 +1,5 @@
 /** The report of `doctor` on a terminal. It says which cluster was examined and when, so that it can go into a ticket. */
+import { stripVTControlCharacters } from 'node:util';
 import { formatSize, printable } from '../../base/index.ts';
 import { roughDuration } from '../../base/rough-duration.ts';
 import type { Overview } from '../../operations/doctor/report.ts';
@@ -11,14 +12,17 @@ export interface Paragraph {
   /** A label such as `FAIL`, four columns wide, possibly with colour codes. */
   readonly mark: string;
   readonly text: string;
+  /** The symptoms that follow from the finding, and that get no paragraphs of their own. */
+  readonly consequences?: string | undefined;
   readonly fix?: string | undefined;
 }
 
 const HEAD = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'DB SIZE', 'UPTIME'];
 const INDENT = ' '.repeat(6);
-const FIX_LABEL = 'fix: ';
 /** On a narrower terminal, long lines are easier to read than a column of single words. */
 const MIN_COLUMNS = 40;
+/** The height of the smallest usual terminal, without the line of the shell's next prompt. */
+const SCREEN_ROWS = 23;
 
 export function* overviewLines({ time, clusterId, members }: Overview): Generator<string> {
   const when = time.replace('T', ' ').replace(/\.\d+Z$/, ' UTC');
@@ -35,17 +39,53 @@ export function* overviewLines({ time, clusterId, members }: Overview): Generato
   yield '';
 }
 
-/** Prints each fix only once, below the first finding to which it applies. */
-export function* paragraphLines(paragraphs: readonly Paragraph[], columns: number): Generator<string> {
+/**
+ * Prints each fix only once, below the first finding to which it applies.
+ * @param printedFixes the fixes that are printed elsewhere
+ */
+export function* paragraphLines(
+  paragraphs: readonly Paragraph[],
+  columns: number,
+  printedFixes: readonly (string | undefined)[] = [],
+): Generator<string> {
   const width = Math.max(columns, MIN_COLUMNS) - INDENT.length;
-  const printed = new Set<string>();
-  for (const { mark, text, fix } of paragraphs) {
+  const printed = new Set(printedFixes);
+  const labelled = (label: string, text: string): string[] =>
+    wrapAdvice(text, width - label.length).map(
+      (line, at) => INDENT + (at === 0 ? label : '').padEnd(label.length) + line,
+    );
+  for (const { mark, text, consequences, fix } of paragraphs) {
     yield* wrapWords(text, width).map((line, at) => (at === 0 ? `${mark}  ${line}` : INDENT + line));
+    if (consequences !== undefined) yield* labelled('so:  ', consequences);
     if (fix === undefined || printed.has(fix)) continue;
     printed.add(fix);
-    const hanging = ' '.repeat(FIX_LABEL.length);
-    yield* wrapAdvice(fix, width - FIX_LABEL.length).map(
-      (line, at) => INDENT + (at === 0 ? FIX_LABEL : hanging) + line,
-    );
+    yield* labelled('fix: ', fix);
   }
+}
+
+/**
+ * Keeps the order of the paragraphs, unless the conclusion would then scroll off the screen. In that case it comes last.
+ * @param at the index of the conclusion, which is the finding with the first fix
+ * @param linesAfter the number of lines that follow the paragraphs
+ */
+export function withConclusionInView(
+  paragraphs: readonly Paragraph[],
+  at: number,
+  columns: number,
+  linesAfter: number,
+): string[] {
+  // The terminal itself breaks a line with a long command or path.
+  const rows = [...paragraphLines(paragraphs.slice(at), columns)].reduce(
+    (sum, line) => sum + Math.ceil(displayWidth(stripVTControlCharacters(line)) / Math.max(columns, 1)),
+    linesAfter,
+  );
+  const conclusion = paragraphs[at];
+  if (rows <= SCREEN_ROWS || conclusion === undefined || paragraphs.length === 1)
+    return [...paragraphLines(paragraphs, columns)];
+  return [
+    ...paragraphLines(paragraphs.toSpliced(at, 1), columns, [conclusion.fix]),
+    '',
+    'Start with this:',
+    ...paragraphLines([conclusion], columns),
+  ];
 }

@@ -9,7 +9,7 @@ import { checks as definitions, observe } from './checks/index.ts';
 import { type Observation, withoutMemberList } from './checks/observation.ts';
 import { type DoctorDependencies, type Facts, factsWithoutCluster, gatherFacts } from './evidence/facts.ts';
 import { isSameSubject, memberName, type Subject } from './evidence/subject.ts';
-import { type Found, merge, order } from './ranking.ts';
+import { type Found, merge, order, rootsOf } from './ranking.ts';
 import {
   type CheckName,
   checkNames,
@@ -146,8 +146,13 @@ function combine(runs: readonly CheckRun[]): Examination {
       ...observations.flatMap((each) => (each.level === 'unknown' || each.level === 'fail' ? { ...each, check } : [])),
     ]),
   );
+  const roots = rootsOf(ordered);
   return {
-    findings: ordered.map((found) => ({ check: found.check, ...findingOf(found) })),
+    findings: ordered.map((found, at) => ({
+      check: found.check,
+      ...findingOf(found),
+      ...(roots[at] !== undefined && { causeIndex: roots[at] }),
+    })),
     results: runs.map((each) => resultOf(each, ordered)),
   };
 }

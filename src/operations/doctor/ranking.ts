@@ -80,6 +80,35 @@ function compare(a: Found, b: Found): number {
   return sortKey(a).reduce((result, value, at) => result || value - (other[at] ?? 0), 0);
 }
 
+/**
+ * Whether a symptom is no news beside a cause. A chain of explanations is trusted only within one member, because it
+ * also connects findings that merely coincide.
+ */
+function accountsFor(found: Found, symptom: Found): boolean {
+  if (symptom.level === 'fail' && found.level !== 'fail') return false;
+  if (found.fix === undefined && symptom.fix !== undefined) return false;
+  // The fix of a last resort, such as starting etcd, is still needed after its cause is cured.
+  if (symptom.cause?.isLastResort) return false;
+  const isOfOneMember = isSameSubject(found.subject, symptom.subject);
+  if (symptom.code === 'no-answer' && found.code === 'no-answer') return found.level !== symptom.level;
+  if (symptom.code === 'not-checked')
+    return isOfOneMember && found.subject !== undefined && explains(found, { ...symptom, code: 'no-answer' });
+  const isDirect = found.cause?.explains?.includes(symptom.code) === true;
+  return (isDirect || isOfOneMember || symptom.code === 'no-answer') && explains(found, symptom);
+}
+
+/** For each of the ordered findings, returns the index of its root cause, or undefined if it is a root cause itself. */
+export function rootsOf(ordered: readonly Found[]): (number | undefined)[] {
+  const roots: (number | undefined)[] = [];
+  const candidates: [number, Found][] = [];
+  for (const [at, found] of ordered.entries()) {
+    const [cause] = candidates.find(([, each]) => accountsFor(each, found)) ?? [];
+    roots.push(cause === undefined ? undefined : (roots[cause] ?? cause));
+    if (found.cause?.explains !== undefined || found.code === 'no-answer') candidates.push([at, found]);
+  }
+  return roots;
+}
+
 /** Puts the worst findings first, but each cause before its symptoms, whatever their levels. */
 export function order(findings: readonly Found[]): Found[] {
   const sorted = findings.toSorted(compare);

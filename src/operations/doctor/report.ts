@@ -128,7 +128,11 @@ export interface DoctorReport {
   readonly isOk: boolean;
   readonly results: readonly CheckResult[];
   /** The findings of all checks. The worst come first, but each cause comes before its symptoms. */
-  readonly findings: readonly (Finding & { readonly check: CheckName })[];
+  readonly findings: readonly (Finding & {
+    readonly check: CheckName;
+    /** If the finding is a consequence of another finding, the index of that root cause in this list. */
+    readonly causeIndex?: number;
+  })[];
   readonly tookMs: number;
 }
 

@@ -28,7 +28,7 @@ import { statusLine } from '../../io/status-line.ts';
 import type { Report } from '../../printers/report.ts';
 import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
-import { doctorReport } from '../../command-parts/doctor-report.ts';
+import { doctorReport, type TerminalOptions } from '../../command-parts/doctor-report.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 
 const flags = {
@@ -42,6 +42,7 @@ const flags = {
   only: stringSlice([], `run these checks only: ${checkNames.join(', ')}`, { values: checkNames }),
   skip: stringSlice([], 'skip these checks (leader and alarms cannot be skipped)', { values: optionalChecks }),
   log: stringSlice([], 'explain this log of etcd, or stdin for -; without --local, no cluster is contacted'),
+  verbose: bool(false, 'on a terminal, also print each consequence of a cause in full, with its own fix'),
   upgradeTo: upgradeToFlag,
 } as const;
 
@@ -52,6 +53,7 @@ type Options = DoctorOptions & {
   /** The files of `--log`. */
   readonly logs: readonly string[];
   readonly isLogOnly: boolean;
+  readonly showsAll: boolean;
 };
 
 async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Options) {
@@ -64,8 +66,14 @@ async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Opt
 const hasOnlyEndpoints = ({ settings: { local, route } }: Context, { checks }: Options): boolean =>
   !local && !route && checks === undefined;
 
-function failureReport(examined: DoctorReport, { target }: Options, isRemote: boolean = false): Report {
-  const report = doctorReport(examined, isRemote);
+const terminalOptions = (context: Context, options: Options, linesAfter: number): TerminalOptions => ({
+  hasOnlyEndpoints: hasOnlyEndpoints(context, options),
+  showsAll: options.showsAll,
+  linesAfter,
+});
+
+function failureReport(examined: DoctorReport, { target }: Options, terminal?: TerminalOptions): Report {
+  const report = doctorReport(examined, terminal);
   return target === undefined ? report : withUpgrade(report, upgradeWithoutAnswer('no member was asked', target));
 }
 
@@ -97,7 +105,7 @@ async function runOnLog(context: Context, options: Options): Promise<number> {
     records: async () => [given],
   };
   const report = await diagnoseLog(deps, options, startMs);
-  context.print.report(doctorReport(report));
+  context.print.report(doctorReport(report, { showsAll: options.showsAll }));
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
 
@@ -126,7 +134,10 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure) throw reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
-  const own = withObjectCounts(doctorReport(report, hasOnlyEndpoints(context, options)), report);
+  const own = withObjectCounts(
+    doctorReport(report, terminalOptions(context, options, options.objects ? 2 : 0)),
+    report,
+  );
   context.print.report(upgrade ? withUpgrade(own, upgrade) : own);
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
@@ -135,17 +146,28 @@ async function run(context: Context, options: Options): Promise<number> {
 function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): Error {
   // If no finding has a fix, the report would add nothing to the error message.
   const hasDiagnosis = report.findings.some(({ fix }) => fix !== undefined);
+  const { stdout, stderr } = context.io;
+  const isOnOneScreen = stdout.isTty && stderr.isTty && context.settings.format === 'simple' && !options.showsAll;
+  const error = connectionError(report, failure, hasDiagnosis && isOnOneScreen);
+  const errorLines = [`Error: ${error.message}`, ...(error instanceof CliError ? error.details : [])];
+  const linesAfter = errorLines.reduce((sum, line) => sum + Math.ceil((line.length + 2) / (stderr.columns ?? 80)), 0);
   if (hasDiagnosis || isDocument(context.settings.format))
-    context.print.report(failureReport(report, options, hasOnlyEndpoints(context, options)));
+    context.print.report(failureReport(report, options, terminalOptions(context, options, linesAfter)));
+  return error;
+}
+
+/** @param followsReport whether the error appears right below the report, and need not repeat it */
+function connectionError({ findings }: DoctorReport, failure: Error, followsReport: boolean): Error {
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
-  const isNamed = report.findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
+  const isNamed = findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
   const causes = failure.explanations.map(({ endpoint, cause }) => ({
     cause,
     ...(endpoint !== undefined && { endpoint }),
   }));
   const ifStopped = failure.obstacle === 'connection' ? [`hint: if etcd has stopped: ${findOutWhyDown()}`] : [];
-  const details = isNamed ? explanationLines(causes) : [...failure.lines(), ...ifStopped];
+  const unnamed = [...failure.lines(), ...ifStopped];
+  const details = isNamed ? (followsReport ? [] : explanationLines(causes)) : unnamed;
   return new CliError(ExitCode.BadConnection, failure.message, { details, cause: failure });
 }
 
@@ -197,7 +219,7 @@ With --upgrade-to, also check the next step of the upgrade; --local adds this no
 Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be reached.`,
   flags,
   prints: () => ['report', 'colours'],
-  options: ({ hash, objects, encryptionConfig, strict, only, skip, log, upgradeTo }, invocation) => ({
+  options: ({ hash, objects, encryptionConfig, strict, only, skip, log, verbose, upgradeTo }, invocation) => ({
     ...logOptions(log, invocation),
     checks: only.length > 0 ? only.map((text) => checkOf(text, checkNames)) : undefined,
     hash,
@@ -205,6 +227,7 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     encryptionConfig,
     skip: skip.map(skippedCheck),
     isStrict: strict,
+    showsAll: verbose,
     target: upgradeTarget(upgradeTo, invocation.given.has('upgradeTo')),
   }),
   printsFailure: async (print, options, error, startMs) =>

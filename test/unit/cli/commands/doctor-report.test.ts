@@ -4,10 +4,11 @@ import { doctorReport } from '../../../../src/cli/command-parts/doctor-report.ts
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { isAnswering } from '../../../../src/operations/cluster/index.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
+import { failing, stoppedNode } from '../../operations/doctor/causes/scenes.ts';
 import { factsOf, up } from '../../operations/doctor/facts.ts';
 
-const linesOf = (report: DoctorReport, columns?: number): string[] =>
-  [...doctorReport(report, true).lines({ hex: false, columns })].map(String);
+const linesOf = (report: DoctorReport, columns?: number, showsAll = false): string[] =>
+  [...doctorReport(report, { hasOnlyEndpoints: true, showsAll }).lines({ hex: false, columns })].map(String);
 
 const FRESH_METRICS = parseMetrics(
   'etcd_server_slow_apply_total 0\netcd_debugging_mvcc_watcher_total 0\nprocess_open_fds 20\nprocess_max_fds 1024\n' +
@@ -58,4 +59,51 @@ it('thousands of findings of one kind are summarised, and still counted', async 
     'WARN  transport  1990 more findings have the code plaintext; --write-out=json lists all of them',
     expect.stringMatching(/^2000 warnings in /),
   ]);
+});
+
+describe('the report of an incident', () => {
+  const withoutQuorum = () => diagnose(factsOf([up(1, { leader: 0n }), failing(2), failing(3)]), {}, 0);
+
+  it('on a terminal, the consequences of a cause share one line, and have no fixes of their own', async () => {
+    const text = linesOf(await withoutQuorum(), 200).join('\n');
+    expect(text).toMatch(
+      /m2: does not answer.*\n +so: {2}no leader, member without leader \(m1\), \d+ incomplete checks\n +fix/,
+    );
+    expect(text).not.toContain('there is no leader');
+    expect(text).toMatch(/--verbose shows all$/);
+  });
+
+  it('a pipe and --verbose get each consequence as a finding', async () => {
+    const report = await withoutQuorum();
+    for (const lines of [linesOf(report), linesOf(report, 200, true)]) {
+      expect(lines.join('\n')).toMatch(/there is no leader[^]*not checked: it does not answer/);
+      expect(lines.join('\n')).not.toMatch(/so: |--verbose/);
+    }
+  });
+
+  it('on a terminal, the connection error of a stopped member is not repeated for the checks', async () => {
+    const report = await diagnose(stoppedNode()(), {}, 0);
+    expect(linesOf(report).join()).toContain('deadline exceeded');
+    expect(linesOf(report, 80).join()).not.toContain('deadline exceeded');
+  });
+
+  it('the first fix comes last only if the findings after it would push it off the screen', async () => {
+    const withPlainMembers = async (count: number) => {
+      const plain = Array.from({ length: count }, (_, at) =>
+        up(at + 4, {}, { peerURLs: [`http://10.0.0.${at + 4}:2380`] }),
+      );
+      const facts = factsOf([up(1), up(2), failing(3), ...plain]);
+      return linesOf(await diagnose(facts, { checks: ['members', 'transport'] }, 0), 80);
+    };
+    const marksIn = (lines: string[]) => lines.flatMap((line) => /^(FAIL|WARN|Start with this)/.exec(line)?.[0] ?? []);
+    expect(marksIn(await withPlainMembers(2))).toEqual(['FAIL', 'WARN', 'WARN']);
+    expect(marksIn((await withPlainMembers(20)).slice(-23)).slice(-2)).toEqual(['Start with this', 'FAIL']);
+  });
+
+  it("a failure is not hidden behind a warning, and a stopped member's start is not hidden behind its cause", async () => {
+    const report = await diagnose(stoppedNode({ duplicates: ['/etc/kubernetes/manifests/etcd.bak'] })(), {}, 0);
+    expect(linesOf(report, 200).join('\n')).toMatch(
+      /^FAIL {2}node: m1: etcd does not run.*\n(.*so: .*\n)? +fix: start/m,
+    );
+  });
 });
