@@ -3,9 +3,31 @@ import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:c
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import xterm from '@xterm/headless';
-import { shellQuote } from './run.ts';
+import { run, type RunOptions, shellQuote } from './run.ts';
 
 const WAIT_MS = 45_000;
+
+function visibleText({ buffer, rows }: xterm.Terminal): string {
+  const lineAt = (row: number) =>
+    buffer.active
+      .getLine(buffer.active.baseY + row)
+      ?.translateToString()
+      .trimEnd();
+  return Array.from({ length: rows }, (_, row) => lineAt(row)).join('\n');
+}
+
+/** Runs a program to its end, and returns what a terminal of 80 by 24 then shows. The last line is left for the prompt. */
+export async function finalScreen(options: RunOptions): Promise<string> {
+  const { stdout } = await run({
+    ...options,
+    argv: ['sh', '-c', 'stty cols 80 rows 24; exec "$@"', 'sh', ...options.argv],
+    env: { ...options.env, TERM: 'xterm-256color' },
+    terminal: true,
+  });
+  const terminal = new xterm.Terminal({ cols: 80, rows: 24, allowProposedApi: true });
+  await new Promise<void>((resolve) => terminal.write(stdout, resolve));
+  return visibleText(terminal);
+}
 
 export class Screen {
   readonly terminal: xterm.Terminal;
@@ -35,13 +57,7 @@ export class Screen {
   }
 
   get text(): string {
-    const { buffer, rows } = this.terminal;
-    const lineAt = (row: number) =>
-      buffer.active
-        .getLine(buffer.active.baseY + row)
-        ?.translateToString()
-        .trimEnd();
-    return Array.from({ length: rows }, (_, row) => lineAt(row)).join('\n');
+    return visibleText(this.terminal);
   }
 
   /** Waits until the screen shows a text and is not loading. Returns the screen. */

@@ -9,6 +9,7 @@ import { dialingPair, type LocalNode, type MemberSettings, type PairFiles } from
 import { standardChain, standardKey } from '../../protocol/grpc/index.ts';
 import { refusedSettings } from '../../upgrade/index.ts';
 import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
+import { startBeforeChange } from '../member/differences.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import { below, statOf } from '../files/node-root.ts';
@@ -76,6 +77,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
     throttling: () => (running && attempt(() => throttlingOf(running.source, root))) ?? [],
     proxyVariable: (url) => running && proxyVariable(running.env, url),
     readFile,
+    startBeforeChange: (path) => running && ifReadable(() => startBeforeChange(running.source, path)),
     deniedReader: (path) => deniedReader(local, path),
     writeProblem: () => writeProblem(local, next),
     tryCertificate: async (url, pair) => tryCertificate(url, load(pair), reach, timeoutMs),

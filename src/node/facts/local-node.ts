@@ -234,6 +234,8 @@ export interface LocalNode {
   proxyVariable(url: string): string | undefined;
   /** @throws FileError */
   readFile(path: string): Uint8Array;
+  /** The time at which the member's process started, if a file has been written since then. */
+  startBeforeChange?(path: string): Date | undefined;
   /** Returns the name or ID of the member's user, if that user cannot read a file. */
   deniedReader(path: string): string | undefined;
   writeProblem(): WriteProblem | undefined;

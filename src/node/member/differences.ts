@@ -42,14 +42,20 @@ export function differencesOf(running: MemberDefinition, nextStart: MemberDefini
 /** The tolerance for a process's start time, because Linux reports the boot time only in whole seconds. */
 const START_TIME_ERROR_MS = 2000;
 
+/** Returns the time at which a process started, if a file was modified after that. @param folder `/proc/PID` */
+export function startBeforeChange(folder: string, path: string): Date | undefined {
+  const startMs = startTimeMs(folder);
+  const isLater = startMs !== undefined && (statOf(path)?.mtimeMs ?? 0) > startMs + START_TIME_ERROR_MS;
+  return isLater ? new Date(startMs) : undefined;
+}
+
 /**
  * Reports a configuration file that was modified after the etcd process started. Only the modification time can show
  * this, because a process does not reveal which settings it has read from the file.
  */
 export function editedConfig({ configFile, source }: MemberDefinition, distribution: Distribution): Difference[] {
   if (configFile === undefined || recordOf(distribution).settings?.rewritesWhileRunning) return [];
-  const startMs = startTimeMs(source);
-  if (startMs === undefined || (statOf(configFile)?.mtimeMs ?? 0) <= startMs + START_TIME_ERROR_MS) return [];
+  if (startBeforeChange(source, configFile) === undefined) return [];
   const text = `${configFile} was changed after etcd started, so etcd may use different settings after its next start`;
   return [{ flag: 'config-file', text: printable(text) }];
 }

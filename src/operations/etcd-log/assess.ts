@@ -1,7 +1,7 @@
 /** Sorts a member's events into the problems that still stand at the end of its log, and the incidents of the past. */
 import { standingAlarms } from './alarms.ts';
 import { isSevere, mergedEvents, msBetween, ruleOf } from './events.ts';
-import type { LogEvent, MemberLog, Run, UnknownLine } from './log.ts';
+import type { LogEvent, LogLine, MemberLog, Run, UnknownLine } from './log.ts';
 
 export interface Assessment {
   readonly last: Run;
@@ -11,6 +11,8 @@ export interface Assessment {
   readonly problems: readonly LogEvent[];
   /** The problems that would not count in a whole log, and that an excerpt is too short to dismiss. */
   readonly doubtful: readonly LogEvent[];
+  /** The members that were added and have not connected since, each with the line of its addition, by their IDs. */
+  readonly unjoined: ReadonlyMap<string, LogLine>;
   /** Whether the log shows that the last run has served clients. */
   readonly hasServed: boolean;
   /** The recent warnings and errors of the last run that no rule knows. */
@@ -51,11 +53,20 @@ export function assess({ runs }: MemberLog, nowMs?: number): Assessment {
     failed,
     problems: problems.filter((event) => !problems.some((other) => isBetter(other, event))),
     doubtful: problems.filter((event) => !isSevere(event)),
+    unjoined: unjoinedIn(runs),
     hasServed: last.wasReady || (!last.hasStart && last.endsWithAnswer && problems.length === 0),
     notUnderstood: last.unknownLines.filter((line) => !(msBetween(line, last.last) > UNKNOWN_RECENT_MS)),
     minor: current.filter((event) => !matters(event)),
     incidents: mergedEvents(runs.flatMap(({ incidents }) => incidents)),
   };
+}
+
+function unjoinedIn(runs: readonly Run[]): Map<string, LogLine> {
+  const added = runs.flatMap((run, at) =>
+    // A run without the level "info" does not log that a peer has connected.
+    [...run.addedPeers].filter(([id]) => !runs.slice(at).some((later) => later.isQuiet || later.settledPeers.has(id))),
+  );
+  return new Map(added);
 }
 
 function isCurrent(event: LogEvent, endMs: number | undefined): boolean {

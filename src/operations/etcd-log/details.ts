@@ -20,7 +20,14 @@ function find({ fields, text }: Entry, names: readonly string[], pattern: RegExp
 const safe = (text: string | undefined): string | undefined =>
   text === undefined ? undefined : quoteLine(text.slice(0, 1000), MAX_DETAIL_LENGTH);
 
-const PEER_FIELDS = ['remote-peer-id', 'peer-id', 'remote-member-id', 'removed-remote-peer-id', 'remote-peer-id-from'];
+const PEER_FIELDS = [
+  'added-peer-id',
+  'remote-peer-id',
+  'peer-id',
+  'remote-member-id',
+  'removed-remote-peer-id',
+  'remote-peer-id-from',
+];
 
 export const peerOf = (entry: Entry): string | undefined =>
   find(entry, PEER_FIELDS, /(?:peer|member|with|to|dial|reach)[ [(]([\da-f]{12,16})\b/)?.slice(0, 16);

@@ -57,6 +57,10 @@ export interface Run {
   readonly incidents: readonly LogEvent[];
   /** The problems that a line of this run ends, or may end, even if they began in an earlier run. */
   readonly endsOfProblems: Readonly<Partial<Record<Problem, 'certain' | 'possible'>>>;
+  /** The voters that were added while the member served, each with that line, by their IDs. */
+  readonly addedPeers: ReadonlyMap<string, LogLine>;
+  /** The IDs of the peers that have connected, or were removed. */
+  readonly settledPeers: ReadonlySet<string>;
   /** The last warnings and errors that match no rule. Those of a start that succeeded are left out. */
   readonly unknownLines: readonly UnknownLine[];
   /** The last lines that etcd wrote. Routine warnings are left out, unless the run has no other lines. */

@@ -17,6 +17,8 @@ export interface Marker {
   readonly ends?: readonly Problem[];
   /** The alarm that may have been disarmed after this line, in a release that does not log the disarming. */
   readonly mayEnd?: Problem;
+  /** The line announces a member. Every start does that too, before etcd is ready. */
+  readonly addsPeer?: true;
 }
 
 export type Problem = 'peer' | 'leader' | 'lock' | 'names' | 'quota' | 'corruption' | 'snapshot';
@@ -136,6 +138,7 @@ export const rules = {
   closing: { pattern: /^closing etcd server|^stopp(?:ing|ed) (?:in)?secure grpc server due to/, marks: 'closing' },
   closed: { pattern: /^closed etcd server/, marks: 'closed' },
   elected: { pattern: /^raft\.node: \w+ (?:elected|changed) leader/, marks: 'progress', ends: ['leader'] },
+  'peer-added': { pattern: /^added member(?: \w+ \[.*\] to cluster \w+)?$/, marks: 'progress', addsPeer: true },
   'peer-back': {
     pattern: /^peer (?:\w+ )?became active|^removed (?:remote )?peer/,
     marks: 'progress',

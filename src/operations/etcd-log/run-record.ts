@@ -14,6 +14,7 @@ import type { Entry } from './entry.ts';
 import { isIncident, mergedEvents, msBetween, ruleOf } from './events.ts';
 import type { Ending, Exit, LogEvent, LogLine, Position, Run, UnknownLine } from './log.ts';
 import type { Match } from './match.ts';
+import { PeerChanges } from './peer-changes.ts';
 import { quoteLine } from './quote.ts';
 import { crash, type Marker, type Rule, type RuleName, rules, temporaryData } from './rules.ts';
 
@@ -29,8 +30,6 @@ const MAX_UNKNOWN_LINES = 5;
 const MAX_LAST_LINES = 3;
 const MAX_ENDING_LINES = 3;
 const EPISODE_PAUSE_MS = 10 * 60_000;
-/** etcd's prober reports a peer's last state, so it can complain once more after the peer is back. */
-const PROBER_DELAY_MS = 35_000;
 
 export const lineOf = (text: string, position: Position): LogLine => ({ ...position, text: quoteLine(text) });
 
@@ -57,8 +56,7 @@ export class RunRecord {
   #incidents: LogEvent[] = [];
   readonly #endsOfProblems: Mutable<Run['endsOfProblems']> = {};
   readonly #unknown = new Map<string, UnknownLine>();
-  /** When each peer was last seen to come back. */
-  readonly #returns = new Map<string, Position>();
+  readonly #peers = new PeerChanges();
   #lastEntries: { text: string; position: Position }[] = [];
   #lastRoutine: { text: string; position: Position } | undefined;
   #endsWithAnswer = false;
@@ -176,7 +174,7 @@ export class RunRecord {
     };
   }
 
-  #mark({ marks, step, ends, mayEnd }: Marker, entry: Entry, position: Position): void {
+  #mark({ marks, step, ends, mayEnd, addsPeer }: Marker, entry: Entry, position: Position): void {
     if (marks === 'start') {
       if (this.startStep === undefined) this.isQuiet = step === rules['first-warning'].step;
       this.startStep = step;
@@ -186,9 +184,16 @@ export class RunRecord {
     if (marks === 'ready' || marks === 'serving') this.#becomeReady();
     if (marks === 'signal' || marks === 'closing' || marks === 'closed') this.#shutDown(marks, entry, position);
     if (ends !== undefined) this.#endProblems(ends, peerOf(entry), position);
+    if (addsPeer) this.#addPeer(entry, position);
     if (mayEnd === undefined) return;
     this.#endsOfProblems[mayEnd] ??= 'possible';
     for (const { rule, event } of this.#episodes.values()) if (rule.problem === mayEnd) event.mayBeOver = true;
+  }
+
+  #addPeer(entry: Entry, position: Position): void {
+    const peer = peerOf(entry);
+    if (peer === undefined || this.#isStarting || entry.fields['added-peer-is-learner'] === true) return;
+    this.#peers.noteAddition(peer, lineOf(entry.text, position));
   }
 
   #identify(entry: Entry): void {
@@ -224,16 +229,14 @@ export class RunRecord {
       if (rule.problem === undefined || !problems.includes(rule.problem)) continue;
       if (rule.problem !== 'peer' || (event.details.peer ?? peer) === peer) event.isOver = true;
     }
-    if (peer === undefined || !problems.includes('peer')) return;
-    if (this.#returns.size === MAX_EVENTS) this.#returns.clear();
-    this.#returns.set(quoteLine(peer), position);
+    if (peer !== undefined && problems.includes('peer')) this.#peers.noteReturn(peer, position);
   }
 
   #count(name: RuleName, entry: Entry, position: Position, isCut: boolean = false): LogEvent | undefined {
     const rule: Rule = rules[name];
     const subject = rule.per && (rule.per === 'peer' ? peerOf(entry) : callerOf(entry));
-    if (rule.problem === 'peer' && this.#isLateProbe(entry, subject, position)) return undefined;
-    if (rule.problem === 'peer') this.#returns.delete(subject ?? '');
+    if (rule.problem === 'peer' && this.#peers.isLateProbe(entry, subject, position)) return undefined;
+    if (rule.problem === 'peer') this.#peers.noteLoss(subject);
     // A shutdown breaks connections and requests.
     if (rule.effect === 'symptom' && this.hasEnded && entry.level !== 'fatal') return undefined;
     // Subjects beyond the limit share one event, so that no rule is ever dropped.
@@ -255,11 +258,6 @@ export class RunRecord {
     const durationMs = durationMsOf(entry);
     if (durationMs !== undefined) event.longestMs = Math.max(event.longestMs ?? 0, durationMs);
     return event;
-  }
-
-  #isLateProbe({ text }: Entry, peer: string | undefined, position: Position): boolean {
-    const back = this.#returns.get(peer ?? '');
-    return back !== undefined && /^(?:prober|health check)/.test(text) && msBetween(back, position) < PROBER_DELAY_MS;
   }
 
   addUnknown({ text, level, writer }: Entry, position: Position): void {
@@ -303,6 +301,8 @@ export class RunRecord {
       events,
       incidents: mergedEvents([...this.#incidents, ...events.filter((event) => event !== reason && isIncident(event))]),
       endsOfProblems: this.#endsOfProblems,
+      addedPeers: this.#peers.added,
+      settledPeers: this.#peers.settled,
       unknownLines: [...this.#unknown.values()],
       lastLines: lastLines.length > 0 || routine === undefined ? lastLines : [lineOf(routine.text, routine.position)],
     };

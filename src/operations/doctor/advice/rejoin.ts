@@ -1,14 +1,15 @@
 /** The fixes that bring a member into the cluster of the other members. None of them deletes data. */
 import { join } from 'node:path';
-import { etcdctl, flagWord, systemCommand, timeInName } from '../../../base/index.ts';
+import { etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import type { Facts } from '../evidence/facts.ts';
+import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
-import { haveSameItems } from '../evidence/urls.ts';
+import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
 import { inTurn } from './restart.ts';
 
 /**
@@ -24,35 +25,95 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
   return `--initial-cluster-state=existing ${flagWord('initial-cluster', entriesOf(named).join(','))}`;
 }
 
-export const replaceCommand = ({ ID, peerURLs }: Member): string =>
-  etcdctl`member replace ${formatId(ID)} --peer-urls=${peerURLs.join(',')}`;
+/** @param endpoints the endpoints of the member's cluster, if the current connection may lead elsewhere */
+const replaceCommand = ({ ID, peerURLs }: Member, endpoints?: string): string =>
+  etcdctl`member replace ${formatId(ID)} --peer-urls=${peerURLs.join(',')} ${{ endpoints }}`;
 
-const regainQuorum = (): string =>
-  `the other members have no quorum, so the member list cannot be changed: start those that are down, or else see \`${etcdctl`help recovery`}\``;
+export const removeCommand = ({ ID }: Member, endpoints?: string): string =>
+  etcdctl`member remove ${formatId(ID)} ${{ endpoints }}`;
+
+export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): string =>
+  etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
+
+/** The step that replaces a stopped member. It ends with a command. */
+export const replaceStep = (member: Member, endpoints: string | undefined): string =>
+  `run this command, and start etcd with the settings that it prints: ${replaceCommand(member, endpoints)}`;
+
+/** The way back to a quorum, if a member that counts for it cannot run. */
+function withoutNewMember(members: readonly Member[]): string {
+  const [only, ...more] = members.filter((each) => hasStarted(each) && !each.isLearner);
+  return only !== undefined && more.length === 0
+    ? `start ${printableName(only)} once with --force-new-cluster, which keeps its data and drops all other members, and then remove that flag`
+    : `see: ${etcdctl`help recovery`}`;
+}
+
+const NO_QUORUM = 'the other members have no quorum, so the member list cannot be changed';
+
+/** @param missing the voters that do not run, as far as they are known */
+function regainQuorum(members: readonly Member[], missing: readonly Member[] = []): string {
+  if (missing.length === 0 || missing.some(hasStarted))
+    return `${NO_QUORUM}: start those that are down, or else see \`${etcdctl`help recovery`}\``;
+  const urls = missing.flatMap(({ peerURLs }) => peerURLs).join(', ');
+  return `${NO_QUORUM}: start the member that was added with the peer URL ${printable(urls)}. If it cannot run there, ${withoutNewMember(members)}`;
+}
+
+const isLocal = ({ peerURLs }: Member): boolean => peerURLs.every(isLocalhost);
 
 /** The fix for a member that was added and has not joined. */
-export function startOrRemove({ members }: Facts, member: Member, canChangeList: boolean): string {
+export function startOrRemove({ members }: Facts, member: Member, access: ListAccess): string {
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
-  if (canChangeList) return `${start}; or remove it: ${etcdctl`member remove ${formatId(member.ID)}`}`;
-  const [only, ...more] = members.filter((each) => hasStarted(each) && !each.isLearner);
-  const otherwise =
-    only !== undefined && more.length === 0
-      ? `start ${printableName(only)} once with --force-new-cluster, which keeps its data and drops all other members`
-      : `see: ${etcdctl`help recovery`}`;
-  return `${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${otherwise}`;
+  if (access.hasQuorum) return `${start}; or remove it: ${removeCommand(member, access.endpoints)}`;
+  const hidden = isLocal(member) ? undefined : members.find((each) => hasStarted(each) && isLocal(each));
+  if (hidden !== undefined)
+    return `it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members)}`;
+  return `${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members)}`;
 }
 
 /**
  * Returns the steps that make a member on another host join again without its current data. A member that has run
  * before must be replaced, because it cannot come back under its old ID without its log.
  */
-export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, mayReplace: boolean): string {
-  if (hasStarted(member) && !mayReplace)
+export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): string {
+  if (hasStarted(member) && !access.hasQuorum)
     return `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
-  if (node?.advice.rejoin !== undefined) return mayReplace ? `on its host: ${node.advice.rejoin}` : regainQuorum();
-  const clear = 'on its host, stop etcd and move its data directory away';
+  if (node?.advice.rejoin !== undefined)
+    return access.hasQuorum ? `on its host: ${node.advice.rejoin}` : regainQuorum(members);
+  // Of separate clusters, the operator may keep the cluster in which this member runs.
+  const condition =
+    access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
+  const clear = `${condition}on its host, stop etcd and move its data directory away`;
   if (!hasStarted(member)) return `${clear}. Then start etcd with ${joinFlags(members, member)}`;
-  return `${clear}. Then run this command, and start etcd with the settings that it prints: ${replaceCommand(member)}`;
+  return `${clear}. Then ${replaceStep(member, access.endpoints)}`;
+}
+
+const missingVoters = ({ members, answering }: OtherCluster, except?: Member): Member[] =>
+  members.filter((member) => !member.isLearner && member !== except && !answering.includes(member));
+
+/** The fix for a member that needs a change of a member list which has no quorum. */
+export const awaitQuorum = (other: OtherCluster, entry?: Member): string =>
+  regainQuorum(other.members, missingVoters(other, entry));
+
+/**
+ * Returns the steps without which another cluster refuses a new member, or loses its quorum by accepting it.
+ * @param ownUrls the peer URLs of the new member
+ * @param entry the entry that the new member replaces
+ */
+export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[], entry?: Member): string[] {
+  const endpoints = endpointsOf(other);
+  const isOneHost = ownUrls.length > 0 && ownUrls.every(isLocalhost);
+  const corrections = other.answering.flatMap((member) => {
+    const isWrong = member.peerURLs.every((url) => !other.urls.includes(url) || (isLocalhost(url) && !isOneHost));
+    const url = other.members.length === 1 ? other.urls.find((each) => isOneHost || !isLocalhost(each)) : undefined;
+    const update = updateCommand(member, url ?? 'ITS-PEER-URL', endpoints);
+    return isWrong
+      ? `correct the peer URL of ${printableName(member)}, which a new member could not reach, with \`${update}\``
+      : [];
+  });
+  const absences = missingVoters(other, entry).map(
+    (member) =>
+      `start ${printableName(member)}, because etcd adds no member while a voter is missing, or remove it with \`${removeCommand(member, endpoints)}\` if it is gone for good`,
+  );
+  return [...corrections, ...absences];
 }
 
 /**
@@ -93,22 +154,34 @@ function setDataAside({ node, stored, now }: Situation): string | undefined {
  */
 export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): string {
   const { advice, settings } = situation.node;
+  // Only a member that has served can give the data back.
+  if (!hasFormed(other) && !holdsNoData(situation))
+    return `keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${etcdctlAt({})`doctor --local`}`;
   // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
-  if (advice.rejoin !== undefined) return hasQuorum(other) ? advice.rejoin : regainQuorum();
+  if (advice.rejoin !== undefined) return hasQuorum(other) ? advice.rejoin : regainQuorum(other.members);
   const aside = setDataAside(situation);
   if (entry !== undefined && !hasStarted(entry)) return inTurn(aside, startJoining(situation, other, entry));
-  if (!hasQuorum(other)) return regainQuorum();
-  const peerUrls = listOf(settings, 'initial-advertise-peer-urls').join(',') || 'URL';
+  if (!hasQuorum(other)) return awaitQuorum(other, entry);
+  const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
+  const before = stepsBeforeAdding(other, ownUrls, entry);
+  // These steps change the member list, and with it the value that --initial-cluster needs.
+  if (before.length > 0) return inTurn(...before, 'run doctor here again, which then prints the steps for joining');
+  const peerUrls = ownUrls.join(',') || 'URL';
   const endpoints = endpointsOf(other);
-  if (entry === undefined) {
-    const add = etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --endpoints=${endpoints}`;
-    return inTurn(aside, `add it with \`${add}\``, startJoining(situation, other, undefined));
-  }
-  const replace = etcdctl`member replace ${formatId(entry.ID)} --peer-urls=${peerUrls} --endpoints=${endpoints}`;
+  const command =
+    entry === undefined
+      ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --endpoints=${endpoints}`
+      : replaceCommand({ ...entry, peerURLs: [peerUrls] }, endpoints);
+  if (entry === undefined)
+    return inTurn(aside, `add it with \`${command}\``, startJoining(situation, other, undefined));
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
   return inTurn(
     aside,
-    `run \`${replace}\``,
+    `run \`${command}\``,
     `once that command has printed the settings of the new member, and while it waits, ${startJoining(situation, rest, undefined)}`,
   );
 }
+
+const holdsNoData = ({ stored, storedList }: Situation): boolean =>
+  stored?.kind === 'empty' ||
+  (stored?.kind === 'member' && stored.restoredAt === undefined && storedList?.isBlank === true);

@@ -4,6 +4,10 @@ import type { Situation } from '../evidence/node/situation.ts';
 
 export const inTurn = (...steps: readonly (string | undefined)[]): string => steps.filter(Boolean).join('; then ');
 
+/** Adds the step that starts the node's member, unless it runs. */
+export const andStart = ({ node, isRunning }: Situation, fix: string): string =>
+  inTurn(fix, isRunning ? undefined : node.advice.start);
+
 /**
  * `doctor` never runs the etcd binary, so it does not know the version of a stopped member. It knows only a lower bound:
  * no release older than the cluster version in the data directory can start.

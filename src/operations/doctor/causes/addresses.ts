@@ -3,15 +3,18 @@ import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
 import { isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
-import { failure, forEach, warning, when } from '../cause.ts';
-import { answeringStates } from '../evidence/facts.ts';
-import { voterConditions } from '../evidence/member-conditions.ts';
+import { type Detection, failure, forEach, warning, when } from '../cause.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
+import { listAccess } from '../evidence/list-change.ts';
+import { areAllVotersWell, voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { listOf } from '../../../node/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
+import { peerUrlFaults } from '../evidence/peers.ts';
 import { idOf } from '../evidence/subject.ts';
 import { addressOf, hostOf, isLocalhost } from '../evidence/urls.ts';
+import { flatMapAsync } from '../lists.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
 function moveFix({ node: { settings, advice }, isRunning }: Situation, { host, candidates }: Move): string {
@@ -89,21 +92,24 @@ export const wrongMember = failure('wrong-member', {
   })),
 });
 
+async function unlistedFix(facts: Facts): Promise<string> {
+  // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although it may
+  // be right.
+  if (!facts.members.every(hasStarted)) return 'start the new member if this is its address, or correct --endpoints';
+  const correct = 'correct --endpoints: no member advertises this address';
+  const { hasQuorum, endpoints } = await listAccess(facts);
+  if (!hasQuorum || !(await areAllVotersWell(facts)) || (await peerUrlFaults(facts)).length > 0)
+    return `${correct}. If it belongs to a member that was removed, follow the other findings first, and run doctor again`;
+  return `${correct}. A member that was removed ("permanently removed") can come back. Move its data directory away, run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=PEER-URL ${{ endpoints }}`}`;
+}
+
 export const endpointUnreachable = failure('endpoint-unreachable', {
   summary: 'A given endpoint does not answer, and no member advertises it.',
   members: async (facts) =>
-    (await facts.unlisted()).map(({ endpoint, answer }) => {
-      if (!(answer instanceof ClientError) || isDenied(answer)) return false;
-      // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although
-      // it may be right.
-      const fix = facts.members.every(hasStarted)
-        ? `correct --endpoints: no member advertises this address. A member that was removed ("permanently removed") can come back with an empty data directory, after you run: ${etcdctl`member add NAME --peer-urls=PEER-URL`}`
-        : 'start the new member if this is its address, or correct --endpoints';
-      return {
-        text: `the endpoint ${endpoint} does not answer: ${answer.summary()}`,
-        fix,
-        coveredBy: ['member-stopping'],
-      };
+    flatMapAsync(await facts.unlisted(), async ({ endpoint, answer }): Promise<Detection[]> => {
+      if (!(answer instanceof ClientError) || isDenied(answer)) return [];
+      const text = `the endpoint ${endpoint} does not answer: ${answer.summary()}`;
+      return [{ text, fix: await unlistedFix(facts), coveredBy: ['member-stopping'] }];
     }),
 });
 

@@ -29,10 +29,12 @@ export const alarmNospace = failure('alarm-nospace', {
 export const alarmCorrupt = failure('alarm-corrupt', {
   summary: "etcd has found that the members' data differ, and writes are refused.",
   explains: ['read-failed'],
+  // Other fixes, such as the fix for NOSPACE, change the members' data before it has been compared.
+  comesFirst: true,
   alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember }) => {
     if (isOfFormerMember)
       return { text: 'alarm CORRUPT of a former member: writes are refused', fix: formerMemberFix() };
-    const fix = `remove the member that differs, and add it again without data. This command finds that member, but makes each member read all its data: ${etcdctl`endpoint hashkv --cluster`}`;
+    const fix = `keep the data of all members, and leave the alarm on. This command finds the member that differs and prints the next steps, but makes each member read all its data: ${etcdctl`doctor --hash`}`;
     return { text: 'alarm CORRUPT: the data of the members differ', fix };
   }),
 });

@@ -1,7 +1,7 @@
 /** The node's data directory, and the file system that it is on. */
 import { etcdutl, formatSize, printable, systemCommand } from '../../../base/index.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
-import { inTurn } from '../advice/restart.ts';
+import { andStart, inTurn } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
@@ -115,7 +115,7 @@ function stepFor({ kind, path, bytes }: SpaceUser): string {
 }
 
 /** The fix names the largest files that can be removed. `defrag` is not suggested, because it needs free space itself. */
-function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: string): Detection {
+function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: string): Detection & { fix: string } {
   const { path, freeBytes, totalBytes, walBytes } = volume;
   const steps = volume.spaceUsers().slice(0, 3).map(stepFor);
   if (walBytes > USUAL_WAL_BYTES)
@@ -128,16 +128,19 @@ function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: stri
 }
 
 export const diskNearlyFull = failure('disk-nearly-full', {
-  summary: "The file system of the member's data is full, or can fill up before the database reaches its quota.",
+  summary:
+    "The file system of the member's data has less than 64 MB or no inode free. It is a warning if less than 5% is free, and the database may still grow by more than that.",
   explains: ['member-stopped'],
   node: [
-    when(volumes, 'no-inodes', ({ volume }) => ({
-      text: `the file system of ${volume.path} has no free inodes, so etcd exits with "no space left on device"`,
-      fix: 'delete small files that are no longer needed on that file system',
+    when(volumes, 'no-inodes', (found) => ({
+      text: `the file system of ${found.volume.path} has no free inodes, so etcd exits with "no space left on device"`,
+      fix: andStart(found, 'delete small files that are no longer needed on that file system'),
     })),
-    when(volumes, 'full', (found) =>
-      lowSpace(found, `; etcd needs ${formatSize(SEGMENT_BYTES)} at a time, and exits with "no space left on device"`),
-    ),
+    when(volumes, 'full', (found) => {
+      const effect = `; etcd needs ${formatSize(SEGMENT_BYTES)} at a time, and exits with "no space left on device"`;
+      const { text, fix } = lowSpace(found, effect);
+      return { text, fix: andStart(found, fix) };
+    }),
     when(volumes, 'low', (found) => ({
       ...lowSpace(found, ', so the disk can fill up before the database reaches its quota'),
       level: 'warn',
@@ -150,7 +153,7 @@ export const diskNearlyFull = failure('disk-nearly-full', {
 });
 
 export const noRoomForDefrag = warning('no-room-for-defrag', {
-  summary: 'The file system has no room for a second copy of the database.',
+  summary: 'The file system has no room for a second copy of the data in use, plus 64 MB.',
   node: when(volumes, 'no-room-for-copy', (found) =>
     lowSpace(
       found,

@@ -3,7 +3,8 @@ import { failure, forEach } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
 
 export const dataOutsideVolumes = failure('data-outside-volumes', {
-  summary: "The data directory is outside every volume of etcd's container, so the next restart erases it.",
+  summary:
+    "The data directory is outside every volume of etcd's container, so the next restart erases it. The first fix saves the data.",
   explains: ['member-stopped'],
   // Many other fixes restart etcd.
   comesFirst: true,

@@ -1,7 +1,7 @@
 /** Settings that keep the node's member from starting, or that make its next start differ from its last start. */
 import { systemCommand } from '../../../base/index.ts';
 import { fromLog } from '../advice/logged.ts';
-import { inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
+import { andStart, inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, renameFix } from '../advice/settings.ts';
 import { advisory, type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
@@ -46,7 +46,7 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
 
 export const settingRefused = failure('setting-refused', {
   summary:
-    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data.",
+    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, and a missing `WorkingDirectory`.",
   explains: ['member-stopped'],
   node: forEach(situations, (situation) => {
     const { node, isRunning } = situation;
@@ -83,7 +83,8 @@ export const settingIgnored = warning('setting-ignored', {
 export const forceNewCluster = failure('force-new-cluster', {
   summary: 'The definition still has `--force-new-cluster`. In a cluster of one member, this is a warning.',
   explains: ['member-stopped'],
-  node: forEach(situations, ({ node, own, storedList }) => {
+  node: forEach(situations, (situation) => {
+    const { node, own, storedList } = situation;
     if (node.isGenerated || !isOn(node.settings, 'force-new-cluster')) return false;
     const size = own?.cluster.members.length ?? storedList?.members.length ?? 1;
     const effect =
@@ -94,7 +95,8 @@ export const forceNewCluster = failure('force-new-cluster', {
     return {
       level: size > 1 ? 'fail' : 'warn',
       text: `${node.settings.source} has --force-new-cluster, so ${effect}`,
-      fix: own === undefined ? `unless you are recovering from a lost quorum now, ${remove}` : remove,
+      fix:
+        own === undefined ? `unless you are recovering from a lost quorum now, ${andStart(situation, remove)}` : remove,
     };
   }),
 });

@@ -1,14 +1,32 @@
 /** Members whose data is behind the other members' data, or differs from it. */
-import { groupBy } from '../../../base/index.ts';
+import { etcdctl, groupBy } from '../../../base/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
+import { majorityOf, votersOf } from '../../cluster/index.ts';
+import { rejoinThere } from '../advice/rejoin.ts';
 import { type Detections, failure, forEach, warning, when } from '../cause.ts';
-import type { Facts } from '../evidence/facts.ts';
+import { activeAlarms } from '../evidence/databases.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
 import { levelOf } from '../evidence/latency.ts';
+import { listAccess } from '../evidence/list-change.ts';
 import { type Gap, LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidence/progress.ts';
 import { isSameSubject, memberName } from '../evidence/subject.ts';
+import { flatMapAsync } from '../lists.ts';
 
-const DIFFERENT_DATA_FIX =
-  'save a snapshot of each member; then remove the member that differs from the majority, and add it again without data';
+/**
+ * The members that differ are replaced only if a majority of all voters is known to agree.
+ * @param agreeing the members that have the same data
+ */
+async function differentDataFix(facts: Facts, agreeing: readonly Member[], odd: readonly Member[]): Promise<string> {
+  const save = `save a snapshot of each member with \`${etcdctl`snapshot save FILE --endpoints=URL`}\``;
+  const { hasQuorum, endpoints } = await listAccess(facts);
+  const [first, ...more] = odd;
+  if (first === undefined || !hasQuorum || votersOf({ members: agreeing }).length < majorityOf(votersOf(facts).length))
+    return `${save}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${etcdctl`help recovery`}`;
+  const hasAlarm = (await activeAlarms(facts)).some(({ alarm }) => alarm === 'CORRUPT');
+  const again = more.length > 0 || hasAlarm ? ', and run doctor again afterwards' : '';
+  return `${save}. Then replace ${memberName(first)}, which differs from the majority${again}: ${rejoinThere(facts, facts.members, first, { hasQuorum, endpoints })}`;
+}
 
 const whereIs = ({ revision, newest }: Gap): string =>
   `is at revision ${revision}, ${memberName(newest.member)} at ${revisionOf(newest.status)}`;
@@ -17,22 +35,32 @@ const whereIs = ({ revision, newest }: Gap): string =>
 const gapsForLag = async (facts: Facts) => ((await lags(facts)).length > 0 ? revisionGaps(facts) : []);
 const gapsForHash = async (facts: Facts) => ((await memberHashes(facts)) ? revisionGaps(facts) : []);
 
-const sameLog = (gap: Gap): Detections => ({
-  text: `${whereIs(gap)}, although it has applied the same log: the data of the members differ`,
-  fix: DIFFERENT_DATA_FIX,
-});
+async function sameLog(gap: Gap, facts: Facts): Promise<Detections> {
+  const gaps = await revisionGaps(facts);
+  const newest = (await answeringStates(facts)).filter(({ member }) => !gaps.some((each) => each.member === member));
+  const odd = gaps.filter(({ kind }) => kind === 'same-log');
+  return {
+    text: `${whereIs(gap)}, although it has applied the same log: the data of the members differ`,
+    fix: await differentDataFix(facts, membersOf(newest), membersOf(odd)),
+  };
+}
+
+const membersOf = (items: readonly { readonly member: Member }[]): Member[] => items.map(({ member }) => member);
 
 const fromHashes = async (facts: Facts): Promise<Detections> =>
-  (await memberHashes(facts))?.ranges.map((comparable) => {
+  flatMapAsync((await memberHashes(facts))?.ranges ?? [], async (comparable) => {
     const groups = [...groupBy(comparable, ({ hash }) => String(hash))];
-    const list = groups.map(([hash, group]) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${hash}`);
+    if (groups.length < 2) return [];
+    const list = groups.map(([hash, group]) => `${membersOf(group).map(memberName).join(', ')}: ${hash}`);
     const revision = String(comparable[0].revision);
     const text = `the data of the members differ at revision ${revision} (${list.join('; ')})`;
-    return groups.length > 1 && { text, fix: DIFFERENT_DATA_FIX, values: { revision } };
+    const [largest = [], ...rest] = groups.map(([, group]) => membersOf(group)).toSorted((a, b) => b.length - a.length);
+    return [{ text, fix: await differentDataFix(facts, largest, rest.flat()), values: { revision } }];
   });
 
 export const dataDiffer = failure('data-differ', {
   summary: 'Members have different hashes at the same revision, or different revisions after the same log.',
+  explains: ['alarm-corrupt'],
   hash: [when(gapsForHash, 'same-log', sameLog), fromHashes],
   lag: when(gapsForLag, 'same-log', sameLog),
 });

@@ -25,7 +25,8 @@ const GIB = 2 ** 30;
 const at = (run: PastRun | undefined): string => atTime(run && endTimeOf(run));
 
 export const restartLoop = failure('restart-loop', {
-  summary: 'etcd ends and is started again and again, even if it runs at this moment.',
+  summary:
+    'etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count.',
   explains: ['member-stopped', 'frequent-elections'],
   log: forEach(histories, (history, { now }) => history.loop && describeLoop(history, history.loop, now.getTime())),
 });
@@ -74,7 +75,7 @@ function loopFix(history: History, end: RestartLoop['last']['end']): string | un
 
 export const memoryLimit = failure('memory-limit', {
   summary:
-    'etcd was killed at the memory limit of its pod, unit or container. A single kill of a member that runs again is a warning.',
+    'etcd was killed at the memory limit of its pod, unit or container. A single kill of a member that runs again is a warning. Kills count for a day. If no record gives the reason for a kill, a limit below 256 MiB plus four times the database is the probable reason.',
   explains: ['restart-loop', 'member-killed'],
   log: forEach(histories, describeMemoryKills),
 });
@@ -197,7 +198,8 @@ function recentStop({ supervisor, ended, loop, stopped }: History): StopReason |
 }
 
 export const probeFails = failure('probe-fails', {
-  summary: "A liveness or startup probe of etcd's pod fails, so the kubelet ends etcd.",
+  summary:
+    "A liveness or startup probe of etcd's pod fails, so the kubelet ends etcd. It asks an address, scheme or path that etcd does not serve, or the pod's events name it.",
   explains: ['restart-loop'],
   log: forEach(histories, failingProbe),
 });

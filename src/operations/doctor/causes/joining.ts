@@ -1,15 +1,18 @@
 /** Why the node's member cannot join: its data directory or its `--initial-*` flags do not fit the member list. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { memberName } from '../../cluster/index.ts';
+import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
-import { unlessRestoring } from '../advice/restore.ts';
-import { failure, when } from '../cause.ts';
+import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
+import { type Detection, failure, when } from '../cause.ts';
+import { type Facts, voterStates } from '../evidence/facts.ts';
 import { initialCluster, listOf, type StoredMember, valueOf } from '../../../node/facts/index.ts';
+import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
-import { silentConditions } from '../evidence/silent-cluster.ts';
+import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
+import { haveSameItems } from '../evidence/urls.ts';
 import { timeText } from '../times.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
@@ -20,23 +23,32 @@ const mismatch = ({ node, stored, other }: Situation & { stored: StoredMember; o
 const idsText = (memberId: bigint, clusterId: bigint): string =>
   `member ${formatId(memberId)} of cluster ${formatId(clusterId)}`;
 
-const saveFirst = (): string =>
-  `while the member is still running, save its data with \`${etcdctl`snapshot save ${'running.db'}`}\``;
+/** Other members may have other data, so the command names this member unless it is the only endpoint anyway. */
+function saveFirst({ own }: Situation, facts: Facts): string {
+  const endpoints = haveSameItems(facts.endpoints, [own?.endpoint ?? '']) ? undefined : own?.endpoint;
+  return `while the member is still running, save its data with \`${etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`}\``;
+}
 
 export const foreignData = failure('foreign-data', {
   summary: "The member's data directory belongs to another cluster, or was replaced while etcd ran.",
   explains,
   node: [
-    when(membershipFaults, 'data-replaced', ({ node, own, stored }) => ({
-      text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
-      fix: `${saveFirst()}; if the directory has the data that you want, ${node.advice.restart}`,
-    })),
+    when(membershipFaults, 'data-replaced', (fault, facts) => {
+      const { node, own, stored } = fault;
+      return {
+        text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
+        fix: `${saveFirst(fault, facts)}; if the directory has the data that you want, ${node.advice.restart}`,
+      };
+    }),
     when(membershipFaults, 'foreign', (fault) => {
       const { restoredAt } = fault.stored;
-      return {
-        text: `${mismatch(fault)}${restoredAt ? `. Its data was restored from a snapshot at ${timeText(restoredAt)}` : ''}`,
-        fix: unlessRestoring(`if that cluster is the right one, ${rejoinHere(fault, fault.other, fault.entry)}`),
-      };
+      const restored = restoredAt
+        ? `. Its data was restored from a snapshot at ${timeText(restoredAt)}, but that member was not restored from the same file`
+        : '';
+      const text = mismatch(fault) + restored;
+      const rejoin = rejoinHere(fault, fault.other, fault.entry);
+      if (!hasFormed(fault.other)) return { text, fix: restoredAt ? restoreOneFile() : unlessRestoring(rejoin) };
+      return { text, fix: unlessRestoring(`if that cluster is the right one, ${rejoin}`) };
     }),
   ],
 });
@@ -45,10 +57,17 @@ export const dataLost = failure('data-lost', {
   summary: "The member's data is gone or was reverted to an earlier state, but the member is still in the member list.",
   explains,
   node: [
-    when(membershipFaults, 'data-gone', ({ node }) => ({
-      text: `it is running, but ${node.data?.path} has no log any more, so it will have no data at its next start`,
-      fix: `${saveFirst()}; then put the directory back, or replace the member`,
-    })),
+    when(membershipFaults, 'data-gone', async (fault, facts) => {
+      const others = (await voterStates(facts)).filter(({ member }) => member.ID !== fault.own?.member.ID);
+      const otherwise =
+        others.filter(followsLeader).length >= majorityOf(others.length + 1)
+          ? 'replace the member'
+          : `restore that snapshot, because the other members have no quorum without this member: ${etcdctl`help recovery`}`;
+      return {
+        text: `it is running, but ${fault.node.data?.path} has no log any more, so it will have no data at its next start`,
+        fix: `${saveFirst(fault, facts)}; then put the directory back, or ${otherwise}`,
+      };
+    }),
     when(membershipFaults, 'reverted', (fault) => ({
       text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
       fix: `if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
@@ -127,8 +146,21 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
       return { text, fix: inTurn(advice.change({ 'initial-cluster': wanted.join(',') }), advice.start) };
     }),
   ],
-  members: when(silentConditions, 'never-formed', ({ cluster, peer, theirs }) => ({
-    text: `the cluster has never formed: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch". They were first started with different values of --initial-cluster or --initial-cluster-token`,
-    fix: 'stop all members, and move their data directories away. Start them with the same --initial-cluster and --initial-cluster-token',
-  })),
+  members: when(silentConditions, 'never-formed', neverFormed),
 });
+
+/** The peer ports do not show whether the members have data, because a restore also forgets who has served. */
+function neverFormed(
+  found: SilentCondition & { readonly kind: 'never-formed' | 'ids-differ' },
+  { node }: Facts,
+): Detection {
+  const { cluster, peer, theirs } = found;
+  const ids = `the cluster has never formed: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`;
+  const stored = node?.data?.read();
+  if (stored?.kind === 'member' && stored.restoredAt !== undefined)
+    return { text: `${ids}. They were not restored from the same snapshot file`, fix: restoreOneFile() };
+  return {
+    text: `${ids}. They were restored from different snapshot files, or first started with different values of --initial-cluster or --initial-cluster-token`,
+    fix: `if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: stop all members, move their data directories away, and start them with the same --initial-cluster and --initial-cluster-token`,
+  };
+}

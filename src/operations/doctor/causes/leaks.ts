@@ -67,7 +67,7 @@ export const slowWatchers = warning('slow-watchers', {
 
 export const manyOpenFiles = failure('many-open-files', {
   summary:
-    'A member accepts no more clients because of its limit of open files. At 80% of the limit, this is a warning.',
+    'A member accepts no more clients because of its limit of open files. At 80% of the limit, this is a warning. etcd keeps the last 150 descriptors for itself.',
   explains: ['member-not-serving', 'member-down', 'member-unreachable'],
   // A member that has run out of file descriptors cannot serve its metrics, so only its node shows the problem.
   node: forEach(situations, ({ node, own }) => {

@@ -1,9 +1,10 @@
 /** Learners that do not work, or that could vote. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import { startOrRemove } from '../advice/rejoin.ts';
+import { removeCommand, startOrRemove } from '../advice/rejoin.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { learnerStates } from '../evidence/facts.ts';
+import { listAccess } from '../evidence/list-change.ts';
 import { isLeaderless, learnerConditions } from '../evidence/member-conditions.ts';
 import { leaderApplied } from '../evidence/progress.ts';
 import { idOf } from '../evidence/subject.ts';
@@ -18,7 +19,8 @@ export const learnerReady = warning('learner-ready', {
     const reached = await leaderApplied(facts);
     if (state.status === undefined || isLeaderless(state) || reached === undefined) return false;
     if (Number(state.status.raftAppliedIndex) < READY_SHARE * Number(reached)) return false;
-    const fix = etcdctl`member promote ${formatId(subject.ID)}`;
+    const { endpoints } = await listAccess(facts);
+    const fix = etcdctl`member promote ${formatId(subject.ID)} ${{ endpoints }}`;
     return { text: 'learner that has caught up, but does not vote', fix, values: idOf(subject) };
   }),
 });
@@ -33,16 +35,16 @@ export const learnerWithoutLeader = failure('learner-without-leader', {
 
 export const learnerNotStarted = warning('learner-not-started', {
   summary: 'A learner was added, but has never joined.',
-  learners: when(learnerConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
+  learners: when(learnerConditions, 'not-started', (learner, facts) => ({
     text: 'learner that was never started',
-    fix: startOrRemove(facts, subject, hasQuorum),
+    fix: startOrRemove(facts, learner.subject, learner),
   })),
 });
 
 export const learnerUnreachable = warning('learner-unreachable', {
   summary: 'A learner does not answer.',
-  learners: when(learnerConditions, 'unreachable', ({ subject, error }) => ({
+  learners: when(learnerConditions, 'unreachable', ({ subject, error, hasQuorum, endpoints }) => ({
     text: `learner: ${error.summary()}`,
-    fix: `start etcd there, or remove it: ${etcdctl`member remove ${formatId(subject.ID)}`}`,
+    fix: hasQuorum ? `start etcd there, or remove it: ${removeCommand(subject, endpoints)}` : 'start etcd there',
   })),
 });

@@ -16,7 +16,7 @@ import {
   PROXY_FIX,
   REACH_FIX,
 } from '../advice/reach.ts';
-import { replaceCommand, startOrRemove } from '../advice/rejoin.ts';
+import { removeCommand, replaceStep, startOrRemove } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
@@ -27,9 +27,11 @@ import {
   type MemberCondition,
   voterConditions,
 } from '../evidence/member-conditions.ts';
+import { unjoinedPeers } from '../evidence/logged.ts';
 import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
+import { atTime } from '../times.ts';
 
 export const memberStopped = failure('member-stopped', {
   summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
@@ -83,15 +85,20 @@ export const memberStopping = failure('member-stopping', {
 const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not answer at ${endpoint}: ${error.summary()}`;
 
 function silent(member: MemberCondition): Detection {
-  const { subject, peer, hasQuorum } = member;
-  if (member.failure !== undefined && member.failure in BLOCKED) return { text: noAnswer(member), fix: FIREWALL_FIX };
+  const { subject, peer, hasQuorum, endpoints } = member;
+  const remove = `If its host is gone for good, remove it with \`${removeCommand(subject, endpoints)}\``;
+  if (member.failure !== undefined && member.failure in BLOCKED)
+    return { text: noAnswer(member), fix: hasQuorum ? `${FIREWALL_FIX}. ${remove}` : FIREWALL_FIX };
   const hangs = peer.kind === 'hangs';
   const start = hangs
     ? 'check the disk and the memory of its host, and restart etcd there'
     : `start etcd there; ${findOutWhyDown()}`;
+  const ifLost = hasQuorum
+    ? `${hangs ? '' : `${remove}. `}If its data is lost, ${replaceStep(subject, endpoints)}`
+    : `If too few members can be started for a quorum: ${etcdctl`help recovery`}`;
   return {
     text: `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`,
-    fix: hasQuorum ? `${start}; if its data is lost: ${replaceCommand(subject)}` : start,
+    fix: `${start}. ${ifLost}`,
   };
 }
 
@@ -134,11 +141,17 @@ export const memberUnreachable = failure('member-unreachable', {
 });
 
 export const memberNotStarted = failure('member-not-started', {
-  summary: 'A voter was added, but has never joined.',
+  summary: 'A voter was added, but has never joined. In a log, a member that was added has not connected since.',
   explains: ['no-leader', 'even-voters'],
-  members: when(voterConditions, 'not-started', ({ subject, hasQuorum }, facts) => ({
+  members: when(voterConditions, 'not-started', (member, facts) => ({
     text: 'was added, but never started, and counts for the quorum',
-    fix: startOrRemove(facts, subject, hasQuorum),
+    fix: startOrRemove(facts, member.subject, member),
+  })),
+  log: forEach(unjoinedPeers, ({ peer, line, level, hasNoLeader }) => ({
+    level,
+    text: `the member ${peer} was added${atTime(line)}, and has not connected since. Probably it was never started, or has a wrong peer URL${hasNoLeader ? '. It counts for the quorum, which is now lost' : ''}`,
+    fix: `start the new member with the settings that \`member add\` has printed. To get these settings again, or the way out if it cannot run, ask this member: ${etcdctl`doctor --endpoints=${'URL'}`}`,
+    values: { id: peer },
   })),
 });
 

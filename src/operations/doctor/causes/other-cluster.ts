@@ -1,17 +1,20 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
 import { etcdctl, etcdctlAt } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
-import type { PeerCluster } from '../../../client/inspect/index.ts';
+import type { ClusterList } from '../../../node/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName } from '../../cluster/index.ts';
-import { rejoinHere, rejoinThere, replaceCommand } from '../advice/rejoin.ts';
+import { awaitQuorum, rejoinHere, rejoinThere, replaceStep, stepsBeforeAdding } from '../advice/rejoin.ts';
+import { inTurn } from '../advice/restart.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, type Detections, failure, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
+import { endpointsIn, wronglyListed } from '../evidence/list-change.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
+import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 
@@ -24,6 +27,26 @@ function describeGroup(group: ClusterGroup): string {
   return `${endpoints} (cluster ${formatId(clusterIdOf(view))}${names}, revision ${view.status.header?.revision ?? 0n})`;
 }
 
+/** The operator chooses the cluster to keep, so the commands have placeholders. */
+async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<string> {
+  const leaderless = groups.filter((group) => group.every(({ status }) => status.leader === 0n));
+  const needsQuorum = `${leaderless.map(endpointsIn).join(' and ')} can add no member without a quorum, so to keep that data, follow \`${etcdctl`help recovery`}\` instead`;
+  const wrong = await wronglyListed(facts, groups);
+  const [id = '', ...otherIds] = new Set(wrong.map(({ member }) => formatId(member.ID)));
+  const update = etcdctl`member update ${otherIds.length === 0 ? id : 'ID'} --peer-urls=KEPT-URL --endpoints=KEPT-ENDPOINT`;
+  const places = [...new Set(wrong.map(({ view }) => view.endpoint))].toSorted();
+  const when = groups.every((group) => wrong.some((each) => each.group === group))
+    ? 'First'
+    : `If you keep ${places.join(' or ')}, first`;
+  const add = etcdctl`member add NAME --peer-urls=PEER-URL --endpoints=KEPT-ENDPOINT`;
+  return [
+    'keep the cluster that has the right data',
+    ...(leaderless.length === 0 ? [] : [needsQuorum]),
+    ...(wrong.length === 0 ? [] : [`${when} correct its listed peer URL, or adding a member stops it: \`${update}\``]),
+    `On each other host, save a snapshot, stop etcd and move its data directory away. Then add and start one host at a time: ${add}`,
+  ].join('. ');
+}
+
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
   if (groups.length < 2) return false;
@@ -33,8 +56,7 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   const cause = haveOneId
     ? 'Their cluster IDs are equal, which happens after --force-new-cluster, or after a restore or a first start without the cluster membership flags'
     : `${mayBeRestore ? `Either ${PARTIAL_RESTORE}, or they` : 'They'} were started or restored with different flags, or not from the same data`;
-  const add = etcdctl`member add NAME --peer-urls=PEER-URL --endpoints=KEPT-ENDPOINT`;
-  const join = `keep the cluster that has the right data. On each other host, save a snapshot, stop etcd and move its data directory away. Then add these hosts to the kept cluster, one at a time: ${add}`;
+  const join = await joinSteps(facts, groups);
   const otherwise = mayBeRestore
     ? unlessRestoring(join)
     : `correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
@@ -69,11 +91,11 @@ export const separateClusters = failure('separate-clusters', {
  * A restore is ruled out only for a member that has no name in this member list, and that has never had a quorum with
  * others in its own cluster. A restored list has no name for the members that the restore has not reached.
  */
-const mayBeRestoring = ({ name }: Member, { members }: PeerCluster): boolean =>
+const mayBeRestoring = ({ name }: Member, { members }: ClusterList): boolean =>
   name !== '' || (members.length > 1 && members.some(({ clientURLs }) => clientURLs.length > 0));
 
 /** Describes `member`, which is in the member list `listed`, but runs in the cluster `other`. */
-function otherClusterText(other: PeerCluster, listed: readonly Member[], member: Member): string {
+function otherClusterText(other: ClusterList, listed: readonly Member[], member: Member): string {
   const started = haveSameItems(peerUrls(other.members), peerUrls(listed))
     ? 'was started with --initial-cluster-state=new and without data, so it created that cluster'
     : "was started with that cluster's data directory, or without data and with another --initial-cluster";
@@ -85,8 +107,8 @@ function otherClusterText(other: PeerCluster, listed: readonly Member[], member:
 }
 
 function inOtherCluster(found: MemberCondition & { readonly kind: 'in-other-cluster' }, facts: Facts): Detection {
-  const { subject, cluster, hasQuorum } = found;
-  const rejoin = rejoinThere(facts, facts.members, subject, hasQuorum);
+  const { subject, cluster } = found;
+  const rejoin = rejoinThere(facts, facts.members, subject, found);
   return {
     level: subject.isLearner ? 'warn' : 'fail',
     text: otherClusterText(cluster, facts.members, subject),
@@ -94,14 +116,19 @@ function inOtherCluster(found: MemberCondition & { readonly kind: 'in-other-clus
   };
 }
 
+const addThere = (other: OtherCluster, url: string): string =>
+  inTurn(
+    ...stepsBeforeAdding(other, [url]),
+    `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --endpoints=${endpointsOf(other)}`}`,
+  );
+
 function withoutClients(
   { url, cluster, peer, theirs }: SilentCondition & { readonly kind: 'ids-differ' },
   facts: Facts,
 ): Detection {
   const listed = theirs.members.find(({ peerURLs }) => peerURLs.includes(url));
   // A member announces its client URLs once it has been part of a quorum.
-  const serving = theirs.members.flatMap(({ clientURLs }) => clientURLs).join(',');
-  if (serving === '')
+  if (!theirs.members.some(hasStarted))
     return {
       text: `waits for its peers, but ${memberName(peer)} ${otherClusterText(theirs, cluster.members, peer)}`,
       fix: unlessRestoring(
@@ -111,12 +138,14 @@ function withoutClients(
   if (listed === undefined)
     return {
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
-      fix: `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --endpoints=${serving}`}`,
+      fix: hasQuorum(theirs) ? addThere(theirs, url) : awaitQuorum(theirs),
     };
-  const askThem = `ask the other members: ${etcdctl`doctor --endpoints=${serving}`}`;
+  const askThem = `ask the other members: ${etcdctl`doctor --endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.
   const changesList = hasStarted(listed) || facts.node?.advice.rejoin !== undefined;
-  const fix = changesList ? askThem : rejoinThere(facts, theirs.members, listed, false);
+  const fix = changesList
+    ? askThem
+    : rejoinThere(facts, theirs.members, listed, { hasQuorum: false, endpoints: undefined });
   return {
     text: otherClusterText(cluster, theirs.members, listed),
     fix: mayBeRestoring(listed, cluster) ? unlessRestoring(fix) : fix,
@@ -128,9 +157,9 @@ export const wrongCluster = failure('wrong-cluster', {
   explains: ['no-leader', 'endpoint-not-a-member', 'even-voters'],
   members: [
     when(voterConditions, 'in-other-cluster', inOtherCluster),
-    when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, hasQuorum }) => ({
+    when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, ...access }) => ({
       text: `does not answer at ${endpoint}: ${error.summary()}`,
-      fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${hasQuorum ? `; if its data is lost: ${replaceCommand(subject)}` : ''}`,
+      fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${access.hasQuorum ? `; if its data is lost, ${replaceStep(subject, access.endpoints)}` : ''}`,
     })),
     when(silentConditions, 'ids-differ', withoutClients),
   ],

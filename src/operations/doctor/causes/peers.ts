@@ -4,8 +4,10 @@ import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { startOthersFix, withFailure } from '../advice/reach.ts';
-import { inTurn } from '../advice/restart.ts';
+import { updateCommand } from '../advice/rejoin.ts';
+import { andStart, inTurn } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
+import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
 import { listOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
@@ -18,9 +20,6 @@ import { filterAsync } from '../lists.ts';
 /** The largest accepted difference between the members' clocks. etcd itself warns above this value. */
 const MAX_CLOCK_DIFFERENCE_MS = 1000;
 
-const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): string =>
-  etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
-
 /** The fix for a wrong entry in a member list that cannot be changed now. */
 function fixWithoutQuorum(entry: Member, urls: string): string {
   const update = updateCommand(entry, urls);
@@ -31,9 +30,14 @@ function fixWithoutQuorum(entry: Member, urls: string): string {
     : `the member list can be changed only with a quorum, so first restart all members with ${converted.replace(/:.*/, '')}:// in --listen-peer-urls and --initial-advertise-peer-urls. Then convert one member at a time: run \`${update}\`, and restart that member with its new URLs`;
 }
 
-function fixOnNode({ own, other, node }: Situation, entry: Member, size: number, urls: string): string {
-  if (own !== undefined && followsLeader(own)) return updateCommand(entry, urls);
-  if (other !== undefined && hasQuorum(other)) return updateCommand(entry, urls, endpointsOf(other));
+/** @param endpoints the endpoints of the member's own cluster, if the current connection may lead elsewhere */
+function fixOnNode(situation: Situation, entry: Member, size: number, urls: string, endpoints?: string): string {
+  const { own, other, node, isRunning } = situation;
+  if (own !== undefined && followsLeader(own)) return updateCommand(entry, urls, endpoints);
+  if (other !== undefined && hasQuorum(other)) {
+    const update = updateCommand(entry, urls, endpointsOf(other));
+    return isRunning ? update : andStart(situation, `run \`${update}\``);
+  }
   return size === 1 ? `${node.advice.start}; then: ${updateCommand(entry, urls)}` : fixWithoutQuorum(entry, urls);
 }
 
@@ -50,13 +54,17 @@ function listedElsewhere(entry: Member, size: number, urls: string, fix: string)
 export const peerUrlDiffers = failure('peer-url-differs', {
   summary: 'The member list has a peer URL at which the member does not listen.',
   explains: ['peer-url-unreachable', 'member-not-serving', 'member-stopped'],
-  node: when(addressFaults, 'listed-elsewhere', (fault) => {
+  node: when(addressFaults, 'listed-elsewhere', async (fault, facts) => {
+    const { endpoints } = await listAccess(facts);
     const urls = listOf(fault.settings, 'initial-advertise-peer-urls').join(',');
-    return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls));
+    return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls, endpoints));
   }),
   members: [
     when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl }, facts) => {
-      const fix = ((await facts.states()).some(followsLeader) ? updateCommand : fixWithoutQuorum)(subject, actualUrl);
+      const access = await listAccess(facts);
+      const fix = access.hasQuorum
+        ? updateCommand(subject, actualUrl, access.endpoints)
+        : fixWithoutQuorum(subject, actualUrl);
       return listedElsewhere(subject, facts.members.length, actualUrl, fix);
     }),
     when(silentConditions, 'other-scheme', ({ subject, url, cluster }) => ({

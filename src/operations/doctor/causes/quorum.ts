@@ -14,7 +14,7 @@ import { ALONE_FIX, PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../
 import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
-import { isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
+import { areAllVotersWell, isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
 import { failureOf } from '../evidence/peers.ts';
 import { isRouteIndirect } from '../evidence/reach.ts';
 import { type Attendance, silentConditions } from '../evidence/silent-cluster.ts';
@@ -187,11 +187,15 @@ export const frequentElections = warning('frequent-elections', {
 
 export const evenVoters = warning('even-voters', {
   summary: 'The number of voters is even, which tolerates no more failures than one voter less.',
-  members: (facts) => {
+  members: async (facts) => {
     const count = facts.isBehindProxy ? 0 : votersOf(facts).length;
     if (count === 0 || count % 2 === 1) return false;
     const text = `${count} voting members tolerate the loss of ${count / 2 - 1}, the same as a cluster of ${count - 1}`;
-    const fix = 'use an odd number of voting members: add one, or remove one';
+    // Removing a member that works would bring a weakened cluster closer to the loss of its quorum.
+    const isWhole = await areAllVotersWell(facts);
+    const fix = isWhole
+      ? 'use an odd number of voting members: add one, or remove one'
+      : 'follow the other findings first, and change the number of voting members only when all of them work';
     return { text, fix, values: { voting_members: count } };
   },
 });

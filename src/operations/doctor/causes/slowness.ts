@@ -75,17 +75,23 @@ const orDefrag = (defrags: number): string =>
     ? ''
     : `. They may instead have waited for its ${counted(defrags, 'defragmentation')}: compare the times in its log`;
 
+const SMALL_READS_FIX =
+  'the responses are small, so look up "took too long" in its log. If those requests cover wide ranges, etcd visits all their keys even for a count or a limit: make the client use narrower ranges, or watch instead';
+
 export const expensiveReads = warning('expensive-reads', {
-  summary: '1% of the range requests take over 100 ms because they read much data.',
+  summary: '1% of the range requests take over 100 ms because they read much data, or visit many keys.',
   explains,
-  load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags }) => ({
+  load: when(loads, 'expensive-reads', ({ slowReads, reads, hours, bytesPerRead, defrags, areLarge }) => ({
     text: `${slowReads} of ${reads} range requests took longer than ${SLOW_MS}ms ${sinceStart(hours)}, and it sent about ${formatSize(Math.round(bytesPerRead))} for each on average${orDefrag(defrags)}`,
-    fix: `make the client read in pages or watch instead, or delete keys that it does not need; the log names the ranges in the lines with "took too long". \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`,
+    fix: !areLarge
+      ? SMALL_READS_FIX
+      : `make the client read in pages or watch instead, or delete keys that it does not need; the log names the ranges in the lines with "took too long". \`${etcdctl`du`}\` shows the large prefixes, but reads all keys`,
   })),
 });
 
 export const cpuStarved = warning('cpu-starved', {
-  summary: "A member's process waits for the CPU for 40% of the time, or a slow member often uses up its CPU quota.",
+  summary:
+    "A member's process waits for the CPU for 40% of the time, or a slow member uses up its CPU quota in 25% of the periods.",
   explains: [
     'slow-wal-fsync',
     'slow-backend-commit',
@@ -108,7 +114,7 @@ export const cpuStarved = warning('cpu-starved', {
 
 export const slowRequests = warning('slow-requests', {
   summary:
-    '5% of the requests take over 100 ms, or a heartbeat is late every minute. With `--log`, requests that time out are a failure.',
+    '5% of the requests take over 100 ms, or a heartbeat is late every minute. With `--log`, requests that time out are a failure. With `--local`, a slow member has waited at its memory limit for 10% of the last minute.',
   node: when(throttlings, 'memory', ({ cgroup, limit, percent }) => ({
     text: `is short of memory: its cgroup ${printable(cgroup)} is at its limit of ${formatSize(limit)}, and has waited for memory for ${percent}% of the last minute`,
     fix: 'raise or remove that limit: MemoryMax or MemoryHigh of a unit, --memory of a container, or resources.limits.memory of a pod',

@@ -22,13 +22,15 @@ const LARGE_RESPONSE_BYTES = 50_000;
 const SUSTAINED = { count: 1000, perHour: 600 };
 /** etcd sends a snapshot in messages of this size. */
 const SNAPSHOT_MESSAGE_BYTES = 32 * 1024;
-/** At least this many requests are taken to have waited for each defragmentation, because requests come in bursts. */
+/** At least this many requests are taken to have waited for each interruption, because requests come in bursts. */
 const MIN_WAITING = 100;
+/** The gRPC statuses of a request that has timed out, or whose client has given up. */
+const TIMEOUT_CODES = ['Unavailable', 'DeadlineExceeded', 'Canceled', 'Unknown'];
 
 type Counters = NonNullable<ReturnType<typeof countersOf>>;
 
 type Load =
-  | { readonly kind: 'expensive-reads'; readonly slowReads: number }
+  | { readonly kind: 'expensive-reads'; readonly slowReads: number; readonly areLarge: boolean }
   | { readonly kind: 'starved'; readonly pausedPercent: number }
   | { readonly kind: 'slow'; readonly isSlow: boolean; readonly isLate: boolean; readonly isDiskSlow: boolean }
   | { readonly kind: 'normal' };
@@ -62,6 +64,8 @@ function countersOf(samples: readonly Sample[], hours: number) {
     defrags,
     /** A generous estimate of how many requests waited for these defragmentations. */
     waiting: defrags * MIN_WAITING + (defrags > 0 && hours > 0 ? (requests * defragHours) / hours : 0),
+    /** A generous estimate of how many of the slow requests only waited for a quorum. */
+    withoutQuorum: readsWithoutQuorum(samples),
     reads,
     /**
      * The number of reads that were slow without the wait for the leader. Available since etcd 3.6. The wait for a
@@ -71,6 +75,25 @@ function countersOf(samples: readonly Sample[], hours: number) {
     bytesPerRead: bytesOfReads(samples, total('put')) / Math.max(1, reads),
     lateHeartbeats: metricValue(samples, 'etcd_server_heartbeat_send_failures_total') ?? 0,
   };
+}
+
+/**
+ * etcd counts a linearizable read as slow even if it fails for lack of a quorum, and the count stays after the repair.
+ * Such reads are told by their gRPC status, in a member whose requests for the leader's read index have failed.
+ */
+function readsWithoutQuorum(samples: readonly Sample[]): number {
+  const count = (name: string): number => metricValue(samples, `etcd_server_${name}_total`) ?? 0;
+  const failedRounds = count('slow_read_indexes') + count('read_indexes_failed');
+  const isLeaderless = metricValue(samples, 'etcd_server_has_leader') === 0;
+  if (!isLeaderless && (failedRounds === 0 || count('leader_changes_seen') < 2)) return 0;
+  const failed = samples.filter(
+    ({ name, labels }) =>
+      name === 'grpc_server_handled_total' &&
+      ['Range', 'Txn'].includes(labels.get('grpc_method') ?? '') &&
+      TIMEOUT_CODES.includes(labels.get('grpc_code') ?? ''),
+  );
+  // The reads of /health bypass gRPC, and the reads that were waiting when the quorum came back have succeeded.
+  return failed.reduce((sum, { value }) => sum + value, failedRounds + MIN_WAITING);
 }
 
 /** Estimates the bytes of the responses to reads. etcd counts them together with snapshots and the events of watches. */
@@ -88,7 +111,8 @@ function bytesOfReads(samples: readonly Sample[], puts: number): number {
 }
 
 async function classify(facts: Facts, state: AnsweringMember, counters: Counters, isDiskSlow: boolean): Promise<Load> {
-  const { hours, slow, requests, reads, expensiveReads, bytesPerRead, waiting, lateHeartbeats } = counters;
+  const { hours, requests, reads, expensiveReads, bytesPerRead, waiting, lateHeartbeats } = counters;
+  const slow = Math.max(0, counters.slow - counters.withoutQuorum);
   // The metrics do not say when something happened. So an event matters only if it has occurred at least once per hour
   // of uptime.
   const isRecent = (count: number): boolean => count >= Math.max(MIN_COUNT, hours);
@@ -99,11 +123,12 @@ async function classify(facts: Facts, state: AnsweringMember, counters: Counters
   const slowReads = expensiveReads ?? (areLarge ? Math.min(slow, reads) : 0);
   const hasExpensiveReads = isFrequent(slowReads - waiting, reads / 100);
   // Check for large reads first, because they use up the CPU and would otherwise be reported as a lack of CPU.
-  if (hasExpensiveReads && areLarge) return { kind: 'expensive-reads', slowReads };
+  if (hasExpensiveReads && areLarge) return { kind: 'expensive-reads', slowReads, areLarge };
   const mayBeStarved = isRecent(slow) || isRecent(lateHeartbeats) || isDiskSlow;
   const pausedPercent = mayBeStarved ? Math.round(100 * (await facts.probes.pausedShare(state))) : 0;
   if (pausedPercent >= 100 * STARVED_SHARE) return { kind: 'starved', pausedPercent };
-  if (hasExpensiveReads) return { kind: 'expensive-reads', slowReads };
+  // A read with a small response is expensive if it counts many keys. But on a slow disk, every read waits for commits.
+  if (hasExpensiveReads && !isDiskSlow) return { kind: 'expensive-reads', slowReads, areLarge };
   const isSlow = isFrequent(slow - waiting, requests / 20);
   const isLate = isFrequent(lateHeartbeats, Math.max(100, 60 * hours));
   return isSlow || isLate ? { kind: 'slow', isSlow, isLate, isDiskSlow } : { kind: 'normal' };

@@ -49,6 +49,8 @@ interface Symptom {
 const STARTING_MS = 60_000;
 /** etcd complains about a peer or a caller every five seconds at least. */
 const ONGOING_MS = 15_000;
+/** A request that waits for a leader ends within this time. */
+const REQUEST_TIMEOUT_MS = 15_000;
 /** A restart of a peer takes less time. */
 const PEER_RESTART_MS = 60_000;
 
@@ -88,6 +90,24 @@ export const loggedProblems = derived(async (facts): Promise<LoggedProblem[]> =>
   return (await Promise.all(members.map((member) => problemsOf(facts, member, states)))).flatMap(withSymptoms);
 });
 
+/** The complaints about a peer that was added and has never connected. They are reported under a cause of their own. */
+const isOfUnjoined = ({ unjoined }: LoggedMember, { topic, details }: LogEvent): boolean =>
+  topic === 'absence' && unjoined.has(details.peer ?? '');
+
+/** Only for a given log. Otherwise the member list shows who has never started. */
+export const unjoinedPeers = derived(async (facts) =>
+  (await loggedMembers(facts)).flatMap((member) => {
+    const { records, problems, failed, subject, unjoined } = member;
+    if (!records.isGiven || failed !== undefined) return [];
+    const noLeader = problems.find(({ code }) => code === 'no-leader');
+    return [...unjoined].flatMap(([peer, line]) => {
+      const event = problems.find((each) => isOfUnjoined(member, each) && each.details.peer === peer) ?? noLeader;
+      if (event === undefined) return [];
+      return { subject, peer, line, level: levelOf(member, event), hasNoLeader: noLeader !== undefined };
+    });
+  }),
+);
+
 const isSymptom = ({ topic }: LogEvent): boolean => topic === 'absence' || topic === 'slowness';
 
 /** @param problems the problems of one member */
@@ -114,7 +134,8 @@ async function problemsOf(
   // Without a leader, all requests wait, however fast the disk is.
   const hasNoLeader = records.isGiven && problems.some(({ code }) => code === 'no-leader');
   const kept = problems
-    .filter(({ code }) => !(hasNoLeader && code === 'slow-requests'))
+    .filter((event) => !(event.code === 'slow-requests' && (hasNoLeader || endsWithOutage(member.last, event))))
+    .filter((event) => !isOfUnjoined(member, event))
     .filter((event) => event.code !== ending?.code && (failed === undefined || !isSideEffect(event)))
     .filter(
       (event) => records.isGiven || precedesEnd(member, event) || isConfirmed(facts, member, event, peerOf(event)),
@@ -153,6 +174,17 @@ async function problemsOf(
     ...lasting,
   ];
 }
+
+/** Whether a symptom was last seen while the member had no leader, although it has a leader again. */
+const endsWithOutage = ({ events }: Run, { last: { timeMs = Number.NaN } }: LogEvent): boolean =>
+  events.some(
+    (outage) =>
+      outage.code === 'no-leader' &&
+      !outage.isDuringStart &&
+      outage.count >= (ruleOf(outage).threshold?.count ?? 1) &&
+      timeMs >= (outage.line.timeMs ?? Number.NaN) - REQUEST_TIMEOUT_MS &&
+      timeMs <= (outage.last.timeMs ?? Number.NaN) + REQUEST_TIMEOUT_MS,
+  );
 
 /** A member that fails also loses its peers and its leader. */
 const isSideEffect = (event: LogEvent): boolean => isSymptom(event) || event.code === 'wrong-member';

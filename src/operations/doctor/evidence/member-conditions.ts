@@ -3,7 +3,8 @@ import type { ClientError } from '../../../client/index.ts';
 import type { ConnectFailure, PeerCluster } from '../../../client/inspect/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import type { Values } from '../report.ts';
-import { classified, type Facts, hasQuorumIn, learnerStates, type MemberItem, voterStates } from './facts.ts';
+import { classified, type Facts, learnerStates, type MemberItem, voterStates } from './facts.ts';
+import { type ListAccess, listAccess } from './list-change.ts';
 import { type AnswerAt, askMember, failureOf, showsRunningMember } from './peers.ts';
 import { isUnanswered } from './metrics.ts';
 import { isOutOfReach, isRouteIndirect, type KnownMember } from './reach.ts';
@@ -23,14 +24,12 @@ type Outcome =
   | { readonly kind: 'down' | 'down-or-hidden' | 'unreachable' };
 
 /** What the ports of a member show, after its status could not be read. */
-interface Symptoms {
+interface Symptoms extends ListAccess {
   readonly values: Values;
   readonly error: ClientError;
   readonly peer: AnswerAt;
   /** Why no connection to the member's client URL can be made. */
   readonly failure: ConnectFailure | undefined;
-  /** Without a quorum, the member list cannot be changed. */
-  readonly hasQuorum: boolean;
   readonly isIndirect: boolean;
 }
 
@@ -46,13 +45,16 @@ export const isUnasked = (state: KnownMember): boolean =>
   state.defragmentation !== undefined ||
   (state.member.isLearner && state.problem === 'other-member' && state.connection === undefined);
 
+export const areAllVotersWell = async (facts: Facts): Promise<boolean> =>
+  (await voterStates(facts)).every((state) => followsLeader(state) || isUnasked(state));
+
 export const voterConditions = classified(voterStates, diagnose);
 export const learnerConditions = classified(learnerStates, diagnose);
 
 async function diagnose(state: KnownMember, facts: Facts): Promise<(Symptoms & Outcome)[]> {
   const { member, endpoint, error } = state;
   if (error === undefined || followsLeader(state) || isLeaderless(state) || isUnasked(state)) return [];
-  const hasQuorum = !facts.isBehindProxy && (await hasQuorumIn(facts));
+  const access = await listAccess(facts);
   const isIndirect = facts.isBehindProxy || isRouteIndirect(await facts.states());
   const isDirect = state.problem === 'unreachable' && !isIndirect && endpoint !== undefined;
   const [peer, atClientUrl] = await Promise.all([
@@ -60,7 +62,7 @@ async function diagnose(state: KnownMember, facts: Facts): Promise<(Symptoms & O
     isDirect ? facts.peer(endpoint) : undefined,
   ]);
   const failure = atClientUrl && failureOf(atClientUrl);
-  const symptoms = { values: idOf(member), error, peer, failure, hasQuorum, isIndirect };
+  const symptoms = { values: idOf(member), error, peer, failure, ...access, isIndirect };
   const running = await runningOutcome(facts, state, symptoms);
   return [{ ...symptoms, ...(member.isLearner ? ofLearner(state, running) : ofVoter(state, symptoms, running)) }];
 }

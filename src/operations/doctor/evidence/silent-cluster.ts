@@ -8,6 +8,7 @@ import { filterAsync } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import { isUnanswered } from './metrics.ts';
 import { hasStarted } from './node/identity.ts';
+import { type OtherCluster, otherCluster } from './node/situation.ts';
 import { type AnswerAt, askPeerUrls, showsRunningMember } from './peers.ts';
 import type { Subject } from './subject.ts';
 import { isLocalhost, usualPeerUrls, withOtherScheme } from './urls.ts';
@@ -28,7 +29,7 @@ export interface Attendance extends Running {
 /** The running member has `peer` in its member list, but `peer` really belongs to the cluster `theirs`. */
 interface Mismatch extends Running {
   readonly peer: Member;
-  readonly theirs: PeerCluster;
+  readonly theirs: OtherCluster;
 }
 
 export type SilentCondition = { readonly subject?: Subject } & (
@@ -79,7 +80,8 @@ async function classify(facts: Facts, found: Running, gauges: ReadonlyMap<string
   for (const { member: peer, answer: theirs } of peers) {
     if (theirs.kind !== 'etcd' || theirs.clusterId === clusterId) continue;
     const hasFormed = [...members, ...theirs.members].some(hasStarted);
-    return { ...found, kind: hasFormed ? 'ids-differ' : 'never-formed', subject, peer, theirs };
+    const kind = hasFormed ? 'ids-differ' : 'never-formed';
+    return { ...found, kind, subject, peer, theirs: await withAttendance(facts, theirs) };
   }
   const converted = members.find(({ peerURLs }) => self === undefined && peerURLs.includes(withOtherScheme(url)));
   if (converted !== undefined) return { ...found, kind: 'other-scheme', subject: converted };
@@ -91,4 +93,14 @@ async function classify(facts: Facts, found: Running, gauges: ReadonlyMap<string
     return { ...attendance, kind: 'no-quorum' };
   const isWaiting = (await facts.peer(endpoint)).kind === 'hangs';
   return { ...attendance, kind: isWaiting ? 'not-joined' : 'client-port-fails', subject };
+}
+
+/** Asks which members of another cluster run, because only a quorum of them can add a member. */
+async function withAttendance(facts: Facts, cluster: PeerCluster & AnswerAt): Promise<OtherCluster> {
+  const listed = cluster.members.flatMap(({ peerURLs }) => peerURLs);
+  const running = await filterAsync(listed, async (url) => {
+    const answer = isLocalhost(url) && !isLocalhost(cluster.url) ? undefined : await facts.peer(url);
+    return answer?.kind === 'etcd' && answer.clusterId === cluster.clusterId;
+  });
+  return otherCluster(cluster, [...new Set([cluster.url, ...running])]);
 }

@@ -18,6 +18,11 @@ export const isLocalhost = (url: string): boolean =>
 export const withOtherScheme = (url: string): string =>
   url.replace(/^https?:/, (scheme) => (scheme === 'http:' ? 'https:' : 'http:'));
 
+export function withHost(url: string, host: string): string {
+  const address = addressOf(url);
+  return address === undefined ? url : urlOf(address.scheme ?? 'http', host, address.port);
+}
+
 /** The URLs of a peer port, with and without TLS. Clients and peers need not use the same scheme. */
 export const withBothSchemes = (host: string, port: string): string[] =>
   ['https', 'http'].map((scheme) => urlOf(scheme, host, port));

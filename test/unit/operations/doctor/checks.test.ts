@@ -4,7 +4,7 @@ import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts'
 import { type CheckName, checkNames } from '../../../../src/operations/doctor/report.ts';
 import { HashKVResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { down, examine, factsOf, memberOf, now, statusOf, up, withMetrics } from './facts.ts';
-import { WHY_DOWN } from './wording.ts';
+import { downFix, WHY_DOWN } from './wording.ts';
 
 const at = (id: number): string => `https://10.0.0.${id}:2379`;
 
@@ -302,8 +302,8 @@ it('if one of doctor\'s checks throws, its result is "unknown" and the other che
 it('while there is a quorum, doctor prints the command that replaces a member whose data is lost', async () => {
   const fixOf = async (...states: Parameters<typeof factsOf>[0] & object): Promise<string | undefined> =>
     (await examine(factsOf(states), 'members')).findings[0]?.fix;
-  expect(await fixOf(up(1), down(12, at(12)), up(3))).toBe(
-    `start etcd there; ${WHY_DOWN}; if its data is lost: etcdctl member replace c --peer-urls=https://10.0.0.12:2380`,
+  expect(await fixOf(up(1), down(12, at(12)), up(3))).toBe(downFix('c', 'https://10.0.0.12:2380'));
+  expect(await fixOf(up(1), down(12, at(12)), down(3, at(3)))).toBe(
+    `start etcd there; ${WHY_DOWN}. If too few members can be started for a quorum: etcdctl help recovery`,
   );
-  expect(await fixOf(up(1), down(12, at(12)), down(3, at(3)))).toBe(`start etcd there; ${WHY_DOWN}`);
 });

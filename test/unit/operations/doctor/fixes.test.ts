@@ -21,7 +21,7 @@ describe('the fix and the figures', () => {
       'if `etcdctl doctor --only=hash` finds no difference: etcdctl alarm disarm',
       'alarm CORRUPT',
       'fail alarm-corrupt m1: alarm CORRUPT: the data of the members differ',
-      'remove the member that differs, and add it again without data. This command finds that member, but makes each member read all its data: etcdctl endpoint hashkv --cluster',
+      'keep the data of all members, and leave the alarm on. This command finds the member that differs and prints the next steps, but makes each member read all its data: etcdctl doctor --hash',
       'fail alarm-nospace defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
       'remove all history, and defragment one member after the other: etcdctl alarm resolve',
       'alarm NOSPACE',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
 import { finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
-import { WHY_DOWN } from './wording.ts';
+import { downFix } from './wording.ts';
 
 const peers = (...active: number[]): string =>
   active.map((value, at) => `etcd_network_active_peers{Remote="${at + 2}"} ${value}`).join('\n');
@@ -41,7 +41,7 @@ describe('members that cannot be reached from here', () => {
     expect(await doctor(loopbackOnly(peers(1, 0)), { checks: ['members'] })).toEqual([
       'not ok',
       'fail member-down m3: does not answer at c1: another member (m1) answers there; m1 has no connection to it',
-      `start etcd there; ${WHY_DOWN}; if its data is lost: etcdctl member replace 3 --peer-urls=p3`,
+      downFix('3', 'p3'),
       'id 3',
     ]);
   });

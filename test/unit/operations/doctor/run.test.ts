@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { denied, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
-import { WHY_DOWN } from './wording.ts';
+import { downFix } from './wording.ts';
 
 describe('runDoctor', () => {
   it('doctor passes a healthy cluster', async () => {
@@ -35,7 +35,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { hash: true })).toEqual([
       'not ok',
       'fail member-unreachable m3: does not answer at c3: context deadline exceeded: connection refused',
-      `start etcd there; ${WHY_DOWN}; if its data is lost: etcdctl member replace 3 --peer-urls=p3`,
+      downFix('3', 'p3'),
       'id 3',
       'unknown not-checked m3: not checked: it does not answer',
     ]);
@@ -103,7 +103,7 @@ describe('runDoctor', () => {
       'correct its --advertise-client-urls, or name each member in --endpoints',
       'id 3',
       'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
-      'check its data directory and --advertise-client-urls, and that no member was left out of a restore; if its data is lost: etcdctl member replace 2 --peer-urls=p2',
+      'check its data directory and --advertise-client-urls, and that no member was left out of a restore; if its data is lost, run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
     ]);
   });
@@ -227,13 +227,16 @@ describe('runDoctor', () => {
   });
 });
 
+const replacing = (id: number): string =>
+  `save a snapshot of each member with \`etcdctl snapshot save FILE --endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id}`;
+
 describe('the comparison of the data', () => {
   it('doctor finds a member that lacks revisions, even without hashes', async () => {
     const cluster = new SimulatedCluster().set({ revision: 40n }, 1);
     expect(await doctor(cluster, { checks: ['lag', 'hash'] })).toEqual([
       'not ok',
       'fail data-differ m1: is at revision 40, m2 at 50, although it has applied the same log: the data of the members differ',
-      'save a snapshot of each member; then remove the member that differs from the majority, and add it again without data',
+      replacing(1),
     ]);
   });
 
@@ -248,7 +251,7 @@ describe('the comparison of the data', () => {
     expect(await doctor(cluster, { checks: ['hash'] })).toEqual([
       'not ok',
       'fail data-differ cluster: the data of the members differ at revision 50 (m1, m2: 1; m3: 2)',
-      'save a snapshot of each member; then remove the member that differs from the majority, and add it again without data',
+      replacing(3),
       'revision 50',
     ]);
   });

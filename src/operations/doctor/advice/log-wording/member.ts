@@ -1,5 +1,5 @@
 /** The rules about a member's own settings, system, membership and data. */
-import { etcdctl } from '../../../../base/index.ts';
+import { etcdctl, etcdctlAt } from '../../../../base/index.ts';
 import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, type Words } from './wording.ts';
 
 const askOthers = (): string =>
@@ -128,7 +128,7 @@ export const memberWordings = {
   'not-added': () =>
     membership(
       "it wants to join, but its --initial-cluster differs from the cluster's member list. It was not added or was removed again, or that flag lacks or misspells a member",
-      `make --initial-cluster name exactly the members and peer URLs of \`${etcdctl`member list`}\`. If that list lacks this member, add it first with \`member add\``,
+      `make --initial-cluster name exactly the members and peer URLs of \`${etcdctl`member list`}\`. If that list lacks this member, \`${etcdctlAt({})`doctor --local`}\` on its node shows how to add it safely`,
     ),
   'no-peer-answers': () => ({
     says: 'it has no data and wants to join an existing cluster, but no member of its --initial-cluster has answered',

@@ -46,6 +46,11 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
       text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(new Date(inUse.validTo))}`,
       fix: node.advice.restart,
     })),
+    when(certificateFiles, 'authority-not-loaded', ({ path, startedAt, isRefusing, node }) => ({
+      level: isRefusing ? 'fail' : 'warn',
+      text: `the authority's file ${path} was changed after etcd started at ${timeText(startedAt)}. etcd reads that file only when it starts, so it ${isRefusing ? 'refuses' : 'may refuse'} the certificates of the new authority`,
+      fix: `${node.advice.restart}. If other members need a restart too, restart one at a time`,
+    })),
     when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
       const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
         currentSettings(node).flags.has(flag),

@@ -1,5 +1,8 @@
 /** Compares the certificate files of a node with what its member serves and accepts, and with what its peers accept. */
 import type { X509Certificate } from 'node:crypto';
+import { groupBy } from '../../../../base/index.ts';
+import { allows } from '../../../../client/certificate-contents.ts';
+import { ClientError } from '../../../../client/index.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { isAnswering } from '../../../cluster/index.ts';
 import { flatMapAsync } from '../../lists.ts';
@@ -8,7 +11,7 @@ import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
 import { dialingPair, isOn, type LocalNode } from '../../../../node/facts/index.ts';
 import { hostOf } from '../urls.ts';
-import { isCurrent, isFor, isSame } from './chains.ts';
+import { isCurrent, isFor, isSame, pathToAuthority } from './chains.ts';
 import {
   checkAuthorityFile,
   type CheckedRole,
@@ -28,6 +31,15 @@ type Trial = OfRole &
     | { readonly kind: 'refused-by-peer'; readonly url: string }
     | { readonly kind: 'not-for-source'; readonly source: string }
   );
+
+/** An authority's file that was written after etcd had read it. */
+interface NewAuthority {
+  readonly kind: 'authority-not-loaded';
+  readonly path: string;
+  readonly startedAt: Date;
+  /** Whether the member refuses a certificate that the file now accepts. */
+  readonly isRefusing: boolean;
+}
 
 /** The certificate files of the node's member. Undefined without `--local`. */
 export const localRoles = derived(async (facts) => {
@@ -70,7 +82,9 @@ export const certificateFiles = derived(async (facts) => {
     ...checked.map((each) => tryAtMember(each, local, facts)),
     tryAtPeers(local, facts),
   ]);
-  const all: (FileFact | Trial)[] = [
+  const refusing = trials.flat().flatMap((trial) => (trial.kind === 'refused-by-member' ? trial.caFile : []));
+  const all: (FileFact | Trial | NewAuthority)[] = [
+    ...(await findNewAuthorities(local, facts)).filter(({ path }) => !refusing.includes(path)),
     ...checked.flatMap(({ found }) => found),
     ...authorityFiles.flatMap((path) => (path === undefined ? [] : checkAuthorityFile(path, node))),
     ...trials.flat(),
@@ -110,6 +124,37 @@ async function tryAtMember(checked: CheckedRole, { node }: Local, { now }: Facts
   if (node.isStopped || node.clientUrl === undefined) return [];
   const isRefused = (await node.tryCertificate(node.clientUrl, role)) === 'refused';
   return isRefused ? [{ kind: 'refused-by-member', caFile: verifier.caFile, role, leaf: chain[0] }] : [];
+}
+
+/**
+ * A newer file alone proves nothing, because it may have been written with the same content. So the member has to refuse
+ * its own certificate although the file accepts it, or the file has to hold an authority that is younger than the process.
+ */
+async function findNewAuthorities({ node, checked, peers }: Local, { now, listError }: Facts): Promise<NewAuthority[]> {
+  const { process } = node;
+  if (process === undefined) return [];
+  const sides = [
+    { part: 'etcd-server', path: authorityFileOf(process, ''), url: node.clientUrl },
+    { part: 'etcd-peer', path: authorityFileOf(process, 'peer-'), url: peers.own[0] },
+  ];
+  const found = await flatMapAsync(sides, async ({ part, path, url }): Promise<NewAuthority[]> => {
+    const own = checked.find(({ role }) => role.part === part);
+    const startedAt = own && path !== undefined ? node.startBeforeChange?.(path) : undefined;
+    if (own === undefined || path === undefined || startedAt === undefined) return [];
+    const authorities = loadCertificates(node, path).value ?? [];
+    // The findings about a faulty file come first, because a restart would make the member use that file.
+    if (own.chain === undefined || pathToAuthority(own.chain, authorities) === undefined) return [];
+    const canTry = url?.startsWith('https:') && isSound(own, now) && allows(own.chain[0], 'clientAuth');
+    const isYounger = authorities.some(({ validFrom }) => new Date(validFrom) > startedAt);
+    const isClientRefused =
+      part === 'etcd-server' && listError instanceof ClientError && listError.obstacle === 'certificate';
+    const isRefusing =
+      url !== undefined && canTry ? (await node.tryCertificate(url, own.role)) === 'refused' : isClientRefused;
+    return isRefusing || isYounger ? [{ kind: 'authority-not-loaded', path, startedAt, isRefusing }] : [];
+  });
+  return [...groupBy(found, ({ path }) => path).values()].map(
+    (ofFile) => ofFile.find((each) => each.isRefusing) ?? ofFile[0],
+  );
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering, majorityOf, votersOf } from '../../../cluster/index.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
+import { hostOf, isLocalhost, withHost } from '../urls.ts';
 import { currentSettings, localSubject } from './identity.ts';
 import {
   type ClusterList,
@@ -152,7 +153,14 @@ function chooseCluster(self: Self, accounts: readonly PeerReport[]): OtherCluste
   if (best === undefined) return undefined;
   const { clusterId, members } = best.list;
   const urls = [...new Set(accounts.flatMap(({ url, list }) => (list.clusterId === clusterId ? url : [])))];
-  const answering = members.filter(({ peerURLs }) => peerURLs.some((url) => urls.includes(url)));
+  return otherCluster({ clusterId, members }, urls);
+}
+
+/** @param urls the peer URLs that have answered with this cluster's ID */
+export function otherCluster({ clusterId, members }: ClusterList, urls: readonly string[]): OtherCluster {
+  // The only member of a cluster is the member that has answered, whatever peer URL its list has.
+  const isAlone = members.length === 1 && urls.length > 0;
+  const answering = members.filter(({ peerURLs }) => isAlone || peerURLs.some((url) => urls.includes(url)));
   return { clusterId, members, answering, urls };
 }
 
@@ -164,8 +172,16 @@ export const hasQuorum = (other: OtherCluster): boolean =>
  * The value of `--endpoints` that leads to the other members, for a command that must work while this node's member is
  * down.
  */
-export const endpointsOf = ({ answering }: OtherCluster): string =>
-  answering.flatMap(({ clientURLs }) => clientURLs).join(',') || 'URL';
+export function endpointsOf({ answering, urls }: OtherCluster): string {
+  const endpoints = answering.flatMap(({ clientURLs, peerURLs }) => {
+    const reachedAt = peerURLs.find((url) => urls.includes(url)) ?? urls[0] ?? '';
+    if (isLocalhost(reachedAt)) return clientURLs;
+    // From here, another host's `localhost` would lead to the etcd of this node.
+    const usable = clientURLs.filter((url) => !isLocalhost(url));
+    return usable.length > 0 ? usable : clientURLs.map((url) => withHost(url, hostOf(reachedAt)));
+  });
+  return [...new Set(endpoints)].join(',') || 'URL';
+}
 
 /**
  * Whether the member's data exists but is not visible under `--local-root`. That is assumed if the member answers, but

@@ -2,13 +2,13 @@
  * Faults in certificates other than the caller's. etcd keeps connections open, so most faults break only new
  * connections.
  */
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { type Authority, issueAuthority, type Subject } from '../../../../../src/server/pki/index.ts';
 import { manifest } from '../../../../support/node-layouts.ts';
 import { describeIncidents } from './incident.ts';
-import { follow, MANIFESTS, onNode, put } from './on-node.ts';
+import { follow, MANIFESTS, onNode, put, putStartTime } from './on-node.ts';
 import { endpointsOf, type Flags, type Host, initialCluster, type Scene } from './scene.ts';
 
 const DAY_MS = 86_400_000;
@@ -190,6 +190,28 @@ describeIncidents("certificates other than the caller's", [
       return onNode(scene, scene.host(1));
     },
     cure: (scene, fix) => follow(scene, scene.host(1), fix),
+  },
+  {
+    cause: "an authority's file that is newer than the process, on a node without clients' certificates",
+    code: 'certificate-not-in-use',
+    async build(scene) {
+      await secured(scene, 1);
+      for (const path of [`${MANIFESTS}/kube-apiserver.yaml`, 'pki/apiserver-etcd-client.crt'])
+        rmSync(join(scene.directory, path));
+      const authority = await newAuthority();
+      authorities.set(scene, authority);
+      for (const path of ['/pki/ca.crt', '/pki/m1/ca.crt']) put(scene, path, authority.cert);
+      for (const name of ['admin', 'm1/server', 'm1/peer']) await issue(scene, name);
+      const args = onNode(scene, scene.host(1));
+      putStartTime(scene, 100, Date.now() - 60_000);
+      return args;
+    },
+    async cure(scene, fix) {
+      // After the restart, the file is newer than the process again, but its content is what the process has read.
+      const args = await follow(scene, scene.host(1), fix);
+      putStartTime(scene, 100, Date.now() - 60_000);
+      return args;
+    },
   },
   {
     cause: 'a renewed certificate in a file that only the definition names',

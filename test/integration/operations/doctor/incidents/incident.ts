@@ -1,12 +1,13 @@
 /**
  * The table of incidents. Each row builds one fault on real etcd, and the first fix that `doctor` prints must cure it.
+ * That fix and its cause must stay on a small terminal, and the cure must keep the cluster's keys and its writes.
  */
 import { describe, expect, it } from 'vitest';
 import { findReleases, SERIES, type Series } from '../../../../support/binaries.ts';
 import { DEPTH } from '../../../../support/depth.ts';
 import { describeReleases } from '../../../../support/describe-etcd.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { type Diagnosis, Scene } from './scene.ts';
+import { type Diagnosis, type Entry, type Host, Scene } from './scene.ts';
 
 export interface Incident {
   /** Completes the test title "doctor names and cures …". */
@@ -41,8 +42,42 @@ function releases() {
   return found.filter(({ series }, at) => DEPTH === 'soak' || isWanted(series, at));
 }
 
+const withoutSpeedChecks = (args: readonly string[]): string[] => [
+  ...args,
+  ...(args.some((arg) => arg.startsWith('--only')) ? [] : [`--skip=${SPEED_CHECKS.join(',')}`]),
+];
+
 const examine = (scene: Scene, args: readonly string[]): Promise<Diagnosis> =>
-  scene.doctor(...args, ...(args.some((arg) => arg.startsWith('--only')) ? [] : [`--skip=${SPEED_CHECKS.join(',')}`]));
+  scene.doctor(...withoutSpeedChecks(args));
+
+/** Two runs differ in their times and counts, and a terminal gets line breaks with backslashes. */
+const lettersOf = (text: string): string => text.replaceAll(/[^a-z]/gi, '');
+const COMPARED_LETTERS = 20;
+
+/** If the start of the cause and the end of its fix are on the screen, everything between them is too. */
+function expectOnScreen(screen: string, { check, member = '', text = '', fix = '' }: Entry): void {
+  const start = lettersOf(text).slice(0, COMPARED_LETTERS);
+  const [fixStart, fixEnd] = [lettersOf(fix).slice(0, COMPARED_LETTERS), lettersOf(fix).slice(-COMPARED_LETTERS)];
+  const cause = `(FAIL|WARN)${check}${member && '.*?'}${start}`;
+  expect(lettersOf(screen), screen).toMatch(new RegExp(`${cause}.*fix(?=${fixStart}).*${fixEnd}`));
+}
+
+const KEPT_KEY = 'written-before-the-incident';
+
+/** Writes a key that every member must have after the cure. */
+export async function writeKeptKey(scene: Scene, host: Host): Promise<void> {
+  await host.go('put', KEPT_KEY, 'kept');
+  scenesWithKey.add(scene);
+}
+
+const scenesWithKey = new WeakSet<Scene>();
+
+async function expectKeyAndWrites(scene: Scene): Promise<void> {
+  for (const host of scene.running) {
+    if (scenesWithKey.has(scene)) expect(await host.go('get', KEPT_KEY), host.name).toContain('kept\n');
+    expect(await host.go('put', 'written-after-the-cure', host.name)).toContain('OK');
+  }
+}
 
 export function firstCommandOf(fix: string): string {
   const [command] = printedCommands(fix);
@@ -55,10 +90,12 @@ export const flagsIn = (fix: string): Record<string, string> =>
   Object.fromEntries([...fix.matchAll(/--(initial-[\w-]+)=([^\s;]+)/g)].map(([, flag, value]) => [flag, value]));
 
 async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
+  scene.onClusterStarted = (host) => writeKeptKey(scene, host);
   const args = await incident.build(scene);
   const { findings, firstFix = '', exitCode, output } = await examine(scene, args);
   const found = findings.find(({ code, fix }) => code === incident.code && fix === firstFix);
   expect(found, output).toBeDefined();
+  if (found !== undefined) expectOnScreen(await scene.doctorScreen(...withoutSpeedChecks(args)), found);
   if (found?.level !== 'warn') expect(exitCode, output).not.toBe(0);
   const changed = incident.cure
     ? await incident.cure(scene, firstFix)
@@ -67,6 +104,7 @@ async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
   const cured = await examine(scene, changed ?? args);
   const left = cured.findings.filter(({ code }) => !incident.remains?.includes(code));
   expect({ exitCode: cured.exitCode, left }, cured.output).toEqual({ exitCode: 0, left: [] });
+  await expectKeyAndWrites(scene);
 }
 
 /** @param title the kind of incident, such as "a member does not join" */

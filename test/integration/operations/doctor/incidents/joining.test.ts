@@ -1,6 +1,7 @@
 /** Members that do not join, and clusters that never form, as `doctor` sees them from outside. */
 import { expect } from 'vitest';
 import { describeIncidents, firstCommandOf, flagsIn } from './incident.ts';
+import { replaceAsTold } from './replace.ts';
 import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
 
 /** A cluster of one member, to which a second voter was added. It has no quorum until that voter runs. */
@@ -16,16 +17,6 @@ function startAsTold(host: Host, fix: string): void {
   const flags = flagsIn(fix.replace('NAME=', `${host.name}=`));
   expect(flags).toMatchObject({ 'initial-cluster-state': 'existing' });
   host.start(flags);
-}
-
-/** Runs the `member replace` command from the fix, and starts the new member once it has been added. */
-async function replaceAsTold(scene: Scene, host: Host, fix: string): Promise<void> {
-  const others = [1, 2, 3].map((number) => scene.host(number));
-  const replaced = scene.paste(firstCommandOf(fix.replace(/^.*(?=if its data is lost)/, '')));
-  replaced.catch(() => undefined); // awaited below
-  await eventually(async () => expect(await scene.host(1).go('member', 'list')).toContain('unstarted'));
-  host.start({ 'initial-cluster': initialCluster(others), 'initial-cluster-state': 'existing' });
-  await replaced;
 }
 
 const MISMATCH = /cluster ID mismatch/i;
@@ -170,7 +161,8 @@ describeIncidents('a member does not join, or the cluster never forms', [
       for (const host of hosts) await host.logs(MISMATCH);
       return [endpointsOf(...hosts)];
     },
-    cure: async (scene) => {
+    cure: async (scene, fix) => {
+      expect(fix).toMatch(/^if they were restored, keep the data .* Only if the cluster is new .* move their data/);
       const hosts = [1, 2, 3].map((number) => scene.host(number));
       for (const host of hosts) await host.wipe();
       for (const host of hosts) host.start({ 'initial-cluster-token': 'one' });

@@ -5,8 +5,8 @@ import { expect } from 'vitest';
 import { runPrinted } from '../../../../support/printed-commands.ts';
 import { manifest } from '../../../../support/node-layouts.ts';
 import { describeIncidents, type Incident } from './incident.ts';
-import { failsToStart, follow, MANIFESTS, onNode, put, putProcess } from './on-node.ts';
-import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
+import { failsToStart, follow, MANIFESTS, onNode, put, putProcess, putStartTime } from './on-node.ts';
+import { endpointsOf, eventually, type Host, initialCluster, memberId, type Scene } from './scene.ts';
 
 /** An address reserved for documentation, which no machine has. etcd only tries to listen on it. */
 const FOREIGN_ADDRESS = '192.0.2.7';
@@ -20,10 +20,6 @@ async function withAddedMember(scene: Scene): Promise<[Host, Host]> {
   const [first, second] = [await scene.one(), scene.host(2)];
   await first.go('member', 'add', second.name, `--peer-urls=${second.peerUrl}`);
   return [first, second];
-}
-
-async function memberId(asked: Host, { name }: Host): Promise<string> {
-  return new RegExp(`^(\\w+), started, ${name},`, 'm').exec(await asked.go('member', 'list'))?.[1] ?? '';
 }
 
 /** Replaces a member's data by a restore of its own snapshot, and starts it again. */
@@ -41,8 +37,7 @@ function apiServerSince(scene: Scene, host: Host, timeMs: number): void {
   const command = ['kube-apiserver', `--etcd-servers=${host.clientUrl}`];
   put(scene, `${MANIFESTS}/kube-apiserver.yaml`, manifest('kube-apiserver', [{ name: 'kube-apiserver', command }]));
   putProcess(scene, 200, command);
-  put(scene, '/proc/stat', `btime ${Math.ceil(timeMs / 1000)}\n`);
-  put(scene, '/proc/200/stat', `200 (kube-apiserver) S ${'0 '.repeat(18)}1 0\n`);
+  putStartTime(scene, 200, timeMs);
 }
 
 describeIncidents('on its node, a member does not join', [
@@ -217,6 +212,18 @@ describeIncidents("on its node, a node's address changed", [
       return onNode(scene, host);
     },
     ...followOn(1),
+  },
+  {
+    cause: 'a member list with the old address of a stopped member',
+    code: 'peer-url-differs',
+    build: async (scene) => {
+      const [, , third] = await scene.three();
+      await third.stop();
+      await scene.settles();
+      third.address = scene.address(33);
+      return onNode(scene, third);
+    },
+    ...followOn(3),
   },
   {
     cause: 'a member list with the old address',

@@ -69,7 +69,7 @@ describeIncidents('an unreadable Kubernetes object', [
     code: 'object-damaged',
     build: async (scene) => {
       const args = await withSecret(scene, secret, secret.slice(0, 50));
-      await scene.host(1).go('compaction', '4');
+      await scene.host(1).go('compaction', '5');
       return args;
     },
     cure: deleteAsTold,

@@ -23,6 +23,12 @@ export function putProcess(scene: Scene, pid: number, words: readonly string[]):
   put(scene, `/proc/${pid}/environ`, '');
 }
 
+/** The node's boot time is set too, so all processes with a start time have the same. */
+export function putStartTime(scene: Scene, pid: number, timeMs: number): void {
+  put(scene, '/proc/stat', `btime ${Math.ceil(timeMs / 1000)}\n`);
+  put(scene, `/proc/${pid}/stat`, `${pid} (program) S ${'0 '.repeat(18)}1 0\n`);
+}
+
 function isAlive(host: Host): boolean {
   try {
     return host.process.alive;

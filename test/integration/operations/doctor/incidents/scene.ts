@@ -7,7 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdRelease } from '../../../../support/binaries.ts';
 import { EtcdMember } from '../../../../support/etcd-member.ts';
 import { runPrinted } from '../../../../support/printed-commands.ts';
-import { run } from '../../../../support/run.ts';
+import { run, type RunOptions } from '../../../../support/run.ts';
+import { finalScreen } from '../../../../support/screen.ts';
 import { subject } from '../../../../support/subject.ts';
 import { until } from '../../../../support/until.ts';
 
@@ -166,6 +167,10 @@ export const initialCluster = (hosts: readonly Host[]): string =>
 export const endpointsOf = (...hosts: Host[]): string =>
   `--endpoints=${hosts.map(({ clientUrl }) => clientUrl).join(',')}`;
 
+export async function memberId(asked: Host, { name }: Host): Promise<string> {
+  return new RegExp(`^(\\w+), started, ${name},`, 'm').exec(await asked.go('member', 'list'))?.[1] ?? '';
+}
+
 export class Scene {
   readonly release: EtcdRelease;
   readonly directory = mkdtempSync(join(tmpdir(), 'incident-'));
@@ -173,11 +178,17 @@ export class Scene {
   peerScheme = 'http';
   /** Flags that Go's etcdctl and `doctor` both get, such as those for TLS. */
   clientFlags: string[] = [];
+  /** Called by `one` and `three`, once all members serve. */
+  onClusterStarted?: (first: Host) => Promise<void>;
   readonly #network = `127.${NETWORK_BLOCK}.${(lastNetwork += 1) % 256}`;
   readonly #hosts = new Map<number, Host>();
 
   constructor(release: EtcdRelease) {
     this.release = release;
+  }
+
+  get running(): Host[] {
+    return [...this.#hosts.values()].filter(isRunning);
   }
 
   address(number: number): string {
@@ -207,11 +218,12 @@ export class Scene {
   async #startAll(hosts: readonly Host[], flags: Flags): Promise<void> {
     for (const host of hosts) host.start({ 'initial-cluster': initialCluster(hosts), ...flags });
     for (const host of hosts) await host.serves();
+    await this.onClusterStarted?.(this.host(1));
   }
 
   /** Waits until every running member serves. In the second round, each applies what the others have published. */
   async settles(): Promise<void> {
-    const running = [...this.#hosts.values()].filter(isRunning);
+    const { running } = this;
     for (const host of [...running, ...running]) await host.serves();
   }
 
@@ -231,19 +243,28 @@ export class Scene {
     return out;
   }
 
-  /** Runs `doctor` with the metrics URLs of the hosts that run, unless the arguments have `--local`. */
-  async doctor(...args: string[]): Promise<Diagnosis> {
-    const urls = [...this.#hosts.values()].flatMap((host) => (isRunning(host) ? host.metricsUrl : []));
+  /** `doctor` gets the metrics URLs of the hosts that run, unless the arguments have `--local`. */
+  #doctorRun(args: readonly string[]): RunOptions {
+    const urls = this.running.map(({ metricsUrl }) => metricsUrl);
     const isLocal = args.some((arg) => arg.startsWith('--local'));
     const connection = isLocal
       ? []
       : [...this.clientFlags, ...(urls.length > 0 ? [`--metrics-urls=${urls.join(',')}`] : [])];
-    const { exitCode, stdout, stderr } = await run({
-      argv: [subject('etcdctl'), 'doctor', '-w=json', '--command-timeout=2s', ...connection, ...args],
+    return {
+      argv: [subject('etcdctl'), 'doctor', '--command-timeout=2s', ...connection, ...args],
       cwd: this.directory,
       env: { PATH: process.env['PATH'], HOME: this.directory },
       timeoutMs: WAIT_MS,
-    });
+    };
+  }
+
+  /** What a terminal of 80 by 24 shows after `doctor` has ended. */
+  doctorScreen(...args: string[]): Promise<string> {
+    return finalScreen(this.#doctorRun(args));
+  }
+
+  async doctor(...args: string[]): Promise<Diagnosis> {
+    const { exitCode, stdout, stderr } = await run(this.#doctorRun(['-w=json', ...args]));
     const output = `${String(stdout)}${String(stderr)}`;
     if (stdout.length === 0) throw new Error(`doctor printed no document: ${output}`);
     const document: { checks: Entry[]; first_fix?: string } = JSON.parse(String(stdout));

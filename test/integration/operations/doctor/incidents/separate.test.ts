@@ -1,7 +1,8 @@
 /** The state after a plain restore or a first start without configuration, and nodes whose address has changed. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { describeIncidents, firstCommandOf } from './incident.ts';
+import { printedCommands } from '../../../../support/printed-commands.ts';
+import { describeIncidents, writeKeptKey } from './incident.ts';
 import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
 
 /** Stands for etcd's default, `http://localhost:2380`. Nothing listens there. */
@@ -25,12 +26,12 @@ async function restorePlainly(scene: Scene, hosts: readonly Host[], peerUrl: str
 /** Keeps the cluster of `kept`, and adds the other hosts to it as the fix says. */
 async function joinAsTold(scene: Scene, fix: string, kept: readonly Host[], others: readonly Host[]): Promise<void> {
   const members = [...kept];
+  const commands = printedCommands(fix).map((command) => command.replace('KEPT-ENDPOINT', kept[0]?.clientUrl ?? ''));
+  const update = commands.find((command) => command.includes('member update'));
+  if (update !== undefined) await scene.paste(update.replace('KEPT-URL', kept[0]?.peerUrl ?? ''));
   for (const host of others) await host.wipe();
   for (const host of others) {
-    const command = firstCommandOf(fix)
-      .replace('NAME', host.name)
-      .replace('PEER-URL', host.peerUrl)
-      .replace('KEPT-ENDPOINT', members[0]?.clientUrl ?? '');
+    const command = (commands.at(-1) ?? '').replace('NAME', host.name).replace('PEER-URL', host.peerUrl);
     await eventually(() => scene.paste(command));
     members.push(host);
     host.start({
@@ -54,6 +55,27 @@ describeIncidents('the state after a plain restore, or a first start without con
     cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
   },
   {
+    cause: 'three restored clusters that are all listed at localhost',
+    code: 'separate-clusters',
+    build: async (scene) => {
+      await restorePlainly(scene, allThree(scene), DEFAULT_PEER_URL);
+      return [endpointsOf(...allThree(scene))];
+    },
+    cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
+  },
+  {
+    cause: "three restored clusters, of which the kept cluster is listed at another host's peer URL",
+    code: 'separate-clusters',
+    build: async (scene) => {
+      await restorePlainly(scene, allThree(scene), scene.host(3).peerUrl);
+      return [endpointsOf(...allThree(scene))];
+    },
+    cure: (scene, fix) => {
+      expect(fix).toContain(`If you keep ${scene.host(1).clientUrl} or ${scene.host(2).clientUrl},`);
+      return joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1));
+    },
+  },
+  {
     cause: 'three idle clusters that a package has started with the same flags',
     code: 'separate-clusters',
     build: async (scene) => {
@@ -69,6 +91,7 @@ describeIncidents('the state after a plain restore, or a first start without con
         await host.serves();
         host.flags = {};
       }
+      await writeKeptKey(scene, scene.host(1));
       return [endpointsOf(...allThree(scene))];
     },
     cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
@@ -79,7 +102,9 @@ describeIncidents('the state after a plain restore, or a first start without con
     code: 'separate-clusters',
     build: async (scene) => {
       const [first, second, third] = await scene.three();
-      await first.stop();
+      // After a kill, --force-new-cluster drops the last write, because the log does not yet mark it as committed.
+      await first.go('get', 'health');
+      await first.process.stop();
       first.start({ 'force-new-cluster': 'true', 'listen-peer-urls': `http://${scene.address(9)}:9380` });
       await scene.settles();
       return [endpointsOf(first, second, third)];

@@ -84,8 +84,11 @@ const reads = (slow: number, bytesPerRead = 500): string[] => [
   `etcd_network_client_grpc_sent_bytes_total ${10_000 * bytesPerRead}`,
 ];
 
+const slowRanges = histogram('server_range_duration', withSlow(600, 200));
+
 describeCause('expensive-reads', {
   reports: {
+    'slow ranges with small responses on a fast disk': metrics([...reads(600, 100), slowRanges]),
     '1% of slow reads with large responses': [
       metrics(reads(100, 50_000)),
       warns('m1', { slow_requests: 100, requests: 10_000 }),
@@ -93,9 +96,22 @@ describeCause('expensive-reads', {
   },
   ignores: {
     'under 1% of slow reads with large responses': metrics(reads(99, 50_000)),
+    'slow ranges with small responses on a slow disk': metrics([...reads(600, 100), slowRanges, syncs({ 200: 1000 })]),
     '1% of slow reads with smaller responses': metrics(reads(100, 49_000)),
   },
 });
+
+/** 600 of the reads have timed out. */
+const timedOut = (slow: number, ...lines: string[]) =>
+  metrics([...reads(slow), 'grpc_server_handled_total{grpc_code="Canceled",grpc_method="Range"} 600', ...lines], {
+    pausedShare: async () => (slow > 600 ? 0 : 0.5),
+  });
+const NO_LEADER = 'etcd_server_has_leader 0';
+const REPAIRED = [
+  'etcd_server_has_leader 1',
+  'etcd_server_leader_changes_seen_total 2',
+  'etcd_server_slow_read_indexes_total 3',
+];
 
 const pausing = (share: number, slow: number) => metrics(reads(slow), { pausedShare: async () => share });
 
@@ -110,9 +126,12 @@ describeCause('cpu-starved', {
       warns('m1', { cpu_limit: 0.05, throttled_percent: 93 }),
     ],
     'slow requests and pauses for 40% of the time': [pausing(0.4, 10), warns('m1', { paused_percent: 40 })],
+    'pauses, and reads that have timed out under one leader': timedOut(600, 'etcd_server_leader_changes_seen_total 1'),
   },
   ignores: {
     'a member that uses up its CPU quota, but keeps up': servingNode(throttled('cpu', 0.05)),
+    'reads that have timed out without a leader': timedOut(600, NO_LEADER),
+    'reads that timed out before the quorum came back': timedOut(600, ...REPAIRED),
     'slow requests and pauses for 39% of the time': pausing(0.39, 10),
     'pauses without more slow requests than a start causes': pausing(0.8, 9),
   },
@@ -128,7 +147,13 @@ describeCause('slow-requests', {
       warns('m1', { limit_bytes: 8e6, stalled_percent: 93 }),
     ],
     '5% of slow requests': [metrics(reads(500)), warns('m1', { slow_requests: 500, requests: 10_000 })],
+    'many more slow requests than a lost quorum explains': timedOut(2000, ...REPAIRED),
     'a late heartbeat in every minute': [lateHeartbeats(120), warns('m1', { late_heartbeats: 120 })],
   },
-  ignores: { 'under 5% of slow requests': metrics(reads(499)), 'slightly fewer late heartbeats': lateHeartbeats(119) },
+  ignores: {
+    'reads that have timed out without a leader': timedOut(650, NO_LEADER),
+    'reads that timed out before the quorum came back': timedOut(650, ...REPAIRED),
+    'under 5% of slow requests': metrics(reads(499)),
+    'slightly fewer late heartbeats': lateHeartbeats(119),
+  },
 });

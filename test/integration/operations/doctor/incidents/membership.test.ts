@@ -1,0 +1,256 @@
+/** Fixes that change the member list or move data, in states in which a precondition is missing. */
+import { renameSync } from 'node:fs';
+import { expect } from 'vitest';
+import { printedCommands } from '../../../../support/printed-commands.ts';
+import { describeIncidents, type Incident } from './incident.ts';
+import { follow, onNode } from './on-node.ts';
+import { replaceAsTold } from './replace.ts';
+import { endpointsOf, eventually, type Host, initialCluster, memberId, type Scene } from './scene.ts';
+
+type Cure = NonNullable<Incident['cure']>;
+
+const twoVoters = ['even-voters'];
+const needsLearners = { notOn: { '3.3': 'etcd 3.3 has no learners' } };
+const allThree = (scene: Scene): Host[] => [1, 2, 3].map((number) => scene.host(number));
+
+function commandIn(fix: string, words: string): string {
+  const command = printedCommands(fix).find((each) => each.includes(words));
+  expect(command, fix).toBeDefined();
+  return command ?? '';
+}
+
+/** Retries, because etcd refuses a change of the member list for some seconds after its peer connections have changed. */
+const pastes =
+  (words: string): Cure =>
+  async (scene, fix) => {
+    const command = commandIn(fix, words);
+    await eventually(() => scene.paste(command));
+  };
+
+/** Pastes the missing step, and then follows the fix that `doctor` prints next on the node. */
+const pastesBeforeJoining =
+  (words: string, number: number): Cure =>
+  async (scene, fix) => {
+    expect(fix).not.toContain('member add');
+    await pastes(words)(scene, fix);
+    await scene.settles();
+    const { firstFix = '' } = await scene.doctor(...onNode(scene, scene.host(number)), '--only=node');
+    return follow(scene, scene.host(number), firstFix);
+  };
+
+const joining = (...hosts: Host[]) => ({
+  'initial-cluster': initialCluster(hosts),
+  'initial-cluster-state': 'existing',
+});
+
+async function withLearner(scene: Scene): Promise<[Host, Host]> {
+  const [first, second] = [await scene.one(), scene.host(2)];
+  await first.go('member', 'add', second.name, '--learner', `--peer-urls=${second.peerUrl}`);
+  return [first, second];
+}
+
+async function withRunningLearner(scene: Scene): Promise<[Host, Host]> {
+  const [first, second] = await withLearner(scene);
+  second.start(joining(first, second));
+  await second.go('get', 'health', '--consistency=s');
+  await eventually(async () => expect(await first.go('member', 'list')).toContain(second.clientUrl));
+  return [first, second];
+}
+
+describeIncidents('a member is gone for good, or does not vote', [
+  {
+    cause: 'a member whose host is gone',
+    code: 'member-down',
+    build: async (scene) => {
+      const [first, , third] = await scene.three();
+      await third.wipe();
+      await scene.settles();
+      return [endpointsOf(first)];
+    },
+    cure: pastes('member remove'),
+    remains: twoVoters,
+  },
+  {
+    cause: 'a fourth voter that never started',
+    code: 'member-not-started',
+    build: async (scene) => {
+      const [first] = await scene.three();
+      await first.go('member', 'add', 'm4', `--peer-urls=${scene.host(4).peerUrl}`);
+      await scene.settles();
+      return [endpointsOf(first)];
+    },
+    cure: pastes('member remove'),
+  },
+  {
+    cause: 'a learner that never started',
+    code: 'learner-not-started',
+    ...needsLearners,
+    build: async (scene) => [endpointsOf((await withLearner(scene))[0])],
+    cure: pastes('member remove'),
+  },
+  {
+    cause: 'a learner that is gone',
+    code: 'learner-unreachable',
+    ...needsLearners,
+    build: async (scene) => {
+      const [first, second] = await withRunningLearner(scene);
+      await second.wipe();
+      return [endpointsOf(first), '--only=members,learners'];
+    },
+    cure: pastes('member remove'),
+  },
+  {
+    cause: 'a learner that has caught up',
+    code: 'learner-ready',
+    ...needsLearners,
+    build: async (scene) => [endpointsOf((await withRunningLearner(scene))[0])],
+    cure: pastes('member promote'),
+    remains: twoVoters,
+  },
+]);
+
+/** Starts a cluster of one member whose member list has etcd's default peer URL. */
+async function listedAtLocalhost(scene: Scene): Promise<Host> {
+  const first = await scene.one();
+  await first.go('member', 'update', await memberId(first, first), '--peer-urls=http://localhost:9380');
+  return first;
+}
+
+describeIncidents('a step is missing before a member can be added', [
+  {
+    cause: 'a new node whose only peer is listed at localhost',
+    code: 'member-not-added',
+    build: async (scene) => onNode(scene, scene.host(2), joining(await listedAtLocalhost(scene), scene.host(2))),
+    cure: pastesBeforeJoining('member update', 2),
+    remains: twoVoters,
+  },
+  {
+    cause: 'a new node whose cluster has a dead voter',
+    code: 'member-not-added',
+    build: async (scene) => {
+      const [first, second, third] = await scene.three();
+      await third.wipe();
+      await scene.settles();
+      return onNode(scene, scene.host(4), joining(first, second, third, scene.host(4)));
+    },
+    cure: pastesBeforeJoining('member remove', 4),
+  },
+  {
+    cause: 'a member that was started as a new cluster beside a member that is listed at localhost',
+    code: 'wrong-cluster',
+    build: async (scene) => {
+      const [first, second] = [await listedAtLocalhost(scene), scene.host(2)];
+      second.start({ 'initial-cluster': initialCluster([first, second]) });
+      await second.logs(/cluster ID mismatch/i);
+      return [endpointsOf(second)];
+    },
+    cure: async (scene, fix) => {
+      const [first, second] = [scene.host(1), scene.host(2)];
+      await scene.paste(commandIn(fix, 'member update'));
+      await second.wipe();
+      await eventually(() => scene.paste(commandIn(fix, 'member add').replace('NAME', second.name)));
+      second.start(joining(first, second));
+    },
+    remains: twoVoters,
+  },
+]);
+
+/** Gives each of three members a snapshot of its own, with another revision, and stops them. */
+async function withOwnSnapshots(scene: Scene): Promise<Host[]> {
+  const hosts = await scene.three();
+  for (const host of hosts) {
+    await host.go('put', host.name, 'a');
+    await host.go('snapshot', 'save', `${host.name}.db`);
+  }
+  for (const host of hosts) await host.stop();
+  return hosts;
+}
+
+const restoreAs = (scene: Scene, { name, dataDir }: Host, file: string): Promise<string> =>
+  scene.paste(`etcdutl snapshot restore ${file} --as=${name} --data-dir=${dataDir} --replace`);
+
+const fromDifferentFiles = (argsOf: (scene: Scene) => string[]): Pick<Incident, 'build' | 'cure'> => ({
+  build: async (scene) => {
+    const hosts = await withOwnSnapshots(scene);
+    for (const host of hosts) await restoreAs(scene, host, `${host.name}.db`);
+    for (const host of hosts) host.start();
+    for (const host of hosts) await host.logs(/cluster ID mismatch/i);
+    return argsOf(scene);
+  },
+  cure: async (scene, fix) => {
+    expect(fix).toMatch(/^(if they were restored, )?keep the data directories.*restore that same file on every member/);
+    for (const host of allThree(scene)) await host.stop();
+    for (const host of allThree(scene)) await restoreAs(scene, host, 'm3.db');
+    for (const host of allThree(scene)) host.start();
+  },
+});
+
+describeIncidents('the data of a member has to be replaced', [
+  {
+    cause: 'members that were restored from different files',
+    code: 'initial-cluster-differs',
+    ...fromDifferentFiles((scene) => [endpointsOf(...allThree(scene))]),
+  },
+  {
+    cause: 'members that were restored from different files, on a node',
+    code: 'foreign-data',
+    ...fromDifferentFiles((scene) => onNode(scene, scene.host(1))),
+  },
+  {
+    cause: 'a member whose data differs from the data of the majority',
+    code: 'data-differ',
+    build: async (scene) => {
+      const hosts = await withOwnSnapshots(scene);
+      // Without --as, the cluster ID does not depend on the file.
+      for (const host of hosts) {
+        await host.wipe();
+        const flags = `--name=${host.name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${host.peerUrl}`;
+        const file = host.name === 'm3' ? 'm1.db' : 'm3.db';
+        await scene.paste(`etcdutl snapshot restore ${file} --data-dir=${host.dataDir} ${flags}`);
+      }
+      for (const host of hosts) host.start();
+      await scene.settles();
+      return [endpointsOf(...hosts), '--hash'];
+    },
+    cure: async (scene, fix) => {
+      const third = scene.host(3);
+      expect(fix).toContain('replace m3, which differs from the majority');
+      await scene.paste(commandIn(fix, 'snapshot save').replace('FILE', 'odd.db').replace('URL', third.clientUrl));
+      await third.wipe();
+      await replaceAsTold(scene, third, fix);
+    },
+  },
+  {
+    cause: 'a member that was started as a cluster of its own, when only the other members are asked',
+    code: 'wrong-cluster',
+    build: async (scene) => {
+      const [first, , third] = await scene.three();
+      await third.wipe();
+      third.start({ 'initial-cluster': initialCluster([third]) });
+      await scene.settles();
+      return [endpointsOf(first)];
+    },
+    cure: async (scene, fix) => {
+      await scene.host(3).wipe();
+      await replaceAsTold(scene, scene.host(3), fix);
+    },
+  },
+  {
+    cause: 'the only member, whose data directory was moved away while it ran',
+    code: 'data-lost',
+    build: async (scene) => {
+      // etcd exits when it next tries to purge old files, unless it keeps all of them.
+      const host = await scene.one({ 'max-snapshots': '0', 'max-wals': '0' });
+      renameSync(`${host.dataDir}/member`, `${scene.directory}/moved`);
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      const host = scene.host(1);
+      expect(fix).toContain('restore that snapshot');
+      await scene.paste(commandIn(fix, 'snapshot save'));
+      await host.stop();
+      await restoreAs(scene, host, 'running.db');
+      host.start();
+    },
+  },
+]);
