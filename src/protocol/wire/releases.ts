@@ -74,6 +74,11 @@ const SINCE = {
   peersWithKeysOnlyWithoutLeases: ['3.6.0'],
   /** Older servers refuse to add any member, even a learner, while a voting member is down. */
   addWhileDegraded: ['3.7.0'],
+  /**
+   * A snapshot is read from the database that the member has open. Most earlier releases open the file again by its
+   * path, so they hang if it is gone, and send a mix of two files if it was replaced.
+   */
+  snapshotOfOpenFile: ['3.7.0'],
 } as const satisfies Record<string, readonly [string, ...string[]]>;
 
 export type Feature = keyof typeof SINCE;

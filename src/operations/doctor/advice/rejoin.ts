@@ -111,7 +111,7 @@ export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[
   });
   const absences = missingVoters(other, entry).map(
     (member) =>
-      `start ${printableName(member)}, because etcd adds no member while a voter is missing, or remove it with \`${removeCommand(member, endpoints)}\` if it is gone for good`,
+      `start ${printableName(member)}, because no member should be added while a voter is missing, or remove it with \`${removeCommand(member, endpoints)}\` if it is gone for good`,
   );
   return [...corrections, ...absences];
 }

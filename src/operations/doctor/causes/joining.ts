@@ -1,6 +1,7 @@
 /** Why the node's member cannot join: its data directory or its `--initial-*` flags do not fit the member list. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
@@ -23,10 +24,27 @@ const mismatch = ({ node, stored, other }: Situation & { stored: StoredMember; o
 const idsText = (memberId: bigint, clusterId: bigint): string =>
   `member ${formatId(memberId)} of cluster ${formatId(clusterId)}`;
 
-/** Other members may have other data, so the command names this member unless it is the only endpoint anyway. */
-function saveFirst({ own }: Situation, facts: Facts): string {
-  const endpoints = haveSameItems(facts.endpoints, [own?.endpoint ?? '']) ? undefined : own?.endpoint;
-  return `while the member is still running, save its data with \`${etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`}\``;
+const canSnapshot = ({ own }: Situation): boolean =>
+  own !== undefined && supports(own.status.version, 'snapshotOfOpenFile');
+
+/** Saves the data of a member whose open files are no longer in its data directory. */
+function saveFirst(situation: Situation, facts: Facts): string {
+  const endpoint = situation.own?.endpoint;
+  // Other members may have other data.
+  const endpoints = haveSameItems(facts.endpoints, [endpoint ?? '']) ? undefined : endpoint;
+  return canSnapshot(situation)
+    ? `while the member is still running, save its data with \`${etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`}\``
+    : `while the member is still running, save its keys with \`${etcdctl`export ${{ endpoints }}`} >running.jsonl\`. Take no snapshot, which this release may read from the wrong file`;
+}
+
+/** A member can be replaced only if the other members have the data and a quorum. */
+async function withoutDirectoryFix(situation: Situation, facts: Facts): Promise<string> {
+  const others = (await voterStates(facts)).filter(({ member }) => member.ID !== situation.own?.member.ID);
+  if (others.filter(followsLeader).length >= majorityOf(others.length + 1)) return 'replace the member';
+  if (canSnapshot(situation)) return `restore that snapshot: ${etcdctl`help recovery`}`;
+  return others.length > 0
+    ? `restore a backup, as \`${etcdctl`help recovery`}\` describes, and import the saved keys`
+    : `${situation.node.advice.restart}, which leaves it empty, and import the keys: ${etcdctl`import ${'running.jsonl'}`}`;
 }
 
 export const foreignData = failure('foreign-data', {
@@ -37,7 +55,7 @@ export const foreignData = failure('foreign-data', {
       const { node, own, stored } = fault;
       return {
         text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
-        fix: `${saveFirst(fault, facts)}; if the directory has the data that you want, ${node.advice.restart}`,
+        fix: `${saveFirst(fault, facts)}. If the directory has the data that you want, ${node.advice.restart}`,
       };
     }),
     when(membershipFaults, 'foreign', (fault) => {
@@ -57,17 +75,10 @@ export const dataLost = failure('data-lost', {
   summary: "The member's data is gone or was reverted to an earlier state, but the member is still in the member list.",
   explains,
   node: [
-    when(membershipFaults, 'data-gone', async (fault, facts) => {
-      const others = (await voterStates(facts)).filter(({ member }) => member.ID !== fault.own?.member.ID);
-      const otherwise =
-        others.filter(followsLeader).length >= majorityOf(others.length + 1)
-          ? 'replace the member'
-          : `restore that snapshot, because the other members have no quorum without this member: ${etcdctl`help recovery`}`;
-      return {
-        text: `it is running, but ${fault.node.data?.path} has no log any more, so it will have no data at its next start`,
-        fix: `${saveFirst(fault, facts)}; then put the directory back, or ${otherwise}`,
-      };
-    }),
+    when(membershipFaults, 'data-gone', async (fault, facts) => ({
+      text: `it is running, but ${fault.node.data?.path} has no log any more, so it will have no data at its next start`,
+      fix: `${saveFirst(fault, facts)}. Then put the directory back, or ${await withoutDirectoryFix(fault, facts)}`,
+    })),
     when(membershipFaults, 'reverted', (fault) => ({
       text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
       fix: `if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,

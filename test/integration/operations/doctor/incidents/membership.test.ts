@@ -246,11 +246,14 @@ describeIncidents('the data of a member has to be replaced', [
     },
     cure: async (scene, fix) => {
       const host = scene.host(1);
-      expect(fix).toContain('restore that snapshot');
-      await scene.paste(commandIn(fix, 'snapshot save'));
+      const hasSnapshot = fix.includes('snapshot save');
+      expect(hasSnapshot).toBe(scene.release.series === '3.7');
+      await scene.paste(commandIn(fix, hasSnapshot ? 'snapshot save' : 'export'));
       await host.stop();
-      await restoreAs(scene, host, 'running.db');
+      if (hasSnapshot) await restoreAs(scene, host, 'running.db');
       host.start();
+      await host.serves();
+      if (!hasSnapshot) await scene.paste(commandIn(fix, 'import'));
     },
   },
 ]);
