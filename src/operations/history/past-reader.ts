@@ -95,11 +95,19 @@ export class PastReader {
       if (puts.length === count) yield this.#routeOf(puts, puts[0]?.kv.mod_revision ?? start);
       return;
     }
-    const firstWindow = BigInt(FIRST_WINDOW_REVISIONS + count);
-    for (let window = firstWindow; store.revision - window > start; window *= WINDOW_GROWTH) {
-      const recent = { ...question, start: store.revision - window };
-      if (!(await this.isGentleToWatch(recent))) return;
-      yield this.#watch(recent);
+    const newest = (revisions: bigint): Question => ({ ...question, start: store.revision - revisions });
+    let tried = 0n;
+    let window = BigInt(FIRST_WINDOW_REVISIONS + count);
+    for (; newest(window).start > start && (await this.isGentleToWatch(newest(window))); window *= WINDOW_GROWTH) {
+      yield this.#watch(newest(window));
+      tried = window;
+    }
+    if (await this.isGentleToWatch(question)) return;
+    // Before the whole history is read, try about as many revisions as are still gentle.
+    for (window /= 2n; window > tried; window /= 2n) {
+      if (newest(window).start <= start || !(await this.isGentleToWatch(newest(window)))) continue;
+      yield this.#watch(newest(window));
+      return;
     }
   }
 

@@ -93,9 +93,32 @@ describe('the way to the past', () => {
     expect(found.err).toContain('older changes not shown: at least 66 (--limit)');
   });
 
+  it('history --limit watches a few revisions even if each revision may have the largest size', async () => {
+    const found = await store.run('history /app/ --prefix --keys-only --limit 1', large);
+    expect(found).toMatchObject({ out: 'revision 300: PUT /app/0 (version 6)\n', snapshots: 0, watchStarts: [292n] });
+  });
+
   it('the plan for undoing a recent revision reads only the keys of that revision', async () => {
     const found = await store.run(`rollback --undo-rev ${REVISIONS - 1} --dry-run`, large);
     expect(found).toMatchObject({ out: expect.stringContaining('~ /app/49\n'), snapshots: 0, pairs: 2 });
+  });
+
+  it('the plan for undoing an old revision that has replaced one key by another restores the deleted key', async () => {
+    const { client, put, run } = await ownStore();
+    const [created, deleted] = [Buffer.from('/app/new'), Buffer.from('/app/1')];
+    await client.kv.txn({ success: [{ request_put: { key: created } }, { request_delete_range: { key: deleted } }] });
+    for (let count = 0; count < 20; count++) await put('/other');
+    expect((await run('rollback --undo-rev 301 --dry-run', large)).out).toContain('+ /app/1\n- /app/new\n');
+  });
+
+  it('the plan for undoing the deletion of over a thousand keys skips a key that was created and deleted since', async () => {
+    const { client, put, run } = await ownStore();
+    await Promise.all(Array.from({ length: 1100 }, (_, at) => put(`/many/${at}`)));
+    const { header } = await client.kv.deleteRange({ key: Buffer.from('/many/'), range_end: Buffer.from('/many0') });
+    for (let count = 0; count < 20; count++) await put('/many/7');
+    await client.kv.deleteRange({ key: Buffer.from('/many/7') });
+    const { out } = await run(`rollback --undo-rev ${header!.revision} --dry-run`, large);
+    expect(out).toMatch(/^! \/many\/7: skipped[^]*^1099 to create/m);
   });
 
   it('the plan for undoing the compacted revision is refused, also if the watch has no event of the keys', async () => {
