@@ -236,6 +236,26 @@ describeIncidents('the data of a member has to be replaced', [
     },
   },
   {
+    cause: 'a member whose data directory was replaced by a restore while it ran',
+    code: 'foreign-data',
+    build: async (scene) => {
+      const host = await scene.one();
+      await host.go('snapshot', 'save', 'backup.db');
+      await scene.paste('etcdutl snapshot restore backup.db --as=m1 --data-dir=restored');
+      await host.go('put', 'only-in-the-running-member', 'a');
+      renameSync(`${host.dataDir}/member`, `${scene.directory}/moved`);
+      renameSync(`${scene.directory}/restored/member`, `${host.dataDir}/member`);
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      await scene.paste(printedCommands(fix)[0] ?? 'false');
+      const read = fix.includes('running.db') ? 'etcdutl snapshot get running.db only --prefix' : 'cat running.jsonl';
+      expect(await scene.paste(read)).toContain('only-in-the-running-member');
+      await scene.host(1).stop();
+      scene.host(1).start();
+    },
+  },
+  {
     cause: 'the only member, whose data directory was moved away while it ran',
     code: 'data-lost',
     build: async (scene) => {
