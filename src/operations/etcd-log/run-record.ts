@@ -30,6 +30,7 @@ const MAX_UNKNOWN_LINES = 5;
 const MAX_LAST_LINES = 3;
 const MAX_ENDING_LINES = 3;
 const EPISODE_PAUSE_MS = 10 * 60_000;
+const START_MS = 30_000;
 
 export const lineOf = (text: string, position: Position): LogLine => ({ ...position, text: quoteLine(text) });
 
@@ -192,7 +193,9 @@ export class RunRecord {
 
   #addPeer(entry: Entry, position: Position): void {
     const peer = peerOf(entry);
-    if (peer === undefined || this.#isStarting || entry.fields['added-peer-is-learner'] === true) return;
+    // An excerpt may begin in the middle of a start, which lists all members in the same words.
+    const isPastStart = this.wasReady || (!this.#isStarting && msBetween(this.#first, position) > START_MS);
+    if (peer === undefined || !isPastStart || entry.fields['added-peer-is-learner'] === true) return;
     this.#peers.noteAddition(peer, lineOf(entry.text, position));
   }
 

@@ -56,6 +56,7 @@ describe('a member that was added', () => {
 
   it.each([
     ['has connected once', goodStart() + added(10) + zap(11, 'info', 'peer became active', { 'peer-id': PEER })],
+    ['is listed at the beginning of an excerpt, as during a start', added(0)],
     ['is a learner', goodStart() + added(10, true)],
     ['is only listed during a start', starting(0) + added(0) + zap(1, 'info', 'ready to serve client requests')],
   ])('is not named if it %s', async (_, before) => {
