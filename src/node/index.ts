@@ -5,9 +5,12 @@
 export { type MemberDefinition, type MemberSetting, settingOf, valueOf } from './definition/definition.ts';
 export { distributionByPaths, distributionOfFile } from './definition/distributions.ts';
 export { definitionOfCommandLine, readDefinition } from './definition/read-definition.ts';
+export { differenceText } from './facts/index.ts';
 export { isSameFile, resolveLinks, statOf } from './files/node-root.ts';
 export { candidatesOf, choose, type Search } from './find/choose.ts';
 export { adviceFor, settingKindOf } from './member/advice.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
 export { supervisionOf } from './member/restore-commands.ts';
+export { controlOf } from './supervisors/index.ts';
+export type { Command } from './supervisors/supervisor.ts';

@@ -19,7 +19,6 @@ import { findApiServer } from './api-server.ts';
 import { replacedProgram, unmountedData } from './container.ts';
 import { dataDirectoryOf } from './data-directory.ts';
 import { nodeNetwork } from './network.ts';
-import { nodeAdvice } from './node-advice.ts';
 import { proxyVariable } from './proxy-variable.ts';
 import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
 import { throttlingOf } from './throttling.ts';
@@ -33,7 +32,11 @@ const PROBE_TIMEOUT_MS = 1500;
  * Returns undefined if the member's settings are unknown, because neither a process nor a manifest, unit or
  * configuration file was found.
  */
-export function localNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
+export function localNode(
+  local: LocalMember,
+  config: ClientConfig,
+  requestTimeoutMs: number,
+): Omit<LocalNode, 'advice'> | undefined {
   const { running, definition, advice, root, distribution } = local;
   if (definition === undefined || advice === undefined) return undefined;
   const next = local.nextStart ?? definition;
@@ -61,7 +64,7 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
       ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
     isGenerated: recordOf(distribution).settings?.regenerated === 'at-each-start',
     clientUrl: local.clientUrl,
-    differences: local.differences.map(({ text }) => text),
+    differences: local.differences,
     definitionError: local.nextStartError,
     refusedSettings: refusedSettings(next, advice),
     mistakes: () => ifReadable(() => settingMistakes(next)) ?? [],
@@ -72,7 +75,6 @@ export function localNode(local: LocalMember, config: ClientConfig, requestTimeo
     network: sharesNetwork(local) ? nodeNetwork(timeoutMs) : undefined,
     apiServer,
     toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
-    advice: nodeAdvice(local, next, advice),
     openFiles: () => running && attempt(() => openFilesOf(running.source)),
     throttling: () => (running && attempt(() => throttlingOf(running.source, root))) ?? [],
     proxyVariable: (url) => running && proxyVariable(running.env, url),

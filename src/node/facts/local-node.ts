@@ -6,6 +6,7 @@ import type { RenewalRequest } from '../../distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../client/inspect/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { RefusedSetting, Setting } from '../../upgrade/index.ts';
+import type { Difference } from './differences.ts';
 
 /**
  * The settings of an etcd process, or the settings in its manifest, unit or configuration file. Paths are translated so
@@ -202,8 +203,7 @@ export interface LocalNode {
   readonly isGenerated: boolean;
   /** The URL at which the member listens for clients, if this process can reach it. */
   readonly clientUrl: string | undefined;
-  /** A sentence for each setting that will change at the next start. The sentences contain no secrets. */
-  readonly differences: readonly string[];
+  readonly differences: readonly Difference[];
   /** The reason why the manifest, unit or configuration file of a running member cannot be read. */
   readonly definitionError: string | undefined;
   readonly refusedSettings: readonly RefusedSetting[];

@@ -1,16 +1,8 @@
-import { printable } from '../../base/index.ts';
 import { type MemberDefinition, type MemberSetting, settingOf } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
+import type { Difference, Spelling } from '../facts/differences.ts';
 import { startTimeMs } from '../files/proc.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
-
-/** A setting that will change when the member starts again. */
-export interface Difference {
-  /** The flag's name without the leading dashes. */
-  readonly flag: string;
-  /** A sentence that describes the difference. It contains no secrets, so it is safe to print. */
-  readonly text: string;
-}
 
 /**
  * Changes to these flags are not reported. etcd reads them only when it starts without data, and deployment tools often
@@ -27,16 +19,16 @@ export function differencesOf(running: MemberDefinition, nextStart: MemberDefini
     if (bootstrapFlags.test(flag) || !isComparable(now, next, nextStart)) return [];
     if ((now?.value ?? '') === (next?.value ?? '') || folderOf(flag, running, nextStart) !== undefined) return [];
     const file = next?.file ?? nextStart.configFile ?? nextStart.source;
-    return [{ flag, text: `etcd runs ${stateOf(now, next)}, but will next start ${stateOf(next, now)} (${file})` }];
+    return [{ flag, file, kind: 'setting', now: spellingOf(now, next), next: spellingOf(next, now) }];
   });
   const moved = ['data-dir', 'wal-dir'].flatMap((flag): Difference[] => {
     const [now, next] = folderOf(flag, running, nextStart) ?? [];
     if (now === undefined || next === undefined || isSameFile(now, next)) return [];
     if (!isComparable(settingOf(running, flag), settingOf(nextStart, flag), nextStart)) return [];
     const file = settingOf(nextStart, flag)?.file ?? nextStart.source;
-    return [{ flag, text: `etcd runs with the ${flag} ${now}, but will next start with ${next} (${file})` }];
+    return [{ flag, file, kind: 'folder', now, next }];
   });
-  return [...moved, ...changed].map(({ flag, text }) => ({ flag, text: printable(text) }));
+  return [...moved, ...changed];
 }
 
 /** The tolerance for a process's start time, because Linux reports the boot time only in whole seconds. */
@@ -56,8 +48,7 @@ export function startBeforeChange(folder: string, path: string): Date | undefine
 export function editedConfig({ configFile, source }: MemberDefinition, distribution: Distribution): Difference[] {
   if (configFile === undefined || recordOf(distribution).settings?.rewritesWhileRunning) return [];
   if (startBeforeChange(source, configFile) === undefined) return [];
-  const text = `${configFile} was changed after etcd started, so etcd may use different settings after its next start`;
-  return [{ flag: 'config-file', text: printable(text) }];
+  return [{ flag: 'config-file', file: configFile, kind: 'edited-file' }];
 }
 
 /**
@@ -87,8 +78,8 @@ function isComparable(
   return now?.kind !== 'flag' || kind === 'unit' || kind === 'pod';
 }
 
-function stateOf(setting: MemberSetting | undefined, other: MemberSetting | undefined): string {
-  if (!setting?.value) return `without ${(setting ?? other)?.name}`;
+function spellingOf(setting: MemberSetting | undefined, other: MemberSetting | undefined): Spelling {
+  if (!setting?.value) return { missing: (setting ?? other)?.name ?? '' };
   const value = secretFlags.test(setting.flag) ? '(hidden)' : setting.value.replaceAll(/\/\/[^/,]*@/g, '//(hidden)@');
-  return `with ${setting.name}${setting.kind === 'key' ? ': ' : '='}${value}`;
+  return { written: `${setting.name}${setting.kind === 'key' ? ': ' : '='}${value}` };
 }

@@ -7,6 +7,7 @@ import { type Candidate, hasData, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { withProcesses } from '../find/pairing.ts';
 import { processes } from '../find/processes.ts';
+import type { Difference } from '../facts/index.ts';
 import { differencesOf } from './differences.ts';
 import { stoppedPods } from '../supervisors/kubelet/find.ts';
 import { isDenied } from '../files/node-root.ts';
@@ -21,8 +22,8 @@ export interface InstalledMember extends Pick<Candidate, 'containerId' | 'contai
   readonly name: string | undefined;
   /** The data directory, as this process sees it. */
   readonly dataDir: string;
-  /** A sentence, if etcd runs with another data or log directory than `definition` gives. */
-  readonly runsElsewhere: string | undefined;
+  /** Set if etcd runs with another data or log directory than `definition` gives. */
+  readonly runsElsewhere: Difference | undefined;
   readonly unit: string | undefined;
   /** Whether the package may be installed only for its tools. A member that has lost its data looks the same. */
   readonly mayBeUnused: boolean;
@@ -120,7 +121,7 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
     runsElsewhere:
       running &&
       candidate.nextStart &&
-      differencesOf(running, candidate.nextStart).find(({ flag }) => /^(data|wal)-dir$/.test(flag))?.text,
+      differencesOf(running, candidate.nextStart).find(({ flag }) => /^(data|wal)-dir$/.test(flag)),
     unit,
     containerId,
     container,

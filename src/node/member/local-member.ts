@@ -5,7 +5,8 @@ import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import { adviceFor } from './advice.ts';
 import { authorityFile, clientPair, fileOf, serverCertificate } from './certificates.ts';
 import { type MemberDefinition, valueOf } from '../definition/definition.ts';
-import { type Difference, differencesOf, editedConfig } from './differences.ts';
+import { type Difference, differenceText } from '../facts/index.ts';
+import { differencesOf, editedConfig } from './differences.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import { type Candidate, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
@@ -155,7 +156,7 @@ function warningsOf(candidate: Candidate, differences: readonly Difference[]): s
     ...(nextStartError === undefined
       ? []
       : [`etcd runs, but its definition cannot be read: ${messageOf(nextStartError)}`]),
-    ...differences.map(({ text }) => text),
+    ...differences.map(differenceText),
     ...manifestCopies.map(
       (file) => `the kubelet also reads ${file}, and may start etcd from that copy: move it out of the folder`,
     ),

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../src/base/index.ts';
 import { ownRestoreSteps } from '../../../src/distributions/index.ts';
-import { nodeAdvice } from '../../../src/node/examine/node-advice.ts';
+import { nodeAdvice } from '../../../src/cli/commands/doctor/node-advice.ts';
 import { findLocalMember } from '../../../src/node/member/local-member.ts';
 import { runOffline } from '../../support/cli.ts';
 import { NodeRoot } from '../../support/node-root.ts';

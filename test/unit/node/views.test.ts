@@ -1,5 +1,6 @@
 import { readFileSync, rmSync, utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { differenceText } from '../../../src/node/index.ts';
 import { adviceFor } from '../../../src/node/member/advice.ts';
 import { upgradeRequest } from '../../../src/cli/command-parts/upgrade/facts.ts';
 import { findLocalMember } from '../../../src/node/member/local-member.ts';
@@ -49,7 +50,7 @@ describe('a member that runs', () => {
       ),
     });
     root.process(5, ['etcd', '--data-dir=/d/', '--auth-token=old-secret'], { ETCD_NAME: 'a', ETCD_DEBUG: 'true' });
-    expect(find(root).differences.map(({ text }) => relative(root, text))).toEqual([
+    expect(find(root).differences.map((each) => relative(root, differenceText(each)))).toEqual([
       `etcd runs with --auth-token=(hidden), but will next start with --auth-token=(hidden) (${UNIT})`,
       `etcd runs with ETCD_DEBUG=true, but will next start without ETCD_DEBUG (${UNIT})`,
       `etcd runs without --force-new-cluster, but will next start with --force-new-cluster=true (${UNIT})`,

@@ -14,6 +14,7 @@ import {
 import {
   adviceFor,
   definitionOfCommandLine,
+  differenceText,
   distributionByPaths,
   distributionOfFile,
   type LocalMember,
@@ -80,12 +81,12 @@ function nodeObstacles({ differences, manifestCopies, nextStartError }: LocalMem
           },
         ];
   const changed = differences.map(
-    ({ flag, text }): Obstacle => ({
+    (difference): Obstacle => ({
       // A changed data or WAL directory fails the check, because the new release would start on data that was not
       // examined.
-      level: flag === 'data-dir' || flag === 'wal-dir' ? 'fail' : 'warn',
+      level: difference.flag === 'data-dir' || difference.flag === 'wal-dir' ? 'fail' : 'warn',
       code: 'definition-differs',
-      text,
+      text: differenceText(difference),
       fix: 'if the change is unintended, undo it; otherwise restart etcd on its current release before upgrading',
     }),
   );

@@ -121,7 +121,7 @@ async function run(context: Context, options: Options): Promise<number> {
   const deps = {
     access,
     inspector: createInspector(client),
-    node: local && (await import('../../../node/examine/index.ts')).localNode(local, client, access.requestTimeoutMs),
+    node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
     records: await withGivenLog(context, options),
     encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
   };

@@ -1,6 +1,6 @@
 import { etcdctlAt, etcdutl, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
 import { ownRestoreHelp } from '../../../distributions/index.ts';
-import { findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
+import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
 
@@ -75,7 +75,7 @@ warned about keys of the v2 API. No snapshot has these keys, so the old data is 
 /** Says whose name and directories the commands have. */
 function origin(tool: string, installation: Installation | undefined): string {
   if (installation?.main?.runsElsewhere !== undefined)
-    return `Warning: ${installation.main.runsElsewhere}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
+    return `Warning: ${differenceText(installation.main.runsElsewhere)}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
   const [unmounted] = installation?.main?.definition.containerOnlyDirectories ?? [];
   if (unmounted !== undefined)
     return `Warning: no volume covers etcd's directory ${unmounted}, so a restore on this host cannot reach it.\nAfter step 1, give etcd a volume there, and run this help again.`;

@@ -4,6 +4,7 @@ import { etcdutl, printable } from '../../../base/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
 import {
   adviceFor,
+  differenceText,
   type Installation,
   type InstalledMember,
   isSameFile,
@@ -108,7 +109,7 @@ function volumeMismatch({ definition }: InstalledMember): Mismatch | undefined {
 function processMismatch({ runsElsewhere }: InstalledMember): Mismatch | undefined {
   if (runsElsewhere === undefined) return undefined;
   const change = "correct that file, so that it names the directory that etcd's process uses";
-  const message = `cannot tell which directory this node's etcd will read: ${runsElsewhere}`;
+  const message = `cannot tell which directory this node's etcd will read: ${differenceText(runsElsewhere)}`;
   return { message, hint: change, change };
 }
 

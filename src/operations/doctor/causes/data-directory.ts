@@ -25,7 +25,10 @@ export const dataNotWritable = failure('data-not-writable', {
           ]
         : [problem.message, problem.command];
     if (isRunning) return { text: `${text}, so its next start fails`, fix: command };
-    return { text: `${text}, so etcd does not start`, fix: `run \`${command}\`; then ${node.advice.start}` };
+    return {
+      text: `${text}, so etcd fails to start with "permission denied"`,
+      fix: `run \`${command}\`; then ${node.advice.start}`,
+    };
   }),
 });
 

@@ -1,5 +1,6 @@
 /** Settings that keep the node's member from starting, or that make its next start differ from its last start. */
 import { systemCommand } from '../../../base/index.ts';
+import { differenceText, isOn, type SettingMistake } from '../../../node/facts/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { andStart, inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, renameFix } from '../advice/settings.ts';
@@ -7,7 +8,6 @@ import { advisory, type Detections, failure, forEach, listed, warning } from '..
 import type { Facts } from '../evidence/facts.ts';
 import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
-import { isOn, type SettingMistake } from '../../../node/facts/index.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
@@ -112,7 +112,7 @@ export const definitionDiffers = warning('definition-differs', {
         fix: 'correct that file before the next start',
       };
     const fix = `if the definition is right, ${advice.restart}; otherwise change the definition back`;
-    return differences.map((text) => ({ text, fix }));
+    return differences.map((each) => ({ text: differenceText(each), fix }));
   }),
 });
 

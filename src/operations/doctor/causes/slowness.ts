@@ -99,6 +99,7 @@ export const cpuStarved = warning('cpu-starved', {
     'slow-network',
     'read-failed',
     'member-not-serving',
+    'member-unreachable',
   ],
   node: when(throttlings, 'cpu', ({ cgroup, limit, percent }) => ({
     text: `is short of CPU: its cgroup ${printable(cgroup)} may use ${Number(limit.toFixed(2))} CPUs, and has used that up in ${percent}% of the periods in which it ran`,

@@ -27,7 +27,7 @@ describeCause('data-not-writable', {
     'a member that cannot create its data directory': [
       stoppedNode({ writeProblem: () => ({ user: 'etcd', missingDir: '/srv/etcd data' }) }),
       {
-        text: 'user etcd cannot create /srv/etcd data, so etcd does not start',
+        text: 'user etcd cannot create /srv/etcd data, so etcd fails to start with "permission denied"',
         fix: expect.stringMatching(/install -d .*-o etcd '\/srv\/etcd data'`; then start/),
       },
     ],

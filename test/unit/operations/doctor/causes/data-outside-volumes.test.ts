@@ -33,7 +33,10 @@ describeCause('data-outside-volumes', {
 
 it("the fix that saves the container's data comes first, and no fix applies the definition by a restart", async () => {
   const settings = settingsOf({ 'listen-peer-urls': 'https://10.0.0.9:2380' });
-  const { findings } = await examine(onNode({ ...inLayer, settings, differences: ['data-dir'] }), ['node']);
+  const { findings } = await examine(
+    onNode({ ...inLayer, settings, differences: [{ kind: 'edited-file', flag: 'config-file', file: 'etcd.yaml' }] }),
+    ['node'],
+  );
   expect(findings.map(({ code }) => code)).toEqual(['data-outside-volumes', 'address-not-on-node']);
 });
 

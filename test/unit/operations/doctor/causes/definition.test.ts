@@ -19,7 +19,10 @@ describeCause('force-new-cluster', {
 
 describeCause('definition-differs', {
   reports: {
-    'a setting that changes at the next start': [servingNode({ differences: ['--name changes'] }), warns('m1')],
+    'a setting that changes at the next start': [
+      servingNode({ differences: [{ kind: 'edited-file', flag: 'config-file', file: 'etcd.yaml' }] }),
+      warns('m1'),
+    ],
     'a definition that cannot be read': [servingNode({ definitionError: 'invalid YAML' }), warns('m1')],
   },
   ignores: { 'a process that has the settings of its definition': servingNode({ process: settingsOf() }) },
@@ -29,7 +32,11 @@ describeCause('duplicate-manifest', {
   reports: {
     'a copy of the manifest': [servingNode({ duplicates: ['etcd.yaml.bak'] }), warns('m1', { path: 'etcd.yaml.bak' })],
   },
-  ignores: { 'a single manifest that was edited': servingNode({ differences: ['--name changes'] }) },
+  ignores: {
+    'a single manifest that was edited': servingNode({
+      differences: [{ kind: 'edited-file', flag: 'config-file', file: 'etcd.yaml' }],
+    }),
+  },
 });
 
 const configured = (version: string, configFile: string | undefined, flags: Flags = {}) =>

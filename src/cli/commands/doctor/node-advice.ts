@@ -1,15 +1,26 @@
 /** Builds the advice on how to reconfigure, stop and start this node's member. */
 import { basename } from 'node:path';
-import { systemCommand } from '../../base/index.ts';
-import { recordOf } from '../../distributions/index.ts';
-import type { NodeAdvice } from '../facts/index.ts';
-import type { DefinitionAdvice } from '../../upgrade/index.ts';
-import { settingKindOf } from '../member/advice.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
-import type { LocalMember } from '../member/local-member.ts';
-import { supervisorOf } from '../supervisors/index.ts';
-import type { Command } from '../supervisors/supervisor.ts';
-import { controlOfUnit } from '../supervisors/systemd/index.ts';
+import { systemCommand } from '../../../base/index.ts';
+import { recordOf } from '../../../distributions/index.ts';
+import type { ClientConfig } from '../../../client/index.ts';
+import { localNode } from '../../../node/examine/index.ts';
+import type { LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
+import type { DefinitionAdvice } from '../../../upgrade/index.ts';
+import {
+  type Command,
+  controlOf,
+  type LocalMember,
+  type MemberDefinition,
+  settingKindOf,
+  valueOf,
+} from '../../../node/index.ts';
+
+/** Reads the node for `doctor`, and adds the advice. Undefined if the member's settings are unknown. */
+export function advisedNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
+  const node = localNode(local, config, requestTimeoutMs);
+  const definition = local.nextStart ?? local.definition;
+  return node && definition && local.advice && { ...node, advice: nodeAdvice(local, definition, local.advice) };
+}
 
 export function nodeAdvice(local: LocalMember, definition: MemberDefinition, advice: DefinitionAdvice): NodeAdvice {
   const { title, managesMembers, settings } = recordOf(local.distribution);
@@ -40,7 +51,7 @@ const quoted = (command: Command): string => `\`${systemCommand(...command)}\``;
 
 function controls(local: LocalMember, definition: MemberDefinition) {
   const { service } = recordOf(local.distribution);
-  const control = service === undefined ? supervisorOf(local).control(local) : controlOfUnit(service.unit);
+  const control = controlOf(local);
   if (control === undefined) return { stop: 'stop etcd', start: 'start etcd', restart: 'restart etcd' };
   if (control.kind === 'manifest') {
     const { file } = control;
