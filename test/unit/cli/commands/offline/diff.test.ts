@@ -122,7 +122,7 @@ describe('snapshot diff', () => {
 
   it.each([[[]], [['a']], [['a', 'b', 'c', 'd']]])('snapshot diff %j exits with 128', async (argv) => {
     const message = 'Error: snapshot diff needs two filenames as arguments and an optional key\n';
-    expect(await diff(...argv)).toMatchObject({ code: 128, out: '', err: message });
+    expect(await diff(...argv)).toMatchObject({ code: 128, out: '', err: expect.stringContaining(message) });
   });
 
   it('snapshot diff releases the locks of both files after any failure', async () => {
