@@ -189,9 +189,12 @@ const fullDatabase: Hazard = {
     for (let at = 0; at < 12; at++) await kit.put(`${prefix}${at}`, LARGE_VALUE);
     // Leaves room for only a part of the keys. A defragmentation makes the reported size include all writes.
     return async () => {
-      await kit.raw.maintenance.defragment();
-      const room = QUOTA_BYTES - Number((await kit.raw.maintenance.status()).dbSize);
-      for (let left = room; left > 900_000; left -= LARGE_VALUE.length) await kit.put('filler', LARGE_VALUE);
+      for (;;) {
+        await kit.raw.maintenance.defragment();
+        const room = QUOTA_BYTES - Number((await kit.raw.maintenance.status()).dbSize);
+        if (room <= 900_000) return;
+        for (let left = room; left > 900_000; left -= 2 * LARGE_VALUE.length) await kit.put('filler', LARGE_VALUE);
+      }
     };
   },
   isHarmed: isBack,
