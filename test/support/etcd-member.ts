@@ -9,7 +9,11 @@ export interface MemberSpec {
   readonly name: string;
   /** Working directory, which holds the log, the data and the peer socket. */
   readonly directory: string;
+  /** By default, a folder in `directory`. */
+  readonly dataDir?: string;
   readonly flags: readonly string[];
+  /** A command that executes etcd in its own place, such as nsenter. */
+  readonly launcher?: readonly string[];
 }
 
 const STOP_TIMEOUT_MS = 10_000;
@@ -37,7 +41,7 @@ export class EtcdMember {
   }
 
   get dataDirectory(): string {
-    return join(this.#spec.directory, `${this.name}.data`);
+    return this.#spec.dataDir ?? join(this.#spec.directory, `${this.name}.data`);
   }
 
   get pid(): number | undefined {
@@ -50,14 +54,14 @@ export class EtcdMember {
 
   /** Starts the process. After a stop or kill, it restarts with the same data. */
   start(): void {
-    const { binary, directory, flags, name } = this.#spec;
+    const { binary, directory, flags, name, launcher = [] } = this.#spec;
     const log = openSync(this.logPath, 'a', 0o600);
     const argv = ['--name', name, '--data-dir', this.dataDirectory, ...flags];
     // 3.3 lacks --log-level, and ignores the variable.
     const level = flags.some((flag) => flag.startsWith('--log-level')) ? {} : { ETCD_LOG_LEVEL: 'warn' };
     // setpriv makes the kernel kill the member when the test process dies by a
     // signal that it cannot handle.
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', binary, ...argv], {
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...launcher, binary, ...argv], {
       cwd: directory,
       env: { ...level, PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch === 'arm64' ? 'arm64' : '' },
       stdio: ['ignore', log, log],

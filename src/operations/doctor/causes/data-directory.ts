@@ -1,5 +1,5 @@
 /** The node's data directory, and the file system that it is on. */
-import { etcdutl, formatSize, printable, systemCommand } from '../../../base/index.ts';
+import { etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { andStart, inTurn } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
@@ -79,13 +79,20 @@ export const dataLocked = failure('data-locked', {
 
 export const dataInMemory = warning('data-in-memory', {
   summary: 'The database or the write-ahead log is on a tmpfs or ramfs, and is lost when the node restarts.',
-  node: forEach(volumes, ({ node: { advice }, stored, volume: { path, isInMemory } }) => {
-    if (!isInMemory || stored?.kind !== 'member') return false;
+  node: forEach(volumes, ({ node: { advice, data }, stored, own, now, volume: { path, isInMemory } }) => {
+    if (!isInMemory || data === undefined || stored?.kind !== 'member') return false;
+    // A file system that belongs to a unit or a container is erased when etcd stops.
+    const save = own && `save the data to a disk with \`${etcdctl`snapshot save in-memory-${timeInName(now)}.db`}\``;
+    // Only the data directory and --wal-dir can be changed, so a folder inside the data directory cannot move alone.
+    const folder = path === data.walDir ? path : data.path;
+    // mkdir refuses a folder that exists, in which the copy could mix with other data.
+    const copy = `${systemCommand('mkdir', 'NEW-FOLDER')} && ${systemCommand('cp', '-a', `${folder}/.`, 'NEW-FOLDER')}`;
     return {
       text: `${path} is on a file system in memory, so the member loses its data when the node restarts`,
       fix: inTurn(
+        save,
         advice.stop,
-        `copy ${path} to a disk with \`cp -a\`, and change etcd's definition to use the copy`,
+        `copy its files to a disk with \`${copy}\`, and change etcd's definition to use NEW-FOLDER in place of ${folder}`,
         advice.start,
       ),
       values: { path },

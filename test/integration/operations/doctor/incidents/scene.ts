@@ -1,4 +1,5 @@
 /** Provides hosts with real etcd on which a test builds an incident, and runs `doctor` as an operator would. */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdRelease } from '../../../../support/binaries.ts';
 import { EtcdMember } from '../../../../support/etcd-member.ts';
 import { runPrinted } from '../../../../support/printed-commands.ts';
-import { run, type RunOptions } from '../../../../support/run.ts';
+import { run, type RunOptions, shellQuote } from '../../../../support/run.ts';
 import { finalScreen } from '../../../../support/screen.ts';
 import { subject } from '../../../../support/subject.ts';
 import { until } from '../../../../support/until.ts';
@@ -60,6 +61,7 @@ export async function eventually<Value>(attempt: () => Value | Promise<Value>): 
 export class Host {
   readonly name: string;
   address: string;
+  dataDir: string;
   /** The flags of the last start, apart from the flags that are derived from the address. */
   flags: Flags = {};
   readonly #scene: Scene;
@@ -69,6 +71,7 @@ export class Host {
     this.#scene = scene;
     this.name = name;
     this.address = address;
+    this.dataDir = join(scene.directory, `${name}.data`);
   }
 
   get clientUrl(): string {
@@ -81,10 +84,6 @@ export class Host {
 
   get metricsUrl(): string {
     return `http://${this.address}:9381`;
-  }
-
-  get dataDir(): string {
-    return join(this.#scene.directory, `${this.name}.data`);
   }
 
   /** The process of the last start. */
@@ -110,8 +109,9 @@ export class Host {
   /** Starts etcd with the flags of its last start and these changes. Does not wait for it. */
   start(changes: Flags = {}): void {
     this.flags = { ...this.flags, ...changes };
-    const { release, directory } = this.#scene;
-    this.#member = new EtcdMember({ binary: release.etcd, name: this.name, directory, flags: this.args });
+    const { release, directory, launcher } = this.#scene;
+    const { name, dataDir, args } = this;
+    this.#member = new EtcdMember({ binary: release.etcd, name, directory, dataDir, flags: args, launcher });
     this.#member.start();
   }
 
@@ -182,6 +182,8 @@ export class Scene {
   onClusterStarted?: (first: Host) => Promise<void>;
   readonly #network = `127.${NETWORK_BLOCK}.${(lastNetwork += 1) % 256}`;
   readonly #hosts = new Map<number, Host>();
+  /** The process that keeps the scene's mount namespace, until its stdin is closed. */
+  #mountHolder: ChildProcess | undefined;
 
   constructor(release: EtcdRelease) {
     this.release = release;
@@ -200,6 +202,30 @@ export class Scene {
     const host = this.#hosts.get(number) ?? new Host(this, `m${number}`, this.address(number));
     this.#hosts.set(number, host);
     return host;
+  }
+
+  /** The command that runs a program in the scene's mount namespace. It is empty unless the scene has one. */
+  get launcher(): string[] {
+    const pid = this.#mountHolder?.pid;
+    return pid === undefined
+      ? []
+      : ['nsenter', `--target=${pid}`, '--user', '--preserve-credentials', '--mount', '--wd'];
+  }
+
+  /** Mounts the scene's only tmpfs. etcd, `doctor` and `shell` see it from now on, but the test's own process does not. */
+  async mountTmpfs(path: string, megabytes: number): Promise<void> {
+    const script = `mkdir -p "$0" && mount -t tmpfs -o mode=700,size=${megabytes}m none "$0" && echo && exec cat`;
+    const holder = spawn('unshare', ['-rm', 'sh', '-c', script, path], { cwd: this.directory });
+    this.#mountHolder = holder;
+    await new Promise((resolve, reject) => {
+      holder.stdout.once('data', resolve);
+      holder.once('error', reject).once('exit', () => reject(new Error(`cannot mount a tmpfs at ${path}`)));
+    });
+  }
+
+  /** Runs a command of the system in the scene's mount namespace. @throws Error if it fails */
+  shell(command: string): Promise<string> {
+    return this.paste([...this.launcher, 'sh', '-c', command].map(shellQuote).join(' '));
   }
 
   /** Starts a cluster of one member, and waits until it serves. */
@@ -251,7 +277,7 @@ export class Scene {
       ? []
       : [...this.clientFlags, ...(urls.length > 0 ? [`--metrics-urls=${urls.join(',')}`] : [])];
     return {
-      argv: [subject('etcdctl'), 'doctor', '--command-timeout=2s', ...connection, ...args],
+      argv: ['env', ...this.launcher, subject('etcdctl'), 'doctor', '--command-timeout=2s', ...connection, ...args],
       cwd: this.directory,
       env: { PATH: process.env['PATH'], HOME: this.directory },
       timeoutMs: WAIT_MS,
@@ -276,6 +302,7 @@ export class Scene {
 
   async end(): Promise<void> {
     await Promise.all([...this.#hosts.values()].map((host) => host.stop()));
+    this.#mountHolder?.stdin?.end();
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
