@@ -4,7 +4,7 @@ import { formatId } from '../../../base/member-ids.ts';
 import type { ClusterList } from '../../../node/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName } from '../../cluster/index.ts';
-import { awaitQuorum, rejoinHere, rejoinThere, replaceStep, stepsBeforeAdding } from '../advice/rejoin.ts';
+import { awaitQuorum, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, type Detections, failure, when } from '../cause.ts';
@@ -116,6 +116,19 @@ function inOtherCluster(found: MemberCondition & { readonly kind: 'in-other-clus
   };
 }
 
+/** The etcd that answers may be this member with other data, or a member that another cluster needs. */
+function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
+  const { subject, endpoint, error } = found;
+  const check =
+    'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL';
+  return {
+    text: `does not answer at ${endpoint}: ${error.summary()}`,
+    fix: found.hasQuorum
+      ? `${check}. If this member's data is lost, ${rejoinThere(facts, facts.members, subject, found)}`
+      : check,
+  };
+}
+
 const addThere = (other: OtherCluster, url: string): string =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
@@ -157,10 +170,7 @@ export const wrongCluster = failure('wrong-cluster', {
   explains: ['no-leader', 'endpoint-not-a-member', 'even-voters'],
   members: [
     when(voterConditions, 'in-other-cluster', inOtherCluster),
-    when(voterConditions, 'other-cluster-answers', ({ subject, endpoint, error, ...access }) => ({
-      text: `does not answer at ${endpoint}: ${error.summary()}`,
-      fix: `check its data directory and --advertise-client-urls, and that no member was left out of a restore${access.hasQuorum ? `; if its data is lost, ${replaceStep(subject, access.endpoints)}` : ''}`,
-    })),
+    when(voterConditions, 'other-cluster-answers', otherClusterAnswers),
     when(silentConditions, 'ids-differ', withoutClients),
   ],
   learners: when(learnerConditions, 'in-other-cluster', inOtherCluster),
