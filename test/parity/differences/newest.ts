@@ -88,11 +88,11 @@ export const besideNewest: readonly DeliberateDifference[] = [
     row: 'help and completion',
     reason: 'commands and flags that Go lacks have to be found',
     cases: [
-      /^etcdctl (get|put|del|watch|make-mirror|member update|endpoint health) --help$/,
+      /^etcdctl (get|put|del|watch|lock|make-mirror|member update|endpoint health) --help$/,
       /^etcdctl (help get|options|options -w xml|member|__complete get k --)$/,
     ],
     aspects: ['stdout'],
     peers: ['3.7'],
-    ours: { stdout: /--(context|must-exist|decode|dry-run|once|exit-codes|encryption-config)|replace|member update/ },
+    ours: { stdout: /--(context|must-exist|decode|dry-run|once|exit-codes|encryption-config|no-wait)|replace|member update/ },
   },
 ];
