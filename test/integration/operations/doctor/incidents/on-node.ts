@@ -74,8 +74,9 @@ export async function follow(scene: Scene, host: Host, fix: string): Promise<str
   // Retry, because etcd refuses to add a member for some seconds after its peer connections have changed.
   for (const command of commands) if (command !== replace) await eventually(() => scene.paste(command));
   const replaced = replace === undefined ? undefined : scene.paste(replace);
-  replaced?.catch(() => undefined); // awaited below
-  if (replaced) await eventually(async () => expect(await scene.host(1).go('member', 'list')).toContain('unstarted'));
+  const isAdded = async () => expect(await scene.host(1).go('member', 'list')).toContain('unstarted');
+  // If the command fails first, its error says why no member was added.
+  if (replaced) await Promise.race([eventually(isAdded), replaced]);
   host.start(editsIn(fix));
   await replaced;
   await host.serves();
