@@ -142,7 +142,9 @@ export function startJoining({ node }: Situation, { members }: OtherCluster, ent
 function setDataAside({ node, stored, now }: Situation): string | undefined {
   if (node.data === undefined || stored?.kind === 'empty') return undefined;
   const { path, walDir } = node.data;
-  const moves = [join(path, 'member'), ...(walDir === undefined ? [] : [walDir])].map((from) =>
+  const member = join(path, 'member');
+  const isLogApart = walDir !== undefined && !walDir.startsWith(`${member}/`);
+  const moves = [member, ...(isLogApart ? [walDir] : [])].map((from) =>
     systemCommand('mv', from, `${from}.old-${timeInName(now)}`),
   );
   return inTurn(node.advice.stop, `set its data aside with \`${moves.join(' && ')}\``);

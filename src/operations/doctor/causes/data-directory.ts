@@ -79,20 +79,26 @@ export const dataLocked = failure('data-locked', {
 
 export const dataInMemory = warning('data-in-memory', {
   summary: 'The database or the write-ahead log is on a tmpfs or ramfs, and is lost when the node restarts.',
-  node: forEach(volumes, ({ node: { advice, data }, stored, own, now, volume: { path, isInMemory } }) => {
+  node: forEach(volumes, ({ node: { advice, data }, stored, own, now, volume: { path, isInMemory, walBytes } }) => {
     if (!isInMemory || data === undefined || stored?.kind !== 'member') return false;
     // A file system that belongs to a unit or a container is erased when etcd stops.
     const save = own && `save the data to a disk with \`${etcdctl`snapshot save in-memory-${timeInName(now)}.db`}\``;
     // Only the data directory and --wal-dir can be changed, so a folder inside the data directory cannot move alone.
     const folder = path === data.walDir ? path : data.path;
+    const moves = [{ from: folder, to: 'NEW-FOLDER' }];
+    if (walBytes > 0 && data.walDir !== undefined && !`${data.walDir}/`.startsWith(`${folder}/`))
+      moves.push({ from: data.walDir, to: 'NEW-WAL-FOLDER' });
     // mkdir refuses a folder that exists, in which the copy could mix with other data.
-    const copy = `${systemCommand('mkdir', 'NEW-FOLDER')} && ${systemCommand('cp', '-a', `${folder}/.`, 'NEW-FOLDER')}`;
+    const copy = moves
+      .flatMap(({ from, to }) => [systemCommand('mkdir', to), systemCommand('cp', '-a', `${from}/.`, to)])
+      .join(' && ');
+    const changes = moves.map(({ from, to }) => `${to} in place of ${from}`).join(', and ');
     return {
       text: `${path} is on a file system in memory, so the member loses its data when the node restarts`,
       fix: inTurn(
         save,
         advice.stop,
-        `copy its files to a disk with \`${copy}\`, and change etcd's definition to use NEW-FOLDER in place of ${folder}`,
+        `copy its files to a disk with \`${copy}\`, and change etcd's definition to use ${changes}`,
         advice.start,
       ),
       values: { path },

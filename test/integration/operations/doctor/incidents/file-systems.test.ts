@@ -1,14 +1,14 @@
 /** Fixes that move data from one file system to another. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { SERIES } from '../../../../support/binaries.ts';
 import { shellQuote } from '../../../../support/run.ts';
 import { describeIncidents } from './incident.ts';
 import { withClient } from './load.ts';
 import { onNode } from './on-node.ts';
-import { eventually } from './scene.ts';
+import { eventually, type Host } from './scene.ts';
 
 const needsMounts =
   spawnSync('unshare', ['-rm', 'nsenter', '-V']).status === 0
@@ -19,6 +19,15 @@ function commandWith(fix: string, program: string): string {
   const command = fix.split('`').find((part, at) => at % 2 === 1 && part.split(' ').includes(program));
   expect(command, fix).toBeDefined();
   return command ?? '';
+}
+
+/** The temporary files of a defragmentation, and of a snapshot from the leader. */
+const LEFTOVERS = ['m1.data/member/snap/db.tmp.123', 'm1.data/member/snap/tmp456'];
+
+/** Only a restart shows that the member's files are still complete. */
+async function restart(host: Host): Promise<void> {
+  await host.process.stop();
+  host.start();
 }
 
 describeIncidents('on its node, the file system of the data', [
@@ -45,6 +54,88 @@ describeIncidents('on its node, the file system of the data', [
       host.start();
       return onNode(scene, host);
     },
+  },
+  {
+    cause: 'a --wal-dir in memory',
+    code: 'data-in-memory',
+    ...needsMounts,
+    build: async (scene) => {
+      await scene.mountTmpfs(join(scene.directory, 'memory'), 400);
+      return onNode(scene, await scene.one({ 'wal-dir': join(scene.directory, 'memory/wal') }));
+    },
+    cure: async (scene, fix) => {
+      const [host, folder] = [scene.host(1), join(scene.directory, 'disk/wal')];
+      expect(fix).toContain(`use NEW-FOLDER in place of ${scene.directory}/memory/wal;`);
+      await scene.paste(commandWith(fix, 'save'));
+      await host.process.stop();
+      mkdirSync(dirname(folder));
+      await scene.shell(commandWith(fix, 'cp').replaceAll('NEW-FOLDER', folder));
+      await scene.shell('rm -r memory/wal');
+      host.start({ 'wal-dir': folder });
+      return onNode(scene, host);
+    },
+  },
+  {
+    cause: 'a data directory and a separate --wal-dir on one tmpfs',
+    code: 'data-in-memory',
+    ...needsMounts,
+    build: async (scene) => {
+      await scene.mountTmpfs(join(scene.directory, 'memory'), 400);
+      scene.host(1).dataDir = join(scene.directory, 'memory/data');
+      return onNode(scene, await scene.one({ 'wal-dir': join(scene.directory, 'memory/log/wal') }));
+    },
+    cure: async (scene, fix) => {
+      const [host, disk] = [scene.host(1), join(scene.directory, 'disk')];
+      await host.process.stop();
+      mkdirSync(disk);
+      const copy = commandWith(fix, 'cp');
+      await scene.shell(copy.replaceAll('NEW-FOLDER', 'disk/data').replaceAll('NEW-WAL-FOLDER', 'disk/wal'));
+      await scene.shell('rm -r memory/data memory/log');
+      expect(readdirSync(disk), fix).toEqual(['data', 'wal']);
+      host.dataDir = join(disk, 'data');
+      host.start({ 'wal-dir': join(disk, 'wal') });
+      return onNode(scene, host);
+    },
+  },
+  {
+    cause: 'a disk that leftover files and a backup have filled',
+    code: 'disk-nearly-full',
+    ...needsMounts,
+    build: async (scene) => {
+      await scene.mountTmpfs(scene.host(1).dataDir, 300);
+      const host = await scene.one();
+      await host.go('snapshot', 'save', 'backup.db');
+      await scene.shell(`cp backup.db m1.data && fallocate -l 50M m1.data/backup.db`);
+      for (const file of LEFTOVERS) await scene.shell(`fallocate -l 50M ${file} && touch -d '2 hours ago' ${file}`);
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      const removals = fix.split('; or ').filter((step) => step.startsWith('delete the leftover'));
+      expect(removals, fix).toHaveLength(LEFTOVERS.length);
+      for (const step of removals) await scene.shell(commandWith(step, 'rm'));
+      mkdirSync(join(scene.directory, 'other-disk'));
+      await scene.shell(commandWith(fix, 'mv').replace('FOLDER', 'other-disk'));
+      expect(readFileSync(join(scene.directory, 'other-disk/backup.db')).includes('written-before')).toBe(true);
+      expect(await scene.shell('ls m1.data m1.data/member/snap')).not.toMatch(/backup|tmp/);
+      await restart(scene.host(1));
+    },
+    remains: ['data-in-memory'],
+  },
+  {
+    cause: "a disk that etcd's log file has filled",
+    code: 'disk-nearly-full',
+    notOn: { ...needsMounts.notOn, '3.3': 'etcd 3.3 cannot log to a file' },
+    build: async (scene) => {
+      const { dataDir } = scene.host(1);
+      await scene.mountTmpfs(dataDir, 300);
+      await scene.shell('fallocate -l 150M m1.data/etcd.log');
+      return onNode(scene, await scene.one({ logger: 'zap', 'log-outputs': join(dataDir, 'etcd.log') }));
+    },
+    cure: async (scene, fix) => {
+      await scene.shell(commandWith(fix, 'truncate'));
+      await restart(scene.host(1));
+    },
+    remains: ['data-in-memory'],
   },
   {
     cause: 'a disk that an old copy of the data has filled',

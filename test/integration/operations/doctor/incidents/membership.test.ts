@@ -185,7 +185,64 @@ const fromDifferentFiles = (argsOf: (scene: Scene) => string[]): Pick<Incident, 
   },
 });
 
+/** Starts one cluster whose members were restored from the given snapshots. Returns the arguments for `doctor`. */
+async function withDifferentData(scene: Scene, fileOf: (host: Host) => string): Promise<string[]> {
+  const hosts = await withOwnSnapshots(scene);
+  // Without --as, the cluster ID does not depend on the file.
+  for (const host of hosts) {
+    await host.wipe();
+    const flags = `--name=${host.name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${host.peerUrl}`;
+    await scene.paste(`etcdutl snapshot restore ${fileOf(host)} --data-dir=${host.dataDir} ${flags}`);
+  }
+  for (const host of hosts) host.start();
+  await scene.settles();
+  return [endpointsOf(...hosts), '--hash'];
+}
+
+/** @param walDir the `--wal-dir` of the removed member, below the scene's directory */
+const removedWithWalDir = (walDir: string): Pick<Incident, 'build' | 'cure'> => ({
+  build: async (scene) => {
+    scene.host(3).flags = { 'wal-dir': `${scene.directory}/${walDir}` };
+    const [first, , third] = await scene.three();
+    const id = await memberId(first, third);
+    await third.stop();
+    await first.go('member', 'remove', id);
+    return onNode(scene, third);
+  },
+  cure: async (scene, fix) => {
+    const args = await follow(scene, scene.host(3), fix);
+    for (const file of ['db', '*.wal'])
+      expect(await scene.shell(`find . -path '*.old-*' -name '${file}'`), file).not.toBe('');
+    return args;
+  },
+});
+
 describeIncidents('the data of a member has to be replaced', [
+  { cause: 'a removed member with a separate --wal-dir', code: 'member-removed', ...removedWithWalDir('fast/wal') },
+  {
+    cause: 'a removed member whose --wal-dir is the usual folder',
+    code: 'member-removed',
+    ...removedWithWalDir('m3.data/member/wal'),
+  },
+  {
+    cause: 'members of which no two have the same data',
+    code: 'data-differ',
+    build: (scene) => withDifferentData(scene, ({ name }) => `${name}.db`),
+    cure: async (scene, fix) => {
+      expect(fix).toContain('restore it on all members');
+      const hosts = allThree(scene);
+      const save = commandIn(fix, 'snapshot save');
+      for (const { name, clientUrl } of hosts)
+        await scene.paste(save.replace('FILE', `now-${name}.db`).replace('URL', clientUrl));
+      const help = await scene.paste(commandIn(fix, 'help recovery'));
+      const restore = /^ +(etcd\w+ snapshot restore now\.db .*)$/m.exec(help)?.[1] ?? 'false';
+      for (const host of hosts) await host.stop();
+      for (const { name, dataDir } of hosts)
+        await scene.paste(restore.replace('now.db', 'now-m3.db').replace('NAME', name).replace('DATA-DIR', dataDir));
+      for (const host of hosts) host.start();
+      for (const host of hosts) expect(await host.go('get', 'm', '--prefix')).toBe('m1\na\nm2\na\nm3\na\n');
+    },
+  },
   {
     cause: 'members that were restored from different files',
     code: 'initial-cluster-differs',
@@ -199,19 +256,7 @@ describeIncidents('the data of a member has to be replaced', [
   {
     cause: 'a member whose data differs from the data of the majority',
     code: 'data-differ',
-    build: async (scene) => {
-      const hosts = await withOwnSnapshots(scene);
-      // Without --as, the cluster ID does not depend on the file.
-      for (const host of hosts) {
-        await host.wipe();
-        const flags = `--name=${host.name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${host.peerUrl}`;
-        const file = host.name === 'm3' ? 'm1.db' : 'm3.db';
-        await scene.paste(`etcdutl snapshot restore ${file} --data-dir=${host.dataDir} ${flags}`);
-      }
-      for (const host of hosts) host.start();
-      await scene.settles();
-      return [endpointsOf(...hosts), '--hash'];
-    },
+    build: (scene) => withDifferentData(scene, ({ name }) => (name === 'm3' ? 'm1.db' : 'm3.db')),
     cure: async (scene, fix) => {
       const third = scene.host(3);
       expect(fix).toContain('replace m3, which differs from the majority');

@@ -46,8 +46,11 @@ export function onNode(scene: Scene, host: Host, edits: Flags = {}): string[] {
   putProcess(scene, 1, ['init']);
   if (isAlive(host)) putProcess(scene, 100, commandOf(scene, host));
   host.flags = { ...host.flags, ...edits };
-  const dataDir = host.dataDir.replace(scene.directory, '');
-  const pod = manifest('etcd', [{ name: 'etcd', command: commandOf(scene, host) }], { [dataDir]: dataDir });
+  const walDir = host.flags['wal-dir'];
+  // etcd creates its --wal-dir by a rename, so the volume has to be the folder above it.
+  const folders = [host.dataDir, ...(walDir === undefined ? [] : [dirname(walDir)])];
+  const volumes = Object.fromEntries(folders.map((each) => each.replace(scene.directory, '')).map((at) => [at, at]));
+  const pod = manifest('etcd', [{ name: 'etcd', command: commandOf(scene, host) }], volumes);
   put(scene, `${MANIFESTS}/etcd.yaml`, pod);
   return ['--local', `--local-root=${scene.directory}`];
 }
