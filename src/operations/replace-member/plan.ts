@@ -112,7 +112,10 @@ const removeStep = (old: Member): Step => ({
     const states = await surveyMembers(access, directory, staying);
     await requireQuorum(await findService(deps, states));
     // Send the request to another voter, because the removed member may stop before it can answer.
-    const { cluster } = otherVoter(states, old)?.client ?? (await access.client());
+    // Prefer the leader, which answers once it has applied the removal. Until then, the leader drops any further
+    // membership change without an answer, so the addition that follows would time out.
+    const leader = servingVoters(states).find(({ member, status }) => status.leader === member.ID);
+    const { cluster } = (leader ?? otherVoter(states, old))?.client ?? (await access.client());
     const response = await cluster.memberRemove({ ID: old.ID }, access.freshBounds());
     onProgress({ kind: 'removed', id: old.ID, response });
   },

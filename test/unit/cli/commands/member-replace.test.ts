@@ -107,6 +107,22 @@ ${settings}Member               d4 promoted in cluster                f
     expect(out + err).not.toContain('ETCD_NAME');
   });
 
+  it.each(members.slice(0, 2))('member replace sends the removal to the leader, $name', async ({ ID, clientURLs }) => {
+    const askedToRemove: string[] = [];
+    const open = ({ endpoints }: { readonly endpoints: readonly string[] }): FakeClient => {
+      const asked = members.find((each) => each.clientURLs[0] === endpoints[0]) ?? members[0];
+      const memberRemove = () => {
+        askedToRemove.push(...endpoints);
+        return { header };
+      };
+      const status = () => (asked?.name === 'm3' ? refused : { leader: ID, header: { member_id: asked?.ID } });
+      const cluster = { memberList: () => ({ members }), memberRemove, memberAdd: () => refused };
+      return fakeClient({ cluster, maintenance: { status } });
+    };
+    await runCli(['member', 'replace', 'm3', '--peer-urls=http://new:2380'], open);
+    expect(askedToRemove).toEqual(clientURLs);
+  });
+
   it('member replace -w json reports the finished and remaining steps after a failure', async () => {
     const failed = await run(['-w', 'json'], { memberAdd: new ClientError('rpc', 'etcdserver: too many learners') });
     expect({ code: failed.code, document: JSON.parse(failed.out) as unknown }).toEqual({

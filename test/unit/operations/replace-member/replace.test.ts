@@ -26,7 +26,7 @@ describe('replaceMember', () => {
   it('member replace does not move leadership if the old member no longer leads', async () => {
     const cluster = new SimulatedCluster();
     cluster.m(1).before.memberPromote = () => (cluster.leader = 3n);
-    expect(await replace(cluster, 1, { name: 'm4' })).toEqual(['add learner p4, promote m4, remove m1 at m2']);
+    expect(await replace(cluster, 1, { name: 'm4' })).toEqual(['add learner p4, promote m4, remove m1 at m3']);
   });
 
   it('member replace changes nothing in a dry run', async () => {
