@@ -21,9 +21,13 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
       ? systemCommand('docker', 'cp', `${container}:${path}`, copy)
       : systemCommand('cp', '-a', data?.path ?? path, copy);
     const save = own ? etcdctl`snapshot save ${copy}.db` : copyFiles;
+    // A member with peers must not be restored alone, because a restore starts a new cluster.
+    const restore = own
+      ? `. If the cluster has no other member, restore the snapshot into that folder first (${etcdctl`help recovery`})`
+      : '';
     return {
       text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data`,
-      fix: `before you restart etcd or edit its definition, save the data with \`${save}\`; then ${mount}`,
+      fix: `before you restart etcd or edit its definition, save the data with \`${save}\`; then ${mount}${restore}`,
       values: { path },
     };
   }),

@@ -37,6 +37,7 @@ describeIncidents("on its node, the data is outside the container's volumes", [
     build: inLayer,
     cure: async (scene, fix) => {
       expect(firstCommandOf(fix)).toContain('snapshot save');
+      expect(fix).toContain('If the cluster has no other member, restore the snapshot');
       await scene.paste(firstCommandOf(fix));
       await scene.paste('etcdutl snapshot restore in-container-*.db --as=m1 --data-dir=volume');
       return startWithVolume(scene, 'volume');
