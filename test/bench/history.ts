@@ -1,118 +1,132 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Benchmarks the commands that read the past: their own time and memory, and what they cost etcd and its other clients. */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defaultSettings } from '../../src/cli/connection/settings.ts';
+import { type Client, openClient } from '../../src/client/index.ts';
+import { forEachParallel } from '../../src/operations/keys/index.ts';
 import type { EtcdRelease } from '../support/binaries.ts';
-import { startCluster } from '../support/etcd-server.ts';
+import { type EtcdCluster, startCluster } from '../support/etcd-server.ts';
 import { at } from './bulk.ts';
-import { allTools, goName, type Tools } from './contenders.ts';
-import { findEtcdBenchmark } from './load.ts';
-import { type Contender, inTurn, type Sample } from './measure.ts';
+import { allTools, goName } from './contenders.ts';
+import { type Contender, cpuMsOf, heapBytesOf, inTurn, type Sample } from './measure.ts';
 import type { Report } from './report.ts';
 
-const KEYS = 300_000;
-const VALUE_BYTES = 200;
-/** etcd's default limit, which `import` also fills. */
-const TXN_OPS = 128;
-const CLIENTS = 4;
-const READ_TURNS = 5;
-const WRITE_TURNS = 3;
+const REVISIONS = 200_000;
+const VERSIONS = 5;
+const VALUE_BYTES = 1500;
+const WRITERS = 200;
+const TURNS = 3;
+const PROBE_MS = 20;
+const MIB = 2 ** 20;
+
+/** The commands by the titles of their sections. The undone revision is 100 revisions before the last. */
+export const PAST_COMMANDS = {
+  'history --prefix': ['history', '/app/', '--prefix'],
+  'top --by=writes': ['top', '--by=writes', '/app/'],
+  'history --prefix --limit 5': ['history', '/app/', '--prefix', '--limit=5'],
+  'rollback --undo-rev RECENT --dry-run': ['rollback', `--undo-rev=${REVISIONS - 100}`, '--dry-run'],
+} as const;
+
+export const pastSection = (command: string): string => `etcdctl ${command} of ${REVISIONS} revisions`;
+
+export const SERVER_FIGURES = {
+  heapMib: ["growth of etcd's heap", 'MiB'],
+  serverCpuMs: ["etcd's CPU time", 'ms'],
+  slowestWriteMs: ['slowest write of another client', 'ms'],
+} as const;
+
+type Cost = Sample & Record<keyof typeof SERVER_FIGURES, number>;
 
 /** All keys have the same length. */
-const keyOf = (index: number): string => `/k/${KEYS + index}`;
+const keyOf = (index: number): string => `/app/team-${index % 10}/item-${REVISIONS + index}`;
 
-interface Scene {
-  readonly report: Report;
-  readonly release: EtcdRelease;
-  readonly ours: Tools;
-  /** An export of all keys. */
-  readonly file: string;
-  readonly output: string;
-}
-
-/** Benchmarks `import` against etcd's load generator, and the readers of its history against Go's `watch`. */
 export async function historyBench(report: Report, release: EtcdRelease): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'bench-'));
-  const [file, output] = [join(directory, 'keys.jsonl'), join(directory, 'output')];
+  const output = join(directory, 'output');
+  // With few entries between its snapshots, a restarted member has little of its log in memory.
+  const cluster = await startCluster({ release, flags: ['--snapshot-count=5000'] });
   try {
-    const pairs = Array.from({ length: KEYS }, (_, index) => ({ key: keyOf(index), value: 'v'.repeat(VALUE_BYTES) }));
-    writeFileSync(file, [{ etcdctl: 1 }, ...pairs, { end: KEYS }].map((line) => `${JSON.stringify(line)}\n`).join(''));
-    const scene = { report, release, ours: allTools([]), file, output };
-    await reading(scene);
-    await writing(scene);
+    await withClient(cluster, writeHistory);
+    const endpoint = cluster.endpoints.join();
+    const allBytes = REVISIONS * (`PUT\n${keyOf(0)}\n\n`.length + VALUE_BYTES);
+    const watch: Contender = {
+      name: `watch of ${goName(release)}`,
+      argv: [release.etcdctl, ...at(endpoint, 'watch', '/app/', '--prefix', '--rev=1')],
+      output,
+      until: () => statSync(output).size >= allBytes,
+    };
+    const commands = Object.entries(PAST_COMMANDS).map(([command, words]) => ({
+      command,
+      contenders: allTools([])(at(endpoint, ...words), { output }),
+    }));
+    const costs = new Map(
+      [watch, ...commands.flatMap(({ contenders }) => contenders)].map((each) => [each, [] as Cost[]]),
+    );
+    // Each run adds the other client's writes to the history, so the commands for the newest revisions come first.
+    const isForNewest = ({ argv }: Contender): boolean => argv.some((word) => /^--(limit|undo-rev)=/.test(word));
+    for (const isFirstRound of [true, false]) {
+      const round = [...costs].filter(([contender]) => isForNewest(contender) === isFirstRound);
+      for (let turn = 0; turn < TURNS; turn++)
+        for (const [contender, own] of round) own.push(await costOf(cluster, contender));
+    }
+    for (const { command, contenders } of commands) {
+      const byName = [watch, ...contenders].map((each) => [each.name, costs.get(each) ?? []] as const);
+      report.section(pastSection(command), {
+        goal: "a quarter of the database in etcd's heap, and writes within 250 ms",
+      });
+      report.note(`Each revision has one put of ${VALUE_BYTES} bytes, and each key has ${VERSIONS} versions.`);
+      report.compare(new Map(byName));
+      for (const [field, [label, unit]] of Object.entries(SERVER_FIGURES)) {
+        const valueOf = (cost: Cost) => ({ value: cost[field as keyof typeof SERVER_FIGURES] });
+        report.figure(label, unit, new Map(byName.map(([name, own]) => [name, own.map(valueOf)])));
+      }
+    }
   } finally {
+    await cluster.stop();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-async function onNewServer<T>(release: EtcdRelease, work: (endpoint: string) => Promise<T>): Promise<T> {
-  const cluster = await startCluster({ release, flags: ['--unsafe-no-fsync'] });
-  try {
-    return await work(cluster.endpoints.join());
-  } finally {
-    await cluster.stop();
-  }
+async function withClient<T>({ endpoints }: EtcdCluster, work: (client: Client) => Promise<T>): Promise<T> {
+  const client = await openClient({ ...defaultSettings.client, endpoints: [...endpoints] });
+  return work(client).finally(() => client.close());
 }
 
-async function reading({ report, release, ours, file, output }: Scene): Promise<void> {
-  await onNewServer(release, async (endpoint) => {
-    await inTurn(ours(at(endpoint, 'import', file), { quiet: true }).slice(0, 1), 1, { warmUps: 0 });
-    const allBytes = KEYS * (`PUT\n${keyOf(0)}\n\n`.length + VALUE_BYTES);
-    const watch: Contender = {
-      name: `watch of ${goName(release)}`,
-      argv: [release.etcdctl, ...at(endpoint, 'watch', '/k/', '--prefix', '--rev=1')],
-      output,
-      until: () => statSync(output).size >= allBytes,
-    };
-    for (const [command, goal] of [
-      ['history --prefix', "at most 1.3 of the time of Go's watch, and 250 MB"],
-      ['top --by=writes', "at most the time of Go's watch"],
-    ] as const) {
-      report.section(`etcdctl ${command} of ${KEYS} events`, { goal });
-      report.note(`Values have ${VALUE_BYTES} bytes, and each revision has ${TXN_OPS} keys.`);
-      report.compare(
-        await inTurn([watch, ...ours(at(endpoint, ...command.split(' '), '/k/'), { output })], READ_TURNS),
-      );
-    }
+const writeHistory = ({ kv }: Client): Promise<void> =>
+  forEachParallel(Array(REVISIONS).keys(), WRITERS, async (index) => {
+    const key = Buffer.from(keyOf(index % (REVISIONS / VERSIONS)));
+    await kv.put({ key, value: Buffer.from(randomBytes(VALUE_BYTES / 2).toString('hex')) });
   });
-}
 
-async function writing({ report, release, ours, file }: Scene): Promise<void> {
-  report.section(`etcdctl import of ${KEYS} keys`, { goal: "at most twice the time of etcd's benchmark txn-put" });
-  const benchmark = findEtcdBenchmark();
-  if (benchmark === undefined)
-    return report.note("Not measured: etcd's benchmark is not on PATH or in ETCD_BENCHMARK.");
-  report.note(`Values have ${VALUE_BYTES} bytes. The peer has ${CLIENTS} clients and ${TXN_OPS} puts per transaction.`);
-  const transactions = Math.ceil(KEYS / TXN_OPS);
-  const load = [
-    `--clients=${CLIENTS}`,
-    `--txn-ops=${TXN_OPS}`,
-    `--total=${transactions}`,
-    `--key-space-size=${transactions * TXN_OPS}`,
-    `--key-size=${keyOf(0).length}`,
-    `--val-size=${VALUE_BYTES}`,
-  ];
-  const contendersAt = (endpoint: string): Contender[] => [
-    { name: 'benchmark txn-put', argv: [benchmark, 'txn-put', `--endpoints=${endpoint}`, ...load], quiet: true },
-    ...ours(at(endpoint, 'import', file), { quiet: true }),
-  ];
-  const samples = new Map<string, Sample[]>(contendersAt('').map(({ name }) => [name, []]));
-  for (let turn = 0; turn < WRITE_TURNS; turn++) {
-    for (const [name, own] of samples) {
-      // Each run gets an empty server, because a put costs etcd more in a larger store.
-      await onNewServer(release, async (endpoint) => {
-        const contender = contendersAt(endpoint).filter((each) => each.name === name);
-        own.push(...((await inTurn(contender, 1, { warmUps: 0 })).get(name) ?? []));
-        // etcd's benchmark exits with 0 even if its requests fail.
-        const count = countKeys(release, endpoint);
-        if (!(count >= KEYS)) throw new Error(`${name} wrote only ${count} keys`);
-      });
+/** Runs a command while another client writes. etcd is restarted first, because Go keeps the memory that it once had. */
+async function costOf(cluster: EtcdCluster, contender: Contender): Promise<Cost> {
+  const member = cluster.members[0]!;
+  await member.kill();
+  member.start();
+  await cluster.waitHealthy(0);
+  await sleep(1000);
+  return withClient(cluster, async ({ kv }) => {
+    const write = () => kv.put({ key: Buffer.from('/probe') });
+    await write();
+    const heapNow = (): number => heapBytesOf(member.pid) ?? Number.NaN;
+    const before = { heap: heapNow(), cpuMs: cpuMsOf(member.pid) ?? Number.NaN };
+    let peak = before.heap;
+    let slowestWriteMs = 0;
+    const sampling = setInterval(() => (peak = Math.max(peak, heapNow())), PROBE_MS);
+    const ended = new AbortController();
+    const running = inTurn([contender], 1, { warmUps: 0 }).finally(() => ended.abort());
+    running.catch(() => undefined);
+    for (; !ended.signal.aborted; await sleep(PROBE_MS)) {
+      const sentMs = performance.now();
+      await write();
+      slowestWriteMs = Math.max(slowestWriteMs, performance.now() - sentMs);
     }
-  }
-  report.compare(samples);
-}
-
-function countKeys({ etcdctl }: EtcdRelease, endpoint: string): number {
-  const words = at(endpoint, 'get', '', '--from-key', '--limit=1', '-w', 'json');
-  return Number(JSON.parse(execFileSync(etcdctl, words, { encoding: 'utf8' })).count ?? 0);
+    clearInterval(sampling);
+    const [sample] = (await running).get(contender.name)!;
+    const serverCpuMs = (cpuMsOf(member.pid) ?? Number.NaN) - before.cpuMs;
+    return { ...sample!, heapMib: (peak - before.heap) / MIB, serverCpuMs, slowestWriteMs };
+  });
 }

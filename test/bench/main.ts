@@ -12,6 +12,7 @@ import { embedBench } from './embed.ts';
 import { firstPutsBench } from './first-puts.ts';
 import { footprintBench } from './footprint.ts';
 import { historyBench } from './history.ts';
+import { importBench } from './import.ts';
 import { inMemoryBench } from './in-memory.ts';
 import { keySpaceBench } from './key-space.ts';
 import { kubernetesBench } from './kubernetes.ts';
@@ -41,6 +42,7 @@ const parts: Readonly<Record<string, Part>> = {
   distance: distanceBench,
   objects: objectsBench,
   history: historyBench,
+  import: importBench,
   rollback: rollbackBench,
   offline: offlineBench,
   salvage: salvageBench,

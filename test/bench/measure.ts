@@ -119,6 +119,12 @@ export function residentBytesOf(pid: number | undefined): number | undefined {
   return kib === undefined ? undefined : Number(kib) * 1024;
 }
 
+/** Like `residentBytesOf`, but without mapped files, such as etcd's database. */
+export function heapBytesOf(pid: number | undefined): number | undefined {
+  const kib = /^RssAnon:\s+(\d+) kB$/m.exec(procFile(pid, 'status'))?.[1];
+  return kib === undefined ? undefined : Number(kib) * 1024;
+}
+
 let nullDescriptor: number | undefined;
 const nullDevice = (): number => (nullDescriptor ??= openSync('/dev/null', 'w'));
 

@@ -1,6 +1,7 @@
 /** Selects the figures for docs/benchmarks.md and the README. */
 import { groupBy } from '../../src/base/index.ts';
-import { amount, type Results, type Run } from './results.ts';
+import { PAST_COMMANDS, pastSection, SERVER_FIGURES } from './history.ts';
+import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 
 interface Row {
@@ -21,7 +22,11 @@ interface Row {
 const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
 /** The second peer is Go's `snapshot restore`. */
 const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salvage with a log', peer: 1, goal: 3 };
-const HISTORY = { label: '`history --prefix`, 300,000 events', section: 'etcdctl history --prefix of 300000 events' };
+/** The peer is Go's `watch --rev=1`, which reads the same history. */
+const wholePast = (command: keyof typeof PAST_COMMANDS): Row => ({
+  label: `\`${command}\`, 200,000 revisions`,
+  section: pastSection(command),
+});
 const SERVER = { section: 'Server, one member', goal: 1 };
 
 const ROWS: readonly Row[] = [
@@ -51,9 +56,9 @@ const ROWS: readonly Row[] = [
     section: `${command} with a round trip of 40 ms`,
     goal: 1.1,
   })),
-  { ...HISTORY, goal: 1.3 },
-  { ...HISTORY, isOnNode: true },
-  { label: '`top --by=writes`, 300,000 events', section: 'etcdctl top --by=writes of 300000 events', goal: 1 },
+  { ...wholePast('history --prefix'), goal: 0.1 },
+  { ...wholePast('history --prefix'), isOnNode: true },
+  { ...wholePast('top --by=writes'), goal: 0.1 },
   { label: '`import`, 300,000 keys', section: 'etcdctl import of 300000 keys', goal: 2 },
   { ...SALVAGE, label: '`salvage`, 2 GiB', contender: 'ours, salvage' },
   { ...SALVAGE, label: '`salvage`, 2 GiB and a log' },
@@ -119,7 +124,27 @@ export function pageFigures(results: Results): string {
       `These rows were measured on ${conditions}: ${[...new Set(own.map(({ cells }) => cells[0]))].join('; ')}.`,
     );
   if (missing.length > 0) notes.push(`No result is kept for: ${missing.join('; ')}.`);
-  return `${figures}\n${notes.join('\n\n')}\n`;
+  return `${figures}\n${serverFigures(results)}${notes.join('\n\n')}\n`;
+}
+
+/** The table of what reading the past costs etcd. It is empty if no result is kept. */
+function serverFigures(results: Results): string {
+  const sections = Object.values(results).flatMap((run) => run.sections);
+  const labels = Object.values(SERVER_FIGURES).map(([label]) => label);
+  const rowOf = (title: string, command: string, isShown: (name: string) => boolean): string[][] => {
+    const figures = sections.find((section) => section.title === pastSection(command))?.figures ?? [];
+    const cells = figures.map(({ contenders, unit }) =>
+      amount(contenders.find(({ name }) => isShown(name))?.value.median ?? Number.NaN, unit),
+    );
+    return cells.length === 0 ? [] : [[title, ...cells]];
+  };
+  const rows = [
+    ...rowOf("Go's `watch --prefix --rev=1`", 'history --prefix', (name) => !isOurs(name)),
+    ...Object.keys(PAST_COMMANDS).flatMap((command) =>
+      rowOf(`\`${command}\``, command, (name) => name === 'ours, standalone'),
+    ),
+  ];
+  return rows.length === 0 ? '' : `${table(['200,000 revisions, 400 MiB', 'time', ...labels], rows)}\n`;
 }
 
 export function readmeFigures(results: Results): string {
