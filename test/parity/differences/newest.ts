@@ -93,6 +93,8 @@ export const besideNewest: readonly DeliberateDifference[] = [
     ],
     aspects: ['stdout'],
     peers: ['3.7'],
-    ours: { stdout: /--(context|must-exist|decode|dry-run|once|exit-codes|encryption-config|no-wait)|replace|member update/ },
+    ours: {
+      stdout: /--(context|must-exist|decode|dry-run|once|exit-codes|encryption-config|no-wait)|replace|member update/,
+    },
   },
 ];
