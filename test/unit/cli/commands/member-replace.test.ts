@@ -110,12 +110,12 @@ ${settings}Member               d4 promoted in cluster                f
   it.each(members.slice(0, 2))('member replace sends the removal to the leader, $name', async ({ ID, clientURLs }) => {
     const askedToRemove: string[] = [];
     const open = ({ endpoints }: { readonly endpoints: readonly string[] }): FakeClient => {
-      const asked = members.find((each) => each.clientURLs[0] === endpoints[0]) ?? members[0];
+      const asked = members.find((each) => each.clientURLs[0] === endpoints[0]) ?? member(0xa1n, 'm1');
       const memberRemove = () => {
         askedToRemove.push(...endpoints);
         return { header };
       };
-      const status = () => (asked?.name === 'm3' ? refused : { leader: ID, header: { member_id: asked?.ID } });
+      const status = () => (asked.name === 'm3' ? refused : { leader: ID, header: { member_id: asked.ID } });
       const cluster = { memberList: () => ({ members }), memberRemove, memberAdd: () => refused };
       return fakeClient({ cluster, maintenance: { status } });
     };
