@@ -4,9 +4,12 @@ import { Spool, type SpoolOptions } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { keyAfter } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
+import type { MemberStatus } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { applyChange, type Change, MAX_CONCURRENT_WRITES, pairs } from './align.ts';
 import { isSourceCompacted, retryIfCompacted } from './compaction.ts';
+import { observe, type Position, positionOf, setback, sourceRestored, statusOf } from './position.ts';
+import { SideError } from './side.ts';
 import type { Mirror } from './types.ts';
 
 /** A key of the source, and the version of it that the destination has. */
@@ -22,6 +25,8 @@ const changePacking: Packing<Change> = {
   unpack: (fields) => ({ key: fields.bytes(), value: fields.optionalBytes() }),
 };
 
+const restored = (evidence: string) => sourceRestored(`the cluster was restored or replaced: ${evidence}`);
+
 /**
  * Remembers the keys that it has copied. The destination cannot tell, because it may have keys of its own, and its user
  * may be write-only.
@@ -33,6 +38,10 @@ export class FirstCopy {
   #copied: SpooledList<Version>;
   /** The revision at which all keys were read. Undefined if they were read at several revisions. */
   #revision: bigint | undefined;
+  /** The status of the source before the copy. Undefined if it could not be read. */
+  #status: MemberStatus | undefined;
+  /** The position of the source at the first read. */
+  #start: Position | undefined;
   #total = 0;
   #leasedKey: Uint8Array | undefined;
 
@@ -44,7 +53,12 @@ export class FirstCopy {
 
   /** Puts the keys of the source, and returns the revision of the source that the destination then has. */
   async run(): Promise<bigint> {
-    const { destination, rename, progress } = this.#mirror;
+    const { source, destination, rename, progress } = this.#mirror;
+    // Go's etcdctl copies from a source that gives no status. If the source is at fault, the first read reports it.
+    this.#status = await statusOf(source).catch((error: unknown) => {
+      if (error instanceof SideError) return undefined;
+      throw error;
+    });
     const originals = this.#originals();
     // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
     // then.
@@ -67,6 +81,7 @@ export class FirstCopy {
   async catchUp(): Promise<bigint> {
     const { destination, progress } = this.#mirror;
     const { revision, versions, changes } = await retryIfCompacted(() => this.#readChanges());
+    await this.#checkNotRestored();
     await forEachParallel(changes.items(), MAX_CONCURRENT_WRITES, async (change) => {
       await applyChange(destination, change);
       progress.applied(1);
@@ -96,6 +111,8 @@ export class FirstCopy {
       const done = this.#copied.length;
       try {
         const { revision, count, keys } = await source.read(undefined, { key: from });
+        if (done === 0) this.#start = positionOf(this.#status, revision);
+        else await this.#checkNotRestored();
         this.#revision = done === 0 ? revision : undefined;
         this.#total = done + Number(count);
         for await (const original of keys) {
@@ -122,6 +139,8 @@ export class FirstCopy {
       for await (const { key, original, copy } of pairs(listed, { keys: copied[Symbol.iterator]() }, (same) => same)) {
         if (original === undefined) changes.push({ key: rename(key), value: undefined });
         else versions.push(original);
+        if (original !== undefined && copy !== undefined && original.mod_revision < copy.mod_revision)
+          throw restored(`${quote(key)} went back from revision ${copy.mod_revision} to ${original.mod_revision}`);
         if (original !== undefined && original.mod_revision !== copy?.mod_revision) yield key;
       }
     }
@@ -131,6 +150,19 @@ export class FirstCopy {
       if (original !== undefined) this.#noteLease(original);
     });
     return { revision: listed.revision, versions, changes };
+  }
+
+  /**
+   * A restore with `--mark-compacted` looks like a compaction. To go on would delete the keys that the source has lost,
+   * and the destination may have their only copy. Call this between reading keys and writing them.
+   * @throws OperationError `history-changed`
+   */
+  async #checkNotRestored(): Promise<void> {
+    if (this.#status === undefined) return;
+    const now = await observe(this.#mirror.source);
+    if (now.clusterId !== this.#status.header?.cluster_id) throw restored('it has another cluster ID');
+    const problem = setback(this.#start, now);
+    if (problem !== undefined) throw restored(`it ${problem}`);
   }
 
   #noteLease({ key, lease }: KeyValue): void {

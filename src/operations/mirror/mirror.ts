@@ -5,6 +5,7 @@ import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { changesCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
+import { sourceRestored } from './position.ts';
 import { checkedRename } from './rename.ts';
 import { Session } from './session.ts';
 import { Side, SideError, type SideName, withSideLabel } from './side.ts';
@@ -38,14 +39,7 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
 async function follow(mirror: Mirror, startRevision: bigint, copy?: FirstCopy, attempt = 1): Promise<never> {
   let canCatchUp = attempt < MAX_ATTEMPTS;
   for await (const update of watchSource(mirror, startRevision, { endOnRestore: true })) {
-    if (update.isRestored) {
-      throw new OperationError('history-changed', update.cancelReason, {
-        details: [
-          'the error comes from the source',
-          'hint: export the keys of the destination before you start the mirror again',
-        ],
-      });
-    }
+    if (update.isRestored) throw sourceRestored(update.cancelReason);
     if (update.compactRevision > 0n) {
       if (copy === undefined || !canCatchUp) throw changesCompacted(update.error?.message ?? update.cancelReason);
       return follow(mirror, (await copy.catchUp()) + 1n, copy, attempt + 1);

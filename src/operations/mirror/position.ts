@@ -1,3 +1,4 @@
+import { OperationError } from '../../base/operation-error.ts';
 import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
 import type { Side } from './side.ts';
 
@@ -24,18 +25,27 @@ export interface Observation extends Position {
 export async function observe(side: Side): Promise<Observation> {
   const before = await statusOf(side);
   const { cluster_id: clusterId = 0n, member_id: member, revision = 0n } = (await side.header()) ?? {};
-  const after = await statusOf(side);
-  const index = after?.header?.member_id === member ? after?.raftIndex : undefined;
-  return {
-    clusterId,
-    revision,
-    indexLead: (before?.raftAppliedIndex ?? 0n) - revision,
-    maxIndexLead: index ? index - revision : undefined,
-  };
+  const index = await raftIndexOf(side, member);
+  return { clusterId, ...positionOf(before, revision), maxIndexLead: index ? index - revision : undefined };
+}
+
+/** @param revision from a linearizable read that was sent after the status was received */
+export const positionOf = (status: MemberStatus | undefined, revision: bigint): Position => ({
+  revision,
+  indexLead: (status?.raftAppliedIndex ?? 0n) - revision,
+});
+
+/** Returns undefined unless that member answers, because another member may lag. A client asks its endpoints in turn. */
+async function raftIndexOf(side: Side, member: bigint | undefined): Promise<bigint | undefined> {
+  for (const _ of side.client.endpoints) {
+    const status = await statusOf(side);
+    if (status?.header?.member_id === member) return status?.raftIndex;
+  }
+  return undefined;
 }
 
 /** Returns undefined if the user may not read the status. */
-const statusOf = (side: Side): Promise<MemberStatus | undefined> =>
+export const statusOf = (side: Side): Promise<MemberStatus | undefined> =>
   side.call((client, bounds) =>
     readStatus(client, bounds).catch((error: unknown) => {
       if (isDenied(requestFailure(error))) return undefined;
@@ -52,3 +62,12 @@ export function setback(earlier: Position | undefined, { revision, maxIndexLead 
   if (revision < earlier.revision) return `went back from revision ${earlier.revision} to ${revision}`;
   return (maxIndexLead ?? earlier.indexLead) < earlier.indexLead ? 'has begun a new raft log' : undefined;
 }
+
+/** The error of a mirror without a checkpoint whose source is no longer the cluster that it has copied. */
+export const sourceRestored = (message: string): OperationError =>
+  new OperationError('history-changed', message, {
+    details: [
+      'the error comes from the source',
+      'hint: export the keys of the destination before you start the mirror again',
+    ],
+  });

@@ -1,8 +1,10 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import type { RangeResponse } from '../../../../src/protocol/wire/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { type CliRun, runCli } from '../../../support/cli.ts';
+import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { until } from '../../../support/until.ts';
@@ -112,6 +114,53 @@ describeEtcd('make-mirror, on etcd', (release) => {
       out: '',
       err: expect.stringMatching(/^Error: etcdserver: mvcc: required revision has been compacted\n/),
     });
+  });
+
+  /** Starts a mirror, and interrupts it with an action when it is about to write its first key. */
+  function mirrorAround(action: () => Promise<unknown>): Promise<CliRun> {
+    const [from, to] = clusters.map(({ endpoints }) => endpoints.join());
+    let acting: Promise<unknown> | undefined;
+    const put: Client['kv']['put'] = (...args) => (acting ??= action()).then(() => target.kv.put(...args));
+    const kv: Client['kv'] = Object.create(target.kv, { put: { value: put } });
+    return runCli(['make-mirror', '--endpoints', from!, to!], (config) =>
+      config.endpoints.join() === to
+        ? Object.create(target, { kv: { value: kv }, close: { value: () => undefined } })
+        : openClient(config),
+    );
+  }
+
+  it('make-mirror goes on if the source is compacted during the first copy', async () => {
+    await put('a', '1');
+    await put('b', '2');
+    void mirrorAround(async () => {
+      await del('b');
+      await put('a', 'new');
+      await source.kv.compact({ revision: (await put('z', 'z')).header?.revision ?? 0n });
+    });
+    await expect.poll(atTarget).toEqual(['a=new', 'z=z']);
+  });
+
+  it('make-mirror stops and keeps all keys if the source is restored with --mark-compacted during the first copy', async () => {
+    const [from] = clusters;
+    const [member] = from!.members;
+    const snapshot = join(from!.directory, 'snapshot.db');
+    await put('a', '1');
+    await runCli(['snapshot', 'save', snapshot, '--endpoints', from!.endpoints.join()], openClient);
+    await put('lost', 'the only copy');
+    const { code, err } = await mirrorAround(async () => {
+      await member!.kill();
+      rmSync(member!.dataDirectory, { recursive: true });
+      const restored = await runOffline('etcdutl', [
+        ...['snapshot', 'restore', snapshot, `--data-dir=${member!.dataDirectory}`, '--name=m1'],
+        ...['--initial-cluster=m1=unix://m1:1', '--initial-advertise-peer-urls=unix://m1:1'],
+        ...['--bump-revision=1000', '--mark-compacted'],
+      ]);
+      if (restored.code !== 0) throw new Error(restored.err);
+      member!.start();
+      await from!.waitHealthy(0);
+    });
+    expect([code, err]).toEqual([1, expect.stringContaining('restored or replaced: it has begun a new raft log')]);
+    expect(await atTarget()).toEqual(['a=1', 'lost=the only copy']);
   });
 
   it('make-mirror says that the destination refused the login, and names the --dest-user flag', async () => {

@@ -35,7 +35,11 @@ export const putEvent = (revision: bigint, key: string, value = ''): Event => ({
 export const broken = { canceled: true, cancelReason: 'enough' };
 
 export const source = (kv: NonNullable<Stubs['kv']>, updates: WatchItems = [broken]): FakeClient =>
-  fakeClient({ kv: { txn: { header: { cluster_id: 1n } }, ...kv }, watch: { watch: stream(updates) } });
+  fakeClient({
+    kv: { txn: { header: { cluster_id: 1n } }, ...kv },
+    maintenance: { status: { header: { cluster_id: 0n } } },
+    watch: { watch: stream(updates) },
+  });
 
 /** A destination that accepts every write. */
 export const destination = (): FakeClient => fakeClient({ kv: { put: () => ({}), txn: () => ({ succeeded: true }) } });

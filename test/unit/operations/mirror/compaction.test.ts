@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
+import { denied, KeyStore, refusalOf, rpcError, text } from '../../../support/key-store.ts';
 import { scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };
@@ -83,6 +83,74 @@ describe('a compaction of the source', () => {
     await follow(plain);
     expect(to.keys()).toEqual({ ...asCopied(from), 'q/101': 'old', 'q/150': 'old' });
     await follow({ resync: true });
+    expect(to.keys()).toEqual(asCopied(from));
+  });
+});
+
+describe('a restore that looks like a compaction', () => {
+  const { 'p/199': _lost, ...older } = many;
+  const message = (evidence: string): string[] => [
+    'history-changed',
+    `the cluster was restored or replaced: ${evidence}`,
+    'the error comes from the source',
+    'hint: export the keys of the destination before you start the mirror again',
+  ];
+
+  /** Like `snapshot restore --bump-revision --mark-compacted`. */
+  function restore(from: KeyStore, keys: Record<string, string>): void {
+    from.replace(keys);
+    for (let bump = 0; bump < 200; bump++) from.compact();
+    from.raftIndex = 1n;
+  }
+
+  /** Runs an action once, when the destination receives the last key of the first copy. */
+  function atLastKey(to: KeyStore, action: () => void): void {
+    const actions = [action];
+    to.before = (method, request) =>
+      method === 'put' && text(Object(request).key) === 'q/199' ? actions.pop()?.() : undefined;
+  }
+
+  it('stops the first copy before it writes a key of the restored source', async () => {
+    const { from, to, run } = scene(new KeyStore(many));
+    const actions = [() => restore(from, { 'p/198': 'restored' })];
+    from.before = (_, request) => (Reflect.get(request, 'revision') > 0n ? actions.pop()?.() : undefined);
+    expect(await refusalOf(run(plain))).toEqual(message('it has begun a new raft log'));
+    expect(to.keys()).toHaveProperty('q/100');
+    expect(to.keys()).not.toHaveProperty('q/198');
+  });
+
+  it('does not make a mirror delete the keys that the source has lost', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    const before = asCopied(from);
+    atLastKey(to, () => restore(from, older));
+    expect(await follow(plain)).toEqual(message('it has begun a new raft log'));
+    expect(to.keys()).toEqual(before);
+  });
+
+  it('is noticed by its cluster ID if the raft log does not show it', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    atLastKey(to, () => {
+      changeAndCompact(from);
+      from.clusterId++;
+    });
+    expect(await follow(plain)).toEqual(message('it has another cluster ID'));
+    expect(to.keys()).toHaveProperty('q/101');
+  });
+
+  it('is noticed by an older version of a key if the user may not read the status', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    from.before = (method) => (method === 'status' ? denied() : undefined);
+    from.put({ 'p/100': 'new' });
+    atLastKey(to, () => restore(from, many));
+    expect(await follow(plain)).toEqual(message('"p/100" went back from revision 102 to 2'));
+    expect(to.keys()).toHaveProperty('q/100', 'new');
+  });
+
+  it('cannot be checked if the source has no status call, and the copy is finished', async () => {
+    const { from, to, follow } = scene(new KeyStore(many));
+    from.before = (method) => (method === 'status' ? rpcError('unknown service', 12) : undefined);
+    atLastKey(to, () => changeAndCompact(from));
+    expect(await follow(plain)).toEqual(watchEnded);
     expect(to.keys()).toEqual(asCopied(from));
   });
 });
