@@ -203,7 +203,7 @@ async function runOnline(
     const { runGuarded } = await import('./program/guard.ts');
     return await runGuarded(context, { mutation, given: invocation.given, bypassed }, run);
   } catch (error) {
-    if (command.completions !== 'keys' || settings.client.user === undefined) throw error;
+    if (command.completions !== 'keys' || (settings.client.user ?? settings.client.tls) === undefined) throw error;
     throw await (await import('./program/denied-hint.ts')).withAllowedKeys(context, error, mutation === true);
   } finally {
     if (io.endsWithCommand !== true) context.close();

@@ -18,6 +18,8 @@ export interface Credentials {
   readonly caFile: string;
   readonly server: CertificatePair;
   readonly client: CertificatePair;
+  /** The certificate of the user alice of etcd-auth.ts. */
+  readonly limitedClient: CertificatePair;
   readonly jwtKeys: CertificatePair;
   /** The gateway refuses certificates with a common name, once authentication is on. */
   readonly gatewayTls: GatewayTls;
@@ -49,6 +51,7 @@ export async function makeCredentials(clusterDirectory: string): Promise<Credent
     caFile: files.ca.cert,
     server: files.server,
     client: files.client,
+    limitedClient: await writePair(directory, 'alice', await authority.issue({ commonName: 'alice', client: true })),
     jwtKeys: files.jwt,
     gatewayTls: { ca: authority.cert, ...(await authority.issue({ commonName: '', client: true })) },
   };

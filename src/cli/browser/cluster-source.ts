@@ -16,6 +16,7 @@ import { clusterKeys, type KeySource } from '../../operations/source/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { temporarySnapshots } from '../command-parts/past-reading.ts';
 import { readTtls } from '../command-parts/remaining-ttls.ts';
+import { userNameOf } from '../connection/user-name.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../connection/index.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
@@ -45,8 +46,10 @@ export function clusterSource(context: Context, client: Client, delimiter: Uint8
           try {
             yield* keys.list(request);
           } catch (error) {
-            if (!isRefused(error) || config.user === undefined || request.depth !== 1) throw error;
-            const readable = await readableBelow(client, config.user.name, request.prefix, bounds(signal));
+            const user = isRefused(error) && request.depth === 1 ? await userNameOf(config) : undefined;
+            if (user === undefined) throw error;
+            // A certificate may name a user who does not exist.
+            const readable = await readableBelow(client, user, request.prefix, bounds(signal)).catch(() => []);
             if (readable.length === 0) throw error;
             yield* readable;
           }

@@ -2,6 +2,7 @@
 import { Deadline, printable } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { type Grant, grantsOf } from '../../operations/keys/index.ts';
+import { userNameOf } from '../connection/user-name.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Context } from './context.ts';
@@ -12,8 +13,8 @@ const MAX_LISTED = 5;
 
 /** Returns the error with a hint, or the same error if the roles cannot be read or allow nothing. */
 export async function withAllowedKeys(context: Context, error: unknown, isWrite: boolean): Promise<unknown> {
-  const user = context.settings.client.user?.name;
   const isDenied = error instanceof ClientError && error.kind === 'rpc' && failedWith(error, 'permission-denied');
+  const user = isDenied ? await userNameOf(context.settings.client) : undefined;
   if (user === undefined || !isDenied) return error;
   const reading = async (): Promise<Grant[]> =>
     grantsOf(await context.client(), user, { deadline: Deadline.after(TIMEOUT_MS) });

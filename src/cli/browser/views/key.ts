@@ -112,13 +112,14 @@ export class ValueView extends KeyView {
     if (this.#value === undefined) return [];
     if (this.#value === 'missing') return [[span('The key does not exist. Press H for its history.', 'yellow')]];
     const [kv, decoded] = this.#value;
-    const lease = kv.lease === 0n ? '' : `, lease ${kv.lease.toString(16)}${this.#timeLeft}`;
-    const about = `${decoded.type}, ${formatSize(BigInt(kv.value.length))}, version ${kv.version}, created r${kv.create_revision}, modified r${kv.mod_revision}${lease}`;
-    if (this.isHidden) return [[span(about, 'dim')], HIDDEN];
+    const facts = `${decoded.type}, ${formatSize(BigInt(kv.value.length))}, version ${kv.version}, created r${kv.create_revision}, modified r${kv.mod_revision}`;
+    const lease = kv.lease === 0n ? [] : [`lease ${kv.lease.toString(16)}${this.#timeLeft}`];
+    const about = [facts, ...lease].map((text) => [span(text, 'dim')]);
+    if (this.isHidden) return [...about, HIDDEN];
     const lines = linesOf(shownValue(decoded, this.showsManagedFields));
     if (this.has.managedFields && !this.showsManagedFields)
       lines.splice(lines.indexOf('metadata:') + 1, 0, '  # managedFields is hidden. Press f to show it.');
-    return [[span(about, 'dim')], ...lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)))];
+    return [...about, ...lines.map((line) => (decoded.type === 'text' ? [span(line)] : yamlLine(line)))];
   }
 
   #exported(): ExportedValue {

@@ -37,6 +37,14 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     expect((await client.get('a').exec()).header.revision).toBe(header.revision);
   });
 
+  it("browse shows the time that a key's lease has left", async () => {
+    const { client, open } = await setUp();
+    await client.lease(900, { autoKeepAlive: false }).put('/lease/key').value('v');
+    const screen = open(['browse', '/lease/']);
+    await screen.shows('> key');
+    expect(await screen.type(ENTER, '$ etcdctl get')).toMatch(/^lease [0-9a-f]+ \((900|[78]\d\d)s left at [\d:]{8}\)$/m);
+  });
+
   it('browse hides secrets until the user reveals them, also in the history view', async () => {
     const { open } = await setUp();
     for (const prefix of ['/app/db/', '/registry/secrets/default/']) {

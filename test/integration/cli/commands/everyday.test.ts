@@ -224,6 +224,15 @@ describeNewestEtcd('everyday jobs', (release) => {
     },
   );
 
+  it('a user who is known by a client certificate is told which prefix to give', async () => {
+    const secured = await startCluster({ release, auth: true, transport: 'mtls' });
+    onTestFinished(() => secured.stop());
+    const { caFile, limitedClient } = secured.credentials!;
+    const flags = [`--cacert=${caFile}`, `--cert=${limitedClient.cert}`, `--key=${limitedClient.key}`];
+    const { code, err } = await runCli(['ls', `--endpoints=https://${secured.endpoints[0]}`, ...flags], openClient);
+    expect([code, err]).toEqual([1, expect.stringContaining('that this user may read: the prefix app/\n')]);
+  });
+
   it('history gives the field manager in JSON and YAML, and with --managers in a pipe', async () => {
     await go('put', '/widgets/w', widget('controller', 1));
     await go('put', '/widgets/w', widget('kubectl-edit', 2));
