@@ -1,5 +1,6 @@
 import { prefixRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { userNameOf } from '../program/user-name.ts';
 import {
   createInspector,
   isAnswering,
@@ -16,7 +17,6 @@ import { clusterKeys, type KeySource } from '../../operations/source/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { temporarySnapshots } from '../command-parts/past-reading.ts';
 import { readTtls } from '../command-parts/remaining-ttls.ts';
-import { userNameOf } from '../connection/user-name.ts';
 import type { Context } from '../program/context.ts';
 import { hostsOf } from '../connection/index.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';

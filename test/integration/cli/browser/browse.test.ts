@@ -42,7 +42,9 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     await client.lease(900, { autoKeepAlive: false }).put('/lease/key').value('v');
     const screen = open(['browse', '/lease/']);
     await screen.shows('> key');
-    expect(await screen.type(ENTER, '$ etcdctl get')).toMatch(/^lease [0-9a-f]+ \((900|[78]\d\d)s left at [\d:]{8}\)$/m);
+    expect(await screen.type(ENTER, '$ etcdctl get')).toMatch(
+      /^lease [0-9a-f]+ \((900|[78]\d\d)s left at [\d:]{8}\)$/m,
+    );
   });
 
   it('browse hides secrets until the user reveals them, also in the history view', async () => {

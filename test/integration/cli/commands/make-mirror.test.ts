@@ -151,9 +151,15 @@ describeEtcd('make-mirror, on etcd', (release) => {
       await member!.kill();
       rmSync(member!.dataDirectory, { recursive: true });
       const restored = await runOffline('etcdutl', [
-        ...['snapshot', 'restore', snapshot, `--data-dir=${member!.dataDirectory}`, '--name=m1'],
-        ...['--initial-cluster=m1=unix://m1:1', '--initial-advertise-peer-urls=unix://m1:1'],
-        ...['--bump-revision=1000', '--mark-compacted'],
+        'snapshot',
+        'restore',
+        snapshot,
+        `--data-dir=${member!.dataDirectory}`,
+        '--name=m1',
+        '--initial-cluster=m1=unix://m1:1',
+        '--initial-advertise-peer-urls=unix://m1:1',
+        '--bump-revision=1000',
+        '--mark-compacted',
       ]);
       if (restored.code !== 0) throw new Error(restored.err);
       member!.start();
