@@ -48,6 +48,15 @@ describe('a compaction of the source', () => {
     expect(to.keys()).toEqual({ ...asCopied(from), 'q/own': 'theirs' });
     const written = to.client.requests('kv.put').map((request) => text(Object(request).key));
     expect(written.filter((key, at) => written.indexOf(key) !== at)).toEqual(['q/100']);
+    expect(from.client.requests('kv.range')).toContainEqual(expect.objectContaining({ keys_only: true }));
+  });
+
+  it('a mirror with --once warns about a key with a lease that it finds only after a compaction', async () => {
+    const { from, run, warnings } = scene(new KeyStore(many));
+    const actions = [() => (from.put({ 'p/100': 'leased' }, from.grant(9n)), from.compact())];
+    from.before = (_, request) => (Reflect.get(request, 'revision') > 0n ? actions.pop()?.() : undefined);
+    await run(plain);
+    expect(warnings).toEqual([expect.stringMatching(/^keys with a lease, such as "p\/100", were copied without it/)]);
   });
 
   it('a mirror catches up if the changes during its first copy are compacted before it watches them', async () => {
