@@ -1,35 +1,25 @@
 // Runs in Stryker's sandbox, and bundles the unit tests of the mutated code into one file for mocha. Stryker's vitest
 // runner reloads all modules for each of the thousands of mutants, whereas its mocha runner loads them once.
-import { readdirSync, readFileSync } from 'node:fs';
-import { matchesGlob, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin, transform } from 'esbuild';
+import { matching } from './files.ts';
 
 const SOURCES: string[] = JSON.parse(readFileSync('tools/mutation/stryker.config.json', 'utf8')).mutate;
 const TESTS = [
+  'test/unit/operations/backup/check/*.test.ts',
   // The simulation of months of backups takes over a minute, which is too long to repeat for each mutant.
-  // The tests of the manual compare the text of a source file, which Stryker rewrites.
-  'test/unit/operations/**/!(months|manual).test.ts',
-  'test/unit/offline/snapshot/{restore*,bootstrap*,failing-disk,membership}.test.ts',
+  'test/unit/operations/{backup,mirror,rollback,transfer}/!(months).test.ts',
+  'test/unit/offline/snapshot/{access,bootstrap*,failing-disk,locked-database,membership,restore*,verify}.test.ts',
   'test/unit/offline/rescue/decide-*.test.ts',
   'test/unit/cli/connection/contexts/*.test.ts',
   // Much of the code is tested through its commands. These tests are slower, so they come last.
   'test/unit/cli/commands/snapshot/*.test.ts',
   'test/unit/cli/commands/offline/{*backup*,restore*,verify}.test.ts',
-  'test/unit/cli/commands/{doctor*,du,export-import,*objects,rollback*}.test.ts',
+  'test/unit/cli/commands/{deleted-objects,export-import,make-mirror-sides,rollback*}.test.ts',
 ];
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
-
-const files = ['src', 'test/unit'].flatMap((directory) =>
-  readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => `${directory}/${name}`),
-);
-
-/** Throws if nothing matches, so that a folder which has moved does not drop out unnoticed. */
-function matching(pattern: string): string[] {
-  const found = files.filter((path) => matchesGlob(path, pattern));
-  if (found.length === 0) throw new Error(`no file matches ${pattern}`);
-  return found;
-}
 
 const forMocha: Plugin = {
   name: 'for-mocha',
@@ -50,6 +40,7 @@ const forMocha: Plugin = {
 
 const entry = [
   `import { describeFile } from 'vitest';`,
+  `import './test/support/seed.ts';`,
   // Load all sources before the first test, so that Stryker can identify the code that runs only at load time.
   ...SOURCES.flatMap(matching).map((path) => `import './${path}';`),
   ...TESTS.flatMap(matching).map((path) => `await describeFile('${path}', () => import('./${path}'));`),
