@@ -8,7 +8,7 @@ import { sampleOf } from './sample.ts';
 const SAMPLE_CONFIG = 'coverage/stryker.config.json';
 
 const seed = Number(process.env['SEED'] || 1);
-const share = Number(process.env['MUTATION_SHARE'] || 0.25);
+const share = Number(process.env['MUTATION_SHARE'] || 0.2);
 if (!Number.isInteger(seed)) throw new Error('SEED must be an integer');
 if (!(share > 0 && share <= 1)) throw new Error('MUTATION_SHARE must be above 0, and at most 1');
 

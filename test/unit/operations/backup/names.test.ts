@@ -126,3 +126,20 @@ it('backup paths form one series if they differ only in their dates and revision
   );
   expect(withoutDates('cluster1/e-2025-03-04.db')).not.toBe(withoutDates('cluster2/e-2025-03-04.db'));
 });
+
+it('an ambiguous date covers both of its readings', () => {
+  vi.stubEnv('TZ', 'UTC');
+  expect(timesInNames([{ name: 'ip-10-0-1-2-e-05-06-2025', writtenMs: Date.UTC(2026, 0) }])).toEqual([
+    {
+      earliestMs: Date.parse('2025-05-06T00:00:00Z'),
+      latestMs: Date.parse('2025-06-05T23:59:59Z'),
+      hasTime: false,
+      isSettled: false,
+    },
+  ]);
+});
+
+it('a date without a year is the last such day before the file was written', () => {
+  expect(timeOf('etcd-Jan-02.db', '2026-01-01T12:00:00Z')?.slice(0, 10)).toBe('2026-01-02');
+  expect(timeOf('etcd-Jan-03.db', '2026-01-01T12:00:00Z')?.slice(0, 10)).toBe('2025-01-03');
+});

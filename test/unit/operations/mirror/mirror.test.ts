@@ -259,3 +259,14 @@ describe('prefixes that overlap', () => {
     expect(store.keys()).toEqual({ ...original, ...copied });
   });
 });
+
+it.each([
+  ['an unanswered read', rpcError('context deadline exceeded', 4), 3],
+  ['a read that has failed', unavailable(), 1],
+])('a mirror sends %s at most this often', async (_, failure, attempts) => {
+  const { from, run } = scene();
+  let sent = 0;
+  from.before = (method, request) => (method === 'range' && 'limit' in request && ++sent ? failure : undefined);
+  await expect(run({ checkpoint: undefined })).rejects.toMatchObject({ side: 'source', cause: failure });
+  expect(sent).toBe(attempts);
+});

@@ -9,20 +9,13 @@ import {
   formatRevisions,
   parseRevisions,
   planRollback,
-  type RollbackOptions,
-  type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
-import { ALL, text } from '../history/fake-store.ts';
+import { text } from '../history/fake-store.ts';
+import { defaults, key, plan, to, undo } from './plans.ts';
 import { WatchedStore } from './store.ts';
 
-const to = (revision: bigint): RollbackTarget => ({ kind: 'revision', revision });
-const undo = (list: bigint | string): RollbackTarget => ({ kind: 'undo', revisions: parseRevisions(String(list)) });
-const defaults = { range: ALL, dropExpiredLeases: false, allowVolumeDeletion: false, encryption: undefined };
-const plan = (store: WatchedStore, target: RollbackTarget, more: Partial<RollbackOptions> = {}) =>
-  planRollback({ access: store.access() }, { ...defaults, target, ...more });
-const key = (name: string) => Buffer.from(name);
 const keyList = (name: string) =>
   expect.toSatisfy(
     (changes: Iterable<{ key: Uint8Array }>) => Array.from(changes, (each) => text(each.key)).join() === name,

@@ -5,16 +5,11 @@ import {
   formatRevisions,
   parseRevisions,
   type Past,
-  planRollback,
-  type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
 import { pagesOfRanges, UndoneKeys } from '../../../../src/operations/rollback/undone-keys.ts';
 import { ALL, text } from '../history/fake-store.ts';
+import { plan } from './plans.ts';
 import { WatchedStore } from './store.ts';
-
-const defaults = { range: ALL, dropExpiredLeases: false, allowVolumeDeletion: false, encryption: undefined };
-const plan = (store: WatchedStore, target: RollbackTarget) =>
-  planRollback({ access: store.access() }, { ...defaults, target });
 
 /** The history of the store as it is now. */
 function snapshotOf({ records, revision }: WatchedStore): Past {

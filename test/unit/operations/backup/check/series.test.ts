@@ -4,12 +4,7 @@ import type { CheckedBackup } from '../../../../../src/operations/backup/check/r
 import { judgeSeries, type SeriesOptions } from '../../../../../src/operations/backup/check/series.ts';
 import { ago, at, backup, HOUR, nameTime, NOW_MS, options } from './evidence.ts';
 
-type Row = [
-  what: string,
-  backups: CheckedBackup[],
-  problems: (string | RegExp)[],
-  more?: Partial<SeriesOptions>,
-];
+type Row = [what: string, backups: CheckedBackup[], problems: (string | RegExp)[], more?: Partial<SeriesOptions>];
 
 async function expectProblems(...[, backups, expected, more]: Row): Promise<void> {
   const { problems } = await judgeSeries(backups, NOW_MS, { ...options, maxAgeMs: 26 * HOUR, ...more });
