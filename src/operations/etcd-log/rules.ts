@@ -634,9 +634,15 @@ export const rules = {
       /cannot (?:check|fetch) (?:the )?hash|^skipped revision in compaction hash|^Skipped peer's hash|^failed hash kv request|hash-kv error|^Ignore the (?:lease|checkpoint)|^Current member isn't a leader/,
     marks: 'noise',
   },
+  // etcd reads its settings first, so these warnings can come before the first line that marks a start.
+  'settings-warning': {
+    pattern:
+      /^(?:unrecognized environment variable|Running http and grpc server on single port|(?:Flag \S+|--\S+|Allowed\w+|V2 discovery|advertise-\S+ \S+) (?:is|has been) deprecated|it isn't recommended to use default name|running etcd on unsupported architecture)/,
+    marks: 'noise',
+  },
   'start-warning': {
     pattern:
-      /^(?:unrecognized environment variable|found invalid (?:file|env)|check file permission|Running http and grpc server on single port|(?:Flag \S+|--\S+|Allowed\w+|V2 discovery|advertise-\S+ \S+) (?:is|has been) deprecated|no data-dir provided|'data-dir' was empty|it isn't recommended to use default name|ignoring (?:client|peer) auto TLS|(?:The scheme of \w+ url \S+|scheme) is (?:HTTP|http)|running etcd on unsupported architecture|found unexpected non-snap|skipped unexpected non|ignored file|forgot to set|cannot detect storage schema|failed to update storage version|V\d discovery settings|discovery token (?:is )?ignored|(?:MaxRequestBytes|backend quota) \S+ exceeds maximum recommended|exceeded recommended request limit|quota exceeds the maximum|disabling backend quota|automatically generate cert|flag is no longer supported|Detected that checkpointing is enabled without|adjusting watch progress|grpc service status changed|(?:etcdserver: )?failed to register grpc metrics)/,
+      /^(?:found invalid (?:file|env)|check file permission|no data-dir provided|'data-dir' was empty|ignoring (?:client|peer) auto TLS|(?:The scheme of \w+ url \S+|scheme) is (?:HTTP|http)|found unexpected non-snap|skipped unexpected non|ignored file|forgot to set|cannot detect storage schema|failed to update storage version|V\d discovery settings|discovery token (?:is )?ignored|(?:MaxRequestBytes|backend quota) \S+ exceeds maximum recommended|exceeded recommended request limit|quota exceeds the maximum|disabling backend quota|automatically generate cert|flag is no longer supported|Detected that checkpointing is enabled without|adjusting watch progress|grpc service status changed|(?:etcdserver: )?failed to register grpc metrics)/,
     marks: 'noise',
   },
   'peer-restart': {

@@ -2,6 +2,9 @@
  * Real etcd judges doctor's verdict. A seed picks a set-up and a sequence of planned work, faults and cures. After each
  * step, Go's etcdctl tells what is true, and doctor runs once on each kind of evidence.
  */
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, it } from 'vitest';
 import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
 import { type EtcdRelease, findReleases, SERIES } from '../../support/binaries.ts';
@@ -72,7 +75,12 @@ async function judgeStep(world: World, steps: readonly string[], tail: number): 
   }
   if (log !== '') checkpoints.push(at);
   for (const excuse of judged.flatMap((each) => each.excuses)) excuses.set(excuse, (excuses.get(excuse) ?? 0) + 1);
-  return judged.flatMap((each) => describeFaults(at, each.output, each));
+  const faults = judged.flatMap((each) => describeFaults(at, each.output, each));
+  if (faults.length === 0) return [];
+  // A fault may depend on the timing of this run, so the log is kept.
+  const path = join(mkdtempSync(join(tmpdir(), 'judge-')), 'etcd.log');
+  writeFileSync(path, log);
+  return faults.map((fault) => `${fault}\n  the log is in ${path}`);
 }
 
 if (releases.length === 0) skipped("real etcd agrees with doctor's verdicts", 'needs a real etcd');

@@ -22,6 +22,10 @@ import {
 
 const QUIET_START = 'simple token is not cryptographically signed';
 const QUIET_STOP = 'stopping insecure grpc server due to error';
+/** Warnings that etcd writes before the first line that marks its start. */
+const EARLY = ['unrecognized environment variable', 'Running http and grpc server on single port'];
+const startAt = (second: number, early: string): string =>
+  zap(second, 'warn', early) + zap(second, 'info', 'Running: ');
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describeCause('restart-loop', {
@@ -122,6 +126,20 @@ describeCause('restart-loop', {
     ),
     'a log without the level info, in which no line says how five runs have ended': given(
       [1, 2, 3, 4, 5, 6].map((at) => zap(at * 20, 'warn', QUIET_START)).join(''),
+    ),
+    ...Object.fromEntries(
+      EARLY.map((early) => [
+        `a log alone, in which a good start follows failed starts that are a minute apart and begin with "${early}"`,
+        given(
+          [60, 120, 180]
+            .map(
+              (at) => startAt(at, early) + zap(at, 'fatal', 'listen tcp 127.0.0.1:2380: bind: address already in use'),
+            )
+            .join('') +
+            startAt(240, early) +
+            zap(240, 'info', 'ready to serve client requests'),
+        ),
+      ]),
     ),
     'a log alone, in which a good start follows failed starts': given(logOf(...repeated(5, UNBOUND), [READY])),
   },
