@@ -77,7 +77,10 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
         ++writes > 50 ? Promise.reject(new Error('killed')) : client.kv.put(request, bounds);
       return { ...client, kv: { ...client.kv, put: failingPut } };
     };
-    expect(await mirror(words, failing)).toMatchObject({ code: 1, err: 'Error: killed\n' });
+    expect(await mirror(words, failing)).toMatchObject({
+      code: 1,
+      err: 'Warning: the copy is unfinished: this run has copied 50 of 100 keys\nError: killed\n',
+    });
     await del('live/0');
     void mirror(words);
     await until(async () => !readFileSync(file, 'utf8').includes('"revision":0}'));
