@@ -110,10 +110,6 @@ export class RunRecord {
   }
 
   add(entry: Entry, match: Match | undefined, position: Position): void {
-    // Such a line belongs to the next process, and would make this run last until that process began. Go's flag parser
-    // writes no time, so a run that it has ended still takes the time of that line.
-    const isOfNextRun = match?.name === 'settings-warning' && (this.hasEnded || this.wasReady);
-    if (isOfNextRun && this.#last.timeMs !== undefined) return;
     if (entry.writer !== 'other') this.etcdLineCount++;
     this.#remember(entry, match, position);
     if (entry.level === 'info' && entry.writer === 'etcd') this.isQuiet = false;

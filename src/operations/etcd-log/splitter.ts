@@ -72,7 +72,7 @@ export class RunSplitter {
     if (entry.writer !== 'other') this.etcdLineCount++;
     const run = this.#runOf(stream, placed, match, position);
     if (isFrame) run.addFrame(entry.text, position);
-    else run.add(entry, match, position);
+    else if (!precedesNextRun(run, match)) run.add(entry, match, position);
   }
 
   #concernsEtcd({ entry, wrapper }: PlacedEntry, match: Match | undefined): boolean {
@@ -224,6 +224,13 @@ export class RunSplitter {
   #containerStream(name: string): Stream | undefined {
     return [...this.#streams].find(([label]) => label !== '' && name.endsWith(label))?.[1];
   }
+}
+
+/** Whether a line comes from the next process. Adding it would make this run last until that process began. */
+function precedesNextRun({ hasEnded, wasReady, ending }: RunRecord, match: Match | undefined): boolean {
+  // Go's flag parser writes no time, so the next line gives the only time of a run that the parser has ended.
+  const lacksTime = ending.kind === 'error' && ending.lines[0]?.timeMs === undefined;
+  return match?.name === 'settings-warning' && (hasEnded || wasReady) && !lacksTime;
 }
 
 function beginsRun(run: RunRecord, entry: Entry, match: Match | undefined, position: Position): boolean {
