@@ -180,3 +180,16 @@ it('listBackups sorts the backups by time, and reports their problems', async ()
     'stop',
   );
 });
+
+it('snapshot save --dir never replaces a backup of the same second and revision, even if the clock was set back', async () => {
+  const at = (seconds: number) => ({ clock: { wallMs: () => Date.UTC(2027, 0, 1, 0, 0, seconds) } });
+  const first = await bench.save(bytes, 0, at(0));
+  bench.files.put(first.path.replace('T000000Z', 'T000001Z'), Buffer.from('not a backup'));
+  const paths = [await bench.save(bytes, 0, at(0)), await bench.save(bytes, 0, at(1))].map(({ path }) => path);
+  expect(paths).toEqual(['02', '03'].map((second) => `/b/etcd-abc-20270101T0000${second}Z-r3.db`));
+  const late = await bench.save(bytes, 0, at(86_400));
+  const [again, second] = [await bench.save(bytes, 0, at(2)), await bench.save(bytes, 0, at(86_400))];
+  expect(new Set([late.path, again.path, second.path, ...paths]).size).toBe(5);
+  expect(again.path).toBe('/b/etcd-abc-20270101T000004Z-r3.db');
+  expect((await bench.save('a=1 b=2 c=3', 0, at(1))).path).toBe('/b/etcd-abc-20270101T000001Z-r4.db');
+});

@@ -57,3 +57,14 @@ it('rollback gives up after twenty retries if the conflicting key is always gone
   const { stop } = await applyRollback({ ...planned, store: { ...planned.store, client } });
   expect([stop?.error, client.requests('kv.txn').length]).toMatchObject([{ reason: 'conflict' }, 21]);
 });
+
+it.each([
+  [129 * 261 + 1, [4n]],
+  [129 * 261, [4n, 5n]],
+])('with room for %i bytes, a rollback takes the revisions %s', async (roomBytes, revisions) => {
+  // etcd's quota check charges 256 bytes for each put, besides its key and its value.
+  const names = Array.from({ length: 129 }, (_, at) => `k${100 + at}`);
+  const store = new WatchedStore().write(names.map((name) => `${name}=1`).join(' '), names.join(' '));
+  store.maxOps = 129;
+  expect(await applyRollback(await plan(store, to(2n)), { roomBytes })).toMatchObject({ revisions });
+});

@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { tryLockFile } from '../../../../../src/base/file-lock.ts';
 import { type FileSystem, nodeFiles } from '../../../../../src/base/index.ts';
+import { readEntry } from '../../../../../src/cli/connection/contexts/entry.ts';
 import { ContextStore } from '../../../../../src/cli/connection/contexts/store.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fake-client.ts';
@@ -149,4 +150,9 @@ it('an unreadable contexts folder is an error, not an empty list', () => {
   const store = new ContextStore({ env: { HOME: home.write('file', connection) }, userId: undefined });
   expect(() => store.names()).toThrow('not a directory');
   expect(() => store.read('prod')).toThrow('prod.json: not a directory');
+});
+
+it("a context is printed without its secrets, also if the password is part of the user's name", async () => {
+  await open().write('prod', { user: 'root:pass:word', password: 'secret', authJwtToken: 'token' }, undefined);
+  expect(readEntry(open(), 'prod').connection).toEqual({ user: 'root:***', password: '***', authJwtToken: '***' });
 });
