@@ -168,7 +168,9 @@ describeOnNode('doctor under systemd', { kind: 'systemd' }, (node) => {
     expect(text).toMatch(/ended 3 times within .*, about every .*killed with SIGKILL/);
     expect(values).toMatchObject({ count: 3, reason: 'killed' });
     expect(fix).toContain('find out what kills etcd, and stop it');
-    expect(await findingsInJournal(node)).toMatchObject([{ code: 'restart-loop', level: 'fail', values }]);
+    // The journal has microseconds, and the two ways to read it may round them differently.
+    const alike = { ...values, period_ms: expect.closeTo(Number(values?.['period_ms']), -1) };
+    expect(await findingsInJournal(node)).toMatchObject([{ code: 'restart-loop', level: 'fail', values: alike }]);
     await hasRunFor(node, overAfter);
     expect(await verdict(node)).toEqual(HEALTHY);
   });
