@@ -1,6 +1,5 @@
 import { prefixRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { userNameOf } from '../program/user-name.ts';
 import {
   createInspector,
   isAnswering,
@@ -18,6 +17,7 @@ import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { temporarySnapshots } from '../command-parts/past-reading.ts';
 import { readTtls } from '../command-parts/remaining-ttls.ts';
 import type { Context } from '../program/context.ts';
+import { userNameOf } from '../program/user-name.ts';
 import { hostsOf } from '../connection/index.ts';
 import { idOf, type LiveSource, type Source } from './source.ts';
 

@@ -1,11 +1,11 @@
 /** Tells a user whose request for keys was denied which keys that user's roles allow. */
 import { Deadline, printable } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
-import { userNameOf } from './user-name.ts';
 import { type Grant, grantsOf } from '../../operations/keys/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Context } from './context.ts';
+import { userNameOf } from './user-name.ts';
 
 /** The requests delay the report of the error. */
 const TIMEOUT_MS = 2000;

@@ -10,6 +10,8 @@ import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts'
 import { fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
 import { run } from '../../../support/run.ts';
+import { Screen } from '../../../support/screen.ts';
+import { subject } from '../../../support/subject.ts';
 
 const widget = (manager: string, second: number): string =>
   JSON.stringify({
@@ -229,8 +231,12 @@ describeNewestEtcd('everyday jobs', (release) => {
     onTestFinished(() => secured.stop());
     const { caFile, limitedClient } = secured.credentials!;
     const flags = [`--cacert=${caFile}`, `--cert=${limitedClient.cert}`, `--key=${limitedClient.key}`];
-    const { code, err } = await runCli(['ls', `--endpoints=https://${secured.endpoints[0]}`, ...flags], openClient);
+    flags.push(`--endpoints=https://${secured.endpoints[0]}`);
+    const { code, err } = await runCli(['ls', ...flags], openClient);
     expect([code, err]).toEqual([1, expect.stringContaining('that this user may read: the prefix app/\n')]);
+    const screen = new Screen([subject('etcdctl'), 'browse', ...flags], { ETCDCTL_DIAL_TIMEOUT: '20s' });
+    onTestFinished(() => screen.close());
+    await screen.shows('> app/');
   });
 
   it('history gives the field manager in JSON and YAML, and with --managers in a pipe', async () => {

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { observe } from '../../../../src/operations/mirror/position.ts';
+import { Side } from '../../../../src/operations/mirror/side.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
+import { bytes, memorySpool } from '../../../support/key-store.ts';
+
+it.each([
+  [[3n, 2n], 15n],
+  [[3n, 1n, 3n], undefined],
+])('the Raft index is taken only from the member that has answered the read, if %s answer', async (members, lead) => {
+  const statuses = [1n, ...members].map((id) => ({ header: { member_id: id }, raftIndex: 10n * id }));
+  const client = fakeClient({
+    endpoints: ['127.0.0.1:1', '127.0.0.1:2', '127.0.0.1:3'],
+    kv: { range: { header: { member_id: 2n, revision: 5n } } },
+    maintenance: { status: statuses },
+  });
+  const side = new Side('source', { client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
+  expect((await observe(side)).maxIndexLead).toBe(lead);
+  client.verify();
+});
