@@ -43,6 +43,8 @@ type Update = Partial<Omit<WatchUpdate, 'error'> & { error: Pick<ClientError, 'm
 export class KeyStore {
   clusterId = 0xabcn;
   raftIndex = 5n;
+  /** The member that answers status requests. Member 1 answers all other requests. */
+  statusMemberId = 1n;
   maxTxnOps = 128;
   maxRequestBytes = 1_500_000;
   /** Runs before each request, and may fail it. */
@@ -139,7 +141,8 @@ export class KeyStore {
     const failure = this.before(method, request);
     if (failure) return failure;
     try {
-      return { ...work(), header: { cluster_id: this.clusterId, member_id: 1n, revision: this.revision } };
+      const member = method === 'status' ? this.statusMemberId : 1n;
+      return { ...work(), header: { cluster_id: this.clusterId, member_id: member, revision: this.revision } };
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       return rpcError(error.message, error.message.includes('revision') ? 11 : 3);

@@ -2,11 +2,17 @@
  * What a mirror does if the source is compacted. It never passes on the client's advice to use a later `--rev`, because
  * that flag skips the first copy.
  */
+import { quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { SideError } from './side.ts';
 
 export const MAX_ATTEMPTS = 5;
+
+const COPY_AGAIN_HINTS = [
+  'hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination',
+  'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync',
+];
 
 export const isSourceCompacted = (error: unknown): boolean =>
   error instanceof SideError && error.side === 'source' && isCompacted(error.cause);
@@ -33,7 +39,17 @@ export const changesCompacted = (message: string): OperationError =>
     details: [
       'the error comes from the source',
       'the destination lacks changes that are now compacted, and a later --rev would skip them',
-      'hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination',
-      'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync',
+      ...COPY_AGAIN_HINTS,
+    ],
+  });
+
+/** The error of a first copy that would have to delete keys, but cannot tell a compaction from a restore. */
+export const compactedOrRestored = (missingKey: Uint8Array): OperationError =>
+  new OperationError('compacted', 'the copy is incomplete: the source was compacted or restored during the copy', {
+    details: [
+      `the source no longer has all keys that were copied, such as ${quote(missingKey)}; the destination still has them`,
+      "only a member's status tells a compaction from a restore, and the mirror could not read that status",
+      'hint: if the source was restored, first export the keys of the destination',
+      ...COPY_AGAIN_HINTS,
     ],
   });

@@ -7,7 +7,7 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { applyChange, type Change, MAX_CONCURRENT_WRITES, pairs } from './align.ts';
-import { isSourceCompacted, retryIfCompacted } from './compaction.ts';
+import { compactedOrRestored, isSourceCompacted, retryIfCompacted } from './compaction.ts';
 import { observe, type Position, positionOf, setback, sourceRestored, statusOf } from './position.ts';
 import { SideError } from './side.ts';
 import type { Mirror } from './types.ts';
@@ -77,11 +77,14 @@ export class FirstCopy {
   /**
    * Applies the changes that the source has made since the keys were copied, without the source's history. Returns the
    * revision of the source that the destination then has.
+   * @throws OperationError `history-changed`, `compacted`
    */
   async catchUp(): Promise<bigint> {
     const { destination, progress } = this.#mirror;
-    const { revision, versions, changes } = await retryIfCompacted(() => this.#readChanges());
-    await this.#checkNotRestored();
+    const { revision, versions, changes, missingKey } = await retryIfCompacted(() => this.#readChanges());
+    const isRestoreRuledOut = await this.#checkNotRestored();
+    // Puts need no such proof, because `#readChanges` refuses a key that went back to an older version.
+    if (missingKey !== undefined && !isRestoreRuledOut) throw compactedOrRestored(missingKey);
     await forEachParallel(changes.items(), MAX_CONCURRENT_WRITES, async (change) => {
       await applyChange(destination, change);
       progress.applied(1);
@@ -135,34 +138,42 @@ export class FirstCopy {
     const changes = new SpooledList(changePacking, this.#spool);
     const listed = await source.read(undefined, { keys_only: true });
     const copied = this.#copied.items();
+    let missingKey: Uint8Array | undefined;
     async function* changedKeys(): AsyncGenerator<Uint8Array, undefined> {
       for await (const { key, original, copy } of pairs(listed, { keys: copied[Symbol.iterator]() }, (same) => same)) {
-        if (original === undefined) changes.push({ key: rename(key), value: undefined });
-        else versions.push(original);
-        if (original !== undefined && copy !== undefined && original.mod_revision < copy.mod_revision)
+        if (original === undefined) {
+          missingKey ??= Buffer.from(key);
+          changes.push({ key: rename(key), value: undefined });
+          continue;
+        }
+        versions.push(original);
+        if (copy !== undefined && original.mod_revision < copy.mod_revision)
           throw restored(`${quote(key)} went back from revision ${copy.mod_revision} to ${original.mod_revision}`);
-        if (original !== undefined && original.mod_revision !== copy?.mod_revision) yield key;
+        if (original.mod_revision !== copy?.mod_revision) yield key;
       }
     }
     await forEachParallel(changedKeys(), MAX_CONCURRENT_WRITES, async (key) => {
       const [original] = (await source.kv((kv, bounds) => kv.range({ key, revision: listed.revision }, bounds))).kvs;
-      changes.push({ key: rename(key), value: original?.value });
-      if (original !== undefined) this.#noteLease(original);
+      if (original === undefined) throw restored(`${quote(key)} is no longer in revision ${listed.revision}`);
+      changes.push({ key: rename(key), value: original.value });
+      this.#noteLease(original);
     });
-    return { revision: listed.revision, versions, changes };
+    return { revision: listed.revision, versions, changes, missingKey };
   }
 
   /**
    * A restore with `--mark-compacted` looks like a compaction. To go on would delete the keys that the source has lost,
    * and the destination may have their only copy. Call this between reading keys and writing them.
+   * Returns false if the source's Raft index is unknown, so that a restore cannot be ruled out.
    * @throws OperationError `history-changed`
    */
-  async #checkNotRestored(): Promise<void> {
-    if (this.#status === undefined) return;
+  async #checkNotRestored(): Promise<boolean> {
+    if (this.#status === undefined) return false;
     const now = await observe(this.#mirror.source);
     if (now.clusterId !== this.#status.header?.cluster_id) throw restored('it has another cluster ID');
     const problem = setback(this.#start, now);
     if (problem !== undefined) throw restored(`it ${problem}`);
+    return now.maxIndexLead !== undefined;
   }
 
   #noteLease({ key, lease }: KeyValue): void {

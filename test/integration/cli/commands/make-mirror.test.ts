@@ -4,8 +4,9 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import type { RangeResponse } from '../../../../src/protocol/wire/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { findReleases, SERIES } from '../../../support/binaries.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
+import { describeReleases } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { until } from '../../../support/until.ts';
 
@@ -20,7 +21,7 @@ const key = (n: number): string => `k${String(n).padStart(5, '0')}`;
 const clientOf = ({ endpoints }: EtcdCluster): Promise<Client> => openClient({ ...defaultSettings.client, endpoints });
 const op = (name: string) => ({ request_put: { key: bytes(`p/${name}`), value: bytes(name) } });
 
-describeEtcd('make-mirror, on etcd', (release) => {
+describeReleases(findReleases(process.env, SERIES), 'make-mirror, on etcd', (release) => {
   let clusters: readonly EtcdCluster[];
   let source: Client;
   let target: Client;

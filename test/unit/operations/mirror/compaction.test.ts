@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, KeyStore, refusalOf, rpcError, text } from '../../../support/key-store.ts';
+import { denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/key-store.ts';
 import { scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };
@@ -119,6 +119,11 @@ describe('a restore that looks like a compaction', () => {
       method === 'put' && text(Object(request).key) === 'q/199' ? actions.pop()?.() : undefined;
   }
 
+  function failStatus(from: KeyStore, failure: () => Error, times = Infinity): void {
+    let failed = 0;
+    from.before = (method) => (method === 'status' && failed++ < times ? failure() : undefined);
+  }
+
   it('stops the first copy before it writes a key of the restored source', async () => {
     const { from, to, run } = scene(new KeyStore(many));
     const actions = [() => restore(from, { 'p/198': 'restored' })];
@@ -148,18 +153,56 @@ describe('a restore that looks like a compaction', () => {
 
   it('is noticed by an older version of a key if the user may not read the status', async () => {
     const { from, to, follow } = scene(new KeyStore(many));
-    from.before = (method) => (method === 'status' ? denied() : undefined);
+    failStatus(from, denied);
     from.put({ 'p/100': 'new' });
     atLastKey(to, () => restore(from, many));
     expect(await follow(plain)).toEqual(message('"p/100" went back from revision 102 to 2'));
     expect(to.keys()).toHaveProperty('q/100', 'new');
   });
 
-  it('cannot be checked if the source has no status call, and the copy is finished', async () => {
+  it('is noticed by a key that was listed at a revision, and is then missing from that revision', async () => {
     const { from, to, follow } = scene(new KeyStore(many));
-    from.before = (method) => (method === 'status' ? rpcError('unknown service', 12) : undefined);
-    atLastKey(to, () => changeAndCompact(from));
-    expect(await follow(plain)).toEqual(watchEnded);
-    expect(to.keys()).toEqual(asCopied(from));
+    atLastKey(to, () => (from.put({ 'p/199': 'new' }), from.compact()));
+    from.before = (method, request) => {
+      if (method === 'status') return denied();
+      const isSingleKey = Reflect.get(request, 'revision') > 0n && !Reflect.has(request, 'range_end');
+      return isSingleKey ? from.replace({ ...older, a: '', b: '', c: '', d: '', e: '' }) : undefined;
+    };
+    expect(await follow(plain)).toEqual(message('"p/199" is no longer in revision 104'));
+    expect(to.keys()).toHaveProperty('q/199', 'old');
+  });
+
+  /** Ways in which the mirror does not learn the Raft index of the member that answers its reads. */
+  describe.each<[string, (from: KeyStore) => void]>([
+    ['the user may not read the status', (from) => failStatus(from, denied)],
+    ['the source has no status call', (from) => failStatus(from, () => rpcError('unknown service', 12))],
+    ['the first status request fails', (from) => failStatus(from, unavailable, 1)],
+    ['a proxy asks another member for the status', (from) => (from.statusMemberId = 2n)],
+  ])('cannot be ruled out if %s', (_, hideStatus) => {
+    it('and the mirror stops before it deletes a key', async () => {
+      const { from, to, follow } = scene(new KeyStore(many));
+      const before = asCopied(from);
+      hideStatus(from);
+      atLastKey(to, () => restore(from, older));
+      expect(await follow(plain)).toEqual([
+        'compacted',
+        'the copy is incomplete: the source was compacted or restored during the copy',
+        'the source no longer has all keys that were copied, such as "p/199"; the destination still has them',
+        "only a member's status tells a compaction from a restore, and the mirror could not read that status",
+        'hint: if the source was restored, first export the keys of the destination',
+        expect.stringMatching(/^hint: to copy all keys, run the mirror without --rev/),
+        expect.stringMatching(/--checkpoint=FILE --resync$/),
+      ]);
+      expect(to.keys()).toEqual(before);
+    });
+
+    it('and the mirror finishes a copy that needs no deletion', async () => {
+      const { from, to, follow } = scene(new KeyStore(many));
+      hideStatus(from);
+      atLastKey(to, () => (from.put({ 'p/100': 'new', 'p/added': 'x' }), from.compact()));
+      expect(await follow(plain)).toEqual(watchEnded);
+      expect(to.keys()).toEqual(asCopied(from));
+      expect(to.keys()).toHaveProperty('q/100', 'new');
+    });
   });
 });
