@@ -4,12 +4,12 @@ import { readTls } from '../../client/tls.ts';
 import { standardChain } from '../../protocol/grpc/index.ts';
 
 /**
- * The name by which etcd knows this client: the user who signs in, or else the common name of the client certificate.
- * Undefined if the client sends a ready-made token, or has no readable certificate.
+ * The name by which etcd knows this client: the given user name, or else the common name of the client certificate.
+ * Undefined if the client has only a ready-made token, or has no readable certificate.
  */
 export async function userNameOf({ user, jwt, tls }: ClientConfig): Promise<string | undefined> {
-  if (jwt !== undefined) return undefined;
-  if (user !== undefined || tls === undefined) return user?.name;
+  if (user !== undefined) return user.name;
+  if (jwt !== undefined || tls === undefined) return undefined;
   const cert = (await readTls(tls).catch(() => undefined))?.options.cert;
   if (cert === undefined) return undefined;
   // Of several common names, Go uses the last.
