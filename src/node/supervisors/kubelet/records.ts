@@ -71,6 +71,8 @@ export const podLogCommand = (root: string, pod: StaticPod): string =>
 interface PodFolder {
   readonly uid: string;
   readonly createdMs: number;
+  /** When a log was last written, or else the folder was created. */
+  readonly activeMs: number;
   /** The paths on the node, the oldest first. */
   readonly logs: readonly string[];
   readonly restartCount: number;
@@ -99,12 +101,17 @@ function podFolders(root: string, pod: StaticPod, cgroups: string): PodFolder[] 
   return folders.toSorted((a, b) => isRunning(a) - isRunning(b) || a.activeMs - b.activeMs);
 }
 
-/** The kubelet creates a file for each start, and keeps these files for as long as the pod exists. */
-function startTimesMs(root: string, { container }: StaticPod, uid: string): number[] {
+/**
+ * The kubelet creates a file for each start. These files outlast the pod if its manifest is moved away and put back at
+ * once. The numbers of the logs then begin again, so the newest number says how many starts belong to the present pod.
+ */
+function startTimesMs(root: string, { container }: StaticPod, { uid, restartCount, activeMs }: PodFolder): number[] {
   const folder = below(root, `/var/lib/kubelet/pods/${uid}/containers/${container}`);
-  return namesIn(folder)
+  const all = namesIn(folder)
     .flatMap((name) => statOf(join(folder, name))?.mtimeMs ?? [])
     .toSorted((a, b) => a - b);
+  const withoutLog = all.filter((startMs) => startMs > activeMs);
+  return all.slice(-(restartCount + 1 + withoutLog.length));
 }
 
 function runsOf(startsMs: readonly number[], containers: readonly SupervisedRun[]): SupervisedRun[] {
@@ -173,7 +180,7 @@ export async function readStaticPod(
     logs.miss(logPattern(root, pod), error);
   }
   const current = folders.at(-1);
-  const startsMs = (current && attempt(() => startTimesMs(root, pod, current.uid))) ?? [];
+  const startsMs = (current && attempt(() => startTimesMs(root, pod, current))) ?? [];
   const containers = (current?.logs ?? []).flatMap((log) => containerRun(root, pod.files, log) ?? []);
   const runs = runsOf(startsMs, containers);
   const last = runs.at(-1);

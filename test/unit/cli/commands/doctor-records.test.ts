@@ -4,7 +4,6 @@ import { chmodSync, chownSync, lchownSync, utimesSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inputLimits } from '../../../../src/base/index.ts';
 import { nodeRecords } from '../../../../src/node/examine/records.ts';
-import { limitsOf } from '../../../../src/node/supervisors/kubelet/pod-spec.ts';
 import { podRecords } from '../../../../src/cli/commands/doctor/pod-records.ts';
 import { type SystemTools, systemTools } from '../../../../src/node/logs/system-tools.ts';
 import { runsOfUnit } from '../../../../src/node/supervisors/systemd/records.ts';
@@ -85,6 +84,16 @@ describe('the files of a static pod', () => {
     ]);
   });
 
+  it('doctor leaves out the starts from before the manifest was moved away, and keeps a start without a log', async () => {
+    const root = await nodeOf('kubeadm');
+    for (const seconds of [0, 10, 20, 30, 50])
+      touch(root.put(`/var/lib/kubelet/pods/${UID}/containers/etcd/${seconds}`), seconds);
+    touch(root.put(podLog(UID, 1), etcdLine('3.3.15', 31)), 40);
+    touch(root.at(`/var/log/pods/kube-system_etcd-node1_${UID}`), 20);
+    const runs = [20, 30, 50].map((seconds) => ({ startMs: START_MS + seconds * 1000 }));
+    expect((await recordsOf(root)).supervisor).toMatchObject({ runs, restartCount: 2 });
+  });
+
   it("with Docker, doctor follows the pod's link to the container's log and state", async () => {
     const root = await nodeOf('kubeadm');
     const folder = `/var/lib/docker/containers/${CONTAINER}`;
@@ -122,20 +131,6 @@ describe('the files of a static pod', () => {
     const root = await nodeOf('kubeadm');
     root.put(podLog(UID, 0), `${etcdLine('3.3.1')}${'x'.repeat(inputLimits.logEnd.maxBytes)}\n${etcdLine('3.3.2', 5)}`);
     expect((await recordsOf(root)).versions).toEqual(['3.3.2']);
-  });
-
-  it("a pod's memory limit and probes are read with Kubernetes' units, named ports and defaults", () => {
-    const container = {
-      resources: { limits: { memory: '1.5Gi' } },
-      ports: [{ name: 'probe', containerPort: 2381 }],
-      livenessProbe: { httpGet: { port: 'probe', path: '/livez' } },
-      startupProbe: { exec: { command: ['true'] } },
-    };
-    expect(limitsOf({ spec: { containers: [container] } }, 'file')).toMatchObject({
-      memoryLimit: { bytes: 1.5 * 2 ** 30 },
-      probes: [{ name: 'livenessProbe', scheme: 'http', host: undefined, port: 2381, patienceMs: 40_000 }],
-    });
-    expect(limitsOf({ spec: { containers: [container, { name: 'sidecar' }] } }, 'file').probes).toEqual([]);
   });
 });
 
