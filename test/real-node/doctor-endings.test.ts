@@ -212,13 +212,15 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     await node.must('kubectl delete pod app --now');
   });
 
-  it('a static pod passes right after a planned restart', async () => {
+  it('a static pod passes right after three planned restarts', async () => {
     // An API server without etcd makes the kubelet wait for its requests, which would only slow the next tests down.
     await node.must('mv /etc/kubernetes/manifests/kube-* /root');
-    await node.must(`mv ${MANIFEST} /root`);
-    await node.until('! pgrep -x etcd');
-    await node.must(`mv /root/etcd.yaml ${MANIFEST}`);
-    await running();
+    for (let count = 0; count < 3; count++) {
+      await node.must(`mv ${MANIFEST} /root`);
+      await node.until('! pgrep -x etcd');
+      await node.must(`mv /root/etcd.yaml ${MANIFEST}`);
+      await running();
+    }
     expect(await verdict(node)).toEqual(HEALTHY);
   });
 
@@ -284,6 +286,9 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     expect(text).toMatch(/ended 3 times within .*, about every .*killed with SIGKILL/);
     expect(values).toMatchObject({ count: 3, reason: 'killed' });
     expect(fix).toContain('find out what kills etcd, and stop it');
+    // The kubelet's garbage collection sometimes leaves only the log of the running container.
+    await node.must('ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log | tail -n +2 | xargs rm');
+    expect(await verdict(node)).toEqual({ code: 0, log: [expect.stringContaining('may be in a restart loop')] });
     await hasRunFor(node, overAfter);
     expect(await verdict(node)).toEqual(HEALTHY);
   });

@@ -33,7 +33,14 @@ configuration() {
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 localAPIEndpoint: {advertiseAddress: $ADDRESS}
-nodeRegistration: {name: $NAME, imagePullPolicy: Never, kubeletExtraArgs: [{name: node-ip, value: $ADDRESS}]}
+nodeRegistration:
+  name: $NAME
+  imagePullPolicy: Never
+  kubeletExtraArgs:
+  - {name: node-ip, value: $ADDRESS}
+  # The garbage collection counts a container that is being started as dead, and would remove the previous container
+  # with its log and status. What doctor can say about a restart would then depend on chance.
+  - {name: minimum-container-ttl-duration, value: 10s}
 skipPhases: [preflight, etcd, addon, show-join-command]
 timeouts: {controlPlaneComponentHealthCheck: 5m, kubeletHealthCheck: 5m, kubernetesAPICall: 3m}
 ---

@@ -16,7 +16,7 @@ import {
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
 import type { Kubelet, MemoryLimit, Probe, StopReason } from '../../../node/facts/index.ts';
-import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
+import { isLastEndRemoved, isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 import { atTime } from '../times.ts';
 
 const HOUR_MS = 3600_000;
@@ -50,9 +50,10 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
   const state = mayBeOver
     ? ' It has started again, and the loop may be over: a healthy etcd logs nothing, so the log does not show its uptime.'
     : stateText(history);
+  const mayBeCured = isLastEndRemoved(history);
   return {
-    level: mayBeOver || mayBePlanned ? 'warn' : 'fail',
-    text: `${mayBeOver ? 'was' : 'is'} in a restart loop: ${ends}${state} The last run that ended ${endText(last.end)}`,
+    level: mayBeOver || mayBePlanned || mayBeCured ? 'warn' : 'fail',
+    text: `${mayBeOver ? 'was' : mayBeCured ? 'may be' : 'is'} in a restart loop: ${ends}${state} The last run that ended ${endText(last.end)}`,
     fix: fix && `${thenStart(history, fix)}${over}`,
     values: { count, reason: last.end.kind, ...(periodMs !== undefined && { period_ms: Math.round(periodMs) }) },
   };
@@ -66,6 +67,8 @@ function stateText({ current, condition }: History): string {
 function loopFix(history: History, end: RestartLoop['last']['end']): string | undefined {
   if (recentStop(history)?.kind === 'sandbox')
     return "the kubelet has replaced the pod's sandbox, as it does if its cgroup driver differs from the container runtime's: compare cgroupDriver in the kubelet's configuration with SystemdCgroup in containerd's";
+  if (isLastEndRemoved(history))
+    return "the kubelet no longer has that run's log, so run doctor again if etcd ends once more";
   const { logCommand } = history.records;
   const isLogSilent = end.kind === 'unknown' || (end.kind === 'error' && end.line === undefined);
   const isOwnError = history.current !== undefined && (end.kind === 'error' || end.kind === 'panic');

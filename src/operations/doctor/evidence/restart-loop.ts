@@ -93,8 +93,21 @@ function endsSeries(run: EndedRun, supervisor: Supervisor | undefined): boolean 
   );
 }
 
+/**
+ * Whether etcd serves after a short run of which the kubelet has kept only the start. The kubelet's garbage collection
+ * removes the previous container and its log if it runs while the next container is being started. Nothing then tells
+ * a crash from a failed start that is cured.
+ */
+export function isLastEndRemoved({ ended, current, supervisor }: Runs): boolean {
+  const last = ended.at(-1);
+  if (supervisor?.kind !== 'kubelet' || last?.end.kind !== 'unknown' || last.logged !== undefined) return false;
+  const lastedMs = (current?.run?.startMs ?? Number.NaN) - (last.startMs ?? Number.NaN);
+  return current?.mayHaveServed === true && lastedMs <= MAX_PERIOD_MS;
+}
+
 /** Returns the latest runs that ended in quick succession, that nobody had asked to end, and that were not cured. */
-function lastSeries({ ended, current, supervisor }: Runs): EndedRun[] {
+function lastSeries(runs: Runs): EndedRun[] {
+  const { ended, current, supervisor } = runs;
   let series: EndedRun[] = [];
   for (const run of ended) {
     const isApart = (run.endMs ?? Number.NaN) - (series.at(-1)?.endMs ?? Number.NaN) > MAX_PERIOD_MS;
@@ -105,7 +118,7 @@ function lastSeries({ ended, current, supervisor }: Runs): EndedRun[] {
       series = afterGoodStart(series);
     series = endsSeries(run, supervisor) ? [] : [...series, run];
   }
-  return current?.mayHaveServed ? afterGoodStart(series) : series;
+  return current?.mayHaveServed && !isLastEndRemoved(runs) ? afterGoodStart(series) : series;
 }
 
 function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {

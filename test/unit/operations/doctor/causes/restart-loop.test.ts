@@ -27,6 +27,8 @@ const EARLY = ['unrecognized environment variable', 'Running http and grpc serve
 const startAt = (second: number, early: string): string =>
   zap(second, 'warn', early) + zap(second, 'info', 'Running: ');
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+/** Runs of which only the start is on record, by the seconds since each start. The last run goes on. */
+const startsOnly = (...seconds: number[]) => seconds.map((each) => ({ startMs: ago(each) }));
 
 describeCause('restart-loop', {
   reports: {
@@ -54,6 +56,14 @@ describeCause('restart-loop', {
     'an old pod whose starts the kubelet has begun to delay': under(
       pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(1000 * HOUR), isBackingOff: true }),
     ),
+    "a pod whose previous container the kubelet's garbage collection has removed, as a guess": [
+      under(pod(startsOnly(100, 90, 70, 45, 3))),
+      {
+        level: 'warn',
+        text: matching(/^may be in a restart loop: etcd has ended 4 times.*has left no record of its end$/),
+        fix: matching(/^the kubelet no longer has that run's log.*over once etcd has run for 75 seconds$/),
+      },
+    ],
     'a pod whose sandbox is replaced again and again': [
       under(pod(runsOf(times(5, SIGNAL)), { stopReason: { kind: 'sandbox', timeMs: ago(5), message: '' } })),
       { fix: matching(/replaced the pod's sandbox.*cgroup driver/) },
@@ -89,6 +99,13 @@ describeCause('restart-loop', {
     'two kills': under(unit(runsOf(times(2, KILLED)))),
     'many planned restarts': under(unit(runsOf(times(9, { kind: 'planned' })))),
     'four signals': under(pod(runsOf(times(4, SIGNAL)))),
+    'removed containers of a pod that has run for more than three periods': under(pod(startsOnly(200, 190, 170, 150))),
+    'a removed container that had run for hours after failed starts': under(
+      pod(startsOnly(5 * HOUR + 60, 5 * HOUR + 50, 5 * HOUR + 30, 5 * HOUR, 3)),
+    ),
+    "a pod's failed starts, of which the last is on record, after which the member answers": under(
+      pod([...startsOnly(60, 50, 30), ...runsOf([{ kind: 'exited', status: 1 }], { period: 2 })]),
+    ),
     'one kill after two signals': under(pod(runsOf([SIGNAL, SIGNAL, KILLED]))),
     'kills that are hours apart': under(unit(runsOf(times(5, KILLED), { period: 2 * HOUR }))),
     'a member that has run for more than three periods': under(
