@@ -249,9 +249,13 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
         history.kind !== 'plain' &&
         wrongKeys(history, model!).length === 0 &&
         !name.includes('torn');
-      const allowed = { no: ['no', 'unsafe'], yes: ['yes'], 'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'] }[
-        found
-      ];
+      // A torn copy may use a page beyond the high-water mark. etcd can read that page, but bbolt will allocate it again.
+      const isLatent = name.includes('torn copy') && findings.some(({ message }) => message.includes('out of bounds'));
+      const allowed = {
+        no: ['no', 'unsafe'],
+        yes: [isLatent ? 'unsafe' : 'yes'],
+        'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'],
+      }[found];
       expect
         .soft(allowed, `${history.kind} ${name}: ${found}; ${findings.map(({ message }) => message).join('; ')}`)
         .toContain(starts);
