@@ -26,7 +26,7 @@ const at = (run: PastRun | undefined): string => atTime(run && endTimeOf(run));
 
 export const restartLoop = failure('restart-loop', {
   summary:
-    'etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count.',
+    'etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count. It is a warning if the records leave a doubt, for example because the kubelet has removed the log of the last run that ended.',
   explains: ['member-stopped', 'frequent-elections'],
   log: forEach(histories, (history, { now }) => history.loop && describeLoop(history, history.loop, now.getTime())),
 });
