@@ -2,7 +2,7 @@
  * What etcd and its supervisor have written down about a member's runs. It is read on the node, or through
  * kubectl. Texts that come from a log or a supervisor have passed `quoteLine`.
  */
-import type { EtcdLog, SupervisedEnd } from '../../operations/etcd-log/index.ts';
+import type { EtcdLog, SupervisedEnd } from '../../etcd-log/index.ts';
 
 export type { SupervisedEnd };
 

@@ -3,7 +3,7 @@ import { closeSync, fstatSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { FileError, inputLimits, messageOf } from '../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
-import { type EtcdLog, readLog } from '../../operations/etcd-log/index.ts';
+import { type EtcdLog, readLog } from '../../etcd-log/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import { isDenied } from '../files/node-root.ts';
 

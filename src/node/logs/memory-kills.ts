@@ -1,5 +1,5 @@
 /** Reads the kernel's reports of kills for lack of memory, and finds the runs of etcd that these kills have ended. */
-import { quoteLine } from '../../operations/etcd-log/index.ts';
+import { quoteLine } from '../../etcd-log/index.ts';
 import { isEtcdProgram } from '../definition/command-line.ts';
 import type { SupervisedEnd, SupervisedRun } from '../facts/index.ts';
 import type { Journal, JournalEntry } from './journal.ts';

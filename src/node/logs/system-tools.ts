@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { attempt, InputLimitError, inputLimits, TextError } from '../../base/index.ts';
-import { quoteLine } from '../../operations/etcd-log/index.ts';
+import { quoteLine } from '../../etcd-log/index.ts';
 
 /** Returns the program's stdout. @throws {TextError} if the program is missing, fails, or exceeds a limit */
 export type SystemTools = (tool: 'journalctl' | 'systemctl', args: readonly string[]) => Promise<Buffer>;

@@ -65,7 +65,7 @@ describe("etcd's error texts", () => {
       .map((file) => file.replaceAll(sep, '/'))
       .filter((file) => /^(cli|client|embed|library|operations)\/.*\.ts$/.test(file) && file !== 'client/reasons.ts')
       // The reader of etcd's log matches what the server has logged, not the errors of a call.
-      .filter((file) => !file.startsWith('operations/etcd-log/'))
+      .filter((file) => !file.startsWith('etcd-log/'))
       .flatMap((file) => comparedTexts(readFileSync(join(source, file), 'utf8')).map((text) => `${file}: ${text}`));
     // The operating system also says "permission denied", for EACCES.
     const ofFiles = /^cli\/(commands\/sandbox|contexts\/)[\w/.-]*: permission denied$/;

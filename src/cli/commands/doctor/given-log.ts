@@ -1,7 +1,7 @@
 /** Reads the log that `--log` names. */
 import { checkLimit, inputLimits, nodeFiles } from '../../../base/index.ts';
 import type { MemberRecords } from '../../../node/facts/index.ts';
-import { readLog } from '../../../operations/etcd-log/index.ts';
+import { readLog } from '../../../etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { chunksOf } from '../../process/pipes.ts';

@@ -2,7 +2,7 @@
 import { type JsonObject, kubectl as kubectlCommand } from '../../../base/index.ts';
 import { objectAt, objectsAt, textAt } from '../../../kubernetes/fields.ts';
 import type { Kubelet, MemberRecords, StopReason, SupervisedRun } from '../../../node/facts/index.ts';
-import { quoteLine } from '../../../operations/etcd-log/index.ts';
+import { quoteLine } from '../../../etcd-log/index.ts';
 import { getJson, type Kubectl, type Pod, type Pods } from '../../connection/kubectl/index.ts';
 import { containerEnd, FoundLogs, LAST_LINES, limitsOf, listenersOf } from '../../../node/examine/index.ts';
 

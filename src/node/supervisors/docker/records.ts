@@ -1,6 +1,6 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
 import { attempt, inputLimits } from '../../../base/index.ts';
-import { quoteLine, type Run } from '../../../operations/etcd-log/index.ts';
+import { quoteLine, type Run } from '../../../etcd-log/index.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import type { Docker, SupervisedEnd, SupervisedRun } from '../../facts/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';

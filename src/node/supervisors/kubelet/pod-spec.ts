@@ -1,7 +1,7 @@
 /** What a pod's specification and a container's status say about etcd's runs, for manifests and API objects alike. */
 import { parseSize } from '../../../base/index.ts';
 import type { Kubelet, Listeners, Probe, SupervisedEnd } from '../../facts/index.ts';
-import { quoteLine } from '../../../operations/etcd-log/index.ts';
+import { quoteLine } from '../../../etcd-log/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { etcdContainerOf } from './container.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../base/index.ts';
 import { processFolders } from '../../files/proc.ts';
 import type { Kubelet, SupervisedRun } from '../../facts/index.ts';
-import { quoteLine } from '../../../operations/etcd-log/index.ts';
+import { quoteLine } from '../../../etcd-log/index.ts';
 import { valueOf } from '../../definition/definition.ts';
 import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';

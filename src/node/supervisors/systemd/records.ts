@@ -1,7 +1,7 @@
 /** Reads what systemd has recorded about the unit that runs etcd. */
 import { attempt } from '../../../base/index.ts';
 import type { MemoryLimit, SupervisedRun, Systemd } from '../../facts/index.ts';
-import { type UnitRun, UnitRuns } from '../../../operations/etcd-log/index.ts';
+import { type UnitRun, UnitRuns } from '../../../etcd-log/index.ts';
 import { readLines, statOf } from '../../files/node-root.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
 

@@ -1,6 +1,6 @@
 /** For each member whose log or supervisor was read: how its runs ended, and whether it runs now. */
 import { followsLeader } from '../../cluster/index.ts';
-import type { MemberLog } from '../../etcd-log/index.ts';
+import type { MemberLog } from '../../../etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
 import { endedWithoutRecord, type PastRun, pastRuns } from './past-runs.ts';

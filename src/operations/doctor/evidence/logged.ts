@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { formatId } from '../../../base/member-ids.ts';
 import { groupBy } from '../../../base/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { type Assessment, assess, type LogEvent, type LogLine, type Run, ruleOf } from '../../etcd-log/index.ts';
+import { type Assessment, assess, type LogEvent, type LogLine, type Run, ruleOf } from '../../../etcd-log/index.ts';
 import type { Level } from '../report.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';

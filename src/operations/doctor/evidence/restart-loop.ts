@@ -1,5 +1,5 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
-import { type Run, ruleOf } from '../../etcd-log/index.ts';
+import { type Run, ruleOf } from '../../../etcd-log/index.ts';
 import type { Docker, Kubelet, Supervisor } from '../../../node/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 

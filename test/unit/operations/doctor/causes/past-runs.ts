@@ -9,7 +9,7 @@ import type {
   Supervisor,
   Systemd,
 } from '../../../../../src/node/facts/index.ts';
-import { readLog } from '../../../../../src/operations/etcd-log/index.ts';
+import { readLog } from '../../../../../src/etcd-log/index.ts';
 import { factsOf, now, up } from '../facts.ts';
 
 export const HOUR = 3600;
