@@ -9,7 +9,7 @@ const inFolder = (folder: string, ...names: string[]): string[] =>
 export const GATE = [
   // The output of Go's tools.
   ...inFolder('parity', 'auth', 'connection', 'coverage', 'endpoint', 'kv', 'lease', 'maintenance', 'member'),
-  ...inFolder('parity', 'runbook', 'txn', 'unattended', 'user', 'utility', 'watch'),
+  ...inFolder('parity', 'runbook', 'terminal', 'txn', 'unattended', 'user', 'utility', 'watch'),
 
   // The server keeps what it has acknowledged.
   ...inFolder('slow/crash', 'crash', 'disk-faults', 'event-history'),

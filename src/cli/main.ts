@@ -21,6 +21,7 @@ import { Notices } from './io/notices.ts';
 import { formats, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand } from './program/program.ts';
 import { reportError } from './program/report-error.ts';
+import { isGoCommandLine } from './program/go-commands.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
 async function answerCompletion(
@@ -50,12 +51,18 @@ interface Run {
 export async function main(
   tool: CommandNode,
   argv: readonly string[],
-  io: Io,
+  processIo: Io,
   openClient?: OpenClient,
 ): Promise<number> {
-  const notices = new Notices(io.stderr);
+  let isGo = true;
+  const io: Io = { ...processIo, isGoCommandLine: () => isGo };
+  const notices = new Notices(io);
   let exitCode: number = ExitCode.Success;
   const program = TreeCommand.program(tool, async (command, parsed) => {
+    isGo = isGoCommandLine(
+      command.path.map(({ name }) => name),
+      parsed.invocation.given,
+    );
     exitCode = await runSelected({ io, notices, openClient }, command, parsed);
   });
   try {

@@ -10,6 +10,8 @@ export interface FakeIoOptions {
   /** Whether the three streams are a terminal. */
   readonly tty?: boolean;
   readonly columns?: number;
+  /** The terminal is that of `kubectl exec -it` in a script: it has no size, and no shell has started the command. */
+  readonly isBehindExec?: boolean;
   /** The user who runs the command; by default the one who runs the tests. */
   readonly userId?: number;
   /** Runs child processes. If it is not set, starting a child process fails the test. */
@@ -39,6 +41,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
   const output = (sink: Buffer[]): Io['stdout'] => ({
     isTty,
     columns: isTty ? (options.columns ?? 80) : undefined,
+    lacksSize: options.isBehindExec,
     write: (chunk) => void sink.push(Buffer.from(chunk)),
   });
   return {
@@ -58,6 +61,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
         return secret;
       },
     },
+    isShellJob: () => isTty && options.isBehindExec !== true,
     interrupts: () => {
       taken = true;
       return controller.signal;

@@ -2,6 +2,7 @@
  * Runs a command as a child process and collects what it writes, byte for byte.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { Transcript } from './transcript.ts';
 import { play, type Step } from './steps.ts';
 
@@ -18,6 +19,8 @@ export interface RunOptions {
   readonly steps?: readonly Step[];
   /** Runs the child on a terminal of its own; stdout then carries both streams. */
   readonly terminal?: boolean;
+  /** Gives stdout and stderr a terminal each, without a size and without a shell. Needs python3. */
+  readonly outputTerminals?: boolean;
   /** The child is killed after this long, and `timedOut` is set. Default 50 s. */
   readonly timeoutMs?: number;
   /** Runs the command of a `shell` step. Required if there is such a step. */
@@ -73,7 +76,14 @@ export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
+/** Puts a command line on a terminal of 80 by 24, as a job of a shell, like a command that a person has typed. */
+export const asTyped = (line: string): string =>
+  `stty cols 80 rows 24; exec bash -c ${shellQuote(`set -m; ${line}; exit $?`)}`;
+
+const OUTPUT_TERMINALS = fileURLToPath(new URL('output-terminals.py', import.meta.url));
+
 function commandLine(options: RunOptions): [string, ...string[]] {
+  if (options.outputTerminals) return ['python3', '-S', OUTPUT_TERMINALS, ...options.argv];
   if (options.stdin === 'closed') return ['sh', '-c', 'exec "$@" <&-', 'sh', ...options.argv];
   if (!options.terminal) return [...options.argv];
   // Every Debian system has util-linux's `script`. --return passes on the child's exit code.

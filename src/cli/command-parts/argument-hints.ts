@@ -2,12 +2,13 @@
 import { attempt, etcdctl, nodeFiles, printable, rawText } from '../../base/index.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Context } from '../program/context.ts';
+import { showsRemarks } from '../io/audience.ts';
 
-/** For a key that has matched nothing, says on a terminal that `*` is no wildcard. */
+/** For a key that has matched nothing, tells a person that `*` is no wildcard. */
 export function hintAtWildcard(context: Context, key: Uint8Array): void {
   const text = rawText(key);
   const star = text.indexOf('*');
-  if (star < 0 || !context.io.stderr.isTty) return;
+  if (star < 0 || !showsRemarks(context.io)) return;
   const list = etcdctl`get ${key.subarray(0, star)} --prefix --keys-only`;
   const command = /^\**$/.test(text.slice(star)) ? list : `${list} | grep PATTERN`;
   context.note(

@@ -2,6 +2,7 @@
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { RemainingTtls } from '../printers/index.ts';
 import type { Context } from '../program/context.ts';
+import { isScreen, showsRemarks } from '../io/audience.ts';
 
 /** Each lease takes a request to the leader. */
 export const MAX_LEASES = 100;
@@ -16,9 +17,10 @@ export async function readTtls({ lease }: Client, ids: readonly bigint[], bounds
   return new Map((await Promise.all(ids.map(read))).flat());
 }
 
-/** Returns the times for a table on a terminal, and otherwise undefined. */
+/** Returns the times for a table that a person reads, and otherwise undefined. */
 export async function ttlsForTable(context: Context, leases: readonly bigint[]): Promise<RemainingTtls | undefined> {
-  if (context.settings.format !== 'table' || !context.io.stdout.isTty) return undefined;
+  const { io, settings } = context;
+  if (settings.format !== 'table' || !isScreen(io.stdout) || !showsRemarks(io)) return undefined;
   const ids = [...new Set(leases)].filter((id) => id !== 0n);
   if (ids.length === 0) return undefined;
   if (ids.length > MAX_LEASES)

@@ -9,6 +9,7 @@ import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
 import { giveUp, heldUntil, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
+import { showsRemarks } from '../io/audience.ts';
 
 const defaultTtlSeconds = 10;
 
@@ -71,7 +72,7 @@ async function acquire(
   let cancelTimer: (() => void) | undefined;
   const onWaiting = (): void => {
     if (waitMs === 0) return waiting.abort();
-    if (context.io.stderr.isTty) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
+    if (showsRemarks(context.io)) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
     if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
   };
   try {

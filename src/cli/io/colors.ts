@@ -1,5 +1,6 @@
 import type { ColorSupportLevel } from 'chalk';
 import type { Output } from './io.ts';
+import { isScreen } from './audience.ts';
 
 type Style = (text: string) => string;
 
@@ -20,12 +21,12 @@ export async function styles(output: Output, env: Readonly<Record<string, string
 }
 
 /**
- * Whether an output gets colour. Only terminals do: test runners and CI systems often set
+ * Whether an output gets colour. Only terminals with a size do: test runners and CI systems often set
  * FORCE_COLOR for all child processes, and escape codes would break scripts that read the output.
  * On a terminal, FORCE_COLOR takes precedence over NO_COLOR.
  */
 export function wantsColor(output: Output, env: Readonly<Record<string, string | undefined>>): boolean {
-  if (!output.isTty) return false;
+  if (!isScreen(output)) return false;
   const force = env['FORCE_COLOR'];
   if (force !== undefined && force !== '') return force !== '0' && force !== 'false';
   if (env['NO_COLOR'] !== undefined && env['NO_COLOR'] !== '') return false;

@@ -9,6 +9,8 @@ export interface Output {
   readonly isTty: boolean;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;
+  /** The output is a terminal that reports no size, so `columns` is only the usual width. */
+  readonly lacksSize?: boolean | undefined;
 }
 
 /** An input of the process. */
@@ -63,6 +65,8 @@ export interface Io {
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
   /** True if an interactive shell started the process. False for a script, `ssh -t` or `kubectl exec`. */
   isShellJob?(): boolean;
+  /** True if Go's tool accepts the running command line too. Only audience.ts asks this and `isShellJob`. */
+  isGoCommandLine?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
   /** The folder in which a command without `--local` may look for this node's member; empty for `/`. */

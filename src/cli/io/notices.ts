@@ -1,27 +1,27 @@
-import type { Output } from './io.ts';
+import { type Audience, showsRemarks } from './audience.ts';
 import { safeFor } from './terminal-text.ts';
 
 /**
- * Writes warnings and similar lines to stderr while the run may still succeed. On a terminal each
+ * Writes warnings and similar lines to stderr while the run may still succeed. For a person each
  * line appears immediately. Otherwise the lines are held back and written only if the run fails, so
  * that successful scripts and cron jobs produce no output on stderr. A line is written only once, even
  * if each of several connections gives the same warning.
  */
 export class Notices {
-  readonly #stderr: Output;
+  readonly #io: Audience;
   readonly #held: string[] = [];
   readonly #known = new Set<string>();
   #isHolding = true;
 
-  constructor(stderr: Output) {
-    this.#stderr = stderr;
+  constructor(io: Audience) {
+    this.#io = io;
   }
 
   add(line: string): void {
     if (this.#known.has(line)) return;
     this.#known.add(line);
-    if (this.#isHolding && !this.#stderr.isTty) this.#held.push(line);
-    else this.#stderr.write(safeFor(this.#stderr, `${line}\n`));
+    if (this.#isHolding && !showsRemarks(this.#io)) this.#held.push(line);
+    else this.#write(line);
   }
 
   /** Discards a held-back line, because the caller is about to write the same line itself. */
@@ -32,6 +32,11 @@ export class Notices {
   /** Writes the lines held back so far. Later lines are written immediately. */
   release(): void {
     this.#isHolding = false;
-    for (const line of this.#held.splice(0)) this.#stderr.write(`${line}\n`);
+    for (const line of this.#held.splice(0)) this.#write(line);
+  }
+
+  #write(line: string): void {
+    const { stderr } = this.#io;
+    stderr.write(safeFor(stderr, `${line}\n`));
   }
 }

@@ -1,7 +1,7 @@
-import type { Io } from './io.ts';
+import type { Audience } from './audience.ts';
 import { statusLine } from './status-line.ts';
 
-/** A progress bar on stderr. Writes nothing if stderr is not a terminal. */
+/** A progress bar on stderr. Like a status line, it writes nothing if a script may be reading. */
 export interface ProgressBar {
   update(done: number, total: number): void;
   clear(): void;
@@ -13,7 +13,7 @@ export type AmountFormat = (amount: number) => string;
 const inWholeNumbers: AmountFormat = (amount) => Math.round(amount).toLocaleString('en');
 
 /** @param format formats the total and the rate; the default is whole numbers */
-export function progressBar(io: Pick<Io, 'stderr'>, label: string, format: AmountFormat = inWholeNumbers): ProgressBar {
+export function progressBar(io: Audience, label: string, format: AmountFormat = inWholeNumbers): ProgressBar {
   const line = statusLine(io);
   let first: { readonly done: number; readonly atMs: number } | undefined;
   return {

@@ -23,7 +23,7 @@ export async function withSpooledOutput<T>(
   work: (out: Output) => Promise<T>,
   memoryBytes?: number,
 ): Promise<T> {
-  const { writeAsync, isTty, columns } = io.stdout;
+  const { writeAsync, isTty, columns, lacksSize } = io.stdout;
   if (writeAsync === undefined) return work(io.stdout);
   const spool = new Spool(spoolOptions(io, memoryBytes));
   const failures: unknown[] = [];
@@ -43,7 +43,7 @@ export async function withSpooledOutput<T>(
   };
   let result: T;
   try {
-    result = await work({ write, isTty, columns });
+    result = await work({ write, isTty, columns, lacksSize });
   } finally {
     await draining;
     spool.close();

@@ -1,9 +1,8 @@
 import { escapeControls } from '../../base/index.ts';
-import type { Io } from './io.ts';
+import { type Audience, isScreen, showsRemarks } from './audience.ts';
 
 /**
- * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if stderr is
- * not a terminal.
+ * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if a script may be reading.
  */
 export interface StatusLine {
   /**
@@ -19,8 +18,9 @@ const redrawEveryMs = 100;
 const eraseLine = '\r\u001b[K';
 const silent: StatusLine = { show: () => {}, clear: () => {} };
 
-export function statusLine({ stderr }: Pick<Io, 'stderr'>): StatusLine {
-  if (!stderr.isTty) return silent;
+export function statusLine(io: Audience): StatusLine {
+  const { stderr } = io;
+  if (!isScreen(stderr) || !showsRemarks(io)) return silent;
   let latest = '';
   let isShown = false;
   let pause: NodeJS.Timeout | undefined;

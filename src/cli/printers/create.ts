@@ -39,6 +39,9 @@ export async function createPrinter(
     get columns(): number | undefined {
       return io.stdout.columns;
     },
+    get lacksSize(): boolean | undefined {
+      return io.stdout.lacksSize;
+    },
     // Only health results are coloured, so other commands need not load chalk.
     ...(isColouredText && isColoured(io) && { paint: await paintFor(io) }),
   };

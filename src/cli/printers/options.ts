@@ -9,8 +9,10 @@ export interface PrinterOptions {
   readonly isOldLayout?: boolean;
   /** Whether the output also omits the fields that etcdctl 3.4 added. */
   readonly isLayout33?: boolean;
-  /** The maximum width of a table, if the output is a terminal. */
+  /** The width of the output, if it is a terminal. */
   readonly columns: number | undefined;
+  /** The terminal reports no size, so tables are neither wrapped nor split. */
+  readonly lacksSize?: boolean | undefined;
   /** Colours for healthy and unhealthy states. If undefined, the output is plain text. */
   readonly paint?: { readonly out: Paint; readonly err: Paint };
 }

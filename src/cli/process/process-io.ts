@@ -1,7 +1,8 @@
-import { fstatSync, readFileSync, write, writeSync } from 'node:fs';
+import { fstatSync, write, writeSync } from 'node:fs';
 import { builtins, childController, fileError } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from '../io/io.ts';
+import { isOwnShellJob } from './shell-job.ts';
 
 const pipeClosedExitCode = 141; // 128 + SIGPIPE: what a shell reports for a Go program that writes to a closed pipe
 
@@ -24,7 +25,7 @@ export function processIo(env: Io['env'] = process.env): Io {
     },
     interrupts,
     runChild,
-    isShellJob,
+    isShellJob: isOwnShellJob,
     endsWithCommand: true,
     nodeRoot: '',
     isKubectlPlugin: [process.argv0, process.argv[1] ?? ''].some((path) =>
@@ -61,6 +62,9 @@ function descriptorOutput(descriptor: 1 | 2): Output {
     get columns(): number | undefined {
       if (!this.isTty) return undefined;
       return (descriptor === 1 ? process.stdout : process.stderr).columns || columnsIfUnknown;
+    },
+    get lacksSize(): boolean {
+      return this.isTty && !(descriptor === 1 ? process.stdout : process.stderr).columns;
     },
     get writeAsync() {
       if (IS_WINDOWS && this.isTty) return undefined;
@@ -129,23 +133,6 @@ function processInput(): Input {
     [Symbol.asyncIterator]: () => (process.stdin as AsyncIterable<Uint8Array>)[Symbol.asyncIterator](),
     readSecret: async (prompt) => (await import('./secret.ts')).readSecret(prompt),
   };
-}
-
-/**
- * Whether an interactive shell started this process. Such a shell makes each command the leader of a new process group
- * within the shell's session.
- */
-function isShellJob(): boolean {
-  try {
-    const stat = readFileSync('/proc/self/stat', 'latin1');
-    const [, , group, session] = stat
-      .slice(stat.lastIndexOf(')') + 2)
-      .split(' ')
-      .map(Number);
-    return group === process.pid && session !== process.pid;
-  } catch {
-    return false; // there is no /proc
-  }
 }
 
 let interruption: AbortController | undefined;

@@ -121,6 +121,6 @@ async function openContext(
     set: new Set([...given.keys(), ...variables.keys()]),
   };
   const { resolveSettings } = await loadResolver();
-  const settings = await resolveSettings(io, new Notices(io.stderr), source, given);
+  const settings = await resolveSettings(io, new Notices(io), source, given);
   return new LiveContext(io, settings, await createPrinter(io, settings, []), openClient);
 }

@@ -17,6 +17,7 @@ import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
 import { ContextStore, readAnyEntry } from '../connection/contexts/index.ts';
+import { showsRemarks } from '../io/audience.ts';
 
 interface Guarded {
   readonly mutation: Mutation;
@@ -128,7 +129,7 @@ function warnOfRedirect(context: Context, stored: StoredContext, cause: string):
 }
 
 /**
- * On a terminal, says which cluster is about to change. For a protected context, the user must type its name or pass
+ * Tells a person which cluster is about to change. For a protected context, the user must type its name or pass
  * `--yes`.
  */
 async function announceChange(
@@ -138,8 +139,9 @@ async function announceChange(
 ): Promise<void> {
   const { io, settings } = context;
   const where = `${name}: ${hostsOf(endpoints)}`;
-  if (io.stderr.isTty) context.note(where);
-  if (!isProtected || settings.yes) return;
+  const needsAnswer = isProtected && !settings.yes;
+  if (needsAnswer ? io.stderr.isTty : showsRemarks(io)) context.note(where);
+  if (!needsAnswer) return;
   if (!canAsk(io)) {
     throw new CliError(ExitCode.Error, `the context ${name} is protected: nothing was done`, {
       details: [`hint: give --yes to change ${where}`],

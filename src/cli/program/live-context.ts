@@ -47,7 +47,7 @@ export class LiveContext implements Context {
     print: Printer,
     openClient: OpenClient = openRealClient,
     waits = false,
-    notices = new Notices(io.stderr),
+    notices = new Notices(io),
   ) {
     this.io = io;
     this.settings = settings;

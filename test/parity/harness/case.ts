@@ -41,6 +41,8 @@ export interface Case {
   readonly closedStdin?: boolean;
   /** Runs the line on a terminal, which merges stdout and stderr. */
   readonly terminal?: boolean;
+  /** Runs the line with a terminal each for stdout and stderr, so that both can be compared with their recording. */
+  readonly outputTerminals?: boolean;
   /**
    * Compares only the exit code and the output of `after`, because our etcdctl adds progress and hints on a terminal.
    */

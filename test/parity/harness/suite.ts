@@ -42,6 +42,37 @@ export function parity(name: SuiteName): void {
   }
 }
 
+/**
+ * Repeats the cases that succeeded with Go's etcdctl 3.7 on terminals without a shell, as a script behind
+ * `kubectl exec -it` has them. The output has to equal the recording there too.
+ */
+export function parityOnTerminals(): void {
+  const names = Object.keys(suites).filter((name) => !(name in OLDEST_PEERS)) as SuiteName[];
+  const played = names.flatMap((name) => {
+    const recording = new Recording(name);
+    const succeeds = (one: Case): boolean => {
+      const { exitCode, messages } = recording.get(one).view;
+      return exitCode === 0 && !messages.some((line) => line.startsWith('Error'));
+    };
+    const all: readonly Case[] = suites[name].flat();
+    const cases = all.filter((one) => !one.terminal && !one.closedStdin && succeeds(one));
+    return cases.map((one) => ({ parityCase: { ...one, outputTerminals: true }, peer: recordedPeer(recording) }));
+  });
+  for (const topology of topologies) {
+    const chosen = played.filter(({ parityCase }) => (parityCase.on ?? 'plain') === topology);
+    if (chosen.length === 0) continue;
+    describe(`on terminals without a shell, ${topology}`, () => {
+      const twins = new Twins(topology, chosen[0]!.peer.programs);
+      afterAll(() => twins.close());
+      for (const { parityCase, peer } of chosen) {
+        it(nameOf(parityCase), { timeout: CASE_TIMEOUT_MS }, async () => {
+          await peer.check(twins, parityCase);
+        });
+      }
+    });
+  }
+}
+
 function findPeers(recording: Recording): Peer[] {
   if (process.env.REWRITE_RECORDINGS === '1') {
     const [newest] = findReleases(process.env, ['3.7']);

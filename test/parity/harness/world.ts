@@ -100,6 +100,7 @@ export class World {
       stdin: stdin === undefined ? 'empty' : { text: stdin },
       ...(parityCase.steps && { steps: parityCase.steps }),
       terminal: parityCase.terminal ?? false,
+      outputTerminals: parityCase.outputTerminals ?? false,
       timeoutMs: parityCase.timeoutMs ?? 60_000,
       shell: (command) => this.#checked(command),
       watchers: (count) => this.#watchers(count),

@@ -3,6 +3,7 @@ import type { Context } from '../../program/context.ts';
 import type { GetPrintOptions, PrinterMethod } from '../../printers/index.ts';
 import type { ValueForm, ValueOptions } from './flags.ts';
 import type { PrintRange, UpdatePrinter } from './print.ts';
+import { showsRemarks } from '../../io/audience.ts';
 
 /** Returns the printer method that the output format must support to print a range. */
 export const rangeMethod = ({ form }: ValueOptions): PrinterMethod =>
@@ -20,10 +21,10 @@ export const plainPrinter =
     if (form === 'auto') hintAtDecode(context, response.kvs);
   };
 
-/** Names `--decode` if a terminal has got a Kubernetes object in protobuf, or an encrypted object. */
+/** Names `--decode` if a person has got a Kubernetes object in protobuf, or an encrypted object. */
 export function hintAtDecode(context: Context, kvs: readonly KeyValue[]): void {
   const { io, settings } = context;
-  if (!io.stdout.isTty || !io.stderr.isTty || (settings.format !== 'simple' && settings.format !== 'table')) return;
+  if (!io.stdout.isTty || (settings.format !== 'simple' && settings.format !== 'table') || !showsRemarks(io)) return;
   if (kvs.some(({ value }) => /^k8s(\0|:enc:)/.test(Buffer.from(value.subarray(0, 8)).toString('latin1'))))
     context.note('hint: add --decode to read Kubernetes objects as YAML');
 }

@@ -14,6 +14,7 @@ import { layoutOf } from '../../printers/options.ts';
 import { CliError, SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { statusLine } from '../../io/status-line.ts';
+import { showsRemarks } from '../../io/audience.ts';
 
 /**
  * Creates the dependencies of a defragmentation, with callbacks that print its progress. `clear` erases the status
@@ -45,7 +46,7 @@ export function defragDependencies(
     } else if (event.kind === 'defragmented') {
       const took = layoutOf(io.env) === '3.3' ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
-    } else if (io.stderr.isTty) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
+    } else if (showsRemarks(io)) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
   return {
     access: clusterAccess(context),

@@ -7,6 +7,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
+import { showsRemarks } from '../../io/audience.ts';
 
 export const delFlags = {
   prefix: bool(false, 'delete all keys that begin with the key'),
@@ -82,9 +83,9 @@ async function run(context: Context, options: Options): Promise<void> {
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
   const response = await kv.deleteRange(request, context.freshBounds());
   context.print.del(response);
-  if (response.deleted === 0n && context.io.stderr.isTty)
+  if (response.deleted === 0n && showsRemarks(context.io))
     (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, request.key);
-  if (request.range_end.length > 0 && response.deleted > 0n && response.header && context.io.stderr.isTty) {
+  if (request.range_end.length > 0 && response.deleted > 0n && response.header && showsRemarks(context.io)) {
     const { showUndoHint } = await import('./undo-hint.ts');
     showUndoHint(context, options.flags, options.invocation, response.header.revision);
   }

@@ -24,6 +24,7 @@ import {
 } from '../../command-parts/values/flags.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { isPlain, rangeMethod, rangePrinter } from '../../command-parts/values/printer.ts';
+import { showsRemarks } from '../../io/audience.ts';
 
 export const getFlags = {
   consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'] }),
@@ -148,7 +149,7 @@ async function run(context: Context, options: Options): Promise<void> {
           options,
           addingLeases(context, options, await rangePrinter(context, options.values, options)),
         );
-  if (!found && context.io.stderr.isTty && options.request.key?.includes(ASTERISK))
+  if (!found && options.request.key?.includes(ASTERISK) && showsRemarks(context.io))
     (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, options.request.key);
   if (options.mustExist && !found) throw noSuchKey();
 }

@@ -6,6 +6,7 @@ import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, int, string } from '../../flags/index.ts';
 import { decimalIdHint } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
+import { showsRemarks } from '../../io/audience.ts';
 
 export const putFlags = {
   lease: string('0', 'lease ID (in hexadecimal) to attach to the key', { completes: 'leases' }),
@@ -94,7 +95,7 @@ const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
   /^\/(registry|kubernetes\.io|openshift\.io)\//.test(key) || Buffer.from(value.subarray(0, 3)).toString() === 'k8s';
 
 async function valueFromStdin(context: Context): Promise<Uint8Array> {
-  if (context.io.stdin.isTty && context.io.stderr.isTty)
+  if (context.io.stdin.isTty && showsRemarks(context.io))
     context.note('reading the value from the terminal; end it with Ctrl-D');
   const limit = atLeast(inputLimits.value, context.settings.client.maxRequestBytes);
   const value = await readLimited(context.io.stdin, limit);

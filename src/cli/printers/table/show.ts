@@ -6,8 +6,15 @@ import { draw, type Listing } from './draw.ts';
 /** Prints a table. */
 export type Show = (listing: Listing) => void;
 
-export function showTo({ out, columns }: Pick<PrinterOptions, 'out' | 'columns'>): Show {
-  const print = printTo(out);
+type TableOptions = Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize'>;
+
+/** Returns the maximum width of a table, or undefined if there is no limit. */
+export const tableWidth = ({ columns, lacksSize }: TableOptions): number | undefined =>
+  lacksSize === true ? undefined : columns;
+
+export function showTo(options: TableOptions): Show {
+  const print = printTo(options.out);
+  const columns = tableWidth(options);
   return (listing) =>
     print((sink) => {
       for (const part of draw(listing, columns)) sink.text(part);

@@ -7,7 +7,7 @@ import type { PrinterOptions } from '../options.ts';
 import { type StatusColumn, statusRows } from '../status-columns.ts';
 import { wrapWords } from '../wrap-advice.ts';
 import { needsSeveralTables } from './draw.ts';
-import { showTo } from './show.ts';
+import { showTo, tableWidth } from './show.ts';
 
 /**
  * In this order, an 80-column terminal shows the members' identities in one table, and their figures in a second table.
@@ -37,7 +37,8 @@ const REMARKS: readonly (readonly [StatusColumn, string])[] = [
 ];
 
 export function showStatus(options: PrinterOptions, list: readonly EndpointStatus[]): void {
-  const { columns, out } = options;
+  const { out } = options;
+  const columns = tableWidth(options);
   const show = showTo(options);
   const whole = statusRows(list);
   if (columns === undefined || !needsSeveralTables(whole, columns)) return show(whole);

@@ -1,0 +1,3 @@
+import { parityOnTerminals } from './harness/suite.ts';
+
+parityOnTerminals();

@@ -1,0 +1,131 @@
+import { describe, expect, it } from 'vitest';
+import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
+import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
+import { fromProc, fromPs, isShellJob, type ProcessFacts } from '../../../../src/cli/process/shell-job.ts';
+import { goCommands, goFlagsOf } from '../../../../src/cli/program/go-commands.ts';
+import { findCommand } from '../../../../src/cli/program/program.ts';
+import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fake-client.ts';
+
+const client = () =>
+  fakeClient({
+    kv: { deleteRange: { deleted: 0n }, range: { kvs: [], count: 0n } },
+    cluster: { memberList: { members: [{ ID: 1n, name: 'm'.repeat(90), peerURLs: [], clientURLs: [] }] } },
+  });
+const behindExec = { tty: true, isBehindExec: true };
+
+describe('who gets hints', () => {
+  it.each([
+    ['get /app/*', {}],
+    ['del /app/*', {}],
+    ['del k', { ETCDCTL_UNKNOWN: '1' }],
+  ])('"%s" with the variables %j adds a line at a shell, and none behind kubectl exec -it', async (line, env) => {
+    expect((await runCli(line.split(' '), client(), { tty: true, env })).err).not.toBe('');
+    expect(await runCli(line.split(' '), client(), { ...behindExec, env })).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('a flag that Go lacks allows a remark behind kubectl exec -it', async () => {
+    expect((await runCli(['del', 'k', '--dry-run'], client(), behindExec)).err).toContain('nothing was deleted');
+  });
+
+  it('a run that fails behind kubectl exec -it shows its warnings, without colour', async () => {
+    const { err } = await runCli(['put', 'k', 'v'], undefined, { ...behindExec, env: { ETCDCTL_UNKNOWN: '1' } });
+    expect(err).toMatch(/^Warning: unrecognized environment variable ETCDCTL_UNKNOWN\nError: /);
+  });
+
+  it('a terminal without a size gets the same table as a pipe', async () => {
+    const table = async (options: object) => (await runCli(['member', 'list', '-w', 'table'], client(), options)).out;
+    expect(await table(behindExec)).toBe(await table({}));
+    expect(await table({ tty: true })).not.toBe(await table({}));
+  });
+
+  it.each(goCommands())("our tools have Go's command %s, with all flags that are listed for it", async (name) => {
+    const known = new Set<string>();
+    for (const tree of [etcdctlTree, etcdutlTree]) {
+      const command = await findCommand(tree, name.split(' '));
+      if (command?.definition !== undefined) for (const flag of Object.keys(command.flags)) known.add(flag);
+    }
+    expect(goFlagsOf(name, 'etcdutl')!.filter((flag) => !known.has(flag) && flag !== 'timeout')).toEqual([]);
+  });
+});
+
+describe('the test for an interactive shell', () => {
+  /** Each process is the child of the previous one. The first process leads the session. */
+  const decide = (...chain: [name: string, group: number, session?: number][]): boolean => {
+    const facts = chain.map(([name, group, session = 1], at): ProcessFacts => ({ name, group, session, parent: at }));
+    return isShellJob(chain.length, (pid) => facts[pid - 1]);
+  };
+
+  it.each<[string, boolean, Parameters<typeof decide>]>([
+    [
+      'a command typed into bash',
+      true,
+      [
+        ['bash', 1],
+        ['etcdctl', 2],
+      ],
+    ],
+    [
+      'a command typed into a login shell of macOS',
+      true,
+      [
+        ['-zsh', 1],
+        ['etcdctl', 2],
+      ],
+    ],
+    [
+      'a command typed behind sudo',
+      true,
+      [
+        ['bash', 1],
+        ['sudo', 2],
+        ['sudo', 3, 3],
+        ['etcdctl', 4, 3],
+      ],
+    ],
+    [
+      'a command in a script',
+      false,
+      [
+        ['bash', 1],
+        ['sh', 2],
+        ['etcdctl', 2],
+      ],
+    ],
+    ['a command behind kubectl exec -it', false, [['etcdctl', 1]]],
+    [
+      'a command behind ssh -t and sudo',
+      false,
+      [
+        ['sshd', 1],
+        ['sudo', 2, 2],
+        ['sudo', 3, 3],
+        ['etcdctl', 4, 3],
+      ],
+    ],
+    [
+      'a command behind docker run -it --init',
+      false,
+      [
+        ['docker-init', 1],
+        ['etcdctl', 2],
+      ],
+    ],
+    [
+      'a command behind setsid',
+      false,
+      [
+        ['bash', 1],
+        ['etcdctl', 2, 2],
+      ],
+    ],
+  ])('%s is the job of an interactive shell: %s', (_title, expected, chain) => {
+    expect(decide(...chain)).toBe(expected);
+  });
+
+  it('ps and /proc give the same facts about a process', ({ skip }) => {
+    const [proc, ps] = [fromProc(process.pid), fromPs(process.pid)];
+    if (proc === undefined || ps === undefined) skip('needs /proc and /bin/ps');
+    expect(proc).toMatchObject({ ...ps, parent: process.ppid });
+  });
+});
