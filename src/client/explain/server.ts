@@ -1,5 +1,5 @@
 import { etcdctl } from '../../base/index.ts';
-import { type GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import { type GrpcError, ReceiveLimitError, StatusCode } from '../../protocol/grpc/index.ts';
 import { type Feature, firstRelease } from '../../protocol/wire/releases.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
@@ -12,6 +12,7 @@ export function explainServer(error: GrpcError, situation: Situation): Explanati
   // The error says that a message was too large to send. If our request did go out, the error is about the response,
   // and comes from the server or a proxy.
   if (reason === 'send-limit' && !error.unprocessed) return FOREIGN_SEND_LIMIT;
+  if (reason === 'receive-limit' && !(error instanceof ReceiveLimitError)) return FOREIGN_RECEIVE_LIMIT;
   return (
     clusterCauses()[reason] ??
     requestCauses()[reason] ??
@@ -118,6 +119,13 @@ const requestCauses = (): Causes => ({
 const FOREIGN_SEND_LIMIT: Explanation = {
   cause: 'the message exceeds the send limit of the server, or of a proxy in front of it',
   hint: 'for etcd grpc-proxy, --max-send-bytes raises the limit of requests (1.5 MiB unless set)',
+};
+
+/** etcd's gRPC layer refuses a request that exceeds `--max-request-bytes` by more than 512 KiB before etcd sees it. */
+const FOREIGN_RECEIVE_LIMIT: Explanation = {
+  cause:
+    "the request is larger than the server's limit (1.5 MiB unless set), or than the limit of a proxy in front of it",
+  hint: '--max-request-bytes=BYTES on the servers raises the limit',
 };
 
 const COMPACT_RPC = '/etcdserverpb.KV/Compact';

@@ -92,3 +92,13 @@ export class GrpcError extends Error {
     return new GrpcError(StatusCode.Internal, error instanceof Error ? error.message : String(error), { cause: error });
   }
 }
+
+/**
+ * This side refused a message that exceeds its own receive limit. A peer that refuses our message sends a status with the
+ * same text, so only the class tells whose limit it was.
+ */
+export class ReceiveLimitError extends GrpcError {
+  constructor(bytes: number, maxBytes: number) {
+    super(StatusCode.ResourceExhausted, `grpc: received message larger than max (${bytes} vs. ${maxBytes})`);
+  }
+}

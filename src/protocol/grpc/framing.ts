@@ -1,4 +1,4 @@
-import { GrpcError } from './errors.ts';
+import { GrpcError, ReceiveLimitError } from './errors.ts';
 import { StatusCode } from './status.ts';
 
 /** Each message is preceded by one byte of flags and its length as a four-byte big-endian integer. */
@@ -109,10 +109,7 @@ export class Deframer {
     if (this.#flags !== IDENTITY && this.#flags !== COMPRESSED) {
       throw new GrpcError(StatusCode.Internal, `received a message with unknown flags ${this.#flags}`);
     }
-    if (this.#missingBytes > this.#maxBytes) {
-      const details = `grpc: received message larger than max (${this.#missingBytes} vs. ${this.#maxBytes})`;
-      throw new GrpcError(StatusCode.ResourceExhausted, details);
-    }
+    if (this.#missingBytes > this.#maxBytes) throw new ReceiveLimitError(this.#missingBytes, this.#maxBytes);
   }
 
   #takeBody(chunk: Uint8Array, offset: number): number {

@@ -17,7 +17,7 @@ export {
 } from './x509/pem.ts';
 export { verifyClient } from './x509/verify.ts';
 export { Channel } from './channel.ts';
-export { GrpcError, OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
+export { GrpcError, OwnFailureCode, ReceiveLimitError, TransportFailure, type TransportPhase } from './errors.ts';
 export { isReservedName } from './metadata.ts';
 export { StatusCode, statusName } from './status.ts';
 export type { Transport } from './transport.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainCall, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
-import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { GrpcError, ReceiveLimitError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 
 const files: TlsFiles = {
   certFile: 'cli.crt',
@@ -120,7 +120,7 @@ describe('an answer of the server', () => {
     [
       StatusCode.ResourceExhausted,
       'grpc: received message larger than max (3 vs. 2)',
-      /--max-recv-bytes=BYTES \(ETCDCTL_MAX_RECV_BYTES\)/,
+      /^the request is larger than the server's limit.*\nhint: --max-request-bytes=BYTES on the servers[^\n]*$/,
     ],
     [StatusCode.Unimplemented, 'unknown method MemberPromote', /learners need etcd 3.4 or later/],
     [StatusCode.Unimplemented, 'unknown method Other for service etcdserverpb.KV', /too old, or it is not etcd/],
@@ -135,6 +135,10 @@ describe('an answer of the server', () => {
     expect(explain(new GrpcError(StatusCode.ResourceExhausted, details, { unprocessed: true }))).toMatch(
       /limit of this client\nhint: --max-request-bytes=BYTES \(ETCDCTL_MAX_REQUEST_BYTES\)/,
     );
+  });
+
+  it("a response that was too large to receive is explained with the client's limit", () => {
+    expect(explain(new ReceiveLimitError(3, 2))).toMatch(/^the response is larger.*\nhint: --max-recv-bytes=BYTES/);
   });
 
   it('the explanation of a revision error includes the revisions that the server reported', () => {
