@@ -1,4 +1,4 @@
-import { concatBytes } from './bytes.ts';
+import { closingQuote } from './closing-quote.ts';
 import { TextError } from './text-error.ts';
 import { isRune, utf8Encode } from './utf8.ts';
 
@@ -42,29 +42,24 @@ export function scanQuoted(text: string, at: number): ScannedQuote {
   return { bytes: delimiter === '`' ? utf8Encode(inner) : unescape(inner), next: end + 1 };
 }
 
-/** Finds the closing quote. A quote directly after a backslash does not end the string. */
-function closingQuote(text: string, from: number): number {
-  for (let i = from; i < text.length; i++) {
-    if (text[i] === '\\') i++;
-    else if (text[i] === '"') return i;
-  }
-  return -1;
-}
-
 /** Matches one element of a double-quoted string: plain text or one escape sequence. */
 const token =
   /(?<plain>[^\\"\n]+)|\\(?:(?<control>[abfnrtv\\"])|(?<octal>[0-7]{3})|x(?<byte>[\da-fA-F]{2})|u(?<short>[\da-fA-F]{4})|U(?<long>[\da-fA-F]{8}))/gy;
 
 /** Decodes the content of a double-quoted string. */
 function unescape(inner: string): Uint8Array {
-  const parts: Uint8Array[] = [];
+  // No escape is shorter than the bytes that it stands for.
+  const bytes = new Uint8Array(Buffer.byteLength(inner));
+  let length = 0;
   let at = 0;
   for (const match of inner.matchAll(token)) {
-    parts.push(tokenBytes(match.groups ?? {}));
+    const part = tokenBytes(match.groups ?? {});
+    bytes.set(part, length);
+    length += part.length;
     at += match[0].length;
   }
   if (at !== inner.length) throw invalid();
-  return concatBytes(parts);
+  return bytes.slice(0, length);
 }
 
 function tokenBytes(groups: Readonly<Record<string, string | undefined>>): Uint8Array {

@@ -16,6 +16,7 @@ export {
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } from './clock.ts';
+export { closingQuote } from './closing-quote.ts';
 export { crc32c, crc32cRange, Crc32cStream } from './crc32c.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';

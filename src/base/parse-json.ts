@@ -1,3 +1,4 @@
+import { closingQuote } from './closing-quote.ts';
 import { TextError } from './text-error.ts';
 
 /**
@@ -22,19 +23,6 @@ export function parseJson(text: string): JsonValue {
   const value = parser.value(0);
   parser.end();
   return value;
-}
-
-/**
- * Returns the offset after the closing quote of the string that opens at `start`, or `start` if it is not closed. A
- * regular expression would need stack space for each escape, and fail on Node for a few million escapes.
- */
-function stringEnd(text: string, start: number): number {
-  for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
-    let backslashes = 0;
-    while (text[end - 1 - backslashes] === '\\') backslashes++;
-    if (backslashes % 2 === 0) return end + 1;
-  }
-  return start;
 }
 
 class JsonParser {
@@ -88,7 +76,7 @@ class JsonParser {
   #string(ifAbsent: string): string {
     const start = this.#at;
     if (this.#text[start] !== '"') throw this.#fault(ifAbsent);
-    this.#at = stringEnd(this.#text, start);
+    this.#at = closingQuote(this.#text, start + 1) + 1;
     try {
       return String(JSON.parse(this.#text.slice(start, this.#at)));
     } catch {

@@ -1,8 +1,31 @@
-import { messageOf, rawText, unquote } from '../../base/index.ts';
+import { closingQuote, messageOf, rawText, unquote } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 
-/** The inner group repeats once per escape instead of once per character, because each repetition uses stack space. */
-const word = /"(?<double>[^"\\]*(?:\\.[^"\\]*)*)"|'(?<single>[^']*)'|(?<bare>[^'"\s]\S*)/gs;
+interface Word {
+  /** The text without its quotes. It is empty for an unclosed quote, which is no word. */
+  readonly text: string;
+  readonly quote: string | undefined;
+  readonly isUnclosed: boolean;
+}
+
+/** Returns the index of the quote that ends a word in these quotes, or -1. */
+export const endOfQuoted = (line: string, quote: string, from: number): number =>
+  quote === '"' ? closingQuote(line, from) : line.indexOf(quote, from);
+
+function* wordsOf(line: string): Generator<Word, undefined> {
+  const start = /["']|\S+/g;
+  for (let match = start.exec(line); match !== null; match = start.exec(line)) {
+    const [text] = match;
+    if (text !== '"' && text !== "'") {
+      yield { text, quote: undefined, isUnclosed: false };
+      continue;
+    }
+    const from = start.lastIndex;
+    const end = endOfQuoted(line, text, from);
+    if (end >= 0) start.lastIndex = end + 1;
+    yield { text: end < 0 ? '' : line.slice(from, end), quote: text, isUnclosed: end < 0 };
+  }
+}
 
 /**
  * Splits a line into words like a shell, for txn and interactive watch. Words can be double-quoted
@@ -11,20 +34,20 @@ const word = /"(?<double>[^"\\]*(?:\\.[^"\\]*)*)"|'(?<single>[^']*)'|(?<bare>[^'
  * @throws {CliError} if a double-quoted word has invalid escapes
  */
 export function splitShellArgs(line: string): string[] {
-  return Array.from(line.matchAll(word), ({ groups = {} }) => {
-    const { double, single, bare } = groups;
-    return double === undefined ? (single ?? bare ?? '') : withoutEscapes(double);
-  });
+  return [...wordsOf(line)]
+    .filter(({ isUnclosed }) => !isUnclosed)
+    .map(({ text, quote }) => (quote === '"' ? withoutEscapes(text) : text));
 }
 
 /** Returns the quote character of an unclosed quoted word in the line, or undefined if there is no such word. */
-export const openQuote = (line: string): string | undefined => /["']/.exec(line.replaceAll(word, ''))?.[0];
+export function openQuote(line: string): string | undefined {
+  for (const { quote, isUnclosed } of wordsOf(line)) if (isUnclosed) return quote;
+  return undefined;
+}
 
 /** Rewrites the line feeds in a quoted word as escapes. As in a shell, a line feed after a backslash is dropped. */
 const escapeLines = (quoted: string): string =>
-  quoted.replaceAll(/\\(?<escaped>.)|\n/gs, (all: string, escaped?: string) =>
-    escaped === undefined ? '\\n' : escaped === '\n' ? '' : all,
-  );
+  quoted.replaceAll(/\\\\|\\?\n/g, (found) => (found === '\n' ? '\\n' : found === '\\\n' ? '' : found));
 
 function withoutEscapes(quoted: string): string {
   try {

@@ -1,4 +1,4 @@
-import { quoteJson, TextError } from '../../base/index.ts';
+import { closingQuote, quoteJson, TextError } from '../../base/index.ts';
 
 /** The token of a value. For an object or an array, it is only the first character. */
 export interface Token {
@@ -37,9 +37,8 @@ export class JsonTokens {
     const at = this.#at;
     const kind = KINDS[this.#source.charAt(at)] ?? 'number';
     if (kind === 'text') {
-      // Matches a JSON string. The pattern alternates between plain text and single escapes, so that no input causes
-      // backtracking.
-      const raw = this.#take(/"[^"\\]*(?:\\.[^"\\]*)*"/sy);
+      const raw = this.#source.slice(at, closingQuote(this.#source, at + 1) + 1);
+      this.#at += raw.length;
       return { kind, at, raw: utf8Of(raw), text: this.#textOf(raw, at) };
     }
     return { kind, at, raw: this.#take(kind === 'object' || kind === 'array' ? /./y : /[\w.+-]+/y), text: '' };

@@ -1,6 +1,6 @@
 import { type CliError, invalidInput } from '../../errors/errors.ts';
 import type { LineReader } from '../../io/input.ts';
-import { openQuote } from '../../command-parts/split-shell-args.ts';
+import { endOfQuoted, openQuote } from '../../command-parts/split-shell-args.ts';
 import { parseRequest, type RequestLine } from './request.ts';
 
 /**
@@ -68,12 +68,13 @@ async function untilClosed(
   second: string,
   quote: string,
 ): Promise<string | undefined> {
-  const closing = quote === '"' ? /^[^"\\]*(?:\\.[^"\\]*)*"(?<rest>.*)$/ : /^[^']*'(?<rest>.*)$/;
   let text = first;
   for (let line: string | undefined = second; line !== undefined; line = await lines.next()) {
     text += `\n${line}`;
-    const rest = closing.exec(line)?.groups?.['rest'];
-    if (rest !== undefined) return /^(?:\s|$)/.test(rest) && openQuote(rest) === undefined ? text : undefined;
+    const end = endOfQuoted(line, quote, 0);
+    if (end < 0) continue;
+    const rest = line.slice(end + 1);
+    return /^(?:\s|$)/.test(rest) && openQuote(rest) === undefined ? text : undefined;
   }
   return undefined;
 }

@@ -62,7 +62,8 @@ function stringText(text: string, indent: string): string {
   return `|${chomping}\n${indent}  ${lines}${end.slice(1)}`;
 }
 
-const words = /^[A-Za-z_/](?:[\w./@%+=,()~*-]|:(?=[^\s])| (?=[\w./(-]))*$/;
+/** This pattern and `isLiteral` search for an offending character, because a repeated group needs stack for each one. */
+const notWords = /^(?![A-Za-z_/])|[^\w./@%+=,()~*: -]|:(?!\S)| (?![\w./(-])/;
 /**
  * Matches strings that start with a digit but need no quotes: quantities (`100m`), addresses and versions
  * (`10.1.2.3/24`), and UIDs.
@@ -71,15 +72,15 @@ const numberedWords =
   /^\d+(?:\.\d+)?(?:m|[kKMGT]i?)$|^\d+(?:\.\d+){2,}(?:\/\d+)?$|^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /** Whether a string can safely be written without quotes. In case of doubt it is quoted. */
-const isPlain = (text: string): boolean => (words.test(text) || numberedWords.test(text)) && !readsAsOtherType(text);
+const isPlain = (text: string): boolean =>
+  (!notWords.test(text) || numberedWords.test(text)) && !readsAsOtherType(text);
 
 /**
  * Whether a string can be written as a literal block: all characters are printable, with no leading or trailing white
  * space that a reader could misread.
  */
 const isLiteral = (text: string): boolean =>
-  /^[^\s\p{Cc}\p{Cs}\p{Cn}\u2028\u2029\ufeff](?:[^\p{Cc}\p{Cs}\p{Cn}\u2028\u2029\ufeff]|\n)*$/u.test(text) &&
-  !/[ \t]\n|[ \t]$/.test(text);
+  !/^(?!\S)|(?!\n)[\p{Cc}\p{Cs}\p{Cn}\u2028\u2029\ufeff]/u.test(text) && !/[ \t]\n|[ \t]$/.test(text);
 
 /** YAML accepts JSON strings, but requires some additional characters to be escaped. */
 const quoted = (text: string): string =>
