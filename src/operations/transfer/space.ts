@@ -1,6 +1,7 @@
 /**
- * Checks in advance that a rollback or an import fits under the quota. A write that exceeds the quota raises NOSPACE, which stops
- * all clients. The usual cure is a compaction, but that removes the history from which a rollback takes its values.
+ * Checks in advance that a rollback, an import or a mirror's writes fit under the quota. A write that exceeds the quota
+ * raises NOSPACE, which stops all clients. The usual cure is a compaction, but that removes the history from which a
+ * rollback takes its values.
  */
 import { formatSize } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
@@ -18,16 +19,12 @@ import {
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from './batches.ts';
+import { storedBytes } from './stored-bytes.ts';
 import type { GuardedChange, WriteDependencies } from './write.ts';
 
 type Change = Pick<GuardedChange, 'key' | 'value'>;
 type Store = Pick<WriteDependencies, 'client' | 'bounds'>;
 
-const PAGE_BYTES = 4096;
-/** etcd fills the pages of its key bucket to 90%. */
-const FILLED_PAGE_BYTES = 3686;
-/** The bytes for a record's revision, its entry in the page, and the other fields of a key-value pair. */
-const RECORD_OVERHEAD_BYTES = 55;
 /** The bytes that etcd's quota check adds for each put. */
 const PUT_OVERHEAD_BYTES = 256;
 /**
@@ -65,23 +62,29 @@ export const isNoSpace = (error: unknown): boolean => failedWith(error, 'no-spac
 const costOf = ({ key, value }: Change): number => (value ? PUT_OVERHEAD_BYTES + key.length + value.length : 0);
 
 /** The bytes that etcd's quota check charges for these changes in one transaction. */
-export const totalCost = (changes: List<Change>): number => sizesOf(changes).cost;
+export const totalCost = (changes: List<Change>): number => Demand.of(changes).cost;
 
-/** Estimates a record's size on disk. A leaf of the database has at least two records, and takes whole pages. */
-function storedBytes({ key, value }: Change): number {
-  const bytes = RECORD_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
-  const perPage = Math.floor(FILLED_PAGE_BYTES / bytes);
-  return perPage >= 2 ? PAGE_BYTES / perPage : (Math.ceil((2 * bytes) / PAGE_BYTES) * PAGE_BYTES) / 2;
-}
+/** The space that some changes need. A caller that streams its changes adds them one by one. */
+export class Demand {
+  count = 0;
+  /** The bytes that etcd's quota check charges for all changes, and for the largest change. */
+  cost = 0;
+  largest = 0;
+  /** The bytes by which the database grows. */
+  stored = 0;
 
-function sizesOf(changes: List<Change>): { cost: number; stored: number; largest: number } {
-  const sizes = { cost: 0, stored: 0, largest: 0 };
-  for (const change of changes) {
-    sizes.cost += costOf(change);
-    sizes.stored += storedBytes(change);
-    sizes.largest = Math.max(sizes.largest, costOf(change));
+  static of(changes: Iterable<Change>): Demand {
+    const demand = new Demand();
+    for (const change of changes) demand.add(change);
+    return demand;
   }
-  return sizes;
+
+  add(change: Change): void {
+    this.count++;
+    this.cost += costOf(change);
+    this.stored += storedBytes(change);
+    this.largest = Math.max(this.largest, costOf(change));
+  }
 }
 
 export interface SpaceDependencies {
@@ -90,11 +93,18 @@ export interface SpaceDependencies {
 }
 
 /** @throws NoSpaceError */
-export async function checkSpace(deps: SpaceDependencies, store: Store, changes: List<Change>): Promise<Space> {
-  const { cost, stored, largest } = sizesOf(changes);
+export const checkSpace = (deps: SpaceDependencies, store: Store, changes: List<Change>): Promise<Space> =>
+  checkDemand(deps, store, Demand.of(changes));
+
+/** @throws NoSpaceError */
+export async function checkDemand(
+  deps: SpaceDependencies,
+  store: Store,
+  { count, cost, stored, largest }: Omit<Demand, 'add'>,
+): Promise<Space> {
   // etcd accepts deletions even when the database is full.
   if (cost === 0) return { roomBytes: Infinity, warnings: [] };
-  const overhead = Math.min(changes.length, MAX_TXN_OPS) * PUT_OVERHEAD_BYTES;
+  const overhead = Math.min(count, MAX_TXN_OPS) * PUT_OVERHEAD_BYTES;
   const batchCost = Math.min(cost, MAX_TXN_OPS * largest, Math.max(largest, MAX_TXN_BYTES + overhead));
   const { statuses, reachesAll } = await readStatuses(deps, store, cost >= SMALL_BYTES);
   let roomBytes = Infinity;
