@@ -2,13 +2,13 @@
  * node/: finds the etcd members of a machine, and reads their settings from processes, units and manifests. It changes
  * nothing on the machine. The readers that only `doctor` needs are in examine/.
  */
-export { type MemberDefinition, type MemberSetting, settingOf, valueOf } from './definition/definition.ts';
+export type { MemberDefinition } from './definition/definition.ts';
 export { distributionByPaths, distributionOfFile } from './definition/distributions.ts';
 export { definitionOfCommandLine, readDefinition } from './definition/read-definition.ts';
-export { differenceText } from './facts/index.ts';
+export { differenceText, givenValueOf, type MemberSetting, settingKindOf, settingOf, valueOf } from './facts/index.ts';
 export { isSameFile, resolveLinks, statOf } from './files/node-root.ts';
 export { candidatesOf, choose, type Search } from './find/choose.ts';
-export { adviceFor, settingKindOf } from './member/advice.ts';
+export { adviceFor } from './member/advice.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
 export { supervisionOf } from './member/restore-commands.ts';

@@ -5,40 +5,10 @@ import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
 import { isMapping, listOf, type Mapping, textOf } from './mapping.ts';
 import { parseMapping } from './yaml.ts';
+import { DEFAULTS, givenValueOf, type MemberSetting, type MemberSettings, settingOf } from '../facts/index.ts';
 
-/** One flag, `ETCD_*` variable or key of a configuration file. */
-export interface MemberSetting {
-  readonly kind: 'flag' | 'variable' | 'key';
-  /** As it is written: `--enable-v2`, `ETCD_ENABLE_V2`, `enable-v2`, `peer-transport-security.cert-file`. */
-  readonly name: string;
-  /**
-   * The equivalent flag, without the leading dashes: `enable-v2`, `peer-cert-file`. It is not necessarily a flag that
-   * etcd knows.
-   */
-  readonly flag: string;
-  /** The setting's value, which may be a secret. Undefined if the value is determined only when the member starts. */
-  readonly value: string | undefined;
-  /** Set for a configuration file key whose value is a list or null. */
-  readonly form?: 'list' | 'null';
-  readonly file: string;
-}
-
-/**
- * The settings with which a member is started, read from a manifest, a systemd unit, a settings file or the running
- * process. Paths are translated so that this process can open them.
- */
-export interface MemberDefinition {
-  /**
-   * Where the settings were read from. `workload` is a manifest that contains a pod template, such as a StatefulSet.
-   */
-  readonly kind: 'pod' | 'workload' | 'container' | 'unit' | 'environment-file' | 'config-file' | 'process';
-  /** The manifest, unit, environment file or configuration file, `/proc/PID`, or `the container NAME`. */
-  readonly source: string;
-  /** With a configuration file, etcd ignores the values of flags and variables, but still rejects unknown flags. */
-  readonly settings: readonly MemberSetting[];
-  readonly configFile: string | undefined;
-  /** The reasons why `settings` may be incomplete. */
-  readonly gaps: readonly string[];
+/** A member's settings, with everything else that its manifest, unit, container or process says about its start. */
+export interface MemberDefinition extends MemberSettings {
   /** The parts of the definition that have another effect than their author can have meant. */
   readonly warnings?: readonly string[] | undefined;
   /** Undefined if it is not known. */
@@ -61,8 +31,6 @@ export interface MemberDefinition {
   readonly user: NodeUser | undefined;
   /** Use this object to read or check any file that the member's settings name. */
   readonly files: NamedFiles;
-  /** Translates a path from the member's view of the file system to this process's view. */
-  pathOf(path: string): string;
 }
 
 export type Variables = Map<string, { readonly value: string; readonly file: string }>;
@@ -97,21 +65,6 @@ export interface Launch {
 const known = (text: string): string | undefined => (unknownIn(text) === undefined ? text : undefined);
 
 /**
- * Returns the effective value of a flag. Returns undefined if the flag is not set, or if its value is determined only
- * when the member starts.
- */
-export const valueOf = (definition: Pick<MemberDefinition, 'settings' | 'configFile'>, flag: string) =>
-  settingOf(definition, flag)?.value || undefined;
-
-export function settingOf(
-  { settings, configFile }: Pick<MemberDefinition, 'settings' | 'configFile'>,
-  flag: string,
-): MemberSetting | undefined {
-  const last = (kind: MemberSetting['kind']) => settings.findLast((each) => each.kind === kind && each.flag === flag);
-  return configFile === undefined ? (last('flag') ?? last('variable')) : last('key');
-}
-
-/**
  * Builds a member's settings from its arguments and variables, and from the configuration file that they name, if any.
  */
 export function definitionOf(launch: Launch): MemberDefinition {
@@ -140,11 +93,12 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     if (path === undefined || (cwd === undefined && !path.startsWith('/'))) return undefined;
     return launch.isVisible?.(posix.resolve(cwd ?? '/', path)) === false ? undefined : pathOf(path);
   };
-  const name = settingOf(read, 'name') ?? { value: 'default' };
+  const name = settingOf(read, 'name') ?? { value: DEFAULTS.name };
   const defaultDataDir = name.value && `${name.value}.etcd`;
   // A script may give etcd a directory that the settings do not show.
   const usesDefault = kind === 'container' && gaps.length === 0 && settingOf(read, 'data-dir') === undefined;
-  const dataDir = usesDefault && defaultDataDir ? posix.resolve(cwd ?? '/', defaultDataDir) : valueOf(read, 'data-dir');
+  const dataDir =
+    usesDefault && defaultDataDir ? posix.resolve(cwd ?? '/', defaultDataDir) : givenValueOf(read, 'data-dir');
   const isOpen = args.some(
     (arg, at) => known(arg.replace(/=.*/s, '')) === undefined && !/^-[^=]*$/.test(args[at - 1] ?? ''),
   );
@@ -157,7 +111,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     gaps: isOpen ? [...gaps, `${source} has arguments that are known only when etcd starts`] : gaps,
     dataDir: directory('data-dir', defaultDataDir),
     walDir: directory('wal-dir'),
-    containerOnlyDirectories: [dataDir, valueOf(read, 'wal-dir')]
+    containerOnlyDirectories: [dataDir, givenValueOf(read, 'wal-dir')]
       .flatMap((path) => path ?? [])
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
     starter: launch.starter,

@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
 import { type Distribution, distributionOfMember } from '../../distributions/index.ts';
-import { type MemberDefinition, valueOf } from './definition.ts';
+import type { MemberDefinition } from './definition.ts';
 import { exists } from '../files/node-root.ts';
+import { givenValueOf } from '../facts/index.ts';
 
 /** Recognizes the distribution of a member on this node. */
 export function distributionOf(definition: MemberDefinition): Distribution | undefined {
-  const cert = valueOf(definition, 'cert-file') ?? '';
+  const cert = givenValueOf(definition, 'cert-file') ?? '';
   const hasKubeadmsFiles = () =>
     cert !== '' && exists(definition.pathOf(`${posix.dirname(cert)}/healthcheck-client.crt`));
   const found = distributionOfMember({ ...pathsOf(definition), variables: definition.env, runsApart: true });
@@ -27,6 +28,6 @@ export const distributionByPaths = (definition: Settings): Distribution | undefi
 type Settings = Pick<MemberDefinition, 'settings' | 'configFile'>;
 
 const pathsOf = (definition: Settings) => ({
-  dataDir: valueOf(definition, 'data-dir'),
-  certFile: valueOf(definition, 'cert-file'),
+  dataDir: givenValueOf(definition, 'data-dir'),
+  certFile: givenValueOf(definition, 'cert-file'),
 });

@@ -2,8 +2,8 @@
 import { basename, dirname, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { findEtcd } from '../definition/command-line.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
-import type { LocalNode } from '../facts/index.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
+import { type LocalNode, valueOf } from '../facts/index.ts';
 import { below, exists, isWithin, linkTarget, resolveLinks } from '../files/node-root.ts';
 import { commandOf, mountsOf, mountWith, textIn } from '../files/proc.ts';
 import type { LocalMember } from '../member/local-member.ts';

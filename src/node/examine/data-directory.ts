@@ -11,8 +11,8 @@ import {
   readStoredMembers,
   readStoredState,
 } from '../../offline/rescue/index.ts';
-import type { DataDirectory, SpaceUser, UnreadData, Volume } from '../facts/index.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import { type DataDirectory, type SpaceUser, type UnreadData, valueOf, type Volume } from '../facts/index.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { below, isDenied, isSameFile } from '../files/node-root.ts';
 
 /** A temporary file newer than this may belong to a defragmentation or snapshot that is still running. */

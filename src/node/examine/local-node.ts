@@ -5,10 +5,10 @@ import { attempt, ifReadable } from '../../base/index.ts';
 import type { ClientConfig } from '../../client/index.ts';
 import { askPeer, tryCertificate } from '../../client/inspect/index.ts';
 import { recordOf } from '../../distributions/index.ts';
-import { dialingPair, type LocalNode, type MemberSettings, type PairFiles } from '../facts/index.ts';
+import { dialingPair, type LocalNode, type MemberSettings, type PairFiles, valueOf } from '../facts/index.ts';
 import { standardChain, standardKey } from '../../protocol/grpc/index.ts';
 import { refusedSettings } from '../../upgrade/index.ts';
-import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { startBeforeChange } from '../member/differences.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NamedFiles } from '../files/named-files.ts';
@@ -96,14 +96,14 @@ export function localNode(
   };
 }
 
+/** Returns the settings without the keys that etcd ignores. @param onPath is called with each translated path */
 export function settingsOf(view: MemberDefinition, onPath: (path: string) => unknown): MemberSettings {
-  const read = { ...view, settings: view.settings.filter((setting) => !isMisplaced(setting)) };
-  const inEffect = read.settings.flatMap(({ flag }) => settingOf(read, flag) ?? []);
   return {
+    kind: view.kind,
     source: view.source,
     configFile: view.configFile,
-    flags: new Map(inEffect.map(({ flag, value }) => [flag, value])),
-    isComplete: view.gaps.length === 0,
+    settings: view.settings.filter((setting) => !isMisplaced(setting)),
+    gaps: view.gaps,
     pathOf(path) {
       const found = view.pathOf(path);
       onPath(found);

@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { attempt, systemCommand } from '../../base/index.ts';
 import { logPlaceOf, recordOf } from '../../distributions/index.ts';
-import type { MemberRecords, Supervisor } from '../facts/index.ts';
-import { valueOf } from '../definition/definition.ts';
+import { givenValueOf, type MemberRecords, type Supervisor } from '../facts/index.ts';
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import { NamedFiles } from '../files/named-files.ts';
@@ -23,7 +22,7 @@ interface Search extends Reading {
 
 export async function nodeRecords(local: LocalMember, tools: SystemTools = systemTools()): Promise<MemberRecords> {
   const { root, definition } = local;
-  const outputs = (definition && valueOf(definition, 'log-outputs'))?.split(',') ?? [];
+  const outputs = (definition && givenValueOf(definition, 'log-outputs'))?.split(',') ?? [];
   const named = outputs.filter((output) => !STANDARD_OUTPUTS.has(output));
   const logsOnlyToFiles = named.length > 0 && named.length === outputs.length;
   const search = {
@@ -38,7 +37,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
   const fileCommand = logsOnlyToFiles || search.logs.isEmpty ? await readFiles(search, named[0]) : undefined;
   const isSupervisorUsed = supervised !== undefined && (fileCommand === undefined || search.logs.isEmpty);
   return {
-    name: definition && valueOf(definition, 'name'),
+    name: definition && givenValueOf(definition, 'name'),
     isRunning: isRunning(local, supervised?.supervisor),
     ...(await search.logs.read()),
     logCommand: isSupervisorUsed
@@ -67,7 +66,7 @@ function isRunning(
 /** Reads the file of `--log-outputs`, or else the distribution's file. Returns a command that prints the file's end. */
 async function readFiles({ local, logs }: Search, output: string | undefined): Promise<string | undefined> {
   const { definition, root, distribution } = local;
-  const purpose = purposeIn((definition && valueOf(definition, 'name')) ?? '');
+  const purpose = purposeIn((definition && givenValueOf(definition, 'name')) ?? '');
   const usual = recordOf(distribution).log.find((place) => place.kind === 'file' && place.purpose === purpose);
   const isNamed = definition !== undefined && output !== undefined;
   const given = output ?? (usual?.kind === 'file' ? usual.path : undefined);

@@ -2,4 +2,23 @@
 export { type Difference, differenceText } from './differences.ts';
 export type * from './local-node.ts';
 export type * from './records.ts';
-export { dialingPair, fileOf, initialCluster, isOn, listOf, pairOf, tlsHosts, valueOf } from './settings.ts';
+export { type Edits, newSetting, settingKindOf, withEdits } from './edits.ts';
+export {
+  DEFAULTS,
+  defaultOf,
+  dialingPair,
+  fileOf,
+  givenValueOf,
+  initialCluster,
+  isComplete,
+  isOn,
+  isSet,
+  listOf,
+  type MemberSetting,
+  type MemberSettings,
+  pairOf,
+  type PairFiles,
+  settingOf,
+  tlsHosts,
+  valueOf,
+} from './settings.ts';

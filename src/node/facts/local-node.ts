@@ -7,32 +7,8 @@ import type { ConnectFailure, Reception } from '../../client/inspect/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { RefusedSetting, Setting } from '../../upgrade/index.ts';
 import type { Difference } from './differences.ts';
-
-/**
- * The settings of an etcd process, or the settings in its manifest, unit or configuration file. Paths are translated so
- * that doctor's own process can open them.
- */
-export interface MemberSettings {
-  /** The manifest, unit, environment file or configuration file, or `/proc/PID`. */
-  readonly source: string;
-  /** The configuration file, if the settings come from such a file instead of from flags and variables. */
-  readonly configFile: string | undefined;
-  /**
-   * The values by flag name, without dashes. A value is undefined if it is known only when etcd starts. Values may be
-   * secret.
-   */
-  readonly flags: ReadonlyMap<string, string | undefined>;
-  /** Whether `flags` is complete, so that any flag missing from it is known to have its default value. */
-  readonly isComplete: boolean;
-  /** Translates a path that the member uses into a path that doctor can open. */
-  pathOf(path: string): string;
-}
-
-/** The paths of a certificate and its private key. */
-export interface PairFiles {
-  readonly cert: string;
-  readonly key: string;
-}
+import type { MemberSettings, PairFiles } from './settings.ts';
+import type { Edits } from './edits.ts';
 
 export interface ApiServer {
   /** The API server's `--etcd-servers`. */
@@ -140,11 +116,8 @@ export interface NodeNetwork {
  * systemd.
  */
 export interface NodeAdvice {
-  /**
-   * Returns the instructions for changing flags, or an empty text if nothing changes.
-   * @param flags the new values by flag name. Undefined removes the flag.
-   */
-  change(flags: Readonly<Record<string, string | undefined>>): string;
+  /** Returns the instructions for changing flags, or an empty text if nothing changes. */
+  change(edits: Edits): string;
   readonly stop: string;
   readonly start: string;
   readonly restart: string;

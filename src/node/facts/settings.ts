@@ -1,19 +1,78 @@
-/** Reads a member's settings with etcd's defaults. */
+/** The model of a member's settings: their values, where each value comes from, and etcd's defaults. */
 import { addressOf, isWildcard } from '../../base/member-urls.ts';
-import type { MemberSettings, PairFiles } from './local-node.ts';
 
-const DEFAULTS: Readonly<Record<string, string>> = {
+/** One flag, `ETCD_*` variable or key of a configuration file. */
+export interface MemberSetting {
+  readonly kind: 'flag' | 'variable' | 'key';
+  /** As it is written: `--enable-v2`, `ETCD_ENABLE_V2`, `enable-v2`, `peer-transport-security.cert-file`. */
+  readonly name: string;
+  /**
+   * The equivalent flag, without the leading dashes: `enable-v2`, `peer-cert-file`. It is not necessarily a flag that
+   * etcd knows.
+   */
+  readonly flag: string;
+  /** The setting's value, which may be a secret. Undefined if the value is determined only when the member starts. */
+  readonly value: string | undefined;
+  /** Set for a configuration file key whose value is a list or null. */
+  readonly form?: 'list' | 'null';
+  readonly file: string;
+}
+
+/** The settings with which a member runs, or will next be started. */
+export interface MemberSettings {
+  /** The form of the source. `workload` is a manifest that contains a pod template, such as a StatefulSet. */
+  readonly kind: 'pod' | 'workload' | 'container' | 'unit' | 'environment-file' | 'config-file' | 'process';
+  /** The manifest, unit, environment file or configuration file, `/proc/PID`, or `the container NAME`. */
+  readonly source: string;
+  /** With a configuration file, etcd ignores the values of flags and variables, but still rejects unknown flags. */
+  readonly settings: readonly MemberSetting[];
+  readonly configFile: string | undefined;
+  /** The reasons why `settings` may be incomplete. */
+  readonly gaps: readonly string[];
+  /** Translates a path from the member's view of the file system to this process's view. */
+  pathOf(path: string): string;
+}
+
+/** The paths of a certificate and its private key. */
+export interface PairFiles {
+  readonly cert: string;
+  readonly key: string;
+}
+
+type Written = Pick<MemberSettings, 'settings' | 'configFile'>;
+
+/** These defaults are the same in etcd 3.3 to 3.7. */
+export const DEFAULTS = {
   name: 'default',
   'listen-client-urls': 'http://localhost:2379',
   'advertise-client-urls': 'http://localhost:2379',
   'listen-peer-urls': 'http://localhost:2380',
   'initial-advertise-peer-urls': 'http://localhost:2380',
   'initial-cluster-state': 'new',
-};
+  'heartbeat-interval': '100',
+  'election-timeout': '1000',
+} as const;
 
-/** Returns undefined if the flag is empty, or if its value is not known. */
-export const valueOf = ({ flags, isComplete }: MemberSettings, flag: string): string | undefined =>
-  (flags.has(flag) || !isComplete ? flags.get(flag) : DEFAULTS[flag]) || undefined;
+export const defaultOf = (flag: string): string | undefined => new Map(Object.entries(DEFAULTS)).get(flag);
+
+/** Returns the setting in effect. A flag overrides a variable, and a configuration file overrides both. */
+export function settingOf({ settings, configFile }: Written, flag: string): MemberSetting | undefined {
+  const last = (kind: MemberSetting['kind']) => settings.findLast((each) => each.kind === kind && each.flag === flag);
+  return configFile === undefined ? (last('flag') ?? last('variable')) : last('key');
+}
+
+export const isSet = (settings: Written, flag: string): boolean => settingOf(settings, flag) !== undefined;
+
+/** Whether a flag that is not set is known to have its default value. */
+export const isComplete = ({ gaps }: Pick<MemberSettings, 'gaps'>): boolean => gaps.length === 0;
+
+/** Returns the value that somebody has written. Undefined if the flag is not set or empty, or if its value is not known. */
+export const givenValueOf = (settings: Written, flag: string): string | undefined =>
+  settingOf(settings, flag)?.value || undefined;
+
+/** Returns the value that etcd uses, which may be its default. Undefined if the value is empty or not known. */
+export const valueOf = (settings: MemberSettings, flag: string): string | undefined =>
+  isSet(settings, flag) || !isComplete(settings) ? givenValueOf(settings, flag) : defaultOf(flag);
 
 export const isOn = (settings: MemberSettings, flag: string): boolean =>
   /^(1|t|true|yes|on)$/i.test(valueOf(settings, flag) ?? '');

@@ -1,6 +1,6 @@
 import { messageOf, printable, shellWord } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { valueOf } from '../definition/definition.ts';
+import { givenValueOf } from '../facts/index.ts';
 import { type Distribution, distributions, recordOf } from '../../distributions/index.ts';
 import { isDenied } from '../files/node-root.ts';
 import { usualConnection } from '../member/usual-files.ts';
@@ -81,7 +81,7 @@ function named(all: readonly Candidate[], member: string): Candidate[] {
   );
   if (containers.length > 0) return containers;
   const byEtcdName = all.filter(({ running, nextStart }) =>
-    [running, nextStart].some((view) => view !== undefined && valueOf(view, 'name') === member),
+    [running, nextStart].some((view) => view !== undefined && givenValueOf(view, 'name') === member),
   );
   return narrowed(byEtcdName, ({ purpose }) => purpose === undefined);
 }

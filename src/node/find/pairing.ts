@@ -1,9 +1,10 @@
 /** Finds out which running etcd process was started from which manifest, unit or settings file. */
 import { join } from 'node:path';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
 import { type Candidate, nameOf } from './candidate.ts';
 import { seenThrough } from './processes.ts';
+import { givenValueOf } from '../facts/index.ts';
 
 type Evidence = (file: Candidate, process: Candidate) => boolean;
 
@@ -37,8 +38,8 @@ const evidences: readonly Evidence[] = [
   hasSameUnit,
   inBoth(({ dataDir }) => dataDir, isSameFile),
   inBoth(({ configFile }) => configFile, isSameFile),
-  inOurNetwork(inBoth((view) => valueOf(view, 'listen-peer-urls'))),
-  inOurNetwork(inBoth((view) => valueOf(view, 'listen-client-urls'))),
+  inOurNetwork(inBoth((view) => givenValueOf(view, 'listen-peer-urls'))),
+  inOurNetwork(inBoth((view) => givenValueOf(view, 'listen-client-urls'))),
   inOurNetwork((file, process) => nameOf(file) === nameOf(process)),
 ];
 

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { recordOf } from '../../distributions/index.ts';
 import { splitAssignment } from '../../shell/index.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
-import { definitionOf, type MemberDefinition, valueOf, type Variables } from '../definition/definition.ts';
+import { definitionOf, type MemberDefinition, type Variables } from '../definition/definition.ts';
 import { distributionOf } from '../definition/distributions.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, exists, inodeOf, linkTarget } from '../files/node-root.ts';
@@ -12,6 +12,7 @@ import { containerIdOf, containerWithId } from '../supervisors/docker/containers
 import { distributionInDocker } from '../supervisors/docker/find.ts';
 import { type NodeUser, userWithId } from '../files/users.ts';
 import { attempt, type Candidate, purposeIn } from './candidate.ts';
+import { givenValueOf } from '../facts/index.ts';
 
 /**
  * Finds the running members, oldest first. k0s, kops and Bitnami's image keep no settings file, so only the process
@@ -86,7 +87,7 @@ function inContainer({ running, distribution }: Candidate, containerId: string, 
 function ofProcess(source: string, root: string): Candidate {
   const running = runningView(source, root, undefined);
   const distribution = distributionOf(running) ?? 'process';
-  const purpose = recordOf(distribution).hasPurposeInName ? purposeIn(valueOf(running, 'name') ?? '') : undefined;
+  const purpose = recordOf(distribution).hasPurposeInName ? purposeIn(givenValueOf(running, 'name') ?? '') : undefined;
   return { distribution, source, running, purpose };
 }
 

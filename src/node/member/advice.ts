@@ -3,32 +3,10 @@ import { basename } from 'node:path';
 import { shellWord } from '../../base/index.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import type { DefinitionAdvice } from '../../upgrade/index.ts';
-import { type MemberDefinition, type MemberSetting, settingOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
+import { type MemberSetting, newSetting, settingOf } from '../facts/index.ts';
 
 type Definition = Pick<MemberDefinition, 'kind' | 'source' | 'settings' | 'configFile'>;
-
-/**
- * Returns whether a member is configured by flags, variables or a file. Advice must use the same form, because etcd
- * does not start if a setting is given both as a flag and as a variable.
- */
-export function settingKindOf({ kind, settings, configFile }: Omit<Definition, 'source'>): MemberSetting['kind'] {
-  if (configFile !== undefined) return 'key';
-  const count = (wanted: MemberSetting['kind']): number => settings.filter((each) => each.kind === wanted).length;
-  return kind === 'environment-file' || count('variable') > count('flag') ? 'variable' : 'flag';
-}
-
-/**
- * For a setting that the member does not have yet, returns how to write it (as a flag, a variable or a key) and the
- * file to add it to.
- */
-function newSetting(definition: Definition, flag: string): Pick<MemberSetting, 'kind' | 'name' | 'file'> {
-  const kind = settingKindOf(definition);
-  const file = definition.settings.findLast((each) => each.kind === kind)?.file ?? definition.source;
-  const [, peer, field] = /^(peer-)?((?:cert|key|trusted-ca)-file|client-cert-auth|auto-tls)$/.exec(flag) ?? [];
-  const key = field === undefined ? flag : `${peer ?? 'client-'}transport-security.${field}`;
-  const names = { flag: `--${flag}`, variable: `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`, key };
-  return { kind, name: names[kind], file };
-}
 
 /**
  * A value can come from another member, such as its name in `--initial-cluster`, so it is quoted if it has special

@@ -2,16 +2,12 @@ import type { X509Certificate } from 'node:crypto';
 import { dirname, join, posix } from 'node:path';
 import { FileError, TextError } from '../../base/index.ts';
 import { allows, certificatesOf } from '../../client/certificate-contents.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import { apiServerPair } from '../supervisors/kubelet/find.ts';
 import { below, exists, isDenied } from '../files/node-root.ts';
 import { RightsError } from '../files/open-as.ts';
-
-interface Pair {
-  readonly cert: string;
-  readonly key: string;
-}
+import { fileOf, isOn, type PairFiles, valueOf } from '../facts/index.ts';
 
 /** Returns an empty list if the file is missing or not PEM, because the client reports those errors more clearly. */
 function certificatesIn({ files }: MemberDefinition, path: string | undefined): X509Certificate[] {
@@ -26,14 +22,6 @@ function certificatesIn({ files }: MemberDefinition, path: string | undefined): 
 
 const isSignedBy = (chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean =>
   chain.some((each) => authorities.some((authority) => each.verify(authority.publicKey)));
-
-const isOn = (definition: MemberDefinition, flag: string): boolean =>
-  /^(1|t|true|yes|on)$/i.test(valueOf(definition, flag) ?? '');
-
-export function fileOf(definition: MemberDefinition, flag: string): string | undefined {
-  const path = valueOf(definition, flag);
-  return path && definition.pathOf(path);
-}
 
 function serverFile(definition: MemberDefinition): string | undefined {
   const { dataDir } = definition;
@@ -78,13 +66,17 @@ export function authorityFile(definition: MemberDefinition, distribution: Distri
  * Returns a client certificate that the member accepts, or undefined if the member requires none.
  * @throws {FileError | TextError} if no such certificate exists, or if it is unreadable
  */
-export function clientPair(definition: MemberDefinition, distribution: Distribution, root: string): Pair | undefined {
+export function clientPair(
+  definition: MemberDefinition,
+  distribution: Distribution,
+  root: string,
+): PairFiles | undefined {
   const trusted = fileOf(definition, 'trusted-ca-file') ?? fileOf(definition, 'ca-file');
   // etcd requires a client certificate whenever it has a trusted CA file for clients.
   if (trusted === undefined && !isOn(definition, 'client-cert-auth')) return undefined;
   const authorities = certificatesIn(definition, trusted);
-  let second: Pair | undefined;
-  let foreign: Pair | undefined;
+  let second: PairFiles | undefined;
+  let foreign: PairFiles | undefined;
   let denied: FileError | undefined;
   for (const pair of pairsOf(definition, distribution, root)) {
     try {
@@ -113,11 +105,11 @@ export function clientPair(definition: MemberDefinition, distribution: Distribut
   );
 }
 
-const pairAt = (stem: string): Pair => ({ cert: `${stem}.crt`, key: `${stem}.key` });
+const pairAt = (stem: string): PairFiles => ({ cert: `${stem}.crt`, key: `${stem}.key` });
 
 /** Yields the candidate certificates: dedicated client certificates first, the member's own certificates last. */
-function* pairsOf(definition: MemberDefinition, distribution: Distribution, root: string): Generator<Pair> {
-  const seen = (cert: string | undefined, key: string | undefined): Pair[] =>
+function* pairsOf(definition: MemberDefinition, distribution: Distribution, root: string): Generator<PairFiles> {
+  const seen = (cert: string | undefined, key: string | undefined): PairFiles[] =>
     cert && key ? [{ cert: definition.pathOf(cert), key: definition.pathOf(key) }] : [];
   yield* seen(definition.env.get('ETCDCTL_CERT'), definition.env.get('ETCDCTL_KEY'));
 

@@ -1,8 +1,9 @@
-import { type MemberDefinition, type MemberSetting, settingOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import type { Difference, Spelling } from '../facts/differences.ts';
 import { startTimeMs } from '../files/proc.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
+import { type MemberSetting, settingOf } from '../facts/index.ts';
 
 /**
  * Changes to these flags are not reported. etcd reads them only when it starts without data, and deployment tools often

@@ -2,12 +2,12 @@
 import { resolve } from 'node:path';
 import { attempt, messageOf, type PrintedFlags } from '../../base/index.ts';
 import type { Distribution } from '../../distributions/index.ts';
-import { type MemberDefinition, settingOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { type Candidate, hasData, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { withProcesses } from '../find/pairing.ts';
 import { processes } from '../find/processes.ts';
-import type { Difference } from '../facts/index.ts';
+import { type Difference, isComplete, isSet, settingOf, valueOf } from '../facts/index.ts';
 import { differencesOf } from './differences.ts';
 import { stoppedPods } from '../supervisors/kubelet/find.ts';
 import { isDenied } from '../files/node-root.ts';
@@ -108,10 +108,9 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
   const { distribution, running, unit, containerId, container, manifestCopies = [], isFallback = false } = candidate;
   const definition = candidate.nextStart && withLastingPaths(candidate.nextStart);
   if (definition?.dataDir === undefined) return undefined;
-  const isComplete = definition.gaps.length === 0;
   // etcd's default directory is only a guess if some settings could not be read.
-  if (!isComplete && settingOf(definition, 'data-dir') === undefined) return undefined;
-  const { value: name } = settingOf(definition, 'name') ?? { value: isComplete ? 'default' : undefined };
+  if (!isComplete(definition) && !isSet(definition, 'data-dir')) return undefined;
+  const { value: name } = settingOf(definition, 'name') ?? { value: valueOf(definition, 'name') };
   return {
     distribution,
     root,

@@ -3,9 +3,9 @@ import { addressOf, isLoopback } from '../../base/member-urls.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import { adviceFor } from './advice.ts';
-import { authorityFile, clientPair, fileOf, serverCertificate } from './certificates.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
-import { type Difference, differenceText } from '../facts/index.ts';
+import { authorityFile, clientPair, serverCertificate } from './certificates.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
+import { type Difference, differenceText, fileOf, givenValueOf } from '../facts/index.ts';
 import { differencesOf, editedConfig } from './differences.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import { type Candidate, nameOf } from '../find/candidate.ts';
@@ -217,7 +217,7 @@ function credentialsView({ running, nextStart }: Candidate): MemberDefinition | 
   const hasSameFile = (flag: string): boolean => fileOf(running, flag) === fileOf(nextStart, flag);
   const isUnchanged =
     flags.every(({ flag }) =>
-      flag.endsWith('-file') ? hasSameFile(flag) : valueOf(running, flag) === valueOf(nextStart, flag),
+      flag.endsWith('-file') ? hasSameFile(flag) : givenValueOf(running, flag) === givenValueOf(nextStart, flag),
     ) && variables.every((name) => running.env.get(name) === nextStart.env.get(name));
   return isUnchanged ? nextStart : running;
 }

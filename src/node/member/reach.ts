@@ -2,11 +2,12 @@
 import { join } from 'node:path';
 import { type Address, addressOf, isLoopback, isWildcard } from '../../base/member-urls.ts';
 import type { Redirects } from '../../client/index.ts';
-import { type MemberDefinition, valueOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import { below, linkTarget } from '../files/node-root.ts';
 import { addressesOf, isNeighbour } from '../files/proc.ts';
 import type { Candidate } from '../find/candidate.ts';
 import { ContainerNetwork, hasOwnNetwork } from '../supervisors/docker/network.ts';
+import { defaultOf, givenValueOf } from '../facts/index.ts';
 
 type Place = Pick<Address, 'host' | 'port'>;
 
@@ -45,18 +46,12 @@ const keyOf = ({ host, port }: Place): string => `${host}:${port}`;
 const onLoopback = (port: string): Place[] =>
   ['127.0.0.1', '::1', 'localhost', '0.0.0.0', '::'].map((host) => ({ host, port }));
 
-const DEFAULT_PORTS: Readonly<Record<string, string>> = {
-  'listen-client-urls': '2379',
-  'advertise-client-urls': '2379',
-  'listen-peer-urls': '2380',
-  'initial-advertise-peer-urls': '2380',
-};
 const LISTEN_FLAGS = ['listen-client-urls', 'listen-peer-urls', 'listen-metrics-urls', 'listen-client-http-urls'];
 
 function listenersOf({ running, nextStart }: Candidate, flags: readonly string[]): Place[] {
   const definition: MemberDefinition | undefined = running ?? nextStart;
   return flags.flatMap((flag) => {
-    const urls = (definition && valueOf(definition, flag)) ?? `localhost:${DEFAULT_PORTS[flag]}`;
+    const urls = (definition && givenValueOf(definition, flag)) ?? defaultOf(flag) ?? '';
     return urls.split(',').flatMap((url) => addressOf(url.trim()) ?? []);
   });
 }

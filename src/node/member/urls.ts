@@ -2,8 +2,9 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { TextError } from '../../base/index.ts';
 import { isLoopback, isWildcard, urlOf } from '../../base/member-urls.ts';
-import { type MemberDefinition, settingOf, valueOf } from '../definition/definition.ts';
+import type { MemberDefinition } from '../definition/definition.ts';
 import type { Reach } from './reach.ts';
+import { DEFAULTS, givenValueOf, isComplete, settingOf } from '../facts/index.ts';
 
 /** How this process can reach a member. */
 export interface Vantage extends Reach {
@@ -19,13 +20,12 @@ interface Address {
   readonly port: string;
 }
 
-const DEFAULT_URL = 'http://localhost:2379';
 const USUAL_LOOPBACK = ['127.0.0.1', '::1'];
 
 const format = ({ scheme, host, port }: Address): string => urlOf(scheme, host, port);
 
 const urlsOf = (definition: MemberDefinition, flag: string): string[] =>
-  (valueOf(definition, flag) ?? '').split(',').flatMap((url) => url.trim() || []);
+  (givenValueOf(definition, flag) ?? '').split(',').flatMap((url) => url.trim() || []);
 
 /** Parses URLs into addresses. A user name and password in a URL are dropped, because etcd ignores them. */
 const addressesIn = (urls: readonly string[]): Address[] =>
@@ -42,8 +42,8 @@ const addressesIn = (urls: readonly string[]): Address[] =>
 export function clientUrl(vantage: Vantage): string {
   const { definition, isIsolated } = vantage;
   const setting = settingOf(definition, 'listen-client-urls');
-  const usesDefault = setting === undefined ? definition.gaps.length === 0 : setting.value === '';
-  const urls = usesDefault ? [DEFAULT_URL] : urlsOf(definition, 'listen-client-urls');
+  const usesDefault = setting === undefined ? isComplete(definition) : setting.value === '';
+  const urls = usesDefault ? [DEFAULTS['listen-client-urls']] : urlsOf(definition, 'listen-client-urls');
   const advertised = addressesIn(urlsOf(definition, 'advertise-client-urls'));
   const tcp = addressesIn(urls);
   const socket = urls.map((url) => /^(unixs?):\/\/(.+)/.exec(url)).find(Boolean);

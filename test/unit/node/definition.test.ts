@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { type MemberDefinition, valueOf } from '../../../src/node/definition/definition.ts';
+import type { MemberDefinition } from '../../../src/node/definition/definition.ts';
 import { readDefinition } from '../../../src/node/definition/read-definition.ts';
 import { NodeRoot } from '../../support/node-root.ts';
+import { givenValueOf } from '../../../src/node/facts/index.ts';
 
 const written = ({ settings }: MemberDefinition): string[] => settings.map(({ name, value }) => `${name}=${value}`);
 
@@ -70,7 +71,7 @@ describe('a static pod', () => {
       value: '/p.crt',
       file: root.at('/config'),
     });
-    expect(valueOf(definition, 'quota-backend-bytes')).toBe('9007199254740993');
+    expect(givenValueOf(definition, 'quota-backend-bytes')).toBe('9007199254740993');
     expect(definition.dataDir).toBe(root.at('/007.etcd'));
   });
 });

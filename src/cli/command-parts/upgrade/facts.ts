@@ -20,7 +20,7 @@ import {
   type LocalMember,
   type MemberDefinition,
   readDefinition,
-  valueOf,
+  givenValueOf,
 } from '../../../node/index.ts';
 
 /** @param local this host's member, with `--local` */
@@ -45,7 +45,7 @@ export const upgradeRequest = (target: string, local: LocalMember | undefined): 
 function localFacts(local: LocalMember, inEffect: MemberDefinition): UpgradeRequest['local'] {
   const { running, nextStart, differences, advice } = local;
   return {
-    name: valueOf(inEffect, 'name'),
+    name: givenValueOf(inEffect, 'name'),
     definition: nextStart ?? inEffect,
     running: nextStart && running && { ...running, changedFlags: differences.map(({ flag }) => flag) },
     advice,
@@ -131,7 +131,7 @@ export function assessInspected(
  * directory. That is only a warning, because etcd allows renaming a member at any start.
  */
 function foreignDefinition({ dataDir, name }: Inspection, definition: MemberDefinition | undefined): Obstacle[] {
-  const defined = definition && valueOf(definition, 'name');
+  const defined = definition && givenValueOf(definition, 'name');
   if (!name || !defined || defined === name) return [];
   const text = `has the data of ${name}, but ${definition.source} defines ${defined}`;
   return [

@@ -3,8 +3,9 @@ import { posix } from 'node:path';
 import { attempt, checkLimit, inputLimits } from '../../../base/index.ts';
 import { unknown, withUnknownAs } from '../../../shell/index.ts';
 import { type EtcdCall, findEtcd, startsMember } from '../../definition/command-line.ts';
-import { flagSettings, settingOf, type Variables, variableSettings } from '../../definition/definition.ts';
+import { flagSettings, type Variables, variableSettings } from '../../definition/definition.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
+import { settingOf } from '../../facts/index.ts';
 
 export interface Container {
   readonly name: string;

@@ -1,12 +1,13 @@
 import { basename, join, resolve } from 'node:path';
 import { distributionOfManifest } from '../../../distributions/index.ts';
-import { definitionOf, flagSettings, type Launch, valueOf } from '../../definition/definition.ts';
+import { definitionOf, flagSettings, type Launch } from '../../definition/definition.ts';
 import { firstLaunch, podLaunch } from './pod.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { distributionOf } from '../../definition/distributions.ts';
 import { below, isDenied, namesIn, readLines, statOf } from '../../files/node-root.ts';
 import { attempt, type Candidate, purposeIn } from '../../find/candidate.ts';
+import { givenValueOf } from '../../facts/index.ts';
 
 const MANIFESTS = '/etc/kubernetes/manifests';
 const usualNames = /^etcd(-pod|-events)?\.yaml$/;
@@ -45,7 +46,7 @@ function podsIn(folder: string, root: string): Candidate[] {
  * pods may mount different volumes at the same path.
  */
 const sharesData = ({ nextStart: a }: Candidate, { nextStart: b }: Candidate): boolean =>
-  a?.dataDir !== undefined && a.dataDir === b?.dataDir && valueOf(a, 'name') === valueOf(b, 'name');
+  a?.dataDir !== undefined && a.dataDir === b?.dataDir && givenValueOf(a, 'name') === givenValueOf(b, 'name');
 
 function manifestFolder(root: string): string {
   try {

@@ -1,6 +1,6 @@
 /** What a pod's specification and a container's status say about etcd's runs, for manifests and API objects alike. */
 import { parseSize } from '../../../base/index.ts';
-import type { Kubelet, Listeners, Probe, SupervisedEnd } from '../../facts/index.ts';
+import { defaultOf, type Kubelet, type Listeners, type Probe, type SupervisedEnd } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { etcdContainerOf } from './container.ts';
@@ -47,13 +47,9 @@ function probeOf(container: Mapping, name: Probe['name']): Probe | undefined {
 
 /** @param valueOf returns the value of one of etcd's flags, or an empty text if the flag is not set */
 export function listenersOf(valueOf: (flag: string) => string): Listeners | undefined {
-  const urls = (flag: string, fallback = ''): string[] => (valueOf(flag) || fallback).split(',').filter(Boolean);
+  const urls = (flag: string): string[] => (valueOf(flag) || (defaultOf(flag) ?? '')).split(',').filter(Boolean);
   const metrics = urls('listen-metrics-urls');
-  const others = [
-    ...urls('listen-client-urls', 'http://localhost:2379'),
-    ...urls('listen-client-http-urls'),
-    ...urls('listen-peer-urls', 'http://localhost:2380'),
-  ];
+  const others = [...urls('listen-client-urls'), ...urls('listen-client-http-urls'), ...urls('listen-peer-urls')];
   return [...metrics, ...others].every((url) => URL.canParse(url) && !url.includes('$'))
     ? { metrics, others }
     : undefined;

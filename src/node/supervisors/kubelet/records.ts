@@ -3,9 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../base/index.ts';
 import { processFolders } from '../../files/proc.ts';
-import type { Kubelet, SupervisedRun } from '../../facts/index.ts';
+import { givenValueOf, type Kubelet, type SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
-import { valueOf } from '../../definition/definition.ts';
 import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { purposeIn } from '../../find/candidate.ts';
@@ -163,7 +162,7 @@ async function kubeletError(
 function listenersOfManifest({ nextStart }: Supervised): Kubelet['listeners'] {
   if (nextStart === undefined || nextStart.gaps.length > 0) return undefined;
   const isKnown = nextStart.settings.every(({ flag, value }) => value !== undefined || !flag.startsWith('listen-'));
-  return isKnown ? listenersOf((flag) => valueOf(nextStart, flag) ?? '') : undefined;
+  return isKnown ? listenersOf((flag) => givenValueOf(nextStart, flag) ?? '') : undefined;
 }
 
 export async function readStaticPod(

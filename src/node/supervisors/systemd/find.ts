@@ -1,11 +1,12 @@
 import { basename, join } from 'node:path';
-import { definitionOf, type MemberDefinition, settingOf } from '../../definition/definition.ts';
+import { definitionOf, type MemberDefinition } from '../../definition/definition.ts';
 import { readDefinition } from '../../definition/read-definition.ts';
 import { unitFolders, unitLaunch } from './unit.ts';
 import { distributionOf } from '../../definition/distributions.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from '../../../distributions/index.ts';
 import { below, exists, namesIn, readLines, resolveLinks } from '../../files/node-root.ts';
 import { attempt, type Candidate, hasData, purposeIn } from '../../find/candidate.ts';
+import { settingOf } from '../../facts/index.ts';
 
 /** The settings files of known etcd services. If the systemd unit is not found, the file is read directly. */
 const settingsFiles = distributionsByPrecedence.flatMap((distribution) =>

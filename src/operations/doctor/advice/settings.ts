@@ -1,7 +1,15 @@
 /** Describes the settings that make every release of etcd exit at its start, and how to correct them. */
 import { systemCommand } from '../../../base/index.ts';
 import type { Setting } from '../../../upgrade/index.ts';
-import { isOn, type LocalNode, type SettingMistake, valueOf } from '../../../node/facts/index.ts';
+import {
+  isComplete,
+  isOn,
+  isSet,
+  type LocalNode,
+  type SettingMistake,
+  settingOf,
+  valueOf,
+} from '../../../node/facts/index.ts';
 
 export interface Refusal {
   readonly text: string;
@@ -61,17 +69,16 @@ export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refus
 /** Finds settings that are valid one by one, but that etcd refuses together. */
 export const refusedCombinations = (node: LocalNode): Refusal[] =>
   // If some of the member's settings could not be read, a setting could wrongly be reported as missing.
-  node.settings.isComplete ? [...timing(node), ...missingPair(node, 'client'), ...missingPair(node, 'peer')] : [];
+  isComplete(node.settings) ? [...timing(node), ...missingPair(node, 'client'), ...missingPair(node, 'peer')] : [];
 
 const MAX_ELECTION_MS = 50_000;
 const MIN_HEARTBEATS = 5;
 
 function timing({ settings, advice }: LocalNode): Refusal[] {
   // An unknown value gives NaN, for which every comparison is false.
-  const msOf = (flag: string, fallback: number): number =>
-    settings.flags.has(flag) ? Number(valueOf(settings, flag)) : fallback;
-  const electionMs = msOf('election-timeout', 1000);
-  const minMs = MIN_HEARTBEATS * msOf('heartbeat-interval', 100);
+  const msOf = (flag: string): number => Number(valueOf(settings, flag));
+  const electionMs = msOf('election-timeout');
+  const minMs = MIN_HEARTBEATS * msOf('heartbeat-interval');
   if (!(electionMs < minMs || electionMs > MAX_ELECTION_MS)) return [];
   // Suggest an election timeout of ten heartbeat intervals, which is the ratio of etcd's defaults.
   const wantedMs = Math.min(2 * minMs || MAX_ELECTION_MS, MAX_ELECTION_MS);
@@ -84,7 +91,7 @@ function missingPair(node: LocalNode, side: 'client' | 'peer'): Refusal[] {
   const { settings, advice } = node;
   if (!/(^|,)\s*https:/.test(valueOf(settings, `listen-${side}-urls`) ?? '')) return [];
   const prefix = side === 'peer' ? 'peer-' : '';
-  const isUnknown = (flag: string): boolean => settings.flags.has(flag) && settings.flags.get(flag) === undefined;
+  const isUnknown = (flag: string): boolean => isSet(settings, flag) && settingOf(settings, flag)?.value === undefined;
   const missing = [`${prefix}cert-file`, `${prefix}key-file`].filter(
     (flag) => !isUnknown(flag) && !valueOf(settings, flag),
   );

@@ -1,6 +1,6 @@
 /** Settings that keep the node's member from starting, or that make its next start differ from its last start. */
 import { systemCommand } from '../../../base/index.ts';
-import { differenceText, isOn, type SettingMistake } from '../../../node/facts/index.ts';
+import { differenceText, isOn, isSet, type SettingMistake, settingOf } from '../../../node/facts/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { andStart, inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, renameFix } from '../advice/settings.ts';
@@ -21,7 +21,7 @@ const isUntried = ({ node, isRunning }: Situation, mistake: SettingMistake): boo
   !isRunning ||
   ('setting' in mistake &&
     node.process !== undefined &&
-    node.process.flags.get(mistake.setting.flag) !== mistake.setting.value);
+    settingOf(node.process, mistake.setting.flag)?.value !== mistake.setting.value);
 
 /**
  * etcd logs only the first setting that it refuses. That setting shows which release was started, so the definition
@@ -69,7 +69,7 @@ export const settingIgnored = warning('setting-ignored', {
     (node.isGenerated ? [] : node.mistakes()).map((mistake) => {
       if (mistake.kind !== 'unknown' || mistake.setting.kind === 'flag') return false;
       const { setting, meant } = mistake;
-      if (meant === undefined || node.settings.flags.has(meant)) return false;
+      if (meant === undefined || isSet(node.settings, meant)) return false;
       // etcd opens another directory once the name of its data directory or its own name takes effect.
       const care = /^(name|data-dir|wal-dir)$/.test(meant)
         ? `first check which folder has the data that you want, because etcd now uses ${node.data?.path}`

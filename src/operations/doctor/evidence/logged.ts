@@ -11,6 +11,7 @@ import type { KnownMember } from './reach.ts';
 import { isUnderPresentSettings } from './restart-loop.ts';
 import { isSameSubject, type Subject } from './subject.ts';
 import { addressOf } from './urls.ts';
+import { isComplete, isSet } from '../../../node/facts/index.ts';
 
 export interface LoggedMember extends History, Assessment {
   /** The member's own answer. Undefined for a log that the user has given. */
@@ -78,7 +79,11 @@ function isHistory(failed: Run, { current, supervisor, situation }: History, sta
   const flag = /^--(.+)/.exec(event.details.setting ?? '')?.[1];
   const settings = situation?.node.settings;
   const isRemoved =
-    event.rule === 'unknown-flag' && flag !== undefined && settings?.isComplete === true && !settings.flags.has(flag);
+    event.rule === 'unknown-flag' &&
+    flag !== undefined &&
+    settings !== undefined &&
+    isComplete(settings) &&
+    !isSet(settings, flag);
   return (
     (isRemoved && supervisor === undefined) ||
     (supervisor?.kind === 'systemd' && !isUnderPresentSettings({ endMs: failed.last.timeMs }, supervisor))

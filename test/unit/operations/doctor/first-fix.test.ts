@@ -48,7 +48,7 @@ it('a panic in the database on a full disk is not reported as damage', async () 
 });
 
 it('a gateway that is off comes before the general warning about plaintext', async () => {
-  const settings = { ...settingsOf(), configFile: 'etcd.yaml' };
+  const settings = settingsOf({}, 'etcd.yaml');
   const states = [up(1, { version: '3.4.23' }, { clientURLs: ['http://10.0.0.1:2379'] })];
   const { findings } = await examine(factsOf(states, { node: nodeOf({ settings }) }), [
     'transport',

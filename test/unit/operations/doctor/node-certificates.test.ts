@@ -121,7 +121,7 @@ describe('the certificate files of a node', () => {
   ])(
     'the server certificate needs clientAuth only if the gateway is on (etcd %s, configuration file %s, %j)',
     async (version, configFile, flags, warnings) => {
-      const node = { settings: { ...settingsOf({ ...tlsFlags, ...flags }), configFile } };
+      const node = { settings: settingsOf({ ...tlsFlags, ...flags }, configFile) };
       expect(await onNode(await pair('server', { usages: ['server'] }), { version, node })).toHaveLength(warnings);
     },
   );
@@ -132,7 +132,7 @@ describe('the certificate files of a node', () => {
   ])(
     "during an upgrade, the version of the node's member decides whether its gateway is on (%s beside %s)",
     async (own, others, warnings) => {
-      const node = { settings: { ...settingsOf(tlsFlags), configFile: 'etcd.yaml' } };
+      const node = { settings: settingsOf(tlsFlags, 'etcd.yaml') };
       const states = async () => [1, 2, 3].map((id) => up(id, { version: id === 1 ? own : others }));
       const files = await pair('server', { usages: ['server'] });
       expect(await onNode(files, { node, facts: { states } })).toHaveLength(warnings);

@@ -1,13 +1,14 @@
 /** Builds a fake node for the tests. By default it is the healthy node of m1 in a cluster of three members. */
 import { FileError } from '../../../../src/base/index.ts';
-import type { DataDirectory, LocalNode, MemberSettings, NodeNetwork } from '../../../../src/node/facts/local-node.ts';
+import type { DataDirectory, LocalNode, NodeNetwork } from '../../../../src/node/facts/local-node.ts';
 import { memberOf } from './facts.ts';
+import type { MemberSettings } from '../../../../src/node/facts/settings.ts';
 
 export type Flags = Readonly<Record<string, string | undefined>>;
 
 export const three = [1, 2, 3].map((id) => memberOf(id));
 
-export function settingsOf(changes: Flags = {}): MemberSettings {
+export function settingsOf(changes: Flags = {}, configFile?: string): MemberSettings {
   const flags: Flags = {
     name: 'm1',
     'listen-client-urls': 'https://127.0.0.1:2379,https://10.0.0.1:2379',
@@ -22,7 +23,9 @@ export function settingsOf(changes: Flags = {}): MemberSettings {
     (flag) => [flag, undefined] as const,
   );
   const set = [...unknown, ...Object.entries(flags).filter(([, value]) => value !== undefined)];
-  return { source: 'etcd.yaml', configFile: undefined, flags: new Map(set), isComplete: true, pathOf: (path) => path };
+  const kind = configFile === undefined ? 'flag' : 'key';
+  const settings = set.map(([flag, value]) => ({ kind, name: `--${flag}`, flag, value, file: 'etcd.yaml' }) as const);
+  return { kind: 'pod', source: 'etcd.yaml', configFile, settings, gaps: [], pathOf: (path) => path };
 }
 
 export const dataOf = (clusterId: bigint, changes: Partial<DataDirectory> = {}): DataDirectory => ({

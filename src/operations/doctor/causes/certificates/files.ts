@@ -10,6 +10,7 @@ import { voterConditions } from '../../evidence/member-conditions.ts';
 import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
+import { isSet } from '../../../../node/facts/index.ts';
 
 export const certificateInvalid = failure('certificate-invalid', {
   summary: "A certificate or key file is missing, is not in PEM format, or cannot be read by etcd's user.",
@@ -53,7 +54,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
     })),
     when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
       const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
-        currentSettings(node).flags.has(flag),
+        isSet(currentSettings(node), flag),
       );
       return {
         text: `the running member refuses ${fileTitle(role)}, although the authority in ${caFile} has signed it; etcd reads that file only when it starts`,

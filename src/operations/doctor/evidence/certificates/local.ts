@@ -9,7 +9,7 @@ import { flatMapAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
-import { dialingPair, isOn, type LocalNode } from '../../../../node/facts/index.ts';
+import { dialingPair, isOn, type LocalNode, settingOf } from '../../../../node/facts/index.ts';
 import { hostOf } from '../urls.ts';
 import { isCurrent, isFor, isSame, pathToAuthority } from './chains.ts';
 import {
@@ -179,7 +179,7 @@ async function tryAtPeers({ node, checked, peers }: Local, facts: Facts): Promis
 /** etcd closes a peer's connection if it comes from an address that the peer's certificate does not name. */
 async function compareSourceAddress(tried: OfRole, url: string, { network, settings }: LocalNode): Promise<Trial[]> {
   if (isOn(settings, 'experimental-set-member-localaddr')) return [];
-  if (/SetMemberLocalAddr=true/.test(settings.flags.get('feature-gates') ?? '')) return [];
+  if (/SetMemberLocalAddr=true/.test(settingOf(settings, 'feature-gates')?.value ?? '')) return [];
   const source = await network?.sourceAddress(hostOf(url));
   if (source === undefined || tried.leaf.subjectAltName === undefined || isFor(tried.leaf, source)) return [];
   return [{ kind: 'not-for-source', source, ...tried }];

@@ -6,6 +6,7 @@ import {
   dialingPair,
   fileOf,
   isOn,
+  isSet,
   listOf,
   type LocalNode,
   type MemberSettings,
@@ -56,7 +57,7 @@ interface Circumstances {
 
 const requiresCertificates = (settings: MemberSettings, prefix: '' | 'peer-', known: Circumstances): boolean =>
   isOn(settings, `${prefix}client-cert-auth`) ||
-  settings.flags.has(`${prefix}ca-file`) ||
+  isSet(settings, `${prefix}ca-file`) ||
   (known.authorityRequiresCertificates && authorityFileOf(settings, prefix) !== undefined);
 
 const usesTls = (settings: MemberSettings, flag: string): boolean =>

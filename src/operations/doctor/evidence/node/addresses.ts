@@ -5,7 +5,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified } from '../facts.ts';
 import { addressOf, haveSameItems, hostOf, withOtherScheme } from '../urls.ts';
-import { listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
+import { isSet, listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 
 const LISTEN_FLAGS = ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
@@ -86,7 +86,7 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
   if (!isRunning) return [];
   const listed = ownEntry(situation)?.entry.peerURLs;
   const found = ADVERTISE_FLAGS.flatMap(({ flag, listenFlag }) =>
-    (settings.flags.has(flag) ? listOf(settings, flag) : []).map(async (url): Promise<Fault[]> => {
+    (isSet(settings, flag) ? listOf(settings, flag) : []).map(async (url): Promise<Fault[]> => {
       // After the first start, only the member list decides where the peers connect.
       if (flag !== 'advertise-client-urls' && !listed?.includes(url)) return [];
       if ((await leadsHere(url, listOf(settings, listenFlag), network)) !== false) return [];
@@ -118,7 +118,7 @@ async function listedElsewhere(situation: Situation): Promise<Fault[]> {
   const { node, settings } = situation;
   const { entry, size = 0 } = ownEntry(situation) ?? {};
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
-  if (entry === undefined || !settings.flags.has('initial-advertise-peer-urls')) return [];
+  if (entry === undefined || !isSet(settings, 'initial-advertise-peer-urls')) return [];
   if (advertised.length === 0 || haveSameItems(entry.peerURLs, advertised)) return [];
   const { network } = node;
   const listened = listOf(settings, 'listen-peer-urls');

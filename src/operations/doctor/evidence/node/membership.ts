@@ -3,7 +3,15 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { haveSameItems } from '../urls.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
-import { initialCluster, listOf, type StoredMember, valueOf } from '../../../../node/facts/index.ts';
+import {
+  initialCluster,
+  isComplete,
+  isSet,
+  listOf,
+  type MemberSettings,
+  type StoredMember,
+  valueOf,
+} from '../../../../node/facts/index.ts';
 import { isDataHidden, type OtherCluster, type Situation, situations } from './situation.ts';
 
 /** `entry` is the entry of the other members' list that the member's settings refer to. */
@@ -107,7 +115,7 @@ interface ListDifferences {
  */
 async function listDifferences({ node }: Situation, { members }: OtherCluster): Promise<ListDifferences | undefined> {
   const given = initialCluster(node.settings).map(({ url }) => url);
-  if (given.length === 0 && (!node.settings.isComplete || hasDiscovery(node.settings.flags))) return undefined;
+  if (given.length === 0 && (!isComplete(node.settings) || hasDiscovery(node.settings))) return undefined;
   const resolved = async (url: string): Promise<string> => {
     const host = /\/\/([\w.-]+):/.exec(url)?.[1] ?? '';
     return url.replace(host, (await node.network?.resolve(host))?.[0] ?? host);
@@ -120,8 +128,10 @@ async function listDifferences({ node }: Situation, { members }: OtherCluster): 
   return lacking.length + extra.length === 0 ? undefined : { lacking, extra };
 }
 
-const hasDiscovery = (flags: ReadonlyMap<string, unknown>): boolean =>
-  [...flags.keys()].some((flag) => flag.startsWith('discovery') || flag === 'initial-cluster');
+const hasDiscovery = (member: MemberSettings): boolean =>
+  member.settings.some(
+    ({ flag }) => (flag.startsWith('discovery') || flag === 'initial-cluster') && isSet(member, flag),
+  );
 
 /**
  * Checks the member's own entry in `--initial-cluster`. etcd refuses to start if the flag lacks the member's name. It

@@ -14,6 +14,7 @@ import {
   listOf,
   type LocalNode,
   type MemberSettings,
+  settingOf,
   type StoredData,
   type StoredList,
   type UnreadData,
@@ -195,4 +196,4 @@ export const hearsNoPeer = ({ node, own, other, asked, stored, isRunning }: Situ
   own === undefined &&
   other === undefined &&
   asked.length > 0 &&
-  (isRunning || (stored?.kind === 'empty' && node.settings.flags.get('initial-cluster-state') === 'existing'));
+  (isRunning || (stored?.kind === 'empty' && settingOf(node.settings, 'initial-cluster-state')?.value === 'existing'));

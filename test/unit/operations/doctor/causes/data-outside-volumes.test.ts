@@ -42,7 +42,10 @@ it("the fix that saves the container's data comes first, and no fix applies the 
 
 describe('finding the mount of a data directory', () => {
   const mount = (point: string, type: string): string => `1 0 0:1 / ${point} rw shared:1 - ${type} source rw\n`;
-  const definition = (dataDir: string) => ({ settings: [{ kind: 'flag', flag: 'data-dir', value: dataDir }] });
+  const definition = (dataDir: string) => ({
+    gaps: [],
+    settings: [{ kind: 'flag', flag: 'data-dir', value: dataDir }],
+  });
 
   it.each([
     ['in the layer of a container', mount('/', 'overlay') + mount('/var/lib/etcd', 'ext4'), true],

@@ -40,7 +40,7 @@ describeCause('duplicate-manifest', {
 });
 
 const configured = (version: string, configFile: string | undefined, flags: Flags = {}) =>
-  servingNode({ settings: { ...settingsOf(flags), configFile } }, [up(1, { version })]);
+  servingNode({ settings: settingsOf(flags, configFile) }, [up(1, { version })]);
 
 describeCause('gateway-off', {
   reports: {
