@@ -138,7 +138,7 @@ const otherEntries = [
   // The offline commands that scripts run most often load only their own part.
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
-  '^src/node/supervisors/kubelet/container\\.ts$',
+  '^src/node/pods/container\\.ts$',
   // `import` reads the YAML and JSON files of a test cluster, without loading the server.
   '^src/embed/data/yaml-values\\.ts$',
   // An embedded cluster opens clients with internal options.

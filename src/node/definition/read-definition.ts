@@ -5,7 +5,7 @@ import { below, readLines } from '../files/node-root.ts';
 import { isEtcdProgram, startsMember } from './command-line.ts';
 import { definitionOf, definitionOfConfig, flagSettings, type MemberDefinition } from './definition.ts';
 import { hasEtcdVariables, parseEnvironmentFile } from '../supervisors/systemd/environment-file.ts';
-import { podLaunch } from '../supervisors/kubelet/pod.ts';
+import { podLaunch } from '../pods/launch.ts';
 import { unitFolders, unitLaunch, wordsOf } from '../supervisors/systemd/unit.ts';
 import { parseMapping } from './yaml.ts';
 

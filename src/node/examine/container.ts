@@ -42,14 +42,14 @@ function dataInLayer({ source, dataDir }: MemberDefinition, root: string): strin
 
 export function unmountedData({ running, nextStart, container, root }: LocalMember): LocalNode['unmountedData'] {
   const inUse = running && dataInLayer(running, root);
-  if (inUse !== undefined) return { path: inUse, isInUse: true, ...(container && { container: container.name }) };
+  if (inUse !== undefined) return { path: inUse, isInUse: true, ...(container && { container: container.advice }) };
   // If the process already runs with a directory of that name, its mounts have decided above.
   const used = ['data-dir', 'wal-dir'].map((flag) => running && valueOf(running, flag));
   const path = nextStart?.containerOnlyDirectories.find((each) => !used.includes(each));
   if (path === undefined) return undefined;
   // Docker keeps the files of a stopped container, and the kubelet does not.
   const isInUse = nextStart?.kind === 'container' && container?.startedMs !== undefined;
-  return { path, isInUse, ...(container && { container: container.name }) };
+  return { path, isInUse, ...(container && { container: container.advice }) };
 }
 
 /** Linux marks the program of a process as deleted if another file has taken its place. */

@@ -1,5 +1,7 @@
 /** node/examine/: reads what `doctor` checks on a node: files, addresses, the log, and the supervisor's records. */
 export { FoundLogs, LAST_LINES } from '../logs/found-logs.ts';
-export { containerEnd, limitsOf, listenersOf } from '../supervisors/kubelet/pod-spec.ts';
+export { containerEnd } from '../logs/container-end.ts';
+export { limitsOf, listenersOf } from '../pods/pod-spec.ts';
+export { recordsOfPod } from '../pods/supervisor-records.ts';
 export { localNode } from './local-node.ts';
 export { nodeRecords } from './records.ts';

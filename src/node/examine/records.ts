@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { attempt, systemCommand } from '../../base/index.ts';
 import { logPlaceOf, recordOf } from '../../distributions/index.ts';
-import { givenValueOf, type MemberRecords, type Supervisor } from '../facts/index.ts';
+import { givenValueOf, type MemberRecords, type SupervisorRecords } from '../facts/index.ts';
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import { NamedFiles } from '../files/named-files.ts';
@@ -54,7 +54,7 @@ function bootMsOf(root: string): number | undefined {
 
 function isRunning(
   { running, distribution, root }: LocalMember,
-  supervisor: Supervisor | undefined,
+  supervisor: SupervisorRecords | undefined,
 ): boolean | undefined {
   if (running !== undefined) return true;
   const last = supervisor?.runs.at(-1);

@@ -22,3 +22,4 @@ export {
   tlsHosts,
   valueOf,
 } from './settings.ts';
+export { runSystemctl, unitStartProblem } from './systemd-steps.ts';

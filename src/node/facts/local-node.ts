@@ -159,6 +159,13 @@ export type Throttling = {
   readonly percent: number;
 } & ({ readonly kind: 'cpu' } | { readonly kind: 'memory' });
 
+export interface ContainerAdvice {
+  /** Says how a folder of the node is mounted into such a container. */
+  readonly howToMount: string;
+  /** Returns the command that copies a path of the container to the node, even while the container is stopped. */
+  copyCommand(path: string, copy: string): string;
+}
+
 export interface LocalNode {
   /**
    * The settings for the member's next start. They come from its manifest, unit or configuration file, or else from its
@@ -183,10 +190,10 @@ export interface LocalNode {
   mistakes(): readonly SettingMistake[];
   /**
    * The data directory in the member's container, if it is outside every volume. Unless `isInUse`, that holds only for
-   * the next start. `container` is the name of a Docker container.
+   * the next start. `container` is not set for a pod.
    */
   readonly unmountedData?:
-    | { readonly path: string; readonly isInUse: boolean; readonly container?: string | undefined }
+    | { readonly path: string; readonly isInUse: boolean; readonly container?: ContainerAdvice | undefined }
     | undefined;
   /** The path of the running program, if another file has taken its place since the start. */
   readonly replacedProgram?: string | undefined;

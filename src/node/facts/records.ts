@@ -20,7 +20,7 @@ export interface MemberRecords {
   readonly unread: readonly UnreadPlace[];
   /** A command that prints the log. Undefined if the place of the log is unknown. */
   readonly logCommand: string | undefined;
-  readonly supervisor: Supervisor | undefined;
+  readonly supervisor: SupervisorRecords | undefined;
 }
 
 /** A place where a log was expected. */
@@ -31,56 +31,69 @@ export interface UnreadPlace {
   readonly isDenied?: boolean;
 }
 
-export type Supervisor = Systemd | Kubelet | Docker;
-
-interface Supervision {
+/** What a supervisor has recorded and what it offers, in a form that is the same for all supervisors. */
+export interface SupervisorRecords {
+  /** The supervisor's name within a sentence, such as `the kubelet`. */
+  readonly title: string;
   /** The latest runs, the oldest first. The list may lack runs that the log has. */
   readonly runs: readonly SupervisedRun[];
   /** Runs that ended before this time belong to an earlier boot of the node, or to an earlier pod. */
   readonly sinceMs: number | undefined;
-  readonly memoryLimit: MemoryLimit | undefined;
-}
-
-export interface Systemd extends Supervision {
-  readonly kind: 'systemd';
-  readonly unit: string;
-  /** When the unit, or a file with etcd's settings, was last changed. */
+  /** When somebody last edited the member's settings, or started its container. */
   readonly changedMs: number | undefined;
+  /** Whether `changedMs` is the time of an edit. An edited pod or container is a new one, with records of its own. */
+  readonly showsEdits: boolean;
+  /** Whether the supervisor may remove the log and the end of a run soon after that run. */
+  readonly removesRuns: boolean;
+  readonly restarts: RestartCounter | undefined;
+  /** Whether the supervisor will start a stopped etcd without being asked. */
+  readonly willStart: boolean;
+  readonly memoryLimit: MemoryLimit | undefined;
+  /** Set if the supervisor ends etcd when a probe fails. */
+  readonly probing?: Probing | undefined;
+  /** Why the supervisor last ended etcd, if it says so. */
+  readonly stopReason?: StopReason | undefined;
+  /** Set if the kubelet uses systemd's cgroup driver and containerd does not. */
+  readonly differingDrivers?: { readonly cgroupVersion: 1 | 2 } | undefined;
+  readonly advice: SupervisorAdvice;
 }
 
-export interface Kubelet extends Supervision {
-  readonly kind: 'kubelet';
-  /** The manifest, or `the pod NAME` if the pod was read through kubectl. */
-  readonly definition: string;
-  /** The service that runs the kubelet. Undefined if doctor does not run on the node. */
-  readonly service: { readonly unit: string; readonly isStopped: boolean } | undefined;
-  /** Why the kubelet does not start etcd at present, in the words of the kubelet or the container runtime. */
-  readonly startError: string | undefined;
-  /** The number of restarts in the pod's life. The kubelet keeps only the last two runs, but counts all runs. */
-  readonly restartCount: number;
-  /** When the count began. Undefined if the node has restarted since, because each reboot adds to the count. */
-  readonly countedSinceMs: number | undefined;
-  /** Whether the kubelet has recently delayed a start, which it does only after repeated exits. */
+export interface RestartCounter {
+  /** How often the supervisor has started etcd again of its own accord. A restart that it waits for is not counted. */
+  readonly count: number;
+  /** The earliest time at which the count can have begun. Undefined if the count includes reboots. */
+  readonly sinceMs: number | undefined;
+  /** Whether the supervisor delays a start after an exit, or has recently done so. */
   readonly isBackingOff: boolean;
-  /** The probes whose failure makes the kubelet end etcd. Empty if another container could answer them. */
+}
+
+/** Each step is a clause without a full stop. */
+export interface SupervisorAdvice {
+  raiseLimit(limit: MemoryLimit, gib: number): readonly string[];
+  /**
+   * Explains why the supervisor cannot start etcd. Undefined if it knows no reason.
+   * @param error the error of the last run, if that run never started and the settings have not changed since
+   */
+  startProblem(error: string | undefined): StartProblem | undefined;
+  /** Says how to find out who keeps ending etcd with a signal. */
+  readonly findSender: string;
+  /** The step that must come before the start of an etcd that has failed. */
+  readonly beforeStart?: string;
+}
+
+export interface StartProblem {
+  readonly text: string;
+  /** The steps that correct the cause. They do not include the start of etcd. */
+  readonly steps: readonly string[];
+}
+
+export interface Probing {
+  /** The file or the pod that has the probes. */
+  readonly place: string;
+  /** Empty if another container could answer them. */
   readonly probes: readonly Probe[];
   /** The URLs at which etcd answers HTTP requests. Undefined if its settings are not completely known. */
   readonly listeners: Listeners | undefined;
-  /** Why the kubelet last ended the container, according to the pod's events. */
-  readonly stopReason: StopReason | undefined;
-  /** Set if the kubelet uses systemd's cgroup driver and containerd does not. */
-  readonly differingDrivers: { readonly cgroupVersion: 1 | 2 } | undefined;
-}
-
-export interface Docker extends Supervision, Pick<Kubelet, 'countedSinceMs' | 'isBackingOff'> {
-  readonly kind: 'docker';
-  readonly container: string;
-  /** When somebody last started the container. Undefined if the log does not reach back so far. */
-  readonly changedMs: number | undefined;
-  /** The number of Docker's own restarts since then. */
-  readonly restartCount: number;
-  /** `--memory-swap` divided by `--memory`. Undefined if swap is not limited. */
-  readonly swapRatio: number | undefined;
 }
 
 export interface StopReason {
@@ -104,6 +117,8 @@ export interface MemoryLimit {
   readonly place: string;
   /** When the limit may last have changed. Earlier kills happened under another limit. */
   readonly changedMs: number | undefined;
+  /** Whether the limit can also have changed later than that, without a trace. */
+  readonly mayHaveChanged?: boolean;
 }
 
 export interface Probe {

@@ -1,7 +1,7 @@
 /** What every supervisor offers. A supervisor is the program that starts etcd, and starts it again. */
 import type { Distribution } from '../../distributions/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
-import type { Supervisor } from '../facts/index.ts';
+import type { SupervisorRecords } from '../facts/index.ts';
 import type { Candidate } from '../find/candidate.ts';
 import type { FoundLogs } from '../logs/found-logs.ts';
 import type { Journal } from '../logs/journal.ts';
@@ -53,7 +53,7 @@ export interface Reading {
 
 export interface Recorded {
   /** Undefined if the supervisor's records cannot be read. */
-  readonly supervisor: Supervisor | undefined;
+  readonly supervisor: SupervisorRecords | undefined;
   /** A command that prints the end of the log. */
   readonly logCommand: string;
   /** Whether a cgroup in the kernel's report of a kill is the member's. */

@@ -300,7 +300,7 @@ describe("a container's runs", () => {
     expect(await recordsOf(changes, start(0))).toMatchObject({
       log: undefined,
       logCommand: 'docker logs --tail=200 milvus-etcd',
-      supervisor: { restartCount: 8, memoryLimit: { bytes: 200 * 2 ** 20 } },
+      supervisor: { restarts: { count: 8 }, memoryLimit: { bytes: 200 * 2 ** 20 } },
     });
   });
 });

@@ -1,10 +1,17 @@
 /** Reads the logs and the status of etcd's pods through kubectl. Loaded only with `--kube-pod`. */
 import { type JsonObject, kubectl as kubectlCommand } from '../../../base/index.ts';
 import { objectAt, objectsAt, textAt } from '../../../kubernetes/fields.ts';
-import type { Kubelet, MemberRecords, StopReason, SupervisedRun } from '../../../node/facts/index.ts';
+import type { MemberRecords, StopReason, SupervisedRun, SupervisorRecords } from '../../../node/facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
 import { getJson, type Kubectl, type Pod, type Pods } from '../../connection/kubectl/index.ts';
-import { containerEnd, FoundLogs, LAST_LINES, limitsOf, listenersOf } from '../../../node/examine/index.ts';
+import {
+  containerEnd,
+  FoundLogs,
+  LAST_LINES,
+  limitsOf,
+  listenersOf,
+  recordsOfPod,
+} from '../../../node/examine/index.ts';
 
 type Runner = Pick<Kubectl, 'output'>;
 
@@ -86,7 +93,7 @@ function stopReasonOf(events: readonly JsonObject[]): StopReason | undefined {
   return { kind, timeMs: timeMsAt(stop, 'lastTimestamp'), message: quoteLine(textAt(detail ?? stop, 'message')) };
 }
 
-function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): Kubelet {
+function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): SupervisorRecords {
   const { object } = pod;
   // A pod that was replaced leaves its events behind. The events of a static pod name the hash of its manifest.
   const uids = [
@@ -104,18 +111,19 @@ function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): K
     textAt(event, 'message').startsWith('Back-off restarting') && nowMs - timeMsAt(event, 'lastTimestamp') < BACKOFF_MS;
   const startMs = timeMsAt(object, 'status', 'startTime');
   const definition = `the pod ${pod.name}`;
-  return {
-    kind: 'kubelet',
+  return recordsOfPod({
     definition,
     service: undefined,
     ...limitsOf(object, definition),
     runs,
     sinceMs: startMs || undefined,
-    // The kubelet gives a static pod a new start time after a reboot, but keeps its count.
-    countedSinceMs:
-      startMs - timeMsAt(object, 'metadata', 'creationTimestamp') > SCHEDULING_MS ? undefined : startMs || undefined,
-    restartCount: Number(status['restartCount'] ?? 0),
-    isBackingOff: reason === 'CrashLoopBackOff' || events.some(isRecentBackOff),
+    restarts: {
+      count: Number(status['restartCount'] ?? 0),
+      // The kubelet gives a static pod a new start time after a reboot, but keeps its count.
+      sinceMs:
+        startMs - timeMsAt(object, 'metadata', 'creationTimestamp') > SCHEDULING_MS ? undefined : startMs || undefined,
+      isBackingOff: reason === 'CrashLoopBackOff' || events.some(isRecentBackOff),
+    },
     startError: ORDINARY_WAITS.has(reason) ? lastError : quoteLine(`${reason}: ${textAt(waiting, 'message')}`),
     // A start script or a ConfigMap can add settings, but cannot override a flag on etcd's own command line.
     listeners:
@@ -123,6 +131,5 @@ function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): K
         ? listenersOf((flag) => pod.setting(flag))
         : undefined,
     stopReason: stopReasonOf(events),
-    differingDrivers: undefined,
-  };
+  });
 }

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../../../kubernetes/fields.ts';
-import { etcdContainerOf } from '../../../node/supervisors/kubelet/container.ts';
+import { etcdContainerOf } from '../../../node/pods/container.ts';
 import { routeError } from './errors.ts';
 
 export interface Pod {

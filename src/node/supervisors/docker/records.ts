@@ -1,20 +1,24 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
-import { attempt, inputLimits } from '../../../base/index.ts';
+import { attempt, inputLimits, systemCommand } from '../../../base/index.ts';
 import { quoteLine, type Run } from '../../../etcd-log/index.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
-import type { Docker, SupervisedEnd, SupervisedRun } from '../../facts/index.ts';
+import type { SupervisedEnd, SupervisedRun, SupervisorAdvice, SupervisorRecords } from '../../facts/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, statOf } from '../../files/node-root.ts';
 import { readEnd } from '../../logs/found-logs.ts';
 import { entriesIn } from '../../logs/journal.ts';
-import { containerEnd } from '../kubelet/pod-spec.ts';
+import { containerEnd } from '../../logs/container-end.ts';
 import type { Reading } from '../supervisor.ts';
 import type { DockerContainer } from './containers.ts';
 
 /** Docker notes a start, and writes its files, some time after the event. */
 const RECORDING_MS = 10_000;
 
-export async function readContainer(container: DockerContainer, root: string, reading: Reading): Promise<Docker> {
+export async function readContainer(
+  container: DockerContainer,
+  root: string,
+  reading: Reading,
+): Promise<SupervisorRecords> {
   const { name, config, hostConfig, state, createdMs } = container;
   if (!reading.logsOnlyToFiles) await addLog(container, root, reading);
   const { log } = await reading.logs.read();
@@ -26,18 +30,43 @@ export async function readContainer(container: DockerContainer, root: string, re
   const changedMs = runs[runs.length - 1 - restartCount]?.startMs;
   const bytes = Number(hostConfig['Memory']);
   const limitChangedMs = isUpdated(container, writtenMs) ? writtenMs : changedMs;
+  const limit = { bytes, setting: '--memory', place: `the container ${name}`, changedMs: limitChangedMs };
   return {
-    kind: 'docker',
-    container: name,
+    title: 'Docker',
     runs,
     sinceMs: reading.bootMs,
     changedMs,
-    restartCount,
-    countedSinceMs: Math.max(createdMs, reading.bootMs ?? 0),
-    isBackingOff: state === 'restarting',
-    memoryLimit:
-      bytes > 0 ? { bytes, setting: '--memory', place: `the container ${name}`, changedMs: limitChangedMs } : undefined,
-    swapRatio: Number(hostConfig['MemorySwap']) > 0 && bytes > 0 ? Number(hostConfig['MemorySwap']) / bytes : undefined,
+    showsEdits: false,
+    removesRuns: false,
+    restarts: {
+      count: restartCount,
+      sinceMs: Math.max(createdMs, reading.bootMs ?? 0),
+      isBackingOff: state === 'restarting',
+    },
+    willStart: state === 'restarting',
+    memoryLimit: bytes > 0 ? { ...limit, mayHaveChanged: true } : undefined,
+    advice: adviceFor(container),
+  };
+}
+
+function adviceFor({ name, hostConfig }: DockerContainer): SupervisorAdvice {
+  return {
+    raiseLimit({ bytes }, gib) {
+      // Docker refuses a limit above the limit for memory and swap together.
+      const swapRatio = Number(hostConfig['MemorySwap']) / bytes;
+      const swap = swapRatio > 0 ? `${Math.ceil(gib * swapRatio)}g` : '-1';
+      const update = systemCommand('docker', 'update', `--memory=${gib}g`, `--memory-swap=${swap}`, name);
+      return [
+        `run \`${update}\`, and raise or remove the limit in the container's Compose file or \`docker run\` command too`,
+      ];
+    },
+    startProblem(error) {
+      if (error === undefined) return undefined;
+      const steps = ["correct the cause of this error, on the node or in the container's settings"];
+      return { text: `Docker cannot start the container ${name}: ${error}`, steps };
+    },
+    findSender:
+      'find the script or program that sends the signal, and stop it. Docker has restarted the container by itself, so the signal did not come from `docker stop`',
   };
 }
 

@@ -5,7 +5,7 @@ import { objectAt, textAt } from '../../../kubernetes/fields.ts';
 import type { SupervisedRun } from '../../facts/index.ts';
 import type { NamedFiles } from '../../files/named-files.ts';
 import { below, linkTarget, namesIn, resolveLinks } from '../../files/node-root.ts';
-import { containerEnd } from './pod-spec.ts';
+import { containerEnd } from '../../logs/container-end.ts';
 
 const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/containerd'];
 

@@ -1,7 +1,7 @@
 import { basename, join, resolve } from 'node:path';
 import { distributionOfManifest } from '../../../distributions/index.ts';
 import { definitionOf, flagSettings, type Launch } from '../../definition/definition.ts';
-import { firstLaunch, podLaunch } from './pod.ts';
+import { firstLaunch, podLaunch } from '../../pods/launch.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { distributionOf } from '../../definition/distributions.ts';

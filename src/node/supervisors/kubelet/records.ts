@@ -1,9 +1,8 @@
 /** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../base/index.ts';
-import { processFolders } from '../../files/proc.ts';
-import { givenValueOf, type Kubelet, type SupervisedRun } from '../../facts/index.ts';
+import { cgroupsOf, processFolders } from '../../files/proc.ts';
+import { givenValueOf, type SupervisedRun, type SupervisorRecords } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
 import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
@@ -14,7 +13,8 @@ import { below, namesIn, statOf } from '../../files/node-root.ts';
 import { containerRun } from './containers.ts';
 import { readEnd } from '../../logs/found-logs.ts';
 import type { Journal } from '../../logs/journal.ts';
-import { containerNameOf, limitsOf, listenersOf } from './pod-spec.ts';
+import { containerNameOf, limitsOf, listenersOf } from '../../pods/pod-spec.ts';
+import { type PodState, recordsOfPod } from '../../pods/supervisor-records.ts';
 
 const PODS = '/var/log/pods';
 /** The kubelet keeps two logs of a container. More logs remain only if its garbage collection is behind. */
@@ -121,13 +121,11 @@ function runsOf(startsMs: readonly number[], containers: readonly SupervisedRun[
   });
 }
 
-const cgroupsOf = (process: string): string => attempt(() => readFileSync(join(process, 'cgroup'), 'utf8')) ?? '';
-
 /**
  * The kubelet's systemd driver names a cgroup `SLICE:cri-containerd:ID`. Only a runtime that does not use that driver
  * takes these words for a path. All containers show the difference, so etcd need not be running.
  */
-function differingDrivers({ root, running }: Supervised): Kubelet['differingDrivers'] {
+function differingDrivers({ root, running }: Supervised): PodState['differingDrivers'] {
   const cgroups = (running ? [running.source] : processFolders(below(root, '/proc')))
     .map(cgroupsOf)
     .find((text) => text.includes('.slice:cri-containerd:'));
@@ -159,7 +157,7 @@ async function kubeletError(
   return quoteLine(error.replaceAll(/\\+"/g, '"'));
 }
 
-function listenersOfManifest({ nextStart }: Supervised): Kubelet['listeners'] {
+function listenersOfManifest({ nextStart }: Supervised): PodState['listeners'] {
   if (nextStart === undefined || nextStart.gaps.length > 0) return undefined;
   const isKnown = nextStart.settings.every(({ flag, value }) => value !== undefined || !flag.startsWith('listen-'));
   return isKnown ? listenersOf((flag) => givenValueOf(nextStart, flag) ?? '') : undefined;
@@ -169,7 +167,7 @@ export async function readStaticPod(
   local: Supervised,
   pod: StaticPod,
   { journal, logs, bootMs }: Reading,
-): Promise<Kubelet> {
+): Promise<SupervisorRecords> {
   const { root, running } = local;
   let folders: PodFolder[] = [];
   try {
@@ -198,22 +196,22 @@ export async function readStaticPod(
     await logs.add(join(root, log), () => readEnd(pod.files, below(root, log)));
   const createdMs = startsMs[0] ?? current?.createdMs ?? 0;
   const definition = pod.manifest?.file ?? "etcd's manifest";
-  return {
-    kind: 'kubelet',
+  return recordsOfPod({
     definition,
     ...limitsOf(pod.manifest?.pod ?? {}, definition),
     runs,
     sinceMs: Math.max(bootMs ?? 0, createdMs),
-    countedSinceMs: createdMs < (bootMs ?? 0) ? undefined : createdMs,
-    restartCount: startsMs.length > 0 ? startsMs.length - 1 : (current?.restartCount ?? 0),
-    isBackingOff: false,
+    restarts: {
+      count: startsMs.length > 0 ? startsMs.length - 1 : (current?.restartCount ?? 0),
+      sinceMs: createdMs < (bootMs ?? 0) ? undefined : createdMs,
+      isBackingOff: false,
+    },
     startError,
     service: {
       unit: pod.unit,
       isStopped: service?.get('LoadState') === 'loaded' && service.get('ActiveState') !== 'active',
     },
     listeners: listenersOfManifest(local),
-    stopReason: undefined,
     differingDrivers: attempt(() => differingDrivers(local)),
-  };
+  });
 }

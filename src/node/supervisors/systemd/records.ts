@@ -1,6 +1,12 @@
 /** Reads what systemd has recorded about the unit that runs etcd. */
-import { attempt } from '../../../base/index.ts';
-import type { MemoryLimit, SupervisedRun, Systemd } from '../../facts/index.ts';
+import { attempt, shellWord, systemCommand } from '../../../base/index.ts';
+import {
+  type MemoryLimit,
+  runSystemctl,
+  type SupervisedRun,
+  type SupervisorRecords,
+  unitStartProblem,
+} from '../../facts/index.ts';
 import { type UnitRun, UnitRuns } from '../../../etcd-log/index.ts';
 import { readLines, statOf } from '../../files/node-root.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
@@ -35,7 +41,7 @@ export async function readUnit(
   unit: string,
   settingsFiles: readonly string[],
   bootMs: number | undefined,
-): Promise<Systemd> {
+): Promise<SupervisorRecords> {
   const [entries, properties] = await Promise.all([
     // Any user can write the field UNIT, but only the journal writes the fields with an underscore.
     journal.entries(`UNIT=${unit}`, '_UID=0', '+', `UNIT=${unit}`, `_SYSTEMD_UNIT=${unit}`),
@@ -43,12 +49,36 @@ export async function readUnit(
   ]);
   const unitFiles = ['FragmentPath', 'DropInPaths'].flatMap((name) => properties.get(name)?.match(/\S+/g) ?? []);
   const changes = [...unitFiles, ...settingsFiles].flatMap((file) => changedMsOf(file) ?? []);
-  return {
-    kind: 'systemd',
-    unit,
+  return recordsOfUnit(unit, {
     runs: runsOfUnit(entries),
     sinceMs: bootMs,
     changedMs: changes.length === 0 ? undefined : Math.max(...changes),
     memoryLimit: memoryLimitOf(unit, properties, unitFiles),
+    restarts: undefined,
+  });
+}
+
+export type UnitState = Pick<SupervisorRecords, 'runs' | 'sinceMs' | 'changedMs' | 'memoryLimit' | 'restarts'>;
+
+export function recordsOfUnit(unit: string, state: UnitState): SupervisorRecords {
+  const reload = runSystemctl('daemon-reload');
+  const inUnit = `, in the files that \`systemctl cat ${shellWord(unit)}\` shows or on the node`;
+  return {
+    ...state,
+    title: 'systemd',
+    showsEdits: true,
+    removesRuns: false,
+    willStart: false,
+    advice: {
+      raiseLimit: ({ setting, place }, gib) => [`set ${setting}=${gib}G in ${place}, or remove the limit`, reload],
+      startProblem(error) {
+        if (error === undefined) return undefined;
+        const { text, steps } = unitStartProblem(error, inUnit);
+        return { text, steps: [...steps, reload] };
+      },
+      findSender: `find the script or program that sends the signal, and stop it: see what ran at these times in \`${systemCommand('journalctl', '--since=-1h')}\`, and who depends on ${shellWord(unit)}`,
+      // systemd refuses to start a unit that has just failed several times.
+      beforeStart: runSystemctl('reset-failed', unit),
+    },
   };
 }

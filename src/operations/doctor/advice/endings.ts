@@ -1,5 +1,5 @@
 /** Says how a run of etcd ended, and where to look for the reason. */
-import { etcdctlAt, shellWord, systemCommand } from '../../../base/index.ts';
+import { etcdctlAt, systemCommand } from '../../../base/index.ts';
 import type { History } from '../evidence/histories.ts';
 import type { End } from '../evidence/past-runs.ts';
 import { inTurn } from './restart.ts';
@@ -50,8 +50,6 @@ function shortageFix(shortage: Shortage): string {
 const FREE_MEMORY =
   "give the node or etcd's container more memory, or stop the clients that read very many keys at once";
 
-export const runSystemctl = (...words: readonly string[]): string => `run \`${systemCommand('systemctl', ...words)}\``;
-
 /** Returns the steps against the reason for a run's end. Undefined if etcd's own error is the reason. */
 export function endFix(history: History, end: End): string | undefined {
   if (end.kind === 'out-of-memory') return shortageFix(end.shortage);
@@ -64,17 +62,13 @@ export function endFix(history: History, end: End): string | undefined {
 }
 
 function signalFix({ supervisor, ended }: History): string {
-  if (supervisor?.kind === 'systemd')
-    return `find the script or program that sends the signal, and stop it: see what ran at these times in \`${systemCommand('journalctl', '--since=-1h')}\`, and who depends on ${shellWord(supervisor.unit)}`;
-  if (supervisor?.kind === 'docker')
-    return `find the script or program that sends the signal, and stop it. Docker has restarted the container by itself, so the signal did not come from \`docker stop\``;
   const probes =
     ended.at(-1)?.logged?.wasReady === false
       ? 'etcd never had a quorum in its last run, so a probe has probably failed: start the other members at the same time'
       : "check whether a probe of the pod fails, and whether the kubelet's and the container runtime's cgroup drivers differ";
   if (supervisor === undefined)
     return `unless these restarts were planned, find out what sends the signal: run \`${etcdctlAt({})`doctor --local`}\` on the member's node. Under a kubelet: ${probes}`;
-  return `${probes}. The pod's events and the kubelet's log tell why the kubelet has ended etcd`;
+  return supervisor.probing === undefined ? supervisor.advice.findSender : `${probes}. ${supervisor.advice.findSender}`;
 }
 
 /** Adds the step that starts etcd, unless etcd runs or its supervisor starts it by itself. */
@@ -82,11 +76,6 @@ export function thenStart(
   { current, situation, supervisor }: History,
   ...steps: readonly (string | undefined)[]
 ): string {
-  const needsStart =
-    current === undefined &&
-    supervisor?.kind !== 'kubelet' &&
-    !(supervisor?.kind === 'docker' && supervisor.isBackingOff);
-  // systemd refuses to start a unit that has just failed several times.
-  const reset = supervisor?.kind === 'systemd' ? runSystemctl('reset-failed', supervisor.unit) : undefined;
-  return inTurn(...steps, ...(needsStart ? [reset, situation?.node.advice.start ?? 'start etcd'] : []));
+  if (current !== undefined || supervisor?.willStart) return inTurn(...steps);
+  return inTurn(...steps, supervisor?.advice.beforeStart, situation?.node.advice.start ?? 'start etcd');
 }

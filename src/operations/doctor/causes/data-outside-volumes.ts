@@ -11,15 +11,13 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
   node: forEach(situations, ({ node: { unmountedData, data, settings, isGenerated }, own, now }) => {
     if (unmountedData === undefined || (isGenerated && !unmountedData.isInUse)) return false;
     const { path, isInUse, container } = unmountedData;
-    const mount = `mount the node's folder with the data that you want at ${path} (${container ? `with Docker: --volume, in a new container` : 'in a manifest: hostPath and mountPath'})`;
+    const mount = `mount the node's folder with the data that you want at ${path} (${container?.howToMount ?? 'in a manifest: hostPath and mountPath'})`;
     if (!isInUse) {
       const text = `${settings.source} has the data directory ${path}, which is outside every volume of the container, so etcd starts without data and loses its writes ${container ? 'when the container is replaced' : 'at each restart'}`;
       return { text, fix: mount, values: { path } };
     }
     const copy = `in-container-${timeInName(now)}`;
-    const copyFiles = container
-      ? systemCommand('docker', 'cp', `${container}:${path}`, copy)
-      : systemCommand('cp', '-a', data?.path ?? path, copy);
+    const copyFiles = container?.copyCommand(path, copy) ?? systemCommand('cp', '-a', data?.path ?? path, copy);
     const save = own ? etcdctl`snapshot save ${copy}.db` : copyFiles;
     // A member with peers must not be restored alone, because a restore starts a new cluster.
     const restore = own

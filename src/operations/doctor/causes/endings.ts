@@ -1,9 +1,8 @@
 /** The causes that end etcd from outside, or keep it from being started. etcd's own log says little about them. */
-import { formatSize, shellWord, systemCommand } from '../../../base/index.ts';
+import { formatSize } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
 import { isLoopback, urlOf } from '../../../base/member-urls.ts';
-import { endFix, endText, runSystemctl, thenStart } from '../advice/endings.ts';
-import { failedStepOf } from '../advice/systemd-steps.ts';
+import { endFix, endText, thenStart } from '../advice/endings.ts';
 import { type Detections, failure, forEach } from '../cause.ts';
 import {
   type History,
@@ -15,7 +14,13 @@ import {
 } from '../evidence/histories.ts';
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
-import type { Kubelet, MemoryLimit, Probe, StopReason } from '../../../node/facts/index.ts';
+import {
+  type Probe,
+  type Probing,
+  runSystemctl,
+  type StopReason,
+  unitStartProblem,
+} from '../../../node/facts/index.ts';
 import { isLastEndRemoved, isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 import { atTime } from '../times.ts';
 
@@ -87,10 +92,8 @@ function describeMemoryKills(history: History): Detections {
   const found = memoryKillsOf(history);
   if (found === undefined) return undefined;
   const { limit, kills, isCertain } = found;
-  const { databaseBytes, stopped, loop, nowMs = 0 } = history;
-  // Docker does not always show that the limit has been raised since.
-  const isRepeated =
-    history.supervisor?.kind !== 'docker' && kills.filter(({ endMs = 0 }) => nowMs - endMs < HOUR_MS).length > 1;
+  const { databaseBytes, stopped, loop, supervisor, nowMs = 0 } = history;
+  const isRepeated = !limit.mayHaveChanged && kills.filter(({ endMs = 0 }) => nowMs - endMs < HOUR_MS).length > 1;
   const isAcute = isRepeated || loop !== undefined || (stopped !== undefined && kills.includes(stopped));
   const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(kills.at(-1))}`;
   const killed = isCertain ? `was killed for lack of memory${when}` : `was killed${when}, probably at its memory limit`;
@@ -103,22 +106,9 @@ function describeMemoryKills(history: History): Detections {
   return {
     level: isAcute ? 'fail' : 'warn',
     text: `etcd ${killed}: ${limit.setting} is ${formatSize(limit.bytes)}${database}`,
-    fix: thenStart(history, ...raiseLimit(history, limit, suggestedGib)) + elsewhere,
+    fix: thenStart(history, ...(supervisor?.advice.raiseLimit(limit, suggestedGib) ?? [])) + elsewhere,
     values: { limit_bytes: limit.bytes, kills: kills.length, ...(databaseBytes && { db_size: databaseBytes }) },
   };
-}
-
-function raiseLimit({ supervisor }: History, { setting, place }: MemoryLimit, gib: number): string[] {
-  if (supervisor?.kind === 'docker') {
-    // Docker refuses a limit above the limit for memory and swap together.
-    const swap = supervisor.swapRatio === undefined ? '-1' : `${Math.ceil(gib * supervisor.swapRatio)}g`;
-    const update = systemCommand('docker', 'update', `--memory=${gib}g`, `--memory-swap=${swap}`, supervisor.container);
-    return [
-      `run \`${update}\`, and raise or remove the limit in the container's Compose file or \`docker run\` command too`,
-    ];
-  }
-  if (supervisor?.kind !== 'systemd') return [`set ${setting} to ${gib}Gi in ${place}, or remove the limit`];
-  return [`set ${setting}=${gib}G in ${place}, or remove the limit`, runSystemctl('daemon-reload')];
 }
 
 export const memberKilled = failure('member-killed', {
@@ -160,42 +150,15 @@ export const neverStarted = failure('never-started', {
 function describeFailedStart(history: History): Detections {
   const { supervisor, stopped } = history;
   const recorded = stopped?.end.kind === 'never-started' && isUnderPresentSettings(stopped, supervisor);
-  const error = supervisor?.kind === 'kubelet' ? supervisor.startError : recorded ? stopped.end.error : undefined;
-  if (supervisor?.kind === 'kubelet' && supervisor.service?.isStopped) {
-    const { unit } = supervisor.service;
-    const start = runSystemctl('start', unit);
-    return {
-      text: `nothing starts etcd, because ${unit} is not running${error === undefined ? '' : `: ${error}`}`,
-      fix: error === undefined ? start : `correct the cause of this error; then ${start}`,
-    };
-  }
-  if (error === undefined) return undefined;
-  if (supervisor?.kind === 'kubelet')
-    return {
-      text: `the kubelet cannot start etcd: ${error}`,
-      fix: `correct the cause of this error, in ${supervisor.definition} or on the node. The kubelet then starts etcd by itself`,
-    };
-  if (supervisor?.kind === 'docker')
-    return {
-      text: `Docker cannot start the container ${supervisor.container}: ${error}`,
-      fix: thenStart(history, "correct the cause of this error, on the node or in the container's settings"),
-    };
-  const inUnit =
-    supervisor && `, in the files that \`systemctl cat ${shellWord(supervisor.unit)}\` shows or on the node`;
-  const step = failedStepOf(error);
-  const steps = [
-    `${step?.fix ?? 'correct the cause of this error'}${inUnit ?? ''}`,
-    supervisor && runSystemctl('daemon-reload'),
-  ];
-  return {
-    text: `etcd could not be started: ${error}${step === undefined ? '' : `. ${step.meaning}`}`,
-    fix: thenStart(history, ...steps),
-  };
+  const error = recorded ? stopped.end.error : undefined;
+  const ofLog = error === undefined ? undefined : unitStartProblem(error);
+  const problem = supervisor === undefined ? ofLog : supervisor.advice.startProblem(error);
+  return problem && { text: problem.text, fix: thenStart(history, ...problem.steps) };
 }
 
 /** Returns the reason that the pod's events give for the last end, unless etcd has run well since. */
 function recentStop({ supervisor, ended, loop, stopped }: History): StopReason | undefined {
-  const reason = supervisor?.kind === 'kubelet' ? supervisor.stopReason : undefined;
+  const reason = supervisor?.stopReason;
   const last = loop === undefined ? stopped : ended.at(-1);
   return reason !== undefined && reason.timeMs >= (last?.startMs ?? Number.POSITIVE_INFINITY) ? reason : undefined;
 }
@@ -209,24 +172,25 @@ export const probeFails = failure('probe-fails', {
 
 function failingProbe(history: History): Detections {
   const { supervisor, current, version } = history;
-  if (supervisor?.kind !== 'kubelet') return undefined;
-  const { probes, listeners } = supervisor;
+  const probing = supervisor?.probing;
+  if (probing === undefined) return undefined;
+  const { probes, listeners } = probing;
   // If etcd has outlasted the probes, something else answers them, such as a proxy on the node.
   const hasSurvived = (current?.uptimeMs ?? 0) > probes.reduce((sum, { patienceMs }) => sum + patienceMs, 0);
   const isEdited = (history.situation?.node.differences.length ?? 0) > 0;
   for (const probe of hasSurvived && !isEdited ? [] : probes) {
     const mismatch = listeners && mismatchOf(probe, listeners, version);
-    if (mismatch !== undefined) return describeMismatch(history, supervisor, probe, mismatch);
+    if (mismatch !== undefined) return describeMismatch(history, probing, probe, mismatch);
   }
   const stop = recentStop(history);
   if (stop?.kind !== 'probe') return undefined;
   return {
     text: `the kubelet has ended etcd because a probe failed: ${stop.message}`,
-    fix: `a probe fails while the member has no quorum, is overloaded or needs long to start, so cure the other findings first. If etcd only needs more time, raise the probe's failureThreshold in ${supervisor.definition}`,
+    fix: `a probe fails while the member has no quorum, is overloaded or needs long to start, so cure the other findings first. If etcd only needs more time, raise the probe's failureThreshold in ${probing.place}`,
   };
 }
 
-function describeMismatch(history: History, kubelet: Kubelet, probe: Probe, mismatch: ProbeMismatch): Detections {
+function describeMismatch(history: History, probing: Probing, probe: Probe, mismatch: ProbeMismatch): Detections {
   const { name, scheme, host, port, path } = probe;
   const url = urlOf(scheme === 'tcp' ? 'http' : scheme, host ?? 'POD_ADDRESS', String(port));
   const finding = (problem: string, fix: string): Detections => ({
@@ -234,7 +198,7 @@ function describeMismatch(history: History, kubelet: Kubelet, probe: Probe, mism
     fix,
     values: { probe: name, port },
   });
-  const inProbes = `in the probes of ${kubelet.definition}`;
+  const inProbes = `in the probes of ${probing.place}`;
   if (mismatch.kind === 'path')
     return finding(`which etcd ${mismatch.version} does not serve`, `use the path /health ${inProbes}`);
   if (mismatch.kind === 'scheme')
@@ -242,14 +206,14 @@ function describeMismatch(history: History, kubelet: Kubelet, probe: Probe, mism
       `but etcd listens at ${mismatch.listener}`,
       `use the scheme ${scheme === 'http' ? 'HTTPS' : 'HTTP'} ${inProbes}, or change the scheme of that URL`,
     );
-  const metrics = kubelet.listeners?.metrics ?? [];
+  const metrics = probing.listeners?.metrics ?? [];
   const problem = `but etcd does not listen there (--listen-metrics-urls is ${metrics.join(',') || 'not set'})`;
   // A further listener is only suggested on loopback, because the metrics need no authentication.
   if (scheme === 'https' || !isLoopback(host ?? ''))
     return finding(problem, `use the host and port of one of etcd's --listen-metrics-urls ${inProbes}`);
   const value = [...metrics, url].join(',');
   const change = history.situation?.node.advice.change({ 'listen-metrics-urls': value });
-  return finding(problem, change ?? `set --listen-metrics-urls=${value} in ${kubelet.definition}`);
+  return finding(problem, change ?? `set --listen-metrics-urls=${value} in ${probing.place}`);
 }
 
 export const cgroupDriversDiffer = failure('cgroup-drivers-differ', {
@@ -261,7 +225,7 @@ export const cgroupDriversDiffer = failure('cgroup-drivers-differ', {
 
 /** With cgroup v1, a node with different drivers keeps its pods. */
 function differingDrivers({ supervisor, ended, nowMs = 0 }: History): Detections {
-  if (supervisor?.kind !== 'kubelet' || supervisor.differingDrivers?.cgroupVersion !== 2) return undefined;
+  if (supervisor?.differingDrivers?.cgroupVersion !== 2) return undefined;
   const last = ended.at(-1);
   const wasEnded = last?.end.kind === 'signal' && nowMs - (last.endMs ?? 0) < HOUR_MS;
   return {

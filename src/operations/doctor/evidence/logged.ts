@@ -86,7 +86,7 @@ function isHistory(failed: Run, { current, supervisor, situation }: History, sta
     !isSet(settings, flag);
   return (
     (isRemoved && supervisor === undefined) ||
-    (supervisor?.kind === 'systemd' && !isUnderPresentSettings({ endMs: failed.last.timeMs }, supervisor))
+    (supervisor?.showsEdits === true && !isUnderPresentSettings({ endMs: failed.last.timeMs }, supervisor))
   );
 }
 

@@ -1,6 +1,6 @@
 /** The list of a member's runs. It combines etcd's log with its supervisor's records, wherever they were read. */
 import { groupBy } from '../../../base/index.ts';
-import type { SupervisedRun, Supervisor } from '../../../node/facts/index.ts';
+import type { SupervisedRun, SupervisorRecords } from '../../../node/facts/index.ts';
 import type { Position, Run, SupervisedEnd } from '../../../etcd-log/index.ts';
 
 export type End =
@@ -33,7 +33,7 @@ const START_DELAY_MS = 50;
 const TERMINATED_STATUS = 128 + 15;
 
 /** Returns the runs, the oldest first. */
-export function pastRuns(logged: readonly Run[], supervisor: Supervisor | undefined): PastRun[] {
+export function pastRuns(logged: readonly Run[], supervisor: SupervisorRecords | undefined): PastRun[] {
   const supervised = supervisor?.runs ?? [];
   const byIndex = groupBy(logged, (run) => String(indexOf(run, supervised)));
   const within = (at: number): readonly Run[] => byIndex.get(String(at)) ?? [];

@@ -1,6 +1,6 @@
 /** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
 import { type Run, ruleOf } from '../../../etcd-log/index.ts';
-import type { Docker, Kubelet, Supervisor } from '../../../node/facts/index.ts';
+import type { SupervisorRecords } from '../../../node/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
@@ -19,7 +19,7 @@ export interface Runs {
   readonly ended: readonly EndedRun[];
   /** Undefined if etcd is down or shutting down. */
   readonly current: CurrentRun | undefined;
-  readonly supervisor: Supervisor | undefined;
+  readonly supervisor: SupervisorRecords | undefined;
 }
 
 export interface RestartLoop {
@@ -54,9 +54,11 @@ const overAfterMs = (periodsMs: readonly number[]): number =>
 const durationMsOf = ({ startMs = Number.NaN, endMs = Number.NaN }: PastRun): number => endMs - startMs;
 
 /** Whether the run ended since the node's boot, and under the present manifest, unit and settings. */
-export function isUnderPresentSettings({ endMs }: Pick<PastRun, 'endMs'>, supervisor: Supervisor | undefined): boolean {
-  const changedMs = supervisor?.kind === 'kubelet' ? undefined : supervisor?.changedMs;
-  return endMs === undefined || endMs >= Math.max(supervisor?.sinceMs ?? 0, changedMs ?? 0);
+export function isUnderPresentSettings(
+  { endMs }: Pick<PastRun, 'endMs'>,
+  supervisor: SupervisorRecords | undefined,
+): boolean {
+  return endMs === undefined || endMs >= Math.max(supervisor?.sinceMs ?? 0, supervisor?.changedMs ?? 0);
 }
 
 /** These lines are warnings or errors, so a log without the level `info` has them too. */
@@ -81,7 +83,7 @@ function failedToStart(run: EndedRun): boolean {
 const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
   series.slice(0, series.findLastIndex((run) => !failedToStart(run) && run.end.kind !== 'unknown') + 1);
 
-function endsSeries(run: EndedRun, supervisor: Supervisor | undefined): boolean {
+function endsSeries(run: EndedRun, supervisor: SupervisorRecords | undefined): boolean {
   const isOfEarlierBoot = run.logged?.isLastOfBoot || (run.startMs ?? Number.NaN) < (supervisor?.sinceMs ?? 0);
   // In a log without the level `info`, a planned stop may leave no line.
   const mayBePlanned = run.end.kind === 'unknown' && run.logged?.isQuiet && !failedToStart(run);
@@ -100,7 +102,7 @@ function endsSeries(run: EndedRun, supervisor: Supervisor | undefined): boolean 
  */
 export function isLastEndRemoved({ ended, current, supervisor }: Runs): boolean {
   const last = ended.at(-1);
-  if (supervisor?.kind !== 'kubelet' || last?.end.kind !== 'unknown' || last.logged !== undefined) return false;
+  if (!supervisor?.removesRuns || last?.end.kind !== 'unknown' || last.logged !== undefined) return false;
   const lastedMs = (current?.run?.startMs ?? Number.NaN) - (last.startMs ?? Number.NaN);
   return current?.mayHaveServed === true && lastedMs <= MAX_PERIOD_MS;
 }
@@ -137,8 +139,9 @@ function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
 }
 
 /** A count of restarts also includes incidents of long ago, so the count alone does not show a loop. */
-function loopOfCount(counter: Kubelet | Docker, last: EndedRun, isUp: boolean): RestartLoop | undefined {
-  const { restartCount, countedSinceMs = 0, isBackingOff, runs } = counter;
+function loopOfCount({ restarts, runs }: SupervisorRecords, last: EndedRun, isUp: boolean): RestartLoop | undefined {
+  if (restarts === undefined) return undefined;
+  const { count: restartCount, sinceMs: countedSinceMs = 0, isBackingOff } = restarts;
   const count = restartCount + (isUp ? 0 : 1);
   const { startMs = 0, endMs = Number.POSITIVE_INFINITY } = last;
   if (runs.length > restartCount || endMs - startMs > MAX_PERIOD_MS) return undefined;
@@ -156,8 +159,7 @@ export function restartLoopOf(runs: Runs): RestartLoop | undefined {
   const series = lastSeries(runs);
   const last = series.at(-1);
   if (last === undefined) return undefined;
-  const counted =
-    supervisor && supervisor.kind !== 'systemd' ? loopOfCount(supervisor, last, current !== undefined) : undefined;
+  const counted = supervisor && loopOfCount(supervisor, last, current !== undefined);
   const listed = loopOfSeries(series);
   const loop = listed !== undefined && listed.count >= (counted?.count ?? 0) ? listed : counted;
   return loop !== undefined && (current?.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;

@@ -63,7 +63,7 @@ describe('the files of a static pod', () => {
     root.put(podLog('0c1f4f7e-5d0a-4c55-9c57-3a4d1c6f0001', 0, 'etcd-backup-1'), etcdLine('3.3.5', 30));
     expect(await recordsOf(root)).toMatchObject({
       versions: ['3.3.1', '3.3.2', '3.3.3'],
-      supervisor: { kind: 'kubelet', restartCount: 10 },
+      supervisor: { title: 'the kubelet', restarts: { count: 10 } },
       logCommand: `tail -n 100 ${root.path}/var/log/pods/kube-system_etcd-*/etcd/*.log`,
     });
   });
@@ -91,7 +91,7 @@ describe('the files of a static pod', () => {
     touch(root.put(podLog(UID, 1), etcdLine('3.3.15', 31)), 40);
     touch(root.at(`/var/log/pods/kube-system_etcd-node1_${UID}`), 20);
     const runs = [20, 30, 50].map((seconds) => ({ startMs: START_MS + seconds * 1000 }));
-    expect((await recordsOf(root)).supervisor).toMatchObject({ runs, restartCount: 2 });
+    expect((await recordsOf(root)).supervisor).toMatchObject({ runs, restarts: { count: 2 } });
   });
 
   it("with Docker, doctor follows the pod's link to the container's log and state", async () => {
@@ -111,10 +111,11 @@ describe('the files of a static pod', () => {
       `E0101 pod_workers.go:1] "Error syncing pod, skipping" err="${error}" pod="kube-system/${pod}"`;
     const others = [failure('etcd-node1', 'CrashLoopBackOff'), failure('kube-apiserver-node1', 'no image')];
     const errorOf = async (...lines: string[]) =>
-      (await recordsOf(root, { '--unit=kubelet': journalOf(...lines) })).supervisor;
-    expect(await errorOf(...others)).toMatchObject({ startError: undefined });
+      (await recordsOf(root, { '--unit=kubelet': journalOf(...lines) })).supervisor?.advice.startProblem(undefined)
+        ?.text;
+    expect(await errorOf(...others)).toBeUndefined();
     const own = failure('etcd-node1', String.raw`image \"etcd:9\" is missing`);
-    expect(await errorOf(own, ...others)).toMatchObject({ startError: 'image "etcd:9" is missing' });
+    expect(await errorOf(own, ...others)).toBe('the kubelet cannot start etcd: image "etcd:9" is missing');
   });
 
   it.each([
@@ -303,7 +304,7 @@ describe('through kubectl', () => {
       {
         isRunning: false,
         sources: ['kubectl logs waiting'],
-        supervisor: { isBackingOff: true, stopReason: undefined },
+        supervisor: { restarts: { isBackingOff: true }, stopReason: undefined },
       },
     ]);
   });
@@ -311,8 +312,8 @@ describe('through kubectl', () => {
   it("without the right to read logs, doctor still has the pod's status", async () => {
     const named = podWith('a', { state: { waiting: { reason: 'ErrImagePull', message: 'not found' } } });
     const output = (): Promise<Buffer> => Promise.reject(new Error('forbidden'));
-    expect(await podRecords({ output }, { named, all: [named] })).toMatchObject([
-      { log: undefined, unread: [{ error: 'forbidden' }], supervisor: { startError: 'ErrImagePull: not found' } },
-    ]);
+    const [records] = await podRecords({ output }, { named, all: [named] });
+    expect(records).toMatchObject({ log: undefined, unread: [{ error: 'forbidden' }] });
+    expect(records?.supervisor?.advice.startProblem(undefined)?.text).toContain('ErrImagePull: not found');
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
-import type { Kubelet, Probe } from '../../../../../src/node/facts/index.ts';
+import type { Probe } from '../../../../../src/node/facts/index.ts';
 import { factsOf, up, withMetrics } from '../facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
@@ -19,6 +19,7 @@ import {
   under,
   unit,
 } from './past-runs.ts';
+import type { PodState } from '../../../../../src/node/pods/supervisor-records.ts';
 
 const MIB = 2 ** 20;
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
@@ -161,8 +162,8 @@ const PROBE: Probe = {
   path: '/livez',
   patienceMs: 90_000,
 };
-const probing = (changes: Partial<Probe>, since = 5): Kubelet =>
-  pod(runsOf([], { since }), { probes: [{ ...PROBE, ...changes }] });
+const probing = (changes: Partial<Probe>, since = 5, state: Partial<PodState> = {}) =>
+  pod(runsOf([], { since }), { probes: [{ ...PROBE, ...changes }], ...state });
 const failedProbe = (seconds: number) =>
   ({ stopReason: { kind: 'probe', timeMs: ago(seconds), message: 'statuscode: 503' } }) as const;
 
@@ -189,12 +190,11 @@ describeCause('probe-fails', {
   ignores: {
     "kubeadm's probe": under(probing({})),
     'a probe of localhost': under(probing({ host: 'localhost' })),
-    'a probe of a listener on all addresses': under({
-      ...probing({}),
-      listeners: { metrics: ['http://0.0.0.0:2381'], others: [] },
-    }),
+    'a probe of a listener on all addresses': under(
+      probing({}, 5, { listeners: { metrics: ['http://0.0.0.0:2381'], others: [] } }),
+    ),
     'a probe of another port that etcd has outlasted': under(probing({ port: 2391 }, HOUR)),
-    'a pod whose listeners are unknown': under({ ...probing({ port: 2391 }), listeners: undefined }),
+    'a pod whose listeners are unknown': under(probing({ port: 2391 }, 5, { listeners: undefined })),
     'a single failed probe of a member that runs again': under(pod(runsOf([SIGNAL]), failedProbe(5))),
     'a failed probe of an earlier run': under(pod(runsOf([KILLED], { isUp: false }), failedProbe(HOUR))),
   },

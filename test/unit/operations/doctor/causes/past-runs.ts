@@ -2,15 +2,15 @@
 import { Readable } from 'node:stream';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import type {
-  Kubelet,
   MemberRecords,
   SupervisedEnd,
   SupervisedRun,
-  Supervisor,
-  Systemd,
+  SupervisorRecords,
 } from '../../../../../src/node/facts/index.ts';
 import { readLog } from '../../../../../src/etcd-log/index.ts';
 import { factsOf, now, up } from '../facts.ts';
+import { recordsOfUnit, type UnitState } from '../../../../../src/node/supervisors/systemd/records.ts';
+import { type PodState, recordsOfPod } from '../../../../../src/node/pods/supervisor-records.ts';
 
 export const HOUR = 3600;
 export const KILLED = { kind: 'killed' } as const;
@@ -30,33 +30,35 @@ export function runsOf(ends: readonly SupervisedEnd[], { period = 20, since = 5,
 
 export const times = (count: number, end: SupervisedEnd): SupervisedEnd[] => Array.from({ length: count }, () => end);
 
-export const unit = (runs: readonly SupervisedRun[], changes: Partial<Systemd> = {}): Systemd => ({
-  kind: 'systemd',
-  unit: 'etcd.service',
-  runs,
-  sinceMs: undefined,
-  changedMs: undefined,
-  memoryLimit: undefined,
-  ...changes,
+export const unit = (runs: readonly SupervisedRun[], changes: Partial<UnitState> = {}): SupervisorRecords =>
+  recordsOfUnit('etcd.service', {
+    restarts: undefined,
+    runs,
+    sinceMs: undefined,
+    changedMs: undefined,
+    memoryLimit: undefined,
+    ...changes,
+  });
+
+export const counted = (count: number, sinceMs?: number, isBackingOff = false) => ({
+  restarts: { count, sinceMs, isBackingOff },
 });
 
-export const pod = (runs: readonly SupervisedRun[], changes: Partial<Kubelet> = {}): Kubelet => ({
-  kind: 'kubelet',
-  definition: 'etcd.yaml',
-  service: { unit: 'kubelet', isStopped: false },
-  runs,
-  sinceMs: undefined,
-  memoryLimit: undefined,
-  startError: undefined,
-  restartCount: Math.max(0, runs.length - 1),
-  countedSinceMs: undefined,
-  isBackingOff: false,
-  probes: [],
-  listeners: { metrics: ['http://127.0.0.1:2381'], others: ['https://10.0.0.1:2379'] },
-  stopReason: undefined,
-  differingDrivers: undefined,
-  ...changes,
-});
+export const pod = (runs: readonly SupervisedRun[], changes: Partial<PodState> = {}): SupervisorRecords =>
+  recordsOfPod({
+    definition: 'etcd.yaml',
+    service: { unit: 'kubelet', isStopped: false },
+    runs,
+    sinceMs: undefined,
+    memoryLimit: undefined,
+    startError: undefined,
+    ...counted(Math.max(0, runs.length - 1)),
+    probes: [],
+    listeners: { metrics: ['http://127.0.0.1:2381'], others: ['https://10.0.0.1:2379'] },
+    stopReason: undefined,
+    differingDrivers: undefined,
+    ...changes,
+  });
 
 export const NO_RECORDS: MemberRecords = {
   name: undefined,
@@ -70,7 +72,7 @@ export const NO_RECORDS: MemberRecords = {
 
 /** The member m1 has a database of 100 MB. */
 export const under =
-  (supervisor: Supervisor, version = '3.5.30', answers = true) =>
+  (supervisor: SupervisorRecords, version = '3.5.30', answers = true) =>
   (): Facts => {
     const last = supervisor.runs.at(-1);
     const records = {

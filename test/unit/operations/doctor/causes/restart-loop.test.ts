@@ -4,6 +4,7 @@ import { zap } from '../../../etcd-log/read.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   ago,
+  counted,
   given,
   HOUR,
   KILLED,
@@ -50,11 +51,11 @@ describeCause('restart-loop', {
     ),
     'five signals under a kubelet': [under(pod(runsOf(times(5, SIGNAL)))), { level: 'fail', fix: matching(/probe/) }],
     'a pod that has only its last run on record, and often restarted in an hour': [
-      under(pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(HOUR + 5) })),
+      under(pod(runsOf([KILLED]), counted(12, ago(HOUR + 5)))),
       { values: { count: 12, period_ms: 300_000 } },
     ],
     'an old pod whose starts the kubelet has begun to delay': under(
-      pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(1000 * HOUR), isBackingOff: true }),
+      pod(runsOf([KILLED]), counted(12, ago(1000 * HOUR), true)),
     ),
     "a pod whose previous container the kubelet's garbage collection has removed, as a guess": [
       under(pod(startsOnly(100, 90, 70, 45, 3))),
@@ -114,13 +115,9 @@ describeCause('restart-loop', {
     'kills before a planned restart': under(unit(runsOf([...times(5, KILLED), { kind: 'planned' }]))),
     'kills before the settings were changed': under(unit(runsOf(times(5, KILLED)), { changedMs: ago(1) })),
     "kills before the node's boot": under(pod(runsOf(times(5, KILLED)), { sinceMs: ago(10) })),
-    'an old pod with many restarts and one recent kill': under(
-      pod(runsOf([KILLED]), { restartCount: 12, countedSinceMs: ago(1000 * HOUR) }),
-    ),
-    "a pod's lifetime count after a reboot": under(pod(runsOf([KILLED]), { restartCount: 12, sinceMs: ago(60) })),
-    'a container that a reboot has ended': under(
-      pod(runsOf([{ kind: 'reboot' }]), { restartCount: 12, countedSinceMs: ago(HOUR) }),
-    ),
+    'an old pod with many restarts and one recent kill': under(pod(runsOf([KILLED]), counted(12, ago(1000 * HOUR)))),
+    "a pod's lifetime count after a reboot": under(pod(runsOf([KILLED]), { ...counted(12), sinceMs: ago(60) })),
+    'a container that a reboot has ended': under(pod(runsOf([{ kind: 'reboot' }]), counted(12, ago(HOUR)))),
     'failed starts without a log, after which the member answers': under(
       unit(runsOf(times(4, { kind: 'exited', status: 1 }), { period: 2 })),
     ),

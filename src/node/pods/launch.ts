@@ -1,9 +1,9 @@
 /** Turns the containers of a manifest into launches, whose paths lead to the node's files. */
-import type { Launch } from '../../definition/definition.ts';
-import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
-import { NamedFiles } from '../../files/named-files.ts';
-import { below } from '../../files/node-root.ts';
-import { userNamed } from '../../files/users.ts';
+import type { Launch } from '../definition/definition.ts';
+import { type Mapping, mappingOf, textOf } from '../definition/mapping.ts';
+import { NamedFiles } from '../files/named-files.ts';
+import { below } from '../files/node-root.ts';
+import { userNamed } from '../files/users.ts';
 import { type Container, etcdIn, podSpecOf, readContainers } from './container.ts';
 
 function launchOf(container: Container, manifest: Mapping, file: string, root: string): Launch {

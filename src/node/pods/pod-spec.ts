@@ -1,16 +1,16 @@
 /** What a pod's specification and a container's status say about etcd's runs, for manifests and API objects alike. */
-import { parseSize } from '../../../base/index.ts';
-import { defaultOf, type Kubelet, type Listeners, type Probe, type SupervisedEnd } from '../../facts/index.ts';
-import { quoteLine } from '../../../etcd-log/index.ts';
-import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
+import { parseSize } from '../../base/index.ts';
+import { defaultOf, type Listeners, type Probe } from '../facts/index.ts';
+import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.ts';
 import { etcdContainerOf } from './container.ts';
+import type { PodState } from './supervisor-records.ts';
 
 const containersOf = (pod: Mapping): Mapping[] => listOf(mappingOf(pod['spec'])['containers']).map(mappingOf);
 
 export const containerNameOf = (pod: Mapping): string => etcdContainerOf(pod, '').name;
 
 /** @param place the manifest or the pod, for messages */
-export function limitsOf(pod: Mapping, place: string): Pick<Kubelet, 'memoryLimit' | 'probes'> {
+export function limitsOf(pod: Mapping, place: string): Pick<PodState, 'memoryLimit' | 'probes'> {
   const container = etcdContainerOf(pod, place).spec;
   const quantity = textOf(mappingOf(mappingOf(container['resources'])['limits'])['memory']);
   // To Kubernetes, the suffix `m` means thousandths of a byte.
@@ -53,16 +53,4 @@ export function listenersOf(valueOf: (flag: string) => string): Listeners | unde
   return [...metrics, ...others].every((url) => URL.canParse(url) && !url.includes('$'))
     ? { metrics, others }
     : undefined;
-}
-
-const KILLED_STATUS = 128 + 9;
-
-/** @param reason the runtime's word, such as `OOMKilled` */
-export function containerEnd(status: number, reason: string, message: string): SupervisedEnd {
-  if (reason === 'OOMKilled') return { kind: 'out-of-memory' };
-  // The runtime reports this for a container that it finds gone when it starts.
-  if (reason === 'Unknown' && status === 255) return { kind: 'reboot' };
-  if (reason === 'StartError' || reason === 'ContainerCannotRun')
-    return { kind: 'never-started', error: quoteLine(message || reason) };
-  return status === KILLED_STATUS ? { kind: 'killed' } : { kind: 'exited', status };
 }

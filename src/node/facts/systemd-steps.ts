@@ -1,4 +1,9 @@
-/** The steps at which systemd can fail before it runs a unit's program, with the statuses of systemd.exec(5). */
+/**
+ * The steps at which systemd can fail before it runs a unit's program, with the statuses of systemd.exec(5). They are
+ * here and not in systemd's folder, because a log that the user gives has the same messages.
+ */
+import { systemCommand } from '../../base/index.ts';
+import type { StartProblem } from './records.ts';
 
 const STEPS = [
   {
@@ -53,7 +58,7 @@ const STEPS = [
 ] as const;
 
 /** @param error systemd's own words, which name the step or the status */
-export function failedStepOf(error: string): { meaning: string; fix: string } | undefined {
+function failedStepOf(error: string): { meaning: string; fix: string } | undefined {
   if (/control process exited|start-pre operation timed out/i.test(error))
     return {
       meaning: 'A command that the unit runs before etcd has failed, so etcd was not run',
@@ -63,4 +68,15 @@ export function failedStepOf(error: string): { meaning: string; fix: string } | 
     new RegExp(String.raw`(?:at step ${name}|status[= ]${status}|${status}/${name})\b`).test(error),
   );
   return step && { meaning: `The status ${step.status}/${step.name} means that systemd ${step.means}`, fix: step.fix };
+}
+
+export const runSystemctl = (...words: readonly string[]): string => `run \`${systemCommand('systemctl', ...words)}\``;
+
+/** @param place says where the cause is to be corrected, and begins with a comma */
+export function unitStartProblem(error: string, place: string = ''): StartProblem {
+  const step = failedStepOf(error);
+  return {
+    text: `etcd could not be started: ${error}${step === undefined ? '' : `. ${step.meaning}`}`,
+    steps: [`${step?.fix ?? 'correct the cause of this error'}${place}`],
+  };
 }
