@@ -2,7 +2,9 @@
 import { attempt, shellWord, systemCommand } from '../../../base/index.ts';
 import {
   type MemoryLimit,
+  type RestartCounter,
   runSystemctl,
+  type SupervisedEnd,
   type SupervisedRun,
   type SupervisorRecords,
   unitStartProblem,
@@ -18,6 +20,43 @@ export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
   return [...runs].flatMap((run) =>
     run?.start ? { startMs: run.start.timeMs, endMs: run.exit?.timeMs, end: run.end } : [],
   );
+}
+
+const RUN_PROPERTIES = [
+  'NRestarts',
+  'SubState',
+  'Result',
+  'ExecMainCode',
+  'ExecMainStatus',
+  'ExecMainStartTimestampMonotonic',
+  'ExecMainExitTimestampMonotonic',
+];
+
+/** systemd has counted since its release 235. It resets the count when somebody starts the unit. */
+function restartsOf(properties: ReadonlyMap<string, string>, bootMs: number | undefined): RestartCounter | undefined {
+  const count = Number(properties.get('NRestarts'));
+  if (!Number.isInteger(count)) return undefined;
+  return { count, sinceMs: bootMs, isBackingOff: properties.get('SubState')?.startsWith('auto-restart') === true };
+}
+
+/** systemd itself knows the latest run, even if the journal is empty or cannot be read. */
+function latestRun(properties: ReadonlyMap<string, string>, bootMs: number | undefined): SupervisedRun[] {
+  const sinceBootMs = (event: string): number => Number(properties.get(`ExecMain${event}TimestampMonotonic`)) / 1000;
+  const [start, exit] = [sinceBootMs('Start'), sinceBootMs('Exit')];
+  if (bootMs === undefined || !(start > 0)) return [];
+  const startMs = bootMs + start;
+  return [exit >= start ? { startMs, endMs: bootMs + exit, end: latestEnd(properties) } : { startMs }];
+}
+
+/** The `si_code` of waitid(2) for a process that has exited by itself. Otherwise, the status is a signal's number. */
+const EXITED = '1';
+const SIGKILL = 9;
+
+function latestEnd(properties: ReadonlyMap<string, string>): SupervisedEnd {
+  const status = Number(properties.get('ExecMainStatus'));
+  if (properties.get('Result') === 'oom-kill') return { kind: 'out-of-memory' };
+  if (properties.get('ExecMainCode') === EXITED) return { kind: 'exited', status };
+  return status === SIGKILL ? { kind: 'killed' } : { kind: 'exited', status: 128 + status };
 }
 
 const changedMsOf = (file: string): number | undefined => attempt(() => statOf(file)?.mtimeMs);
@@ -45,16 +84,17 @@ export async function readUnit(
   const [entries, properties] = await Promise.all([
     // Any user can write the field UNIT, but only the journal writes the fields with an underscore.
     journal.entries(`UNIT=${unit}`, '_UID=0', '+', `UNIT=${unit}`, `_SYSTEMD_UNIT=${unit}`),
-    journal.properties(unit, 'MemoryMax', 'MemoryLimit', 'FragmentPath', 'DropInPaths'),
+    journal.properties(unit, 'MemoryMax', 'MemoryLimit', 'FragmentPath', 'DropInPaths', ...RUN_PROPERTIES),
   ]);
   const unitFiles = ['FragmentPath', 'DropInPaths'].flatMap((name) => properties.get(name)?.match(/\S+/g) ?? []);
   const changes = [...unitFiles, ...settingsFiles].flatMap((file) => changedMsOf(file) ?? []);
+  const runs = runsOfUnit(entries);
   return recordsOfUnit(unit, {
-    runs: runsOfUnit(entries),
+    runs: runs.length > 0 ? runs : latestRun(properties, bootMs),
     sinceMs: bootMs,
     changedMs: changes.length === 0 ? undefined : Math.max(...changes),
     memoryLimit: memoryLimitOf(unit, properties, unitFiles),
-    restarts: undefined,
+    restarts: restartsOf(properties, bootMs),
   });
 }
 
