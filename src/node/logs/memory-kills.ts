@@ -29,6 +29,9 @@ const USUAL_DELAY_MS = 5000;
 
 const KILLED = /^(?:(Memory cgroup out of memory|Out of memory)[^:]*: )?Killed process (\d+),? (?:UID \d+, )?\((.*?)\)/;
 
+/** The kubelet sets the limits of these cgroups from the node's allocatable memory, and undoes any change to them. */
+const ALL_PODS = /[/-]kubepods([/-](burstable|besteffort))?(\.slice)?$/;
+
 /** @param entries the kernel's lines, the oldest first */
 export function memoryKillsIn(entries: readonly JournalEntry[]): MemoryKill[] {
   return entries.flatMap(({ timeMs, message }, at) => {
@@ -48,6 +51,7 @@ export function memoryKillsIn(entries: readonly JournalEntry[]): MemoryKill[] {
 function endOf(reason: string | undefined, limited: string | undefined, own: string | undefined): MemoryEnd {
   if (reason === undefined) return { kind: 'out-of-memory' };
   if (!reason.startsWith('Memory cgroup')) return { kind: 'out-of-memory', shortage: 'node' };
+  if (ALL_PODS.test(limited ?? '')) return { kind: 'out-of-memory', shortage: 'pods' };
   // A pod has the same limit as its only container, and a unit may have cgroups below its own.
   const isOwn = limited === undefined || limited === own || /(\.service|pod[\da-f_-]{32,}(\.slice)?)$/.test(limited);
   return { kind: 'out-of-memory', shortage: isOwn ? 'own-limit' : { cgroup: quoteLine(limited) } };

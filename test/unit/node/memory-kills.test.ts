@@ -65,6 +65,14 @@ describe("the kernel's reason for a kill", () => {
     expect(await endsOn(await node('debian'), recorded)).toEqual(['node', slice, slice, 'own-limit']);
   });
 
+  it.each(['/kubepods', '/kubepods.slice', '/kubepods/burstable', '/kubelet.slice/kubelet-kubepods.slice'])(
+    'the limit of %s is the memory of all pods, which an operator cannot raise',
+    async (cgroup) => {
+      const journal = replaced(/(?<=oom_memcg=)\/db.slice(?=,)/g, cgroup);
+      expect(await endsOn(await node('debian'), journal)).toEqual(['node', 'pods', 'pods', 'own-limit']);
+    },
+  );
+
   it('a report that comes half a minute late still belongs to the run with its process ID', async () => {
     const late = withKernel((entry) => ({
       ...entry,

@@ -37,14 +37,16 @@ type Shortage = (End & { readonly kind: 'out-of-memory' })['shortage'];
 
 function shortageText(shortage: Shortage): string {
   if (typeof shortage === 'object') return ` in the cgroup ${shortage.cgroup}`;
+  if (shortage === 'pods') return ' among all pods of its node';
   return shortage === undefined ? '' : shortage === 'node' ? ' on its whole node' : ' at its own limit';
 }
 
 function shortageFix(shortage: Shortage): string {
   if (typeof shortage === 'object')
     return `raise the memory limit of ${shortage.cgroup}, which etcd shares with the other programs in that cgroup, or move etcd out of it`;
-  if (shortage !== 'node') return FREE_MEMORY;
-  return `give the node more memory, or limit the programs that used it up: \`${systemCommand('journalctl', '_TRANSPORT=kernel', '--lines=300')}\` lists them before the kill. If etcd is the largest, stop the clients that read very many keys at once. A higher limit for etcd does not help`;
+  if (shortage !== 'node' && shortage !== 'pods') return FREE_MEMORY;
+  const users = shortage === 'pods' ? 'limit or move the pods' : 'limit the programs';
+  return `give the node more memory, or ${users} that used it up: \`${systemCommand('journalctl', '_TRANSPORT=kernel', '--lines=300')}\` lists them before the kill. If etcd is the largest, stop the clients that read very many keys at once. A higher limit for etcd does not help`;
 }
 
 const FREE_MEMORY =

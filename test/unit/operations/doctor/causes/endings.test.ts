@@ -90,6 +90,10 @@ describeCause('member-killed', {
       under(unit(runsOf([{ kind: 'out-of-memory', shortage: { cgroup: '/db.slice' } }]), limitOf(200))),
       { level: 'warn', fix: matching(/^raise the memory limit of \/db.slice/) },
     ],
+    "a kill because the pods together have used up the node's allocatable memory": [
+      under(pod(runsOf([{ kind: 'out-of-memory', shortage: 'pods' }]), limitOf(200))),
+      { fix: matching(/^give the node more memory, or limit or move the pods/) },
+    ],
     'a recent kill for lack of memory without a limit': [under(unit(runsOf([OUT_OF_MEMORY]))), { level: 'warn' }],
     'a start that took too long for systemd': [
       under(unit(runsOf([{ kind: 'start-timeout' }], { isUp: false }))),
