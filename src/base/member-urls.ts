@@ -23,3 +23,7 @@ export function addressOf(url: string): Address | undefined {
     /^(?:(https?):\/\/)?(?:[^/]*@)?(?:\[([^\]]+)\]|([\w.-]*)):(\d+)\/?$/i.exec(url) ?? [];
   return port ? { scheme: scheme?.toLowerCase(), host: (bracketed ?? plain).toLowerCase(), port } : undefined;
 }
+
+/** Also accepts a URL without a port, or with a path. Returns an empty text for a Unix socket. */
+export const hostOf = (url: string): string =>
+  addressOf(url.replace(/^(https?:\/\/[^/]*?)(:\d+)?(\/.*)?$/, '$1:0'))?.host ?? '';

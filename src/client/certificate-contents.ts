@@ -14,3 +14,7 @@ export const certificatesOf = (pem: string | Uint8Array): X509Certificate[] =>
 /** A certificate without extended key usages allows all uses. Node.js calls that extension `keyUsage`. */
 export const allows = ({ keyUsage }: X509Certificate, use: Use): boolean =>
   !keyUsage?.length || keyUsage.includes(USES[use]) || keyUsage.includes(ANY_USE);
+
+/** Of several common names, Go uses the last. Undefined if the subject has none. */
+export const commonNameOf = (certificate: X509Certificate): string | undefined =>
+  [certificate.toLegacyObject().subject?.CN].flat().at(-1);

@@ -1,6 +1,6 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
 import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
-import { isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
+import { hostOf, isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
@@ -13,7 +13,7 @@ import { listOf } from '../../../node/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { idOf } from '../evidence/subject.ts';
-import { addressOf, hostOf, isLocalhost } from '../evidence/urls.ts';
+import { addressOf, isLocalhost } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */

@@ -14,8 +14,9 @@ import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from 
 import { memberClocks, peerUrlFaults } from '../evidence/peers.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf, memberName } from '../evidence/subject.ts';
-import { hostOf, isLocalhost, withOtherScheme } from '../evidence/urls.ts';
+import { isLocalhost, withOtherScheme } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
+import { hostOf } from '../../../base/member-urls.ts';
 
 /** The largest accepted difference between the members' clocks. etcd itself warns above this value. */
 const MAX_CLOCK_DIFFERENCE_MS = 1000;

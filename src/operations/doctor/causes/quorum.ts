@@ -19,8 +19,9 @@ import { failureOf } from '../evidence/peers.ts';
 import { isRouteIndirect } from '../evidence/reach.ts';
 import { type Attendance, silentConditions } from '../evidence/silent-cluster.ts';
 import { memberName } from '../evidence/subject.ts';
-import { hostOf, isLocalhost } from '../evidence/urls.ts';
+import { isLocalhost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
+import { hostOf } from '../../../base/member-urls.ts';
 
 /** Some elections are normal, because starting the cluster and restarting members cause them. */
 const MAX_NORMAL_ELECTIONS = 10;

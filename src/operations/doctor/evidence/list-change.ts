@@ -4,7 +4,8 @@ import { type ClusterGroup, clusterIdOf, type EndpointView } from './clusters.ts
 import { derived, type Facts, hasQuorumIn } from './facts.ts';
 import { hasStarted } from './node/identity.ts';
 import { askPeerUrls } from './peers.ts';
-import { haveSameItems, hostOf, isLocalhost } from './urls.ts';
+import { haveSameItems, isLocalhost } from './urls.ts';
+import { hostOf } from '../../../base/member-urls.ts';
 
 export interface ListAccess {
   /** Without a quorum, the member list cannot be changed. */

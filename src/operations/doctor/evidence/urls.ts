@@ -1,11 +1,7 @@
 /** Parses member URLs and endpoints. */
-import { addressOf, urlOf } from '../../../base/member-urls.ts';
+import { addressOf, hostOf, urlOf } from '../../../base/member-urls.ts';
 
 export { addressOf };
-
-/** Also accepts a URL without a port, or with a path. Returns an empty text for a Unix socket. */
-export const hostOf = (url: string): string =>
-  addressOf(url.replace(/^(https?:\/\/[^/]*?)(:\d+)?(\/.*)?$/, '$1:0'))?.host ?? '';
 
 /**
  * Whether a URL means a different machine on each host. Other loopback addresses do not count, because they stand for

@@ -10,7 +10,7 @@ import { derived, type Facts } from '../facts.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
 import { dialingPair, isOn, type LocalNode, settingOf } from '../../../../node/facts/index.ts';
-import { hostOf } from '../urls.ts';
+import { hostOf } from '../../../../base/member-urls.ts';
 import { isCurrent, isFor, isSame, pathToAuthority } from './chains.ts';
 import {
   checkAuthorityFile,

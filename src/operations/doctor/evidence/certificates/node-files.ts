@@ -1,7 +1,7 @@
 /** Checks a node's certificate files in the same way as clients and peers will check them at their next connection. */
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { FileError, messageOf } from '../../../../base/index.ts';
-import { allows, certificatesOf, type Use } from '../../../../client/certificate-contents.ts';
+import { allows, certificatesOf, commonNameOf, type Use } from '../../../../client/certificate-contents.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
 import type { LocalNode } from '../../../../node/facts/index.ts';
 import { type Chain, isFor, pathToAuthority } from './chains.ts';
@@ -95,7 +95,7 @@ export function checkRole(role: Role, node: LocalNode): CheckedRole {
   for (const each of role.uses) if (!allows(leaf, each.use)) found.push({ kind: 'lacks-use', ...each, role, leaf });
   const hosts = role.hosts.filter(({ host }, at) => role.hosts.findIndex((each) => each.host === host) === at);
   for (const each of hosts) if (!isFor(leaf, each.host)) found.push({ kind: 'wrong-host', ...each, role, leaf });
-  const name = [...(leaf.subject ?? '').matchAll(/^CN=(.*)$/gm)].at(-1)?.[1] ?? '';
+  const name = commonNameOf(leaf) ?? '';
   if (role.allowedNames?.names.includes(name) === false)
     found.push({ kind: 'name-not-allowed', ...role.allowedNames, name, role, leaf });
   return { role, chain, found: [...found, ...role.verifiers.flatMap((each) => verify(role, chain, each, node))] };

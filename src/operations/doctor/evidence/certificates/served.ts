@@ -6,9 +6,10 @@ import { type Answer, answerOf, derived, type Facts } from '../facts.ts';
 import { peerUrlsOf } from '../node/identity.ts';
 import type { KnownMember } from '../reach.ts';
 import type { Subject } from '../subject.ts';
-import { hostOf, usualPeerUrls } from '../urls.ts';
+import { usualPeerUrls } from '../urls.ts';
 import type { Chain } from './chains.ts';
 import type { MemberPart } from './roles.ts';
+import { hostOf } from '../../../../base/member-urls.ts';
 
 interface Source {
   readonly use: 'client' | 'peer';

@@ -1,10 +1,10 @@
 /** Compares the node's addresses with the addresses in the member's settings and in the member list. */
 import { isIP } from 'node:net';
-import { isLoopback, isWildcard } from '../../../../base/member-urls.ts';
+import { hostOf, isLoopback, isWildcard } from '../../../../base/member-urls.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified } from '../facts.ts';
-import { addressOf, haveSameItems, hostOf, withOtherScheme } from '../urls.ts';
+import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
 import { isSet, listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 

@@ -6,7 +6,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering, majorityOf, votersOf } from '../../../cluster/index.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
-import { hostOf, isLocalhost, withHost } from '../urls.ts';
+import { isLocalhost, withHost } from '../urls.ts';
 import { currentSettings, localSubject } from './identity.ts';
 import {
   type ClusterList,
@@ -19,6 +19,7 @@ import {
   type StoredList,
   type UnreadData,
 } from '../../../../node/facts/index.ts';
+import { hostOf } from '../../../../base/member-urls.ts';
 
 /** The cluster as the other members know it. */
 export interface OtherCluster extends ClusterList {
