@@ -97,7 +97,10 @@ interface Shutdown {
 export type SupervisedEnd =
   /** Somebody asked the supervisor to stop or restart etcd. */
   | { readonly kind: 'planned' }
-  /** `shortage` is the kernel's reason: etcd's own limit, the limit of an enclosing cgroup, or the node's memory. */
+  /**
+   * `shortage` is the kernel's reason: etcd's own limit, the limit of an enclosing cgroup, the memory that the kubelet
+   * allows all pods together, or the node's memory.
+   */
   | { readonly kind: 'out-of-memory'; readonly shortage?: 'own-limit' | { readonly cgroup: string } | 'pods' | 'node' }
   /** `isRequested` means that somebody asked the supervisor to send the signal. */
   | { readonly kind: 'killed'; readonly isRequested?: boolean }
