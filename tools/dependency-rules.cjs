@@ -191,6 +191,7 @@ const packagesOf = {
   etcd3: ['client', 'embed'],
   '@noble/ciphers': ['kubernetes'],
   diff: ['cli'],
+  re2js: ['operations'],
   yauzl: ['snapshot'],
   'modern-tar': ['snapshot'],
   zstddec: ['snapshot'],
