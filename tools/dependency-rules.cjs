@@ -248,6 +248,26 @@ module.exports = {
       from: { path: '^src/operations/' },
       to: { path: '^src/node/', pathNot: '^src/node/facts/' },
     },
+    {
+      name: 'supervisor-hides-its-files',
+      comment: 'Add what is missing to the interfaces in src/node/supervisors/supervisor.ts',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/node/supervisors/([^/]+/|index\\.ts$)' },
+      to: { path: '^src/node/supervisors/[^/]+/' },
+    },
+    {
+      name: 'supervisor-imports-no-other',
+      severity: 'error',
+      from: { path: '^src/node/supervisors/([^/]+)/' },
+      to: { path: '^src/node/supervisors/[^/]+/', pathNot: '^src/node/supervisors/$1/' },
+    },
+    {
+      name: 'supervisors-are-not-named',
+      comment: 'Ask all supervisors through src/node/supervisors/registry.ts',
+      severity: 'error',
+      from: { pathNot: '^src/node/supervisors/registry\\.ts$' },
+      to: { path: '^src/node/supervisors/index\\.ts$' },
+    },
     ...cliRules,
     {
       name: 'cli-folders-are-layers',

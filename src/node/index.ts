@@ -4,7 +4,7 @@
  */
 export type { MemberDefinition } from './definition/definition.ts';
 export { distributionByPaths, distributionOfFile } from './definition/distributions.ts';
-export { definitionOfCommandLine, readDefinition } from './definition/read-definition.ts';
+export { definitionOfCommandLine } from './definition/read-definition.ts';
 export { differenceText, givenValueOf, type MemberSetting, settingKindOf, settingOf, valueOf } from './facts/index.ts';
 export { isSameFile, resolveLinks, statOf } from './files/node-root.ts';
 export { candidatesOf, choose, type Search } from './find/choose.ts';
@@ -12,5 +12,5 @@ export { adviceFor } from './member/advice.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
 export { supervisionOf } from './member/restore-commands.ts';
-export { controlOf } from './supervisors/index.ts';
+export { controlOf, readDefinition } from './supervisors/registry.ts';
 export type { Command } from './supervisors/supervisor.ts';

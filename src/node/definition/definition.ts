@@ -29,6 +29,8 @@ export interface MemberDefinition extends MemberSettings {
   readonly emptyVariables: readonly string[];
   /** The user as which etcd runs, or undefined if the manifest, unit or process does not show it. */
   readonly user: NodeUser | undefined;
+  /** Says where a user edits the settings that come from a file, if the file's name does not say enough. */
+  readonly placeOf?: ((file: string) => string) | undefined;
   /** Use this object to read or check any file that the member's settings name. */
   readonly files: NamedFiles;
 }
@@ -58,6 +60,7 @@ export interface Launch {
   /** For a container, whether `pathOf` leads to the files at an absolute path. */
   readonly isVisible?: (path: string) => boolean;
   readonly starter?: readonly string[] | undefined;
+  readonly placeOf?: MemberDefinition['placeOf'];
   /** Translates an absolute path from the member's view of the file system to this process's view. */
   pathOf(path: string): string;
 }
@@ -115,6 +118,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
       .flatMap((path) => path ?? [])
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
     starter: launch.starter,
+    placeOf: launch.placeOf,
     warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,
     env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),

@@ -4,7 +4,7 @@ import { ifReadable } from '../../base/index.ts';
 import type { ApiServer } from '../facts/index.ts';
 import { flagSettings, type Launch } from '../definition/definition.ts';
 import { commandOf, processFolders, startTimeMs } from '../files/proc.ts';
-import { apiServerLaunch } from '../supervisors/kubelet/find.ts';
+import { apiServerLaunch } from '../pods/manifests.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, linkTarget, statOf } from '../files/node-root.ts';
 

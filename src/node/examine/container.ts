@@ -40,7 +40,9 @@ function dataInLayer({ source, dataDir }: MemberDefinition, root: string): strin
   return path !== undefined && isInLayer(source, path) ? path : undefined;
 }
 
-export function unmountedData({ running, nextStart, container, root }: LocalMember): LocalNode['unmountedData'] {
+export function unmountedData(member: LocalMember): LocalNode['unmountedData'] {
+  const { running, nextStart, root } = member;
+  const container = member.container?.record;
   const inUse = running && dataInLayer(running, root);
   if (inUse !== undefined) return { path: inUse, isInUse: true, ...(container && { container: container.advice }) };
   // If the process already runs with a directory of that name, its mounts have decided above.

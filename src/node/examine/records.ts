@@ -11,7 +11,6 @@ import { FoundLogs, readEnd } from '../logs/found-logs.ts';
 import { entriesIn, Journal } from '../logs/journal.ts';
 import { readMemoryKills, withKills } from '../logs/memory-kills.ts';
 import { type SystemTools, systemTools } from '../logs/system-tools.ts';
-import { supervisorOf } from '../supervisors/index.ts';
 import type { Reading, Recorded } from '../supervisors/supervisor.ts';
 
 const STANDARD_OUTPUTS = new Set(['default', 'stderr', 'stdout', '/dev/stderr', '/dev/stdout', 'systemd/journal']);
@@ -32,7 +31,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     logs: new FoundLogs(),
     bootMs: bootMsOf(root),
   };
-  const supervised = await supervisorOf(local).read(local, search);
+  const supervised = await local.supervisor.read(local, search);
   // A second copy of the same lines would count each run twice.
   const fileCommand = logsOnlyToFiles || search.logs.isEmpty ? await readFiles(search, named[0]) : undefined;
   const isSupervisorUsed = supervised !== undefined && (fileCommand === undefined || search.logs.isEmpty);

@@ -4,11 +4,12 @@ import { givenValueOf } from '../facts/index.ts';
 import { type Distribution, distributions, recordOf } from '../../distributions/index.ts';
 import { isDenied } from '../files/node-root.ts';
 import { usualConnection } from '../member/usual-files.ts';
-import { type Candidate, hasData, nameOf } from './candidate.ts';
+import { containerNameOf, hasData, nameOf } from './candidate.ts';
 import { isLeftover, withUnitsOfContainers } from './containers.ts';
 import { withProcesses } from './pairing.ts';
 import { processes } from './processes.ts';
-import { supervisors } from '../supervisors/index.ts';
+import type { Candidate } from '../supervisors/supervisor.ts';
+import { finders } from '../supervisors/registry.ts';
 
 export interface Search {
   /** The directory that stands for `/`; empty for this machine's. */
@@ -28,7 +29,7 @@ export interface Search {
 
 /** Returns all members of the node, each once. */
 export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Search): Candidate[] {
-  const defined = withUnitsOfContainers(supervisors.flatMap((supervisor) => supervisor.find(root)));
+  const defined = withUnitsOfContainers(finders.flatMap((finder) => finder.find(root)));
   const found = withProcesses(defined, readsFilesOnly ? [] : processes(root), root);
   const isFound = (name: string): boolean => found.some((each) => !each.isIsolated && nameOf(each) === name);
   const usual = distributions.flatMap((distribution): Candidate[] => {
@@ -54,12 +55,12 @@ const narrowed = (list: Candidate[], keeps: (each: Candidate) => boolean) =>
 function isDisplaced(candidate: Candidate, rivals: readonly Candidate[]): boolean {
   const { running, nextStart, purpose, isFallback } = candidate;
   if (running !== undefined) return false;
-  if (candidate.container !== undefined) return isLeftover(candidate, rivals);
+  if (candidate.container?.record !== undefined) return isLeftover(candidate, rivals);
   if (nextStart === undefined) return false;
   if (!isFallback && hasData(nextStart) !== false) return false;
   return rivals.some((rival) => {
     if (rival.purpose !== purpose || rival.isLookalike) return false;
-    if (rival.container !== undefined && rival.isFallback)
+    if (rival.container?.record !== undefined && rival.isFallback)
       return isFallback || (rival.running !== undefined && !rival.isIsolated);
     // An etcd in an application's pod, which has its own network, must not win over the node's own stopped member, even
     // if that member's data was wiped.
@@ -76,8 +77,8 @@ function named(all: readonly Candidate[], member: string): Candidate[] {
   const found = all.filter((each) => [nameOf(each), each.pid, each.source, each.running?.source].includes(member));
   if (found.length > 0) return found;
   const containers = all.filter(
-    ({ container, containerId, alias }) =>
-      [container?.name, alias].includes(member) || (member.length >= 12 && containerId?.startsWith(member)),
+    ({ container, alias }) =>
+      [container?.record?.name, alias].includes(member) || (member.length >= 12 && container?.id.startsWith(member)),
   );
   if (containers.length > 0) return containers;
   const byEtcdName = all.filter(({ running, nextStart }) =>
@@ -107,12 +108,12 @@ export function choose(all: readonly Candidate[], { member, root, prefers = [] }
   const listed = main.length > 1 ? preferred : all;
   const isUnique = (one: Candidate): boolean => listed.every((each) => each === one || nameOf(each) !== nameOf(one));
   const details = listed.map((each) => {
-    const name = each.container?.name ?? (isUnique(each) ? nameOf(each) : (each.pid ?? each.source));
+    const name = containerNameOf(each) ?? (isUnique(each) ? nameOf(each) : (each.pid ?? each.source));
     return printable(`--local-member=${shellWord(name)}: ${each.source}`);
   });
   const message =
     main.length > 1
-      ? `which cluster is meant? found ${main.map((each) => each.container?.name ?? nameOf(each)).join(', ')}`
+      ? `which cluster is meant? found ${main.map((each) => containerNameOf(each) ?? nameOf(each)).join(', ')}`
       : member === ''
         ? 'this node has no member of the main cluster'
         : whyNot(member, root);

@@ -1,16 +1,13 @@
 /** Decides how the containers of a node relate to its other members, and to each other. */
 import { isSameFile } from '../files/node-root.ts';
-import { type Candidate, hasData } from './candidate.ts';
+import { hasData } from './candidate.ts';
+import type { Candidate } from '../supervisors/supervisor.ts';
 
 const sharesData = ({ nextStart: a }: Candidate, { nextStart: b }: Candidate): boolean =>
   a?.dataDir !== undefined && b?.dataDir !== undefined && isSameFile(a.dataDir, b.dataDir);
 
-/** Whether a unit's command is `docker run --name NAME` or `docker start NAME`. */
-function startsContainer({ nextStart }: Candidate, { container }: Candidate): boolean {
-  const [program = '', ...args] = nextStart?.starter ?? [];
-  const name = args.includes('start') ? args.at(-1) : /\0--name[=\0]([^\0]+)/.exec(['', ...args].join('\0'))?.[1];
-  return /(^|\/)docker$/.test(program) && name !== undefined && name === container?.name;
-}
+const startsContainer = ({ nextStart }: Candidate, { container }: Candidate): boolean =>
+  container?.record?.isStartedBy(nextStart?.starter ?? []) === true;
 
 /**
  * A unit that starts a container is the same member as that container, and only the unit can stop it for good.
@@ -18,11 +15,11 @@ function startsContainer({ nextStart }: Candidate, { container }: Candidate): bo
  */
 export function withUnitsOfContainers(defined: readonly Candidate[]): Candidate[] {
   const containers = defined.filter(({ container }) => container !== undefined);
-  const units = defined.filter(({ unit }) => unit !== undefined);
+  const units = defined.filter(({ supervisor }) => supervisor?.service !== undefined);
   return defined.flatMap((each) => {
     if (each.container === undefined) return containers.some((other) => startsContainer(each, other)) ? [] : each;
     const starter = units.find((unit) => startsContainer(unit, each));
-    if (starter !== undefined) return { ...each, unit: starter.unit };
+    if (starter !== undefined) return { ...each, supervisor: starter.supervisor };
     return units.some((unit) => !unit.isFallback && sharesData(unit, each)) ? [] : each;
   });
 }
@@ -32,12 +29,14 @@ export function withUnitsOfContainers(defined: readonly Candidate[]): Candidate[
  * it may be the member that the user is looking for.
  */
 export function isLeftover(candidate: Candidate, rivals: readonly Candidate[]): boolean {
-  const { container, nextStart } = candidate;
+  const { nextStart } = candidate;
+  const container = candidate.container?.record;
   if (container?.state !== 'stopped') return false;
   return rivals.some((rival) => {
-    if (rival.container === undefined) return rival.running !== undefined && !rival.isLookalike;
-    if (rival.container.createdMs <= Math.max(container.createdMs, container.finishedMs ?? 0)) return false;
+    const other = rival.container?.record;
+    if (other === undefined) return rival.running !== undefined && !rival.isLookalike;
+    if (other.createdMs <= Math.max(container.createdMs, container.finishedMs ?? 0)) return false;
     const hasOwnData = nextStart !== undefined && hasData(nextStart) === true && !sharesData(candidate, rival);
-    return rival.container.state !== 'stopped' || !hasOwnData;
+    return other.state !== 'stopped' || !hasOwnData;
   });
 }

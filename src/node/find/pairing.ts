@@ -2,9 +2,10 @@
 import { join } from 'node:path';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
-import { type Candidate, nameOf } from './candidate.ts';
+import { nameOf } from './candidate.ts';
 import { seenThrough } from './processes.ts';
 import { givenValueOf } from '../facts/index.ts';
+import type { Candidate } from '../supervisors/supervisor.ts';
 
 type Evidence = (file: Candidate, process: Candidate) => boolean;
 
@@ -25,9 +26,10 @@ const inOurNetwork =
     !process.isIsolated && evidence(file, process);
 
 const hasSameContainer: Evidence = (file, process) =>
-  file.containerId !== undefined && file.containerId === process.containerId;
+  file.container !== undefined && file.container.id === process.container?.id;
 
-const hasSameUnit: Evidence = (file, process) => file.unit !== undefined && file.unit === process.unit;
+const hasSameService: Evidence = (file, process) =>
+  file.supervisor?.service !== undefined && file.supervisor.service === process.supervisor?.service;
 
 /**
  * The rules that match a process with its manifest, unit or settings file, the most reliable first. Several are needed,
@@ -35,7 +37,7 @@ const hasSameUnit: Evidence = (file, process) => file.unit !== undefined && file
  */
 const evidences: readonly Evidence[] = [
   hasSameContainer,
-  hasSameUnit,
+  hasSameService,
   inBoth(({ dataDir }) => dataDir, isSameFile),
   inBoth(({ configFile }) => configFile, isSameFile),
   inOurNetwork(inBoth((view) => givenValueOf(view, 'listen-peer-urls'))),
@@ -49,11 +51,11 @@ const evidences: readonly Evidence[] = [
  */
 function mayBeStartedBy(file: Candidate, process: Candidate): boolean {
   // The containers of one Compose file have much the same settings, so only the cgroup tells them apart.
-  if (file.containerId !== undefined) return hasSameContainer(file, process) && process.running !== undefined;
+  if (file.container !== undefined) return hasSameContainer(file, process) && process.running !== undefined;
   const uid = process.running?.user?.uid;
   if (uid === undefined) return false;
   const { user, dataDir } = file.nextStart ?? {};
-  if (uid === 0 || uid === user?.uid || hasSameUnit(file, process)) return true;
+  if (uid === 0 || uid === user?.uid || hasSameService(file, process)) return true;
   try {
     return [file.source, dataDir, dataDir && join(dataDir, 'member')].some((path) => path && statOf(path)?.uid === uid);
   } catch {
@@ -96,7 +98,6 @@ function joined({ error, ...file }: Candidate, process: Candidate, root: string)
     nextStartError: error,
     pid: process.pid,
     isIsolated: process.isIsolated,
-    containerId: process.containerId,
     container: file.container ?? process.container,
     alias: process.alias,
     isFallback: file.container !== undefined && process.isFallback === true,

@@ -7,12 +7,12 @@ import { definitionOf, type MemberDefinition, type Variables } from '../definiti
 import { distributionOf } from '../definition/distributions.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, exists, inodeOf, linkTarget } from '../files/node-root.ts';
-import { cgroupsOf, commandOf, pathsOnNode, processFolders, startTicksOf, textIn, wordsIn } from '../files/proc.ts';
-import { containerIdOf, containerWithId } from '../supervisors/docker/containers.ts';
-import { distributionInDocker } from '../supervisors/docker/find.ts';
+import { commandOf, pathsOnNode, processFolders, startTicksOf, textIn, wordsIn } from '../files/proc.ts';
 import { type NodeUser, userWithId } from '../files/users.ts';
-import { attempt, type Candidate, purposeIn } from './candidate.ts';
+import { candidatesOrError, purposeIn } from './candidate.ts';
 import { givenValueOf } from '../facts/index.ts';
+import type { Candidate } from '../supervisors/supervisor.ts';
+import { finders } from '../supervisors/registry.ts';
 
 /**
  * Finds the running members, oldest first. k0s, kops and Bitnami's image keep no settings file, so only the process
@@ -21,19 +21,14 @@ import { givenValueOf } from '../facts/index.ts';
 export function processes(root: string): Candidate[] {
   const proc = below(root, '/proc');
   const ownNetwork = linkTarget(join(proc, 'self/ns/net'));
-  const ownContainerId = root === '' ? containerIdOf(join(proc, 'self')) : undefined;
   const found = processFolders(proc).flatMap((source) => {
     const [program = '', ...args] = commandOf(source);
     if (!isEtcdProgram(program) || !startsMember(args)) return [];
     const network = linkTarget(join(source, 'ns/net'));
     const isIsolated = network !== undefined && ownNetwork !== undefined && network !== ownNetwork;
-    // Inside etcd's container, neither Docker's files nor its commands are at hand.
-    const containerId = [containerIdOf(source)].find((id) => id !== ownContainerId);
-    return attempt('process', source, () => [ofProcess(source, root)]).map((each) => ({
-      ...each,
-      ...(containerId && inContainer(each, containerId, root)),
+    return candidatesOrError('process', source, () => [ofProcess(source, root)]).map((each) => ({
+      ...withSupervisors(each, root),
       pid: basename(source),
-      unit: unitOf(source),
       isIsolated,
       isFallback: isIsolated || each.distribution === 'process',
     }));
@@ -56,13 +51,6 @@ export function seenThrough({ source }: Candidate, nextStart: MemberDefinition, 
 }
 
 /**
- * Reads a process's systemd unit from its cgroup. Only systemd creates cgroups directly in system.slice. Seen from a
- * container, the cgroup path starts with `/..`.
- */
-const unitOf = (folder: string): string | undefined =>
-  /^\d+:[^:]*:(?:\/\.\.)*\/system\.slice\/([^/\n]+\.service)$/m.exec(cgroupsOf(folder))?.[1];
-
-/**
  * Returns the user who started a process. It uses the real IDs instead of the effective IDs, because an unprivileged
  * user chooses the arguments of a set-user-ID root program.
  */
@@ -78,11 +66,9 @@ function userOf(folder: string, root: string): NodeUser {
   };
 }
 
-function inContainer({ running, distribution }: Candidate, containerId: string, root: string): Partial<Candidate> {
-  const container = containerWithId(root, containerId);
-  const found = running && distributionInDocker(running);
-  return { containerId, container, distribution: found ?? 'docker', alias: distribution };
-}
+/** Several supervisors can know one process, as when a service starts a container. */
+const withSupervisors = (process: Candidate, root: string): Candidate =>
+  Object.assign({}, process, ...finders.map((finder) => finder.recognize?.(process, root)));
 
 function ofProcess(source: string, root: string): Candidate {
   const running = runningView(source, root, undefined);

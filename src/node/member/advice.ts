@@ -1,12 +1,11 @@
 /** Builds the advice on how to change an etcd setting, depending on which file or tool defines the member. */
-import { basename } from 'node:path';
 import { shellWord } from '../../base/index.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
 import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type MemberSetting, newSetting, settingOf } from '../facts/index.ts';
 
-type Definition = Pick<MemberDefinition, 'kind' | 'source' | 'settings' | 'configFile'>;
+type Definition = Pick<MemberDefinition, 'kind' | 'source' | 'settings' | 'configFile' | 'placeOf'>;
 
 /**
  * A value can come from another member, such as its name in `--initial-cluster`, so it is quoted if it has special
@@ -14,12 +13,6 @@ type Definition = Pick<MemberDefinition, 'kind' | 'source' | 'settings' | 'confi
  */
 const spelled = (kind: MemberSetting['kind'], name: string, value: string): string =>
   kind === 'flag' ? shellWord(`${name}=${value}`) : `${name}${kind === 'key' ? ': ' : '='}${shellWord(value)}`;
-
-/**
- * Whether a systemd unit was installed by a package. Upgrading the package overwrites such a unit, so changes belong in
- * a drop-in file.
- */
-const isPackagedUnit = (file: string): boolean => /\/lib\/systemd\/system\/[^/]+\.service$/.test(file);
 
 /** @param definition the settings for the member's next start, or the settings of its process if those are unknown */
 export function adviceFor(distribution: Distribution | undefined, definition: Definition): DefinitionAdvice {
@@ -40,10 +33,7 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
   function placed({ text, file }: { text: string; file: string }): string {
     if (definition.kind === 'process' && file === definition.source)
       return `${text} ${generator?.isOnlyManifest ? "in etcd's manifest" : 'where etcd is started'}`;
-    if (definition.kind === 'container' && file === definition.source)
-      return `${text} in the Compose file or the \`docker run\` command of ${file} (then create that container again)`;
-    if (isPackagedUnit(file)) return `${text} in a drop-in file (systemctl edit ${basename(file)})`;
-    return `${text} in ${file}${/\.service(\.d\/[^/]+)?$/.test(file) ? ' (then run systemctl daemon-reload)' : ''}`;
+    return `${text} in ${definition.placeOf?.(file) ?? file}`;
   }
 
   function throughGenerator(flag: string, value: string | undefined): string {

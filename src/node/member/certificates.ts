@@ -4,7 +4,7 @@ import { FileError, TextError } from '../../base/index.ts';
 import { allows, certificatesOf } from '../../client/certificate-contents.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
-import { apiServerPair } from '../supervisors/kubelet/find.ts';
+import { apiServerPair } from '../pods/manifests.ts';
 import { below, exists, isDenied } from '../files/node-root.ts';
 import { RightsError } from '../files/open-as.ts';
 import { fileOf, isOn, type PairFiles, valueOf } from '../facts/index.ts';

@@ -3,16 +3,17 @@ import { resolve } from 'node:path';
 import { attempt, messageOf, type PrintedFlags } from '../../base/index.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
-import { type Candidate, hasData, nameOf } from '../find/candidate.ts';
+import { containerNameOf, hasData, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { withProcesses } from '../find/pairing.ts';
 import { processes } from '../find/processes.ts';
 import { type Difference, isComplete, isSet, settingOf, valueOf } from '../facts/index.ts';
 import { differencesOf } from './differences.ts';
-import { stoppedPods } from '../supervisors/kubelet/find.ts';
 import { isDenied } from '../files/node-root.ts';
+import type { Candidate, Supervisor } from '../supervisors/supervisor.ts';
+import { finders, supervisorOf } from '../supervisors/registry.ts';
 
-export interface InstalledMember extends Pick<Candidate, 'containerId' | 'container'> {
+export interface InstalledMember {
   readonly distribution: Distribution;
   /** The directory that stands for the node's `/`; empty for this machine's. */
   readonly root: string;
@@ -24,7 +25,7 @@ export interface InstalledMember extends Pick<Candidate, 'containerId' | 'contai
   readonly dataDir: string;
   /** Set if etcd runs with another data or log directory than `definition` gives. */
   readonly runsElsewhere: Difference | undefined;
-  readonly unit: string | undefined;
+  readonly supervisor: Supervisor;
   /** Whether the package may be installed only for its tools. A member that has lost its data looks the same. */
   readonly mayBeUnused: boolean;
   /** Further manifests from which the kubelet may start the member. */
@@ -59,7 +60,7 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
   });
   let members: InstalledMember[] = [];
   try {
-    const all = withStoppedPods(candidatesOf(search), search.root);
+    const all = withMovedAway(candidatesOf(search), search.root);
     const paired = attempt(() => withProcesses(all, processes(search.root), search.root)) ?? [];
     const withProcess = (each: Candidate): Candidate => ({ ...each, running: paired[all.indexOf(each)]?.running });
     // `--local` needs no further flag for the main member, but other members have to be named.
@@ -78,7 +79,7 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
 }
 
 const selectorOf = (candidate: Candidate, all: readonly Candidate[]): string =>
-  candidate.container?.name ??
+  containerNameOf(candidate) ??
   (all.some((other) => other !== candidate && nameOf(other) === nameOf(candidate))
     ? candidate.source
     : nameOf(candidate));
@@ -89,10 +90,10 @@ const isDefined = ({ nextStart, error }: Candidate): boolean => nextStart !== un
  * A manifest that was moved away to stop etcd still says where etcd will read its data. It replaces the candidate
  * that has only the member's certificates.
  */
-function withStoppedPods(found: readonly Candidate[], root: string): Candidate[] {
-  const stopped = stoppedPods(root).filter(
-    (pod) => !found.some((each) => isDefined(each) && nameOf(each) === nameOf(pod)),
-  );
+function withMovedAway(found: readonly Candidate[], root: string): Candidate[] {
+  const stopped = finders
+    .flatMap((finder) => finder.findMovedAway?.(root) ?? [])
+    .filter((pod) => !found.some((each) => isDefined(each) && nameOf(each) === nameOf(pod)));
   return [...found.filter((each) => !stopped.some((pod) => nameOf(pod) === nameOf(each))), ...stopped];
 }
 
@@ -105,7 +106,8 @@ function withLastingPaths(definition: MemberDefinition): MemberDefinition {
 }
 
 function installed(candidate: Candidate, root: string, connection: PrintedFlags): InstalledMember | undefined {
-  const { distribution, running, unit, containerId, container, manifestCopies = [], isFallback = false } = candidate;
+  const { distribution, running, manifestCopies = [], isFallback = false } = candidate;
+  const container = candidate.container?.record;
   const definition = candidate.nextStart && withLastingPaths(candidate.nextStart);
   if (definition?.dataDir === undefined) return undefined;
   // etcd's default directory is only a guess if some settings could not be read.
@@ -121,9 +123,7 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
       running &&
       candidate.nextStart &&
       differencesOf(running, candidate.nextStart).find(({ flag }) => /^(data|wal)-dir$/.test(flag)),
-    unit,
-    containerId,
-    container,
+    supervisor: supervisorOf(candidate),
     mayBeUnused: isFallback && (container === undefined || (container.state === 'stopped' && !hasData(definition))),
     manifestCopies,
     connection,

@@ -8,16 +8,17 @@ import type { MemberDefinition } from '../definition/definition.ts';
 import { type Difference, differenceText, fileOf, givenValueOf } from '../facts/index.ts';
 import { differencesOf, editedConfig } from './differences.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
-import { type Candidate, nameOf } from '../find/candidate.ts';
+import { containerNameOf, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { isDenied } from '../files/node-root.ts';
-import { dockerLogCommand } from '../supervisors/docker/index.ts';
 import { type Reach, reachOf } from './reach.ts';
 import { advertisedUrls, clientUrl, metricsUrls } from './urls.ts';
 import type { NodeUser } from '../files/users.ts';
 import { usualConnection } from './usual-files.ts';
 import type { NodeConnection } from './connection.ts';
+import type { Candidate, Container, Supervisor } from '../supervisors/supervisor.ts';
+import { supervisorOf } from '../supervisors/registry.ts';
 
 /** The etcd member of this node. */
 export interface LocalMember {
@@ -27,11 +28,8 @@ export interface LocalMember {
   readonly pid: string | undefined;
   /** The directory that stands for the node's `/`; empty for this machine's. */
   readonly root: string;
-  /** The name of its systemd unit. */
-  readonly unit: string | undefined;
-  /** The ID of its Docker container, and Docker's record of that container if it can be read. */
-  readonly containerId: string | undefined;
-  readonly container: Candidate['container'];
+  readonly supervisor: Supervisor;
+  readonly container: Container | undefined;
   /** Whether it runs in another network namespace than this process. */
   readonly isIsolated: boolean;
   /** The URL at which this process reaches the member, if there is such a URL. */
@@ -116,15 +114,14 @@ export function findLocalMember(
     const peerCaFile = credentials && fileOf(credentials, 'peer-trusted-ca-file');
     if (peerCaFile !== undefined) credentials?.files.check(peerCaFile);
     const others = all.filter((each) => each !== candidate && isAlternative(each, candidate));
-    const flags = others.map((each) => `--local-member=${each.container?.name ?? nameOf(each)}`);
+    const flags = others.map((each) => `--local-member=${containerNameOf(each) ?? nameOf(each)}`);
     const also = flags.length === 0 ? '' : `; also here: ${flags.join(', ')}`;
     return {
       distribution,
       running,
       pid,
       root: search.root,
-      unit: candidate.unit,
-      containerId: candidate.containerId,
+      supervisor: supervisorOf(candidate),
       container: candidate.container,
       isIsolated: reach.isIsolated,
       clientUrl:
@@ -167,13 +164,14 @@ function withHints(error: unknown, chosen: Candidate | undefined): OperationErro
   const hint = isDenied(error)
     ? 'run as root'
     : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
-  const log = chosen?.containerId && dockerLogCommand(chosen.containerId, chosen.container);
+  const log = chosen?.container?.logCommand;
   const details = [`hint: ${hint}`, ...(log ? [`hint: to see the log of etcd's container: ${log}`] : [])];
   return new OperationError('unreadable-member', messageOf(error), { details, cause: error });
 }
 
 const isAlternative = ({ purpose, container }: Candidate, chosen: Candidate): boolean =>
-  (purpose !== undefined && chosen.purpose === undefined) || (container !== undefined && container.state !== 'stopped');
+  (purpose !== undefined && chosen.purpose === undefined) ||
+  (container?.record !== undefined && container.record.state !== 'stopped');
 
 /** An address of the node that the user has typed means what it says. */
 function withoutGiven(redirects: Reach['redirects'], endpoints: readonly string[] = []): Reach['redirects'] {

@@ -1,15 +1,12 @@
 /** Works out how this process reaches a member that has a network of its own, or whose container is stopped. */
 import { join } from 'node:path';
-import { type Address, addressOf, isLoopback, isWildcard } from '../../base/member-urls.ts';
+import { addressOf, isLoopback, isWildcard } from '../../base/member-urls.ts';
 import type { Redirects } from '../../client/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { below, linkTarget } from '../files/node-root.ts';
 import { addressesOf, isNeighbour } from '../files/proc.ts';
-import type { Candidate } from '../find/candidate.ts';
-import { ContainerNetwork, hasOwnNetwork } from '../supervisors/docker/network.ts';
+import type { Candidate, Place } from '../supervisors/supervisor.ts';
 import { defaultOf, givenValueOf } from '../facts/index.ts';
-
-type Place = Pick<Address, 'host' | 'port'>;
 
 export interface Reach {
   /** Whether the member is in another network namespace, where its loopback address cannot be reached from here. */
@@ -29,9 +26,10 @@ export function isInNodeNetwork(root: string): boolean {
 
 /** @param all the node's other members, because a container knows its peers by names that only Docker resolves */
 export function reachOf(member: Candidate, all: readonly Candidate[], root: string): Reach {
-  const { container, running, isIsolated = false } = member;
+  const { running, isIsolated = false } = member;
+  const container = member.container?.record;
   if (container === undefined) return running && isIsolated ? reachOfProcess(running.source, root) : { isIsolated };
-  if (hasOwnNetwork(container) && isIsolated) return reachOfContainer(member, all, root);
+  if (isIsolated && container.network() !== undefined) return reachOfContainer(member, all, root);
   if (isUp(member)) return { isIsolated };
   // Another etcd may have taken the ports, and must not be taken for this member.
   const listeners = listenersOf(member, ['listen-client-urls', 'listen-peer-urls']);
@@ -39,7 +37,8 @@ export function reachOf(member: Candidate, all: readonly Candidate[], root: stri
   return { isIsolated, redirects: new Map(places.map((place) => [keyOf(place), undefined])) };
 }
 
-const isUp = ({ running, container }: Candidate): boolean => running !== undefined || container?.state === 'running';
+const isUp = ({ running, container }: Candidate): boolean =>
+  running !== undefined || container?.record?.state === 'running';
 const isOwnHost = (host: string): boolean => isWildcard(host) || isLoopback(host);
 const keyOf = ({ host, port }: Place): string => `${host}:${port}`;
 
@@ -72,9 +71,10 @@ function reachOfProcess(process: string, root: string): Reach {
 function reachOfContainer(member: Candidate, all: readonly Candidate[], root: string): Reach {
   const isOnNode = isInNodeNetwork(root);
   const networks = new Map(
-    [member, ...all].flatMap((each) =>
-      each.container && hasOwnNetwork(each.container) ? [[each, new ContainerNetwork(each.container, root)]] : [],
-    ),
+    [member, ...all].flatMap((each) => {
+      const network = each.container?.record?.network();
+      return network === undefined ? [] : [[each, network] as const];
+    }),
   );
   const own = networks.get(member);
   if (own === undefined) return { isIsolated: true };

@@ -2,8 +2,7 @@
 import { basename, join } from 'node:path';
 import { ifReadable, systemCommand } from '../../base/index.ts';
 import { recordOf } from '../../distributions/index.ts';
-import { manifestFolders } from '../supervisors/kubelet/find.ts';
-import { supervisorOf } from '../supervisors/index.ts';
+import { manifestFolders } from '../pods/manifests.ts';
 import type { Command } from '../supervisors/supervisor.ts';
 import type { InstalledMember } from './installed-member.ts';
 import { exists } from '../files/node-root.ts';
@@ -32,8 +31,7 @@ const present = (folder: string, names: readonly string[]): string[] =>
 export function supervisionOf(member: InstalledMember, moment: 'before-stop' | 'now'): Supervision | undefined {
   const { definition, distribution, root, manifestCopies } = member;
   if (recordOf(distribution).restore !== undefined) return undefined;
-  const supervised = { ...member, nextStart: definition };
-  const control = supervisorOf(supervised).control(supervised);
+  const control = member.supervisor.control({ distribution, root, nextStart: definition });
   if (control === undefined) return undefined;
 
   const { active, stopped } = manifestFolders(root);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberDefinition } from '../../../src/node/definition/definition.ts';
-import { readDefinition } from '../../../src/node/definition/read-definition.ts';
+import { readDefinition } from '../../../src/node/supervisors/registry.ts';
 import { NodeRoot } from '../../support/node-root.ts';
 import { givenValueOf } from '../../../src/node/facts/index.ts';
 

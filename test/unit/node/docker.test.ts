@@ -116,7 +116,7 @@ describe('choosing a container', () => {
       config: { Created: '2020-01-01T00:00:00Z' },
       state: { ...STOPPED.state, FinishedAt: '2020-01-02T00:00:00Z' },
     };
-    expect(find(hostWith({ 'app-e1-1': {}, 'milvus-etcd': old })).container?.name).toBe('app-e1-1');
+    expect(find(hostWith({ 'app-e1-1': {}, 'milvus-etcd': old })).container?.record?.name).toBe('app-e1-1');
   });
 
   it("a node's own stopped member without data comes before an application's container", async () => {
@@ -167,7 +167,10 @@ describe("a container's files", () => {
 
   it('a container that Docker removes at its stop gets no stop and start commands', () => {
     const { main } = installed(hostWith({ 'milvus-etcd': { hostConfig: { AutoRemove: true } } }));
-    expect([main?.container?.name, main && supervisionOf(main, 'now')]).toEqual(['milvus-etcd', undefined]);
+    expect([main?.definition.source, main && supervisionOf(main, 'now')]).toEqual([
+      'the container milvus-etcd',
+      undefined,
+    ]);
   });
 
   it('a container that a unit starts is stopped through that unit', () => {

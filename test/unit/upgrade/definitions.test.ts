@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readDefinition } from '../../../src/node/definition/read-definition.ts';
+import { readDefinition } from '../../../src/node/supervisors/registry.ts';
 import { assessUpgrade } from '../../../src/upgrade/index.ts';
 import { STEPS } from '../../../src/upgrade/rules.ts';
 import { NodeRoot } from '../../support/node-root.ts';

@@ -3,12 +3,11 @@
  * daemon hangs or is stopped. Their format is private, so every field is optional.
  */
 import { join, posix } from 'node:path';
-import { attempt, systemCommand } from '../../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { below, exists, namesIn, readBytes, statOf } from '../../files/node-root.ts';
 import { cgroupsOf, commandOf } from '../../files/proc.ts';
 import { writersOf } from '../../files/users.ts';
-import type { ContainerAdvice } from '../../facts/index.ts';
 
 export interface DockerContainer {
   readonly id: string;
@@ -26,7 +25,6 @@ export interface DockerContainer {
   /** Undefined if the container has never started, or has never ended. */
   readonly startedMs: number | undefined;
   readonly finishedMs: number | undefined;
-  readonly advice: ContainerAdvice;
 }
 
 const USUAL_DATA_ROOTS = ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
@@ -101,10 +99,6 @@ function readContainer(root: string, dataRoot: string, id: string, pattern?: Reg
     createdMs: timeMsOf(config['Created']) ?? 0,
     startedMs: timeMsOf(state['StartedAt']),
     finishedMs: timeMsOf(state['FinishedAt']),
-    advice: {
-      howToMount: 'with Docker: --volume, in a new container',
-      copyCommand: (path, copy) => systemCommand('docker', 'cp', `${name}:${path}`, copy),
-    },
   };
 }
 

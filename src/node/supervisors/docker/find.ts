@@ -9,10 +9,18 @@ import { distributionOf } from '../../definition/distributions.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { NOBODY_USER } from '../../files/users.ts';
-import type { Candidate } from '../../find/candidate.ts';
-import { type DockerContainer, dockerContainers, runSettingsOf, textsOf } from './containers.ts';
+import type { Candidate } from '../supervisor.ts';
+import {
+  containerIdOf,
+  containerWithId,
+  type DockerContainer,
+  dockerContainers,
+  runSettingsOf,
+  textsOf,
+} from './containers.ts';
 import { ContainerFiles } from './files.ts';
 import { hasOwnNetwork } from './network.ts';
+import { describeContainer } from './supervisor.ts';
 
 /**
  * A container is a fallback, because a node's own etcd is more likely to be meant than the etcd of an application on
@@ -23,10 +31,11 @@ export function etcdContainers(root: string): Candidate[] {
     const source = `the container ${container.name}`;
     const call = attempt(() => etcdCallOf(container, source));
     if (call === undefined) return [];
+    const described = describeContainer(container.id, container, root);
     const found = {
       source,
-      container,
-      containerId: container.id,
+      container: described,
+      supervisor: described.supervisor,
       isIsolated: hasOwnNetwork(container),
       isFallback: true,
       warnings: mappingOf(container.config['State'])['Paused'] === true ? [`${source} is paused`] : [],
@@ -40,8 +49,20 @@ export function etcdContainers(root: string): Candidate[] {
   });
 }
 
+/** Returns the container of an etcd process, if it runs in a container of Docker. */
+export function inContainer(
+  { source, running, distribution }: Candidate,
+  root: string,
+): Partial<Candidate> | undefined {
+  const id = containerIdOf(source);
+  // Inside etcd's container, neither Docker's files nor its commands are at hand.
+  if (id === undefined || (root === '' && id === containerIdOf('/proc/self'))) return undefined;
+  const container = describeContainer(id, containerWithId(root, id), root);
+  return { container, distribution: running ? distributionInDocker(running) : 'docker', alias: distribution };
+}
+
 /** Without Kubernetes, the image of a chart is just an image: the chart's values and procedures do not apply. */
-export function distributionInDocker(definition: MemberDefinition): Candidate['distribution'] {
+function distributionInDocker(definition: MemberDefinition): Candidate['distribution'] {
   const found = distributionOf(definition);
   return found === undefined || recordOf(found).imageDefaults !== undefined ? 'docker' : found;
 }
@@ -90,5 +111,9 @@ function definitionOfContainer(container: DockerContainer, call: Call, source: s
     isFromNode: (path) => files.isLasting(path),
     isVisible: (path) => files.isVisible(path),
     pathOf: (path) => files.pathOf(path),
+    placeOf: (file) =>
+      file === source
+        ? `the Compose file or the \`docker run\` command of ${source} (then create that container again)`
+        : file,
   });
 }

@@ -1,14 +1,12 @@
 /** Finds the addresses at which the node reaches the ports of a container. */
-import { type Address, isLoopback, isWildcard } from '../../../base/member-urls.ts';
+import { isLoopback, isWildcard } from '../../../base/member-urls.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { containerWithId, type DockerContainer, runSettingsOf, shortId, textsOf } from './containers.ts';
-
-type Place = Pick<Address, 'host' | 'port'>;
+import type { ContainerNetwork, Place } from '../supervisor.ts';
 
 export const hasOwnNetwork = ({ hostConfig }: DockerContainer): boolean => hostConfig['NetworkMode'] !== 'host';
 
-/** The network of one container. */
-export class ContainerNetwork {
+export class DockerNetwork implements ContainerNetwork {
   readonly #container: DockerContainer;
   readonly #networks: ReadonlyMap<string, Mapping>;
 
@@ -30,11 +28,14 @@ export class ContainerNetwork {
     return [...all('IPAddress'), ...all('GlobalIPv6Address')];
   }
 
-  /** Returns the names and addresses by which the containers of another network's owner reach this container. */
+  isIn(network: string): boolean {
+    return this.#networks.has(network);
+  }
+
   namesIn(other: ContainerNetwork): string[] {
     const { id, name } = this.#container;
     return [...this.#networks].flatMap(([network, fields]) => {
-      if (!other.#networks.has(network)) return [];
+      if (!other.isIn(network)) return [];
       const names = [name, shortId(id), ...textsOf(fields['Aliases']), ...textsOf(fields['DNSNames'])];
       const fixed = textOf(mappingOf(fields['IPAMConfig'])['IPv4Address']);
       const hostname = textOf(runSettingsOf(this.#container)['Hostname']);
@@ -47,7 +48,6 @@ export class ContainerNetwork {
     });
   }
 
-  /** Returns the node's addresses at which Docker publishes a port. For a stopped container, where it will do so. */
   published(port: string): Place[] {
     const { state, hostConfig } = this.#container;
     const bindings = mappingOf(state === 'running' ? this.#settings['Ports'] : hostConfig['PortBindings']);
@@ -59,10 +59,6 @@ export class ContainerNetwork {
       });
   }
 
-  /**
-   * Returns where this process reaches a listener of the container, with the best place first.
-   * @param isOnNode whether this process is in the node's network, and so shares its loopback address
-   */
   placesOf({ host, port }: Place, isOnNode: boolean): Place[] {
     if (isLoopback(host)) return [];
     const own = this.addresses.filter((address) => isWildcard(host) || address === host);

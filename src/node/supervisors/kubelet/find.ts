@@ -1,15 +1,16 @@
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { distributionOfManifest } from '../../../distributions/index.ts';
-import { definitionOf, flagSettings, type Launch } from '../../definition/definition.ts';
-import { firstLaunch, podLaunch } from '../../pods/launch.ts';
+import { definitionOf } from '../../definition/definition.ts';
+import { podLaunch } from '../../pods/launch.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { distributionOf } from '../../definition/distributions.ts';
-import { below, isDenied, namesIn, readLines, statOf } from '../../files/node-root.ts';
-import { attempt, type Candidate, purposeIn } from '../../find/candidate.ts';
+import { namesIn, readLines, statOf } from '../../files/node-root.ts';
+import { candidatesOrError, purposeIn } from '../../find/candidate.ts';
 import { givenValueOf } from '../../facts/index.ts';
+import type { Candidate } from '../supervisor.ts';
+import { manifestFolder, manifestFolders } from '../../pods/manifests.ts';
 
-const MANIFESTS = '/etc/kubernetes/manifests';
 const usualNames = /^etcd(-pod|-events)?\.yaml$/;
 
 /** Finds the static pods that run etcd, as used by kubeadm and OpenShift. */
@@ -18,14 +19,8 @@ export const staticPods = (root: string): Candidate[] => podsIn(manifestFolder(r
 /** Finds the static pods that were stopped with the commands of `help recovery`. */
 export const stoppedPods = (root: string): Candidate[] => podsIn(manifestFolders(root).stopped, root);
 
-/** Returns the kubelet's folder of manifests, and the folder beside it to which the printed commands move manifests. */
-export function manifestFolders(root: string): { readonly active: string; readonly stopped: string } {
-  const active = resolve(manifestFolder(root));
-  return { active, stopped: `${active}.stopped` };
-}
-
 function podsIn(folder: string, root: string): Candidate[] {
-  return attempt('kubeadm', folder, () => {
+  return candidatesOrError('kubeadm', folder, () => {
     const byPod = new Map<string, Candidate>();
     for (const name of manifestNames(folder)) {
       const file = join(folder, name);
@@ -47,15 +42,6 @@ function podsIn(folder: string, root: string): Candidate[] {
  */
 const sharesData = ({ nextStart: a }: Candidate, { nextStart: b }: Candidate): boolean =>
   a?.dataDir !== undefined && a.dataDir === b?.dataDir && givenValueOf(a, 'name') === givenValueOf(b, 'name');
-
-function manifestFolder(root: string): string {
-  try {
-    const file = below(root, '/var/lib/kubelet/config.yaml');
-    return below(root, textOf(parseMapping(readLines(file), file)['staticPodPath']) || MANIFESTS);
-  } catch {
-    return below(root, MANIFESTS);
-  }
-}
 
 /**
  * Lists all files except hidden files, as the kubelet does. An original manifest is sorted before copies such as
@@ -82,26 +68,4 @@ function readPod(file: string, root: string): { pod: string; candidate: Candidat
     const purpose = purposeIn(name);
     return { pod: purpose ? `etcd-${purpose}` : 'etcd', candidate: { distribution, source: file, error, purpose } };
   }
-}
-
-/** Returns how the kubelet starts the API server of this node. @throws {FileError} if the manifest may not be read */
-export function apiServerLaunch(root: string): Launch | undefined {
-  const file = join(manifestFolder(root), 'kube-apiserver.yaml');
-  try {
-    return firstLaunch(parseMapping(readLines(file), file), file, root);
-  } catch (error) {
-    if (isDenied(error)) throw error;
-    return undefined;
-  }
-}
-
-/** Returns the certificate and the key with which the API server of this node connects to etcd. */
-export function apiServerPair(root: string): { cert: string; key: string } | undefined {
-  const container = apiServerLaunch(root);
-  if (container === undefined) return undefined;
-  const settings = flagSettings(container);
-  const [cert, key] = ['etcd-certfile', 'etcd-keyfile'].map((flag) => settings.findLast((each) => each.flag === flag));
-  return cert?.value && key?.value
-    ? { cert: container.pathOf(cert.value), key: container.pathOf(key.value) }
-    : undefined;
 }

@@ -1,12 +1,9 @@
 /** The kubelet, which runs etcd as a static pod. */
 import { logPlaceOf, recordOf } from '../../../distributions/index.ts';
-import type { NodeSupervisor } from '../supervisor.ts';
-import { staticPods } from './find.ts';
+import type { Candidate, MemberFinder, Supervisor } from '../supervisor.ts';
+import { staticPods, stoppedPods } from './find.ts';
 
-export const kubelet: NodeSupervisor = {
-  find: staticPods,
-  supervises: ({ nextStart, distribution, unit }) =>
-    nextStart?.kind === 'pod' || (logPlaceOf(distribution, 'pod') !== undefined && unit === undefined),
+const supervisor: Supervisor = {
   control: ({ nextStart }) => (nextStart?.kind === 'pod' ? { kind: 'manifest', file: nextStart.source } : undefined),
   async read(member, reading) {
     const { podLogCommand, readStaticPod, staticPodOf } = await import('./records.ts');
@@ -21,4 +18,12 @@ export const kubelet: NodeSupervisor = {
       ownsCgroup: (cgroup) => /pod[\da-f]{32}/.test(cgroup),
     };
   },
+};
+
+const supervised = (pods: readonly Candidate[]): Candidate[] => pods.map((pod) => ({ ...pod, supervisor }));
+
+export const kubelet: MemberFinder = {
+  find: (root) => supervised(staticPods(root)),
+  findMovedAway: (root) => supervised(stoppedPods(root)),
+  usualSupervisor: (distribution) => logPlaceOf(distribution, 'pod') && supervisor,
 };

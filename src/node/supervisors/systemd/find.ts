@@ -1,12 +1,14 @@
 import { basename, join } from 'node:path';
 import { definitionOf, type MemberDefinition } from '../../definition/definition.ts';
-import { readDefinition } from '../../definition/read-definition.ts';
 import { unitFolders, unitLaunch } from './unit.ts';
 import { distributionOf } from '../../definition/distributions.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from '../../../distributions/index.ts';
 import { below, exists, namesIn, readLines, resolveLinks } from '../../files/node-root.ts';
-import { attempt, type Candidate, hasData, purposeIn } from '../../find/candidate.ts';
+import { candidatesOrError, hasData, purposeIn } from '../../find/candidate.ts';
 import { settingOf } from '../../facts/index.ts';
+import type { Candidate } from '../supervisor.ts';
+import { readSettingsFile } from './named-file.ts';
+import { supervisorOfUnit } from './supervisor.ts';
 
 /** The settings files of known etcd services. If the systemd unit is not found, the file is read directly. */
 const settingsFiles = distributionsByPrecedence.flatMap((distribution) =>
@@ -17,7 +19,7 @@ const idOf = ({ nextStart, source }: Candidate): string => nextStart?.configFile
 
 /** Finds the systemd services that run etcd, such as those installed by kubespray or by Linux packages. */
 export function services(root: string): Candidate[] {
-  return attempt('systemd', below(root, '/etc/systemd/system'), () => {
+  return candidatesOrError('systemd', below(root, '/etc/systemd/system'), () => {
     const folders = unitFolders.map((folder) => below(root, folder));
     const names = new Set(folders.flatMap(namesIn).filter((name) => /^etcd[^@]*\.service$/.test(name)));
     const files = settingsFiles.filter(({ unit }) => !names.has(unit));
@@ -31,10 +33,10 @@ export function services(root: string): Candidate[] {
 }
 
 function ofFile(source: string, distribution: Distribution, unit: string, root: string): Candidate[] {
-  const found = attempt(distribution, source, () => {
+  const found = candidatesOrError(distribution, source, () => {
     // Ignore a file that contains only comments, such as one left behind by a removed package.
     const isUsed = exists(source) && /^[ \t]*[^#;\s]/m.test(readLines(source));
-    return isUsed ? [{ distribution, source, nextStart: readDefinition(source, root) }] : [];
+    return isUsed ? [{ distribution, source, nextStart: readSettingsFile(source, root) }] : [];
   });
   return found.map((each) => ({ ...each, purpose: purposeIn(unit) }));
 }
@@ -66,7 +68,7 @@ function ofUnit(names: readonly [string, ...string[]], folders: readonly string[
   const at = folders.findIndex((folder) => namesIn(folder).includes(name));
   const source = root === '' ? join(folders[at] ?? '', name) : join(root, file);
   const isUsualName = settingsFiles.some(({ unit }) => names.includes(unit));
-  const found = attempt('systemd', source, () => {
+  const found = candidatesOrError('systemd', source, () => {
     if (!exists(source)) return [];
     const definition = definitionOf(unitLaunch(source, names, folders, root));
     const hasUrls = settingOf(definition, 'listen-client-urls') !== undefined;
@@ -80,7 +82,9 @@ function ofUnit(names: readonly [string, ...string[]], folders: readonly string[
     const isFallback = isUnused || (definition.gaps.length > 0 && !hasUrls);
     return [{ distribution: packageOf(definition, root), source, nextStart: definition, isFallback }];
   });
-  return found.flatMap((each) => (each.error && !isUsualName ? [] : { ...each, unit: name, purpose: purposeIn(name) }));
+  return found.flatMap((each) =>
+    each.error && !isUsualName ? [] : { ...each, supervisor: supervisorOfUnit(name), purpose: purposeIn(name) },
+  );
 }
 
 function packageOf(definition: MemberDefinition, root: string): Distribution {

@@ -1,52 +1,33 @@
 /** systemd, which runs etcd as a unit of its own, or within the unit of a distribution. */
-import { systemCommand } from '../../../base/index.ts';
 import { logPlaceOf, recordOf } from '../../../distributions/index.ts';
-import type { MemberDefinition } from '../../definition/definition.ts';
-import type { Control, NodeSupervisor, Supervised } from '../supervisor.ts';
+import type { MemberFinder } from '../supervisor.ts';
 import { services } from './find.ts';
 import { rancherMembers } from './rancher.ts';
+import { controlOfUnit, supervisorOfUnit } from './supervisor.ts';
+import { launchInFile } from './named-file.ts';
+import { cgroupsOf } from '../../files/proc.ts';
 
-/** If the member's unit was not found, the journal may still have the unit with the usual name. */
-function loggingUnit({ unit, distribution }: Supervised): string | undefined {
-  const usual = logPlaceOf(distribution, 'journal');
-  return unit ?? (usual && `${usual.unit}.service`);
-}
+/**
+ * Reads a process's systemd unit from its cgroup. Only systemd creates cgroups directly in system.slice. Seen from a
+ * container, the cgroup path starts with `/..`.
+ */
+const unitOf = (folder: string): string | undefined =>
+  /^\d+:[^:]*:(?:\/\.\.)*\/system\.slice\/([^/\n]+\.service)$/m.exec(cgroupsOf(folder))?.[1];
 
-export const controlOfUnit = (unit: string): Control => ({
-  kind: 'commands',
-  stop: ['systemctl', 'stop', unit],
-  start: ['systemctl', 'start', unit],
-  // etcd tells systemd that it has started only once it has a quorum.
-  startWithoutWaiting: ['systemctl', 'start', '--no-block', unit],
-  restart: ['systemctl', 'restart', unit],
-  reload: ['systemctl', 'daemon-reload'],
-});
-
-const settingsFiles = (definition: MemberDefinition | undefined): string[] =>
-  definition === undefined ? [] : [...new Set([definition.source, ...definition.settings.map(({ file }) => file)])];
-
-export const systemd: NodeSupervisor = {
+export const systemd: MemberFinder = {
   find: (root) => [...rancherMembers(root), ...services(root)],
-  supervises: (member) => loggingUnit(member) !== undefined,
-  control: ({ unit }) => (unit === undefined ? undefined : controlOfUnit(unit)),
-  async read(member, { journal, logs, bootMs, logsOnlyToFiles }) {
-    const unit = loggingUnit(member);
-    if (unit === undefined) return undefined;
-    const { readUnit } = await import('./records.ts');
-    // Beside etcd's lines from a file, systemd's lines would look like further runs in which etcd wrote nothing.
-    const match = logsOnlyToFiles ? `_SYSTEMD_UNIT=${unit}` : `--unit=${unit}`;
-    // A distribution's service rewrites etcd's settings at each start, so their time does not show an edit.
-    const edited = recordOf(member.distribution).service === undefined ? settingsFiles(member.nextStart) : [];
-    const lines = journal.json([match]);
-    const [supervisor] = await Promise.all([
-      readUnit(journal, unit, edited, bootMs),
-      logs.add(`the journal of ${unit}`, () => lines),
-    ]);
-    return {
-      supervisor,
-      logCommand: systemCommand('journalctl', '--no-pager', '--lines=200', `--unit=${unit}`),
-      ownsCgroup: (cgroup) => cgroup.split('/').includes(unit),
-      journalLines: await lines.catch(() => undefined),
-    };
+  recognize({ source }) {
+    const unit = unitOf(source);
+    return unit === undefined ? undefined : { supervisor: supervisorOfUnit(unit) };
   },
+  // The journal may have the unit with the usual name, but a guess is not enough to stop or start that unit.
+  usualSupervisor(distribution) {
+    const usual = logPlaceOf(distribution, 'journal');
+    return usual && { ...supervisorOfUnit(`${usual.unit}.service`), control: () => undefined };
+  },
+  controlOfService(distribution) {
+    const { service } = recordOf(distribution);
+    return service && controlOfUnit(service.unit);
+  },
+  launchInFile,
 };

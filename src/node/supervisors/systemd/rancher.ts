@@ -1,16 +1,17 @@
 import { recordOf } from '../../../distributions/index.ts';
-import { readDefinition } from '../../definition/read-definition.ts';
 import { textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
-import { attempt, type Candidate } from '../../find/candidate.ts';
+import { candidatesOrError } from '../../find/candidate.ts';
+import type { Candidate } from '../supervisor.ts';
+import { readSettingsFile } from './named-file.ts';
 
 /** Finds the configuration file that k3s and RKE2 write for etcd at each start. */
 export function rancherMembers(root: string): Candidate[] {
   return (['k3s', 'rke2'] as const).flatMap((distribution) => {
     const source = below(root, `${dataDirOf(distribution, root)}/server/db/etcd/config`);
-    return attempt(distribution, source, () =>
-      exists(source) ? [{ distribution, source, nextStart: readDefinition(source, root) }] : [],
+    return candidatesOrError(distribution, source, () =>
+      exists(source) ? [{ distribution, source, nextStart: readSettingsFile(source, root) }] : [],
     );
   });
 }

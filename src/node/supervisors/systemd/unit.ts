@@ -87,7 +87,14 @@ export function unitLaunch(
     cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
     requiredFolder: requiredFolder(directives),
     pathOf: (path) => below(root, path),
+    placeOf,
   };
+}
+
+function placeOf(file: string): string {
+  // Upgrading a package overwrites the unit that it has installed.
+  if (/\/lib\/systemd\/system\/[^/]+\.service$/.test(file)) return `a drop-in file (systemctl edit ${basename(file)})`;
+  return /\.service(\.d\/[^/]+)?$/.test(file) ? `${file} (then run systemctl daemon-reload)` : file;
 }
 
 /** With these directives, systemd may create or mount the working directory itself. */
