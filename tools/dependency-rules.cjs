@@ -56,7 +56,7 @@ const mayUse = {
     'upgrade',
     'wire',
   ],
-  'etcd-log': ['distributions'],
+  'etcd-log': ['distributions', 'snapshot'],
   shell: [],
   kubernetes: [],
   distributions: [],
