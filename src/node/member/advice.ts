@@ -21,12 +21,17 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
   const undoesEdits = generator?.regenerated === 'at-each-start';
   const originOf = (kind: MemberSetting['kind']) => (kind === 'variable' && generator?.variables) || generator?.flags;
 
+  function writtenAs(flag: string, value: string): string {
+    const { kind, name } = settingOf(definition, flag) ?? newSetting(definition, flag);
+    return generator?.spell?.(flag, shellWord(value)) ?? spelled(kind, name, value);
+  }
+
   function edit(flag: string, value: string | undefined): { text: string; kind: MemberSetting['kind']; file: string } {
     const present = settingOf(definition, flag);
     const { kind, name, file } = present ?? newSetting(definition, flag);
     const shown = generator?.spell ? flag : name;
     if (value === undefined) return { text: `remove ${shown}`, kind, file };
-    const written = generator?.spell?.(flag, shellWord(value)) ?? spelled(kind, name, value);
+    const written = writtenAs(flag, value);
     return { text: present === undefined ? `add ${written}` : `change ${shown} to ${written}`, kind, file };
   }
 
@@ -51,6 +56,12 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
       return `${placed(change)}, and also in ${originOf(change.kind)}, because ${title} regenerates the member's definition`;
     },
     setFlagOnce: (flag, value) => (undoesEdits ? throughGenerator(flag, value) : placed(edit(flag, value))),
+    listedEdit(flag, value) {
+      if (undoesEdits && generator?.fixedFlags?.test(flag)) return undefined;
+      const { kind, file } = edit(flag, value);
+      const place = undoesEdits ? `through ${originOf(kind)}` : placed({ text: '', file }).trimStart();
+      return { text: `set ${writtenAs(flag, value)}`, place };
+    },
     origin: (kind) =>
       generator &&
       `${title} regenerates the member's definition, so also change ${originOf(kind)} if it has this setting`,
