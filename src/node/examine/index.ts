@@ -3,5 +3,7 @@ export { FoundLogs, LAST_LINES } from '../logs/found-logs.ts';
 export { containerEnd } from '../logs/container-end.ts';
 export { limitsOf, listenersOf } from '../pods/pod-spec.ts';
 export { recordsOfPod } from '../pods/supervisor-records.ts';
+export { isInNodeNetwork } from '../member/reach.ts';
+export { findApiServer } from './api-server.ts';
 export { localNode } from './local-node.ts';
 export { nodeRecords } from './records.ts';

@@ -73,6 +73,8 @@ export function localNode(
     duplicates: local.manifestCopies,
     data: dataDirectoryOf(definition, root),
     network: sharesNetwork(local) ? nodeNetwork(timeoutMs) : undefined,
+    isIsolated: local.isIsolated,
+    isPublished: (port) => (local.container?.record?.network()?.published(port).length ?? 0) > 0,
     apiServer,
     toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
     openFiles: () => running && attempt(() => openFilesOf(running.source)),

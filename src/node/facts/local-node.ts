@@ -203,6 +203,10 @@ export interface LocalNode {
   readonly data: DataDirectory | undefined;
   /** Undefined if this process is in another network than the member. */
   readonly network: NodeNetwork | undefined;
+  /** Whether the member has a network of its own, as in a container. */
+  readonly isIsolated?: boolean;
+  /** Whether the member's container publishes one of its ports on the node. */
+  isPublished?(port: string): boolean;
   readonly apiServer: ApiServer | undefined;
   /** The client certificates with which the distribution's own tools connect. */
   readonly toolPairs: readonly PairFiles[];
