@@ -2,7 +2,9 @@ import { join } from 'node:path';
 import type { MemberDefinition } from '../definition/definition.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import { exists } from '../files/node-root.ts';
-import type { Candidate } from '../supervisors/supervisor.ts';
+import type { Candidate, Place } from '../supervisors/supervisor.ts';
+import { defaultOf, givenValueOf } from '../facts/index.ts';
+import { addressOf } from '../../base/member-urls.ts';
 
 export const nameOf = ({ distribution, purpose }: Candidate): string =>
   purpose === undefined ? distribution : `${distribution}-${purpose}`;
@@ -31,4 +33,13 @@ export function candidatesOrError(distribution: Distribution, source: string, fi
   } catch (error) {
     return [{ distribution, source, error }];
   }
+}
+
+/** Returns the addresses in some of the flags with URLs. */
+export function listenersOf({ running, nextStart }: Candidate, flags: readonly string[]): Place[] {
+  const definition: MemberDefinition | undefined = running ?? nextStart;
+  return flags.flatMap((flag) => {
+    const urls = (definition && givenValueOf(definition, flag)) ?? defaultOf(flag) ?? '';
+    return urls.split(',').flatMap((url) => addressOf(url.trim()) ?? []);
+  });
 }

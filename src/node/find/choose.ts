@@ -10,6 +10,7 @@ import { withProcesses } from './pairing.ts';
 import { processes } from './processes.ts';
 import type { Candidate } from '../supervisors/supervisor.ts';
 import { finders } from '../supervisors/registry.ts';
+import { takenPorts } from './taken-ports.ts';
 
 export interface Search {
   /** The directory that stands for `/`; empty for this machine's. */
@@ -107,10 +108,15 @@ export function choose(all: readonly Candidate[], { member, root, prefers = [] }
 
   const listed = main.length > 1 ? preferred : all;
   const isUnique = (one: Candidate): boolean => listed.every((each) => each === one || nameOf(each) !== nameOf(one));
-  const details = listed.map((each) => {
-    const name = containerNameOf(each) ?? (isUnique(each) ? nameOf(each) : (each.pid ?? each.source));
-    return printable(`--local-member=${shellWord(name)}: ${each.source}`);
-  });
+  const selectorOf = (each: Candidate): string =>
+    shellWord(containerNameOf(each) ?? (isUnique(each) ? nameOf(each) : (each.pid ?? each.source)));
+  const details = [
+    ...takenPorts(main).map(
+      ({ stopped, holder, port }) =>
+        `${selectorOf(stopped)} is stopped, and ${selectorOf(holder)} listens at its port ${port}`,
+    ),
+    ...listed.map((each) => `--local-member=${selectorOf(each)}: ${each.source}`),
+  ].map(printable);
   const message =
     main.length > 1
       ? `which cluster is meant? found ${main.map((each) => containerNameOf(each) ?? nameOf(each)).join(', ')}`

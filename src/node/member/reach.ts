@@ -1,12 +1,11 @@
 /** Works out how this process reaches a member that has a network of its own, or whose container is stopped. */
 import { join } from 'node:path';
-import { addressOf, isLoopback, isWildcard } from '../../base/member-urls.ts';
+import { isLoopback, isWildcard } from '../../base/member-urls.ts';
 import type { Redirects } from '../../client/index.ts';
-import type { MemberDefinition } from '../definition/definition.ts';
 import { below, linkTarget } from '../files/node-root.ts';
 import { addressesOf, isNeighbour } from '../files/proc.ts';
 import type { Candidate, Place } from '../supervisors/supervisor.ts';
-import { defaultOf, givenValueOf } from '../facts/index.ts';
+import { listenersOf } from '../find/candidate.ts';
 
 export interface Reach {
   /** Whether the member is in another network namespace, where its loopback address cannot be reached from here. */
@@ -46,14 +45,6 @@ const onLoopback = (port: string): Place[] =>
   ['127.0.0.1', '::1', 'localhost', '0.0.0.0', '::'].map((host) => ({ host, port }));
 
 const LISTEN_FLAGS = ['listen-client-urls', 'listen-peer-urls', 'listen-metrics-urls', 'listen-client-http-urls'];
-
-function listenersOf({ running, nextStart }: Candidate, flags: readonly string[]): Place[] {
-  const definition: MemberDefinition | undefined = running ?? nextStart;
-  return flags.flatMap((flag) => {
-    const urls = (definition && givenValueOf(definition, flag)) ?? defaultOf(flag) ?? '';
-    return urls.split(',').flatMap((url) => addressOf(url.trim()) ?? []);
-  });
-}
 
 /** An address counts only if the node has a direct route to it. Elsewhere, it may belong to another machine. */
 function reachOfProcess(process: string, root: string): Reach {

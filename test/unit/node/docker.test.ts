@@ -111,6 +111,18 @@ describe('choosing a container', () => {
     );
   });
 
+  it.each([
+    ['2379', true],
+    ['12379', false],
+  ])(
+    'for a stopped container that publishes %s, the question names a port that is taken: %s',
+    async (port, isTaken) => {
+      const hostConfig = { PortBindings: { '2379/tcp': [{ HostIp: '', HostPort: port }] } };
+      const { err } = await connect(hostWith({ 'app-e1-1': {}, 'milvus-etcd': { ...STOPPED, hostConfig } }));
+      expect(err.includes('milvus-etcd is stopped, and app-e1-1 listens at its port')).toBe(isTaken);
+    },
+  );
+
   it('a container that had ended before the running container was created is ignored', () => {
     const old = {
       config: { Created: '2020-01-01T00:00:00Z' },
