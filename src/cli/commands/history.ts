@@ -159,7 +159,9 @@ function printNotes(context: Context, { range, selection, fromRevision, path }: 
   if (events.length === 0 && path === undefined) hintAtWildcard(context, range.key);
   if (omitted > 0) context.inform(`older changes not shown: ${omitsMore ? 'at least ' : ''}${omitted} (--limit)`);
   if (compactRevision > 0n)
-    context.note(`the history is compacted at revision ${compactRevision}: earlier changes may be missing`);
+    context.note(
+      `the history is compacted at revision ${compactRevision}: earlier changes may be missing, as may the deletions of that revision`,
+    );
 }
 
 function* pairsOf(events: List<Event>): Generator<KeyValue, undefined> {

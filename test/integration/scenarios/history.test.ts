@@ -138,7 +138,7 @@ describeTogether('history', {}, (scene) => {
     expect(await history(`r/ --prefix --diff --rev=${changed}`)).toEqual({
       code: 0,
       out: `${deletion}revision ${changed}: PUT r/a (version 2, previous version compacted)\n  + 2\n`,
-      err: `the history is compacted at revision ${changed}: earlier changes may be missing\n`,
+      err: `the history is compacted at revision ${changed}: earlier changes may be missing, as may the deletions of that revision\n`,
     });
   });
 });

@@ -154,7 +154,7 @@ describeTogether('history and rollback', {}, (scene) => {
     await client.put('k', 'new');
     await client.put('other', '');
     await client.raw.kv.compact({ revision });
-    const err = `the history is compacted at revision ${revision}: earlier changes may be missing\n`;
+    const err = `the history is compacted at revision ${revision}: earlier changes may be missing, as may the deletions of that revision\n`;
     const out = `revision ${revision + 1n}: PUT k (version 3)\n  new\nrevision ${revision}: PUT k (version 2)\n  old\n`;
     expect(await run('history k')).toMatchObject({ code: 0, out, err });
     expect((await run('history k --diff --limit=1')).out).toMatch(/^revision .*\n +- ?old\n +\+ ?new\n$/);
