@@ -153,6 +153,16 @@ describe('choosing a container', () => {
     expect(find(host, 'milvus-etcd').pid).toBeUndefined();
   });
 
+  it("a container below another cgroup parent has its process, and another program's container is not Docker's", () => {
+    const host = new DockerHost();
+    const id = host.container('app-e1-1');
+    host.put('/proc/960/cgroup', `4:memory:/apps/${id}\n`);
+    expect(find(host, 'app-e1-1')).toMatchObject({ pid: '960', container: { record: { state: 'running' } } });
+    host.process(9, ['etcd']);
+    host.put('/proc/9/cgroup', `0::/default/${'a'.repeat(64)}\n`);
+    expect(find(host, '9')).toMatchObject({ distribution: 'process', container: undefined });
+  });
+
   it('a container whose configuration file is missing is one member, and the error names that file', () => {
     const host = hostWith({ 'milvus-etcd': { config: { Args: ['--config-file=/etcd/etcd.yaml'] } } });
     expect(() => find(host)).toThrow(`${VOLUME}/etcd.yaml`);

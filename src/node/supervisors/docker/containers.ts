@@ -34,12 +34,16 @@ export const shortId = (id: string): string => id.slice(0, 12);
 
 export const readJson = (path: string): Mapping => mappingOf(attempt(() => JSON.parse(readBytes(path).toString())));
 
-/** Returns the ID of the Docker container that a process belongs to. The containers of pods are the kubelet's. */
-export function containerIdOf(process: string): string | undefined {
+/**
+ * Returns the container that a process's cgroup is named after. The containers of pods are the kubelet's. Below a
+ * parent that the user has chosen, the cgroup's name is the bare ID, as it is for containers of other programs.
+ */
+export function cgroupContainerOf(process: string): { readonly id: string; readonly namesDocker: boolean } | undefined {
   const cgroups = cgroupsOf(process);
   // An ordinary user can give any name to a cgroup of that user's own.
   if (/kubepods|\/user\.slice\//.test(cgroups)) return undefined;
-  return /\/docker[/-]([\da-f]{64})(?:\.scope)?$/m.exec(cgroups)?.[1];
+  const [, prefix, id] = /\/(docker[/-])?([\da-f]{64})(?:\.scope)?$/m.exec(cgroups) ?? [];
+  return id === undefined ? undefined : { id, namesDocker: prefix !== undefined };
 }
 
 function dataRoots(root: string): string[] {
@@ -84,7 +88,7 @@ function readContainer(root: string, dataRoot: string, id: string, pattern?: Reg
   const state = mappingOf(config['State']);
   if (state['Dead'] === true) return undefined;
   const folder = below(root, `/proc/${Number(state['Pid'])}`);
-  const isSeen = containerIdOf(folder) === id;
+  const isSeen = cgroupContainerOf(folder)?.id === id;
   // Docker cannot record the end of a container if the node loses power.
   const isRunning = state['Running'] === true && (isSeen || !exists(below(root, '/proc/1/cmdline')));
   const name = /^\/(\w[\w.-]*)$/.exec(textOf(config['Name']))?.[1] ?? shortId(id);

@@ -11,7 +11,7 @@ import { NamedFiles } from '../../files/named-files.ts';
 import { NOBODY_USER } from '../../files/users.ts';
 import type { Candidate } from '../supervisor.ts';
 import {
-  containerIdOf,
+  cgroupContainerOf,
   containerWithId,
   type DockerContainer,
   dockerContainers,
@@ -54,10 +54,12 @@ export function inContainer(
   { source, running, distribution }: Candidate,
   root: string,
 ): Partial<Candidate> | undefined {
-  const id = containerIdOf(source);
+  const { id, namesDocker } = cgroupContainerOf(source) ?? {};
   // Inside etcd's container, neither Docker's files nor its commands are at hand.
-  if (id === undefined || (root === '' && id === containerIdOf('/proc/self'))) return undefined;
-  const container = describeContainer(id, containerWithId(root, id), root);
+  if (id === undefined || (root === '' && id === cgroupContainerOf('/proc/self')?.id)) return undefined;
+  const found = containerWithId(root, id);
+  if (found === undefined && !namesDocker) return undefined;
+  const container = describeContainer(id, found, root);
   return { container, distribution: running ? distributionInDocker(running) : 'docker', alias: distribution };
 }
 
