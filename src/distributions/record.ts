@@ -16,8 +16,8 @@ export interface DistributionRecord {
   readonly endpointsVariable?: string;
   /** Whether its image removes root's password from etcd's environment, so that only a shell in the container has it. */
   readonly hidesPassword?: boolean;
-  /** The variables that the start script of its image sets, unless the container has them already. */
-  readonly imageDefaults?: Readonly<Record<string, string>>;
+  /** Set if the distribution has an image that starts etcd through scripts, and is also used without Kubernetes. */
+  readonly image?: ImageScripts;
   /** Where the distribution leaves copies of the data directory that it never deletes. */
   readonly dataCopies?: { readonly folder: string; readonly prefix: string };
   /** Undefined if no program generates the member's manifest, unit or configuration file. */
@@ -160,3 +160,20 @@ export type LogPlace =
   | { readonly kind: 'file'; readonly path: string; readonly purpose?: string }
   /** Only this command prints the log. Words in capitals are for the user to replace. */
   | { readonly kind: 'command'; readonly command: string };
+
+/** What the scripts of an image do to etcd's settings. */
+export interface ImageScripts {
+  /** The folder that has the scripts. */
+  readonly folder: string;
+  /** The variables that the scripts set, even if the container has them already. */
+  readonly fixed: Readonly<Record<string, string>>;
+  /** The variables that the scripts set if the container lacks them, or has them empty. */
+  readonly defaults: Readonly<Record<string, string>>;
+  /** The script that gives etcd this configuration file, if the file exists. */
+  readonly config: {
+    readonly script: string;
+    readonly file: string;
+    /** Returns the flag for a variable that the scripts write into the file, and undefined for other variables. */
+    flagOf(variable: string): string | undefined;
+  };
+}

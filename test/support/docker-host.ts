@@ -34,6 +34,13 @@ export class DockerHost extends NodeRoot {
     this.link('/proc/self/ns/net', 'net:[1]');
   }
 
+  /** Gives a container the layers that the storage driver overlay2 keeps, with these files in its image. */
+  image(id: string, files: Readonly<Record<string, string>> = {}): void {
+    this.put(`/var/lib/docker/image/overlay2/layerdb/mounts/${id}/mount-id`, id);
+    this.put(`/var/lib/docker/overlay2/${id}/lower`, 'image');
+    for (const [path, text] of Object.entries(files)) this.put(`/var/lib/docker/overlay2/image${path}`, text);
+  }
+
   /** A running container gets a process too. Returns the container's ID. */
   container(name: Name, { dataRoot = '/var/lib/docker', ...changes }: Changes = {}): string {
     const files = recorded.find(({ config }) => config['Name'] === `/${name}`) ?? { config: {}, hostConfig: {} };

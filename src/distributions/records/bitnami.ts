@@ -10,10 +10,17 @@ export const bitnami: DistributionRecord = {
   },
   managesMembers: true,
   hidesPassword: true,
-  imageDefaults: {
-    ETCD_DATA_DIR: '/bitnami/etcd/data',
-    ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
-    ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
+  image: {
+    folder: '/opt/bitnami/scripts/etcd',
+    fixed: { ETCD_DATA_DIR: '/bitnami/etcd/data' },
+    defaults: { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379', ETCD_ADVERTISE_CLIENT_URLS: 'http://127.0.0.1:2379' },
+    config: {
+      script: 'run.sh',
+      file: '/opt/bitnami/etcd/conf/etcd.yaml',
+      // A name with CLIENT_ goes into the section for clients, whose flags have no such prefix.
+      flagOf: (variable) =>
+        /^ETCD_CFG_(?:CLIENT_(?!CERT_AUTH$))?(.+)/.exec(variable)?.[1]?.toLowerCase().replaceAll('_', '-'),
+    },
   },
   settings: {
     flags: "extraEnvVars of the chart's values",

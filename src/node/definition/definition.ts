@@ -5,7 +5,8 @@ import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
 import { isMapping, listOf, type Mapping, textOf } from './mapping.ts';
 import { parseMapping } from './yaml.ts';
-import { DEFAULTS, givenValueOf, type MemberSetting, type MemberSettings, settingOf } from '../facts/index.ts';
+import { DEFAULTS, givenValueOf, isSet, type MemberSetting, type MemberSettings, settingOf } from '../facts/index.ts';
+import { exists } from '../files/node-root.ts';
 
 /** A member's settings, with everything else that its manifest, unit, container or process says about its start. */
 export interface MemberDefinition extends MemberSettings {
@@ -13,6 +14,8 @@ export interface MemberDefinition extends MemberSettings {
   readonly warnings?: readonly string[] | undefined;
   /** Undefined if it is not known. */
   readonly dataDir: string | undefined;
+  /** Set if `dataDir` is only a guess. It says why etcd may use another directory. */
+  readonly dataDirDoubt?: string;
   readonly walDir: string | undefined;
   /** The values of `--data-dir` and `--wal-dir` that no volume of the member's pod or container covers. */
   readonly containerOnlyDirectories: readonly string[];
@@ -59,6 +62,10 @@ export interface Launch {
   readonly isFromNode?: (path: string) => boolean;
   /** For a container, whether `pathOf` leads to the files at an absolute path. */
   readonly isVisible?: (path: string) => boolean;
+  /** For a container, whether this process can find out at present what is at an absolute path. */
+  readonly canRead?: (path: string) => boolean;
+  /** The keys that a script writes into the configuration file before etcd starts. It creates the file if need be. */
+  readonly writtenKeys?: readonly MemberSetting[];
   readonly starter?: readonly string[] | undefined;
   readonly placeOf?: MemberDefinition['placeOf'];
   /** Translates an absolute path from the member's view of the file system to this process's view. */
@@ -77,18 +84,37 @@ export function definitionOf(launch: Launch): MemberDefinition {
     throw new TextError(`read ${named.file}: the value of ${named.name} is known only when etcd starts`);
   }
   if (!named?.value) return assembled(launch, own, undefined);
-  const file = launch.pathOf(posix.resolve(launch.cwd ?? '/', named.value));
-  const keys = keySettings(parseMapping(launch.files.readLines(file), file), file);
-  return assembled({ ...launch, files: launch.files.withDefinitionFiles(file) }, [...own, ...keys], file);
+  const path = posix.resolve(launch.cwd ?? '/', named.value);
+  const { writtenKeys = [], gaps = [] } = launch;
+  if (launch.canRead?.(path) === false) {
+    const gap = `${launch.source} has its settings in ${path}, which can be read only while the container runs`;
+    const partial = assembled({ ...launch, gaps: [gap, ...gaps] }, [...own, ...writtenKeys], path);
+    return isSet(partial, 'data-dir') ? partial : { ...partial, dataDir: undefined };
+  }
+  const file = launch.pathOf(path);
+  const isCreated = writtenKeys.length > 0 && !exists(file);
+  const keys = isCreated ? [] : keySettings(parseMapping(launch.files.readLines(file), file), file);
+  return assembled(
+    { ...launch, files: launch.files.withDefinitionFiles(file) },
+    [...own, ...keys, ...writtenKeys],
+    file,
+  );
 }
 
 /** Builds a member's settings from an etcd configuration file alone, without flags or variables. */
 export const definitionOfConfig = (config: Mapping, file: Pick<Launch, 'source' | 'files' | 'pathOf'>) =>
   assembled({ ...file, kind: 'config-file', args: [], env: new Map() }, keySettings(config, file.source), file.source);
 
+/** A file that is out of reach must not be reported as missing, so its setting counts as unknown. */
+function withReadableFile(setting: MemberSetting, { canRead, cwd = '/' }: Launch): MemberSetting {
+  const { flag, value } = setting;
+  const isOutOfReach = value && flag.endsWith('-file') && canRead?.(posix.resolve(cwd, value)) === false;
+  return isOutOfReach ? { ...setting, value: undefined } : setting;
+}
+
 function assembled(launch: Launch, settings: MemberSetting[], configFile: string | undefined): MemberDefinition {
   const { kind, source, cwd, env, args, user, files, gaps = [] } = launch;
-  const read = { settings, configFile };
+  const read = { settings: settings.map((setting) => withReadableFile(setting, launch)), configFile };
   const pathOf = (path: string): string => launch.pathOf(posix.resolve(cwd ?? '/', path));
   const directory = (flag: string, fallback?: string): string | undefined => {
     const { value } = settingOf(read, flag) ?? { value: '' };

@@ -26,6 +26,8 @@ export interface InstalledMember {
   /** Set if etcd runs with another data or log directory than `definition` gives. */
   readonly runsElsewhere: Difference | undefined;
   readonly supervisor: Supervisor;
+  /** The folders of the node that are mounted in the member's container. */
+  readonly volumes: readonly string[];
   /** Whether the package may be installed only for its tools. A member that has lost its data looks the same. */
   readonly mayBeUnused: boolean;
   /** Further manifests from which the kubelet may start the member. */
@@ -34,7 +36,15 @@ export interface InstalledMember {
   readonly connection: PrintedFlags;
 }
 
+/** A container of etcd whose data directory cannot be determined. */
+export interface ObscureContainer extends Pick<InstalledMember, 'volumes'> {
+  readonly reason: string;
+  /** Whether `--local` would choose it. */
+  readonly isMain: boolean;
+}
+
 export interface Installation {
+  readonly obscure?: readonly ObscureContainer[];
   /** All members whose data directory is known, including unused packages and members of secondary clusters. */
   readonly members: readonly InstalledMember[];
   /** The member that `--local` would choose. Undefined if there is none. */
@@ -59,6 +69,7 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
     unknown: { reason, needsRoot, connection },
   });
   let members: InstalledMember[] = [];
+  let obscure: ObscureContainer[] = [];
   try {
     const all = withMovedAway(candidatesOf(search), search.root);
     const paired = attempt(() => withProcesses(all, processes(search.root), search.root)) ?? [];
@@ -66,17 +77,36 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
     // `--local` needs no further flag for the main member, but other members have to be named.
     const named = (each: Candidate) => ({ ...connection, localMember: selectorOf(each, all) });
     members = all.flatMap((each) => installed(withProcess(each), search.root, named(each)) ?? []);
+    const obscureWith = (main: Candidate | undefined) =>
+      all.flatMap((each) => obscureContainer(each, each === main) ?? []);
+    // `choose` throws if there are several containers.
+    obscure = obscureWith(undefined);
     const chosen = choose(all, search);
-    if (chosen?.error !== undefined) return { members, ...unknown(messageOf(chosen.error), isDenied(chosen.error)) };
-    if (chosen === undefined) return { members, main: undefined };
+    obscure = obscureWith(chosen);
+    if (chosen?.error !== undefined)
+      return { members, obscure, ...unknown(messageOf(chosen.error), isDenied(chosen.error)) };
+    if (chosen === undefined) return { members, obscure, main: undefined };
     const main = installed(withProcess(chosen), search.root, connection);
-    if (main !== undefined) return { members: [main, ...members], main };
+    if (main !== undefined) return { members: [main, ...members], obscure, main };
     const reason = chosen.usual ? "etcd's manifest was not found" : `${chosen.source} does not show it`;
-    return { members, ...unknown(reason) };
+    return { members, obscure, ...unknown(reason) };
   } catch (error) {
-    return { members, ...unknown(messageOf(error), isDenied(error)) };
+    return { members, obscure, ...unknown(messageOf(error), isDenied(error)) };
   }
 }
+
+function obscureContainer(candidate: Candidate, isMain: boolean): ObscureContainer | undefined {
+  const { container, nextStart, error, source } = candidate;
+  if (container?.record === undefined || (nextStart && dataDirOf(withLastingPaths(nextStart))) !== undefined)
+    return undefined;
+  const reason = error === undefined ? nextStart?.gaps[0] : messageOf(error);
+  const volumes = container.record.volumes();
+  return { reason: reason ?? `the data directory of ${source} is out of reach from this node`, volumes, isMain };
+}
+
+/** etcd's default directory is only a guess if some settings could not be read. */
+const dataDirOf = (definition: MemberDefinition): string | undefined =>
+  isComplete(definition) || isSet(definition, 'data-dir') ? definition.dataDir : undefined;
 
 const selectorOf = (candidate: Candidate, all: readonly Candidate[]): string =>
   containerNameOf(candidate) ??
@@ -109,21 +139,21 @@ function installed(candidate: Candidate, root: string, connection: PrintedFlags)
   const { distribution, running, manifestCopies = [], isFallback = false } = candidate;
   const container = candidate.container?.record;
   const definition = candidate.nextStart && withLastingPaths(candidate.nextStart);
-  if (definition?.dataDir === undefined) return undefined;
-  // etcd's default directory is only a guess if some settings could not be read.
-  if (!isComplete(definition) && !isSet(definition, 'data-dir')) return undefined;
+  const dataDir = definition && dataDirOf(definition);
+  if (definition === undefined || dataDir === undefined) return undefined;
   const { value: name } = settingOf(definition, 'name') ?? { value: valueOf(definition, 'name') };
   return {
     distribution,
     root,
     definition,
     name,
-    dataDir: definition.dataDir,
+    dataDir,
     runsElsewhere:
       running &&
       candidate.nextStart &&
       differencesOf(running, candidate.nextStart).find(({ flag }) => /^(data|wal)-dir$/.test(flag)),
     supervisor: supervisorOf(candidate),
+    volumes: container?.volumes() ?? [],
     mayBeUnused: isFallback && (container === undefined || (container.state === 'stopped' && !hasData(definition))),
     manifestCopies,
     connection,

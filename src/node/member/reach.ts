@@ -15,6 +15,8 @@ export interface Reach {
   /** Whether an address that an isolated member advertises can lead to that member from here. */
   mayLeadThere?(advertised: Place): boolean;
   readonly redirects?: Redirects | undefined;
+  /** Whether the member is a stopped container, so that `redirects` refuses all of its addresses. */
+  readonly isDown?: boolean;
 }
 
 /** With `--local-root`, this process may be in a container with a network of its own. */
@@ -33,7 +35,7 @@ export function reachOf(member: Candidate, all: readonly Candidate[], root: stri
   // Another etcd may have taken the ports, and must not be taken for this member.
   const listeners = listenersOf(member, ['listen-client-urls', 'listen-peer-urls']);
   const places = listeners.flatMap((each) => (isOwnHost(each.host) ? onLoopback(each.port) : each));
-  return { isIsolated, redirects: new Map(places.map((place) => [keyOf(place), undefined])) };
+  return { isIsolated, isDown: true, redirects: new Map(places.map((place) => [keyOf(place), undefined])) };
 }
 
 const isUp = ({ running, container }: Candidate): boolean =>
@@ -90,6 +92,7 @@ function reachOfContainer(member: Candidate, all: readonly Candidate[], root: st
   }
   return {
     isIsolated: true,
+    isDown: !isUp(member),
     redirects,
     outside(listener) {
       const places = own.placesOf(listener, isOnNode).flatMap(withAlias);

@@ -42,7 +42,8 @@ const addressesIn = (urls: readonly string[]): Address[] =>
 export function clientUrl(vantage: Vantage): string {
   const { definition, isIsolated } = vantage;
   const setting = settingOf(definition, 'listen-client-urls');
-  const usesDefault = setting === undefined ? isComplete(definition) : setting.value === '';
+  // Nothing is dialled for a stopped container, so a guess does no harm, and lets doctor go on to the container's log.
+  const usesDefault = setting === undefined ? isComplete(definition) || vantage.isDown : setting.value === '';
   const urls = usesDefault ? [DEFAULTS['listen-client-urls']] : urlsOf(definition, 'listen-client-urls');
   const advertised = addressesIn(urlsOf(definition, 'advertise-client-urls'));
   const tcp = addressesIn(urls);

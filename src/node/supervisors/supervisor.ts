@@ -106,6 +106,8 @@ export interface ContainerRecord {
   readonly startedMs: number | undefined;
   readonly finishedMs: number | undefined;
   readonly advice: ContainerAdvice;
+  /** Returns the folders of the node that are mounted in the container. */
+  volumes(): string[];
   isStartedBy(command: readonly string[]): boolean;
   /** Returns undefined if the container is in the node's network. */
   network(): ContainerNetwork | undefined;

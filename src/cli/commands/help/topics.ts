@@ -1,4 +1,4 @@
-import { etcdctlAt, etcdutl, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
+import { etcdctlAt, etcdutl, printable, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
 import { ownRestoreHelp } from '../../../distributions/index.ts';
 import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
@@ -79,6 +79,10 @@ function origin(tool: string, installation: Installation | undefined): string {
   const [unmounted] = installation?.main?.definition.containerOnlyDirectories ?? [];
   if (unmounted !== undefined)
     return `Warning: no volume covers etcd's directory ${unmounted}, so a restore on this host cannot reach it.\nAfter step 1, give etcd a volume there, and run this help again.`;
+  const doubt =
+    installation?.main?.definition.dataDirDoubt ?? installation?.obscure?.find(({ isMain }) => isMain)?.reason;
+  if (doubt !== undefined)
+    return `Warning: cannot tell which directory etcd will read: ${printable(doubt)}.\netcd logs its data directory at each start. Check it, and use that directory's folder on the host below.`;
   if (installation?.main !== undefined)
     return "The commands below are for this node's member. Run this help on each host to get its commands.";
   const placeholders = "Replace NAME and DATA-DIR with the member's --name and with its data directory on the host.";

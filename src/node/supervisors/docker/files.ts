@@ -43,6 +43,16 @@ export class ContainerFiles {
     return mount === undefined ? this.#layers.length > 0 : mount.outer !== undefined;
   }
 
+  /** Whether this process can find out what the container has at a path. All files of a running container can be read. */
+  canRead(path: string): boolean {
+    return this.#container.process !== undefined || this.isVisible(path);
+  }
+
+  /** The folders of the node that are mounted in the container. */
+  get volumes(): string[] {
+    return this.#mounts.flatMap(({ outer }) => outer ?? []);
+  }
+
   /** Translates an absolute path of the container into a path that this process can open. */
   pathOf(path: string): string {
     return this.#onNode(this.#resolved(path));
@@ -50,7 +60,7 @@ export class ContainerFiles {
 
   /** Splits a result of `pathOf` into the mounted folder, which the container's user need not reach, and the rest. */
   locate(path: string): [base: string, path: string] | undefined {
-    const bases = [...this.#mounts.flatMap(({ outer }) => outer ?? []), ...this.#layers];
+    const bases = [...this.volumes, ...this.#layers];
     const base = bases.toSorted((a, b) => b.length - a.length).find((each) => isWithin(path, each));
     return base === undefined ? undefined : [base, path.slice(base.length)];
   }

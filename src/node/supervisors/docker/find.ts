@@ -1,9 +1,8 @@
 /** Finds the containers that run etcd, and reads how they start it. */
-import { posix } from 'node:path';
 import { attempt } from '../../../base/index.ts';
-import { distributionOfMember, recordOf } from '../../../distributions/index.ts';
+import { recordOf } from '../../../distributions/index.ts';
 import { splitAssignment } from '../../../shell/index.ts';
-import { type EtcdCall, findEtcd, isEtcdProgram } from '../../definition/command-line.ts';
+import { findEtcd } from '../../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, type Variables } from '../../definition/definition.ts';
 import { distributionOf } from '../../definition/distributions.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
@@ -21,6 +20,7 @@ import {
 import { ContainerFiles } from './files.ts';
 import { hasOwnNetwork } from './network.ts';
 import { describeContainer } from './supervisor.ts';
+import { type Call, callThroughScript, type Entry, wasUsedInLatestRun } from './start-script.ts';
 
 /**
  * A container is a fallback, because a node's own etcd is more likely to be meant than the etcd of an application on
@@ -29,8 +29,9 @@ import { describeContainer } from './supervisor.ts';
 export function etcdContainers(root: string): Candidate[] {
   return dockerContainers(root, /etcd/i).flatMap((container): Candidate[] => {
     const source = `the container ${container.name}`;
-    const call = attempt(() => etcdCallOf(container, source));
-    if (call === undefined) return [];
+    const files = attempt(() => new ContainerFiles(container, root));
+    const call = files && attempt(() => etcdCallOf(container, source, files));
+    if (files === undefined || call === undefined) return [];
     const described = describeContainer(container.id, container, root);
     const found = {
       source,
@@ -41,7 +42,7 @@ export function etcdContainers(root: string): Candidate[] {
       warnings: mappingOf(container.config['State'])['Paused'] === true ? [`${source} is paused`] : [],
     };
     try {
-      const nextStart = definitionOfContainer(container, call, source, root);
+      const nextStart = definitionOfContainer(container, call, { source, files, root });
       return [{ ...found, distribution: distributionInDocker(nextStart), nextStart }];
     } catch (error) {
       return [{ ...found, distribution: 'docker', error }];
@@ -66,44 +67,26 @@ export function inContainer(
 /** Without Kubernetes, the image of a chart is just an image: the chart's values and procedures do not apply. */
 function distributionInDocker(definition: MemberDefinition): Candidate['distribution'] {
   const found = distributionOf(definition);
-  return found === undefined || recordOf(found).imageDefaults !== undefined ? 'docker' : found;
+  return found === undefined || recordOf(found).image !== undefined ? 'docker' : found;
 }
 
-type Call = EtcdCall & { readonly gaps?: readonly string[] };
-
-function etcdCallOf(container: DockerContainer, source: string): Call | undefined {
+function etcdCallOf(container: DockerContainer, source: string, files: ContainerFiles): Call | undefined {
   const { Env: variables, Image: image } = runSettingsOf(container);
   const assignments = textsOf(variables).map(splitAssignment);
   const env: Variables = new Map(assignments.map(([name, value = '']) => [name, { value, file: source }]));
   const words = [textOf(container.config['Path']), ...textsOf(container.config['Args'])];
-  const direct = findEtcd(words, env, source);
-  if (direct !== undefined) return direct;
-
-  // An image's entry point is often a script that prepares the container, and then runs its arguments.
-  const [program = '', ...args] = words;
-  if (!/\.sh$|entrypoint/.test(posix.basename(program))) return undefined;
-  const at = args.findIndex(isEtcdProgram);
-  const isEtcdImage = /(^|\/)etcd(:|@|$)/.test(textOf(image)) || program.includes('/etcd/');
-  const runsDefault = args.length === 0 || /^-|\/run\.sh$/.test(args[0] ?? '');
-  const call = at === 0 ? findEtcd(args, env, source) : isEtcdImage && runsDefault ? { args, env } : undefined;
-  if (call === undefined) return undefined;
-  const distribution = distributionOfMember({
-    dataDir: undefined,
-    certFile: undefined,
-    variables: env,
-    runsApart: true,
-  });
-  const defaults = Object.entries((distribution && recordOf(distribution).imageDefaults) ?? {});
-  const withDefaults = new Map([...defaults.map(([name, value]) => [name, { value, file: source }] as const), ...env]);
-  return { ...call, env: withDefaults, gaps: [`${source} starts etcd through a script`] };
+  return findEtcd(words, env, source) ?? callThroughScript({ words, env, image: textOf(image), source, files });
 }
 
-function definitionOfContainer(container: DockerContainer, call: Call, source: string, root: string): MemberDefinition {
-  const files = new ContainerFiles(container, root);
+function definitionOfContainer(
+  container: DockerContainer,
+  call: Call,
+  { source, files, root }: Pick<Entry, 'source' | 'files'> & { readonly root: string },
+): MemberDefinition {
   const user = files.user();
   // The container can change the files in its volumes, so they are read with the rights of its user.
   const controllers = [{ user: user ?? NOBODY_USER, source }];
-  return definitionOf({
+  const definition = definitionOf({
     ...call,
     kind: 'container',
     source,
@@ -112,10 +95,14 @@ function definitionOfContainer(container: DockerContainer, call: Call, source: s
     files: new NamedFiles(root, controllers, (path) => files.locate(path)),
     isFromNode: (path) => files.isLasting(path),
     isVisible: (path) => files.isVisible(path),
+    canRead: (path) => files.canRead(path),
     pathOf: (path) => files.pathOf(path),
     placeOf: (file) =>
       file === source
         ? `the Compose file or the \`docker run\` command of ${source} (then create that container again)`
         : file,
   });
+  return call.doubt === undefined || wasUsedInLatestRun(definition, container)
+    ? definition
+    : { ...definition, dataDirDoubt: call.doubt };
 }

@@ -4,6 +4,7 @@ import { mappingOf } from '../../definition/mapping.ts';
 import type { Container, ContainerRecord, Control, Supervisor } from '../supervisor.ts';
 import { containerWithId, type DockerContainer, runSettingsOf, shortId } from './containers.ts';
 import { DockerNetwork, hasOwnNetwork } from './network.ts';
+import { ContainerFiles } from './files.ts';
 
 /** @param found undefined if Docker's files cannot be read */
 export function describeContainer(id: string, found: DockerContainer | undefined, root: string): Container {
@@ -46,6 +47,7 @@ function recordOf(container: DockerContainer, root: string): ContainerRecord {
       howToMount: 'with Docker: --volume, in a new container',
       copyCommand: (path, copy) => systemCommand('docker', 'cp', `${name}:${path}`, copy),
     },
+    volumes: () => new ContainerFiles(container, root).volumes,
     isStartedBy: (command) => nameStartedBy(command) === name,
     network: () => (hasOwnNetwork(container) ? new DockerNetwork(container, root) : undefined),
   };
