@@ -12,6 +12,7 @@ import { entriesIn, Journal } from '../logs/journal.ts';
 import { readMemoryKills, withKills } from '../logs/memory-kills.ts';
 import { type SystemTools, systemTools } from '../logs/system-tools.ts';
 import type { Reading, Recorded } from '../supervisors/supervisor.ts';
+import { finders } from '../supervisors/registry.ts';
 
 const STANDARD_OUTPUTS = new Set(['default', 'stderr', 'stdout', '/dev/stderr', '/dev/stdout', 'systemd/journal']);
 
@@ -30,6 +31,8 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     journal: new Journal(root, tools),
     logs: new FoundLogs(),
     bootMs: bootMsOf(root),
+    podContainers: async (folders: readonly string[]) =>
+      (await Promise.all(finders.flatMap((finder) => finder.podContainers?.(root, folders) ?? []))).flat(),
   };
   const supervised = await local.supervisor.read(local, search);
   // A second copy of the same lines would count each run twice.

@@ -1,7 +1,7 @@
 /** Translates a container runtime's account of a run's end. */
 import { quoteLine, type SupervisedEnd } from '../../etcd-log/index.ts';
 
-const KILLED_STATUS = 128 + 9;
+export const KILLED_STATUS = 128 + 9;
 
 /** @param reason the runtime's word, such as `OOMKilled` */
 export function containerEnd(status: number, reason: string, message: string): SupervisedEnd {

@@ -1,11 +1,12 @@
 /** Collects the logs that were found for a member, and the places that had none. */
 import { closeSync, fstatSync, readSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { FileError, inputLimits, messageOf } from '../../base/index.ts';
+import { attempt, FileError, inputLimits, messageOf } from '../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
 import { type EtcdLog, readLog } from '../../etcd-log/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
-import { isDenied } from '../files/node-root.ts';
+import { isDenied, namesIn, statOf } from '../files/node-root.ts';
 
 /** The number of lines that `journalctl` and `kubectl logs` are asked for. */
 export const LAST_LINES = 5000;
@@ -45,14 +46,36 @@ export class FoundLogs {
 }
 
 /** Returns the last whole lines of a log file. @throws {FileError} */
-export function readEnd(files: NamedFiles, path: string): Buffer {
+export function readEnd(files: NamedFiles, path: string, maxBytes: number = inputLimits.logEnd.maxBytes): Buffer {
   const descriptor = files.open(path);
   try {
     const { size } = fstatSync(descriptor);
-    const buffer = Buffer.allocUnsafe(Math.min(size, inputLimits.logEnd.maxBytes));
+    const buffer = Buffer.allocUnsafe(Math.min(size, maxBytes));
     const end = buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, size - buffer.length));
     return size > buffer.length ? end.subarray(end.indexOf('\n') + 1) : end;
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** Docker renames a full log to NAME.1, and the kubelet to NAME.DATE-TIME. Only older logs are compressed. */
+const ROTATED = /^\.(1|\d{8}-\d{6})$/;
+
+/**
+ * Returns the last whole lines of a container's log, including those from before its latest rotation. They are one
+ * text, because a run goes on across a rotation.
+ * @throws {FileError}
+ */
+export function readRotatedEnd(files: NamedFiles, path: string): Buffer {
+  const [folder, name] = [dirname(path), basename(path)];
+  const rotated = attempt(() => namesIn(folder))?.findLast(
+    (each) => each.startsWith(name) && ROTATED.test(each.slice(name.length)),
+  );
+  if (rotated === undefined) return readEnd(files, path);
+  // The new file is created only some time after the rename.
+  const size = statOf(path)?.size;
+  const newest = size === undefined ? Buffer.alloc(0) : readEnd(files, path);
+  const room = inputLimits.logEnd.maxBytes - (size ?? 0);
+  const earlier = room > 0 ? attempt(() => readEnd(files, join(folder, rotated), room)) : undefined;
+  return earlier === undefined ? newest : Buffer.concat([earlier, newest]);
 }

@@ -2,7 +2,7 @@
 import type { Address } from '../../base/member-urls.ts';
 import type { Distribution } from '../../distributions/index.ts';
 import type { Launch, MemberDefinition } from '../definition/definition.ts';
-import type { ContainerAdvice, SupervisorRecords } from '../facts/index.ts';
+import type { ContainerAdvice, SupervisedRun, SupervisorRecords } from '../facts/index.ts';
 import type { FoundLogs } from '../logs/found-logs.ts';
 import type { Journal } from '../logs/journal.ts';
 import type { NodeConnection } from '../member/connection.ts';
@@ -19,6 +19,8 @@ export interface MemberFinder {
   usualSupervisor?(distribution: Distribution): Supervisor | undefined;
   /** Returns how to stop and start a distribution's own service, which starts etcd or etcd's supervisor. */
   controlOfService?(distribution: Distribution): Control | undefined;
+  /** For a container runtime, returns the containers that it keeps for these folders in /var/log/pods. */
+  podContainers?(root: string, logFolders: readonly string[]): Promise<PodContainer[]>;
   /** Reads a file that the user has named. Undefined if the text is in none of the supervisor's formats. */
   readonly launchInFile?: LaunchReader;
 }
@@ -146,7 +148,18 @@ export type Control =
   /** etcd runs for as long as this file is in its folder. */
   | { readonly kind: 'manifest'; readonly file: string };
 
+/** One run of a pod's container, as its runtime has recorded it. */
+export interface PodContainer {
+  /** The path on the node that the kubelet has chosen for the log. A file need not be there. */
+  readonly log: string;
+  readonly run: SupervisedRun;
+  readonly logCommand: string;
+  addLog(reading: Reading): Promise<void>;
+}
+
 export interface Reading {
+  /** Asks the container runtimes that are supervisors too. */
+  podContainers(logFolders: readonly string[]): Promise<PodContainer[]>;
   readonly journal: Journal;
   readonly logs: FoundLogs;
   readonly bootMs: number | undefined;

@@ -3,7 +3,7 @@
  * daemon hangs or is stopped. Their format is private, so every field is optional.
  */
 import { join, posix } from 'node:path';
-import { attempt } from '../../../base/index.ts';
+import { attempt, systemCommand } from '../../../base/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { below, exists, namesIn, readBytes, statOf } from '../../files/node-root.ts';
 import { cgroupsOf, commandOf } from '../../files/proc.ts';
@@ -31,6 +31,8 @@ const USUAL_DATA_ROOTS = ['/var/lib/docker', '/var/snap/docker/common/var-lib-do
 const ID = /^[\da-f]{64}$/;
 
 export const shortId = (id: string): string => id.slice(0, 12);
+
+export const logCommandOf = (name: string): string => systemCommand('docker', 'logs', '--tail=200', name);
 
 export const readJson = (path: string): Mapping => mappingOf(attempt(() => JSON.parse(readBytes(path).toString())));
 
@@ -61,29 +63,43 @@ function dataRoots(root: string): string[] {
   );
 }
 
+/** Says by the text of its config.v2.json whether a container is wanted. */
+type Filter = (text: string) => boolean;
+
+export const isOfPod: Filter = (text) => text.includes('"io.kubernetes.pod.name"');
+
 /**
- * Returns the containers whose settings match a pattern. The list is empty if Docker's folder cannot be read, which
- * only root can do.
+ * Returns the containers that pass a filter. The list is empty if Docker's folder cannot be read, which only root can do.
+ * @param otherRoots further data directories of Docker
  */
-export function dockerContainers(root: string, pattern: RegExp): DockerContainer[] {
-  return (attempt(() => dataRoots(root)) ?? []).flatMap((dataRoot) =>
+export function dockerContainers(
+  root: string,
+  isWanted: Filter,
+  otherRoots: readonly string[] = [],
+): DockerContainer[] {
+  return [...new Set([...(attempt(() => dataRoots(root)) ?? []), ...otherRoots])].flatMap((dataRoot) =>
     (attempt(() => namesIn(below(root, `${dataRoot}/containers`))) ?? []).flatMap(
-      (id) => attempt(() => readContainer(root, dataRoot, id, pattern)) ?? [],
+      (id) => attempt(() => readContainer(root, dataRoot, id, isWanted)) ?? [],
     ),
   );
 }
 
 export const containerWithId = (root: string, id: string): DockerContainer | undefined =>
-  attempt(() => dataRoots(root).flatMap((dataRoot) => attempt(() => readContainer(root, dataRoot, id)) ?? [])[0]);
+  attempt(
+    () =>
+      dataRoots(root).flatMap(
+        (dataRoot) => attempt(() => readContainer(root, dataRoot, id, (text) => !isOfPod(text))) ?? [],
+      )[0],
+  );
 
-function readContainer(root: string, dataRoot: string, id: string, pattern?: RegExp): DockerContainer | undefined {
+function readContainer(root: string, dataRoot: string, id: string, isWanted: Filter): DockerContainer | undefined {
   if (!ID.test(id)) return undefined;
   const file = below(root, `${dataRoot}/containers/${id}/config.v2.json`);
   const stats = statOf(file);
   // The file names the folders that are mounted, so whoever can write it could make root read any file.
   if (!stats?.isFile() || writersOf(root, stats).some(({ uid }) => uid !== process.geteuid?.())) return undefined;
   const text = readBytes(file).toString();
-  if (text.includes('"io.kubernetes.pod.name"') || pattern?.test(text) === false) return undefined;
+  if (!isWanted(text)) return undefined;
   const config = mappingOf(JSON.parse(text));
   const state = mappingOf(config['State']);
   if (state['Dead'] === true) return undefined;
@@ -107,7 +123,7 @@ function readContainer(root: string, dataRoot: string, id: string, pattern?: Reg
 }
 
 /** Go writes the year 1 for a time that is not set. */
-function timeMsOf(text: unknown): number | undefined {
+export function timeMsOf(text: unknown): number | undefined {
   const timeMs = Date.parse(textOf(text));
   return timeMs > 0 ? timeMs : undefined;
 }

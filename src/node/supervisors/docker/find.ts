@@ -14,6 +14,7 @@ import {
   containerWithId,
   type DockerContainer,
   dockerContainers,
+  isOfPod,
   runSettingsOf,
   textsOf,
 } from './containers.ts';
@@ -27,7 +28,7 @@ import { type Call, callThroughScript, type Entry, wasUsedInLatestRun } from './
  * that node.
  */
 export function etcdContainers(root: string): Candidate[] {
-  return dockerContainers(root, /etcd/i).flatMap((container): Candidate[] => {
+  return dockerContainers(root, (text) => /etcd/i.test(text) && !isOfPod(text)).flatMap((container): Candidate[] => {
     const source = `the container ${container.name}`;
     const files = attempt(() => new ContainerFiles(container, root));
     const call = files && attempt(() => etcdCallOf(container, source, files));

@@ -2,4 +2,8 @@
 import type { MemberFinder } from '../supervisor.ts';
 import { etcdContainers, inContainer } from './find.ts';
 
-export const docker: MemberFinder = { find: etcdContainers, recognize: inContainer };
+export const docker: MemberFinder = {
+  find: etcdContainers,
+  recognize: inContainer,
+  podContainers: async (root, logFolders) => (await import('./pod-containers.ts')).podContainers(root, logFolders),
+};

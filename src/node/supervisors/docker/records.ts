@@ -1,13 +1,13 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
-import { attempt, inputLimits, systemCommand } from '../../../base/index.ts';
+import { attempt, systemCommand } from '../../../base/index.ts';
 import { quoteLine, type Run } from '../../../etcd-log/index.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import type { SupervisedEnd, SupervisedRun, SupervisorAdvice, SupervisorRecords } from '../../facts/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
-import { below, exists, statOf } from '../../files/node-root.ts';
-import { readEnd } from '../../logs/found-logs.ts';
+import { below, statOf } from '../../files/node-root.ts';
+import { readRotatedEnd } from '../../logs/found-logs.ts';
 import { entriesIn } from '../../logs/journal.ts';
-import { containerEnd } from '../../logs/container-end.ts';
+import { containerEnd, KILLED_STATUS } from '../../logs/container-end.ts';
 import type { Reading } from '../supervisor.ts';
 import type { DockerContainer } from './containers.ts';
 
@@ -74,7 +74,7 @@ const folderOf = ({ dataRoot, id }: DockerContainer): string => `${dataRoot}/con
 const startOf = ({ first }: Run): number => first.timeMs ?? 0;
 
 /** Only `docker logs` can read the formats of the other logging drivers. */
-async function addLog(container: DockerContainer, root: string, { logs, journal }: Reading): Promise<void> {
+export async function addLog(container: DockerContainer, root: string, { logs, journal }: Reading): Promise<void> {
   const { id, name, hostConfig } = container;
   const driver = mappingOf(hostConfig['LogConfig'])['Type'];
   // Any user can write the field with the ID, but only the journal writes the fields with an underscore.
@@ -84,10 +84,7 @@ async function addLog(container: DockerContainer, root: string, { logs, journal 
     );
   if (driver !== 'json-file') return undefined;
   const file = below(root, `${folderOf(container)}/${id}-json.log`);
-  const isShort = (attempt(() => statOf(file)?.size) ?? 0) < inputLimits.logEnd.maxBytes;
-  const rotated = isShort && attempt(() => exists(`${file}.1`)) ? [`${file}.1`] : [];
-  for (const path of [...rotated, file]) await logs.add(path, () => readEnd(new NamedFiles(root), path));
-  return undefined;
+  return logs.add(file, () => readRotatedEnd(new NamedFiles(root), file));
 }
 
 /** Docker gives all of etcd's lines the priority of an error, and the container's ID in place of a program's name. */
@@ -144,9 +141,15 @@ function runsOf(container: DockerContainer, logged: readonly Run[], restartCount
   return runs;
 }
 
-function endOf({ config, state }: DockerContainer): SupervisedEnd {
-  const { OOMKilled: isKilled, ExitCode: status } = mappingOf(config['State']);
-  const end = containerEnd(Number(status), isKilled === true && status !== 0 ? 'OOMKilled' : '', '');
+/** Docker sets `OOMKilled` if the kernel has killed any process of the container, such as that of a `docker exec`. */
+export function recordedEnd({ config }: DockerContainer): SupervisedEnd {
+  const { OOMKilled: hasKill, ExitCode: status } = mappingOf(config['State']);
+  return containerEnd(Number(status), hasKill === true && status === KILLED_STATUS ? 'OOMKilled' : '', '');
+}
+
+function endOf(container: DockerContainer): SupervisedEnd {
+  const { config, state } = container;
+  const end = recordedEnd(container);
   const isRequested = state === 'stopped' && config['HasBeenManuallyStopped'] === true;
   return isRequested && end.kind !== 'out-of-memory' ? { kind: 'planned' } : end;
 }

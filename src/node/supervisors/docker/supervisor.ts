@@ -2,13 +2,13 @@
 import { systemCommand } from '../../../base/index.ts';
 import { mappingOf } from '../../definition/mapping.ts';
 import type { Container, ContainerRecord, Control, Supervisor } from '../supervisor.ts';
-import { containerWithId, type DockerContainer, runSettingsOf, shortId } from './containers.ts';
+import { containerWithId, type DockerContainer, logCommandOf, runSettingsOf, shortId } from './containers.ts';
 import { DockerNetwork, hasOwnNetwork } from './network.ts';
 import { ContainerFiles } from './files.ts';
 
 /** @param found undefined if Docker's files cannot be read */
 export function describeContainer(id: string, found: DockerContainer | undefined, root: string): Container {
-  const logCommand = systemCommand('docker', 'logs', '--tail=200', found?.name ?? shortId(id));
+  const logCommand = logCommandOf(found?.name ?? shortId(id));
   const supervisor: Supervisor = {
     control: () => found && controlOf(found),
     async read(_, reading) {

@@ -1,10 +1,10 @@
-/** Reads how a container ended from the runtime's own files. Their formats are private, so they are optional. */
-import { dirname, join } from 'node:path';
+/** Reads how a container ended from containerd's own files. Their format is private, so they are optional. */
+import { join } from 'node:path';
 import { attempt, type JsonObject } from '../../../base/index.ts';
-import { objectAt, textAt } from '../../../kubernetes/fields.ts';
+import { textAt } from '../../../kubernetes/fields.ts';
 import type { SupervisedRun } from '../../facts/index.ts';
 import type { NamedFiles } from '../../files/named-files.ts';
-import { below, linkTarget, namesIn, resolveLinks } from '../../files/node-root.ts';
+import { below, linkTarget, namesIn } from '../../files/node-root.ts';
 import { containerEnd } from '../../logs/container-end.ts';
 
 const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/containerd'];
@@ -13,7 +13,7 @@ const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/
 export function containerRun(root: string, files: NamedFiles, log: string): SupervisedRun | undefined {
   const readJson = (path: string): JsonObject | undefined =>
     attempt(() => JSON.parse(files.readLines(below(root, path))));
-  return attempt(() => ofContainerd(containerIdOf(root, log), readJson) ?? ofDocker(resolveLinks(root, log), readJson));
+  return attempt(() => ofContainerd(containerIdOf(root, log), readJson));
 }
 
 type ReadJson = (path: string) => JsonObject | undefined;
@@ -34,17 +34,4 @@ function ofContainerd(id: string | undefined, readJson: ReadJson): SupervisedRun
   if (!(endMs > 0)) return { startMs };
   const end = containerEnd(Number(status?.['ExitCode']), textAt(status, 'Reason'), textAt(status, 'Message'));
   return { startMs, endMs, end };
-}
-
-/** With Docker, the kubelet's log is a link into the container's folder. */
-function ofDocker(target: string, readJson: ReadJson): SupervisedRun | undefined {
-  const config = target.endsWith('-json.log') ? readJson(`${dirname(target)}/config.v2.json`) : undefined;
-  const state = objectAt(config, 'State');
-  const startMs = Date.parse(textAt(config, 'Created'));
-  const endMs = Date.parse(textAt(state, 'FinishedAt'));
-  if (Number.isNaN(startMs)) return undefined;
-  if (!(endMs >= startMs)) return { startMs };
-  const error = textAt(state, 'Error');
-  const reason = state['OOMKilled'] === true ? 'OOMKilled' : error && 'ContainerCannotRun';
-  return { startMs, endMs, end: containerEnd(Number(state['ExitCode']), reason, error) };
 }

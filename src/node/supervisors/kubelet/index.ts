@@ -6,14 +6,13 @@ import { staticPods, stoppedPods } from './find.ts';
 const supervisor: Supervisor = {
   control: ({ nextStart }) => (nextStart?.kind === 'pod' ? { kind: 'manifest', file: nextStart.source } : undefined),
   async read(member, reading) {
-    const { podLogCommand, readStaticPod, staticPodOf } = await import('./records.ts');
-    const { distribution, root } = member;
+    const { readStaticPod, staticPodOf } = await import('./records.ts');
+    const { distribution } = member;
     const unit = recordOf(distribution).serviceLog?.find((place) => place.kind === 'journal')?.unit ?? 'kubelet';
     const usual = { namespace: 'kube-system', container: 'etcd', ...logPlaceOf(distribution, 'pod'), unit };
     const pod = staticPodOf(member, usual);
     return {
-      supervisor: await readStaticPod(member, pod, reading),
-      logCommand: podLogCommand(root, pod),
+      ...(await readStaticPod(member, pod, reading)),
       // The UID of a static pod is a hash. The UIDs of other pods have dashes.
       ownsCgroup: (cgroup) => /pod[\da-f]{32}/.test(cgroup),
     };

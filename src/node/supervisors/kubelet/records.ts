@@ -1,17 +1,17 @@
 /** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { attempt, shellWord, systemScript } from '../../../base/index.ts';
 import { cgroupsOf, processFolders } from '../../files/proc.ts';
-import { givenValueOf, type SupervisedRun, type SupervisorRecords } from '../../facts/index.ts';
+import { givenValueOf, type SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
 import { type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { purposeIn } from '../../find/candidate.ts';
-import type { Reading, Supervised } from '../supervisor.ts';
+import type { PodContainer, Reading, Recorded, Supervised } from '../supervisor.ts';
 import { NamedFiles } from '../../files/named-files.ts';
-import { below, namesIn, statOf } from '../../files/node-root.ts';
+import { below, exists, namesIn, resolveLinks, statOf } from '../../files/node-root.ts';
 import { containerRun } from './containers.ts';
-import { readEnd } from '../../logs/found-logs.ts';
+import { readRotatedEnd } from '../../logs/found-logs.ts';
 import type { Journal } from '../../logs/journal.ts';
 import { containerNameOf, limitsOf, listenersOf } from '../../pods/pod-spec.ts';
 import { type PodState, recordsOfPod } from '../../pods/supervisor-records.ts';
@@ -63,8 +63,7 @@ export function staticPodOf(
 const logPattern = (root: string, { namespace, name, container }: StaticPod): string =>
   `${shellWord(join(root, PODS))}/${namespace}_${name}-*/${container}/*.log`;
 
-export const podLogCommand = (root: string, pod: StaticPod): string =>
-  systemScript(`tail -n 100 ${logPattern(root, pod)}`);
+const podLogCommand = (root: string, pod: StaticPod): string => systemScript(`tail -n 100 ${logPattern(root, pod)}`);
 
 /** Each version of the manifest has its own UID, and so its own folder. */
 interface PodFolder {
@@ -74,27 +73,40 @@ interface PodFolder {
   readonly activeMs: number;
   /** The paths on the node, the oldest first. */
   readonly logs: readonly string[];
+  /** The containers of a runtime that keeps their logs itself, the oldest first. */
+  readonly containers: readonly PodContainer[];
   readonly restartCount: number;
 }
 
-/** Returns the folders of the pod, with the current folder last. */
-function podFolders(root: string, pod: StaticPod, cgroups: string): PodFolder[] {
-  const folders = namesIn(below(root, PODS)).flatMap((folder) => {
+/** Returns the folders that have the logs of etcd's container, each with the UID of its pod. */
+const logFolders = (root: string, pod: StaticPod): { uid: string; path: string }[] =>
+  namesIn(below(root, PODS)).flatMap((folder) => {
     // The UID of a static pod is a hash. Other pods, such as those of a backup job, have a UID with dashes.
     const [, namespace, name = '', uid = ''] = /^([^_]+)_([^_]+)_([\da-f]{32,64})$/.exec(folder) ?? [];
     if (namespace !== pod.namespace || !name.startsWith(`${pod.name}-`) || purposeIn(name) !== purposeIn(pod.name))
       return [];
-    const inner = `${PODS}/${folder}/${pod.container}`;
-    if (statOf(below(root, inner)) === undefined) return [];
-    const numbers = namesIn(below(root, inner))
-      .flatMap((file) => /^(\d+)\.log$/.exec(file)?.[1] ?? [])
+    const path = `${PODS}/${folder}/${pod.container}`;
+    return statOf(below(root, path)) === undefined ? [] : { uid, path };
+  });
+
+/** Returns the folders of the pod, with the current folder last. */
+async function podFolders(root: string, pod: StaticPod, cgroups: string, reading: Reading): Promise<PodFolder[]> {
+  const found = logFolders(root, pod);
+  // A runtime's logs are read with root's rights, so a user who can edit the manifest must not choose them.
+  const all =
+    pod.files.isRestricted || found.length === 0 ? [] : await reading.podContainers(found.map(({ path }) => path));
+  const folders = found.map(({ uid, path }): PodFolder => {
+    const containers = all.filter(({ log }) => dirname(log) === path);
+    const names = [...namesIn(below(root, path)), ...containers.map(({ log }) => basename(log))];
+    const numbers = [...new Set(names.flatMap((name) => /^(\d+)\.log(?:\.[\d-]+)?$/.exec(name)?.[1] ?? []))]
       .map(Number)
       .toSorted((a, b) => a - b);
-    const logs = numbers.slice(-MAX_LOGS).map((number) => `${inner}/${number}.log`);
-    const createdMs = statOf(below(root, `${PODS}/${folder}`))?.mtimeMs ?? 0;
+    const logs = numbers.slice(-MAX_LOGS).map((number) => `${path}/${number}.log`);
+    const createdMs = statOf(below(root, dirname(path)))?.mtimeMs ?? 0;
     // If an edit is undone, the pod gets its earlier UID and folder back, so the newest log counts.
-    const activeMs = Math.max(createdMs, ...logs.map((log) => attempt(() => statOf(below(root, log))?.mtimeMs) ?? 0));
-    return { uid, createdMs, activeMs, logs, restartCount: numbers.at(-1) ?? 0 };
+    const writtenMs = names.map((name) => attempt(() => statOf(below(root, `${path}/${name}`))?.mtimeMs) ?? 0);
+    const activeMs = Math.max(createdMs, ...writtenMs, ...containers.map(({ run }) => run.startMs));
+    return { uid, createdMs, activeMs, logs, containers, restartCount: numbers.at(-1) ?? 0 };
   });
   const isRunning = ({ uid }: PodFolder): number => Number(cgroups.includes(`pod${uid}`));
   return folders.toSorted((a, b) => isRunning(a) - isRunning(b) || a.activeMs - b.activeMs);
@@ -163,22 +175,28 @@ function listenersOfManifest({ nextStart }: Supervised): PodState['listeners'] {
   return isKnown ? listenersOf((flag) => givenValueOf(nextStart, flag) ?? '') : undefined;
 }
 
+const hasFile = (root: string, path: string): boolean => attempt(() => exists(below(root, path))) === true;
+
 export async function readStaticPod(
   local: Supervised,
   pod: StaticPod,
-  { journal, logs, bootMs }: Reading,
-): Promise<SupervisorRecords> {
+  reading: Reading,
+): Promise<Pick<Recorded, 'supervisor' | 'logCommand'>> {
+  const { journal, logs, bootMs } = reading;
   const { root, running } = local;
   let folders: PodFolder[] = [];
   try {
-    folders = podFolders(root, pod, running ? cgroupsOf(running.source) : '');
+    folders = await podFolders(root, pod, running ? cgroupsOf(running.source) : '', reading);
     if (folders.every((folder) => folder.logs.length === 0)) logs.miss(logPattern(root, pod));
   } catch (error) {
     logs.miss(logPattern(root, pod), error);
   }
   const current = folders.at(-1);
   const startsMs = (current && attempt(() => startTimesMs(root, pod, current))) ?? [];
-  const containers = (current?.logs ?? []).flatMap((log) => containerRun(root, pod.files, log) ?? []);
+  const containerOf = (log: string) => folders.flatMap((each) => each.containers).findLast((each) => each.log === log);
+  const containers = (current?.logs ?? []).flatMap(
+    (log) => containerOf(log)?.run ?? containerRun(root, pod.files, log) ?? [],
+  );
   const runs = runsOf(startsMs, containers);
   const last = runs.at(-1);
   const editedMs = attempt(() => pod.manifest && statOf(pod.manifest.file)?.mtimeMs) ?? 0;
@@ -192,11 +210,16 @@ export async function readStaticPod(
   const startError = last?.end?.kind === 'never-started' ? last.end.error : error;
   // The log of an earlier manifest would blame an error that has been corrected, if the present pod cannot start.
   const relevant = startError === undefined ? folders : folders.slice(-1);
-  for (const log of relevant.flatMap((folder) => folder.logs).slice(-MAX_LOGS))
-    await logs.add(join(root, log), () => readEnd(pod.files, below(root, log)));
+  for (const log of relevant.flatMap((folder) => folder.logs).slice(-MAX_LOGS)) {
+    const container = containerOf(log);
+    if (container === undefined || hasFile(root, log))
+      await logs.add(join(root, log), () => readRotatedEnd(pod.files, join(root, resolveLinks(root, log))));
+    else if (container.run.end?.kind !== 'never-started') await container.addLog(reading);
+  }
+  const withoutFile = current?.logs.some((log) => hasFile(root, log)) ? undefined : current?.containers.at(-1);
   const createdMs = startsMs[0] ?? current?.createdMs ?? 0;
   const definition = pod.manifest?.file ?? "etcd's manifest";
-  return recordsOfPod({
+  const supervisor = recordsOfPod({
     definition,
     ...limitsOf(pod.manifest?.pod ?? {}, definition),
     runs,
@@ -214,4 +237,5 @@ export async function readStaticPod(
     listeners: listenersOfManifest(local),
     differingDrivers: attempt(() => differingDrivers(local)),
   });
+  return { supervisor, logCommand: withoutFile?.logCommand ?? podLogCommand(root, pod) };
 }
