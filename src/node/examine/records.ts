@@ -9,7 +9,7 @@ import { NamedFiles } from '../files/named-files.ts';
 import { below, exists } from '../files/node-root.ts';
 import { FoundLogs, readEnd } from '../logs/found-logs.ts';
 import { entriesIn, Journal } from '../logs/journal.ts';
-import { readMemoryKills, withKills } from '../logs/memory-kills.ts';
+import { datedLimit, readMemoryKills, withKills } from '../logs/memory-kills.ts';
 import { type SystemTools, systemTools } from '../logs/system-tools.ts';
 import type { Reading, Recorded } from '../supervisors/supervisor.ts';
 import { finders } from '../supervisors/registry.ts';
@@ -88,5 +88,6 @@ async function withMemoryKills({ supervisor, ownsCgroup, journalLines }: Recorde
   const kills = await readMemoryKills(journal, supervisor.runs);
   if (kills.length === 0) return supervisor;
   const lines = journalLines === undefined ? [] : entriesIn(journalLines);
-  return { ...supervisor, runs: withKills(supervisor.runs, kills, { lines, ownsCgroup }) };
+  const runs = withKills(supervisor.runs, kills, { lines, ownsCgroup });
+  return { ...supervisor, runs, memoryLimit: datedLimit(supervisor.memoryLimit, runs, kills) };
 }

@@ -1,7 +1,7 @@
 /** Reads the kernel's reports of kills for lack of memory, and finds the runs of etcd that these kills have ended. */
 import { quoteLine } from '../../etcd-log/index.ts';
 import { isEtcdProgram } from '../definition/command-line.ts';
-import type { SupervisedEnd, SupervisedRun } from '../facts/index.ts';
+import type { MemoryLimit, SupervisedEnd, SupervisedRun } from '../facts/index.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 
 type MemoryEnd = SupervisedEnd & { readonly kind: 'out-of-memory' };
@@ -12,6 +12,8 @@ export interface MemoryKill {
   readonly program: string;
   /** The cgroup of the process. Kernels before 4.19 do not report it. */
   readonly cgroup: string | undefined;
+  /** The limit that was reached, if the report has it. */
+  readonly limitBytes: number | undefined;
   readonly end: MemoryEnd;
 }
 
@@ -29,6 +31,8 @@ const USUAL_DELAY_MS = 5000;
 
 const KILLED = /^(?:(Memory cgroup out of memory|Out of memory)[^:]*: )?Killed process (\d+),? (?:UID \d+, )?\((.*?)\)/;
 
+const LIMIT = /^memory: usage \d+kB, limit (\d+)kB/;
+
 /** The kubelet sets the limits of these cgroups from the node's allocatable memory, and undoes any change to them. */
 const ALL_PODS = /[/-]kubepods([/-](burstable|besteffort))?(\.slice)?$/;
 
@@ -44,8 +48,34 @@ export function memoryKillsIn(entries: readonly JournalEntry[]): MemoryKill[] {
     );
     // Kernels before 5.1 give the reason in a line of its own.
     const reason = prefix ?? before.findLast((line) => line.includes(`: Kill process ${pid} `));
-    return { timeMs, pid, program, cgroup, end: endOf(reason, limited, cgroup) };
+    return { timeMs, pid, program, cgroup, limitBytes: limitBefore(entries, at), end: endOf(reason, limited, cgroup) };
   });
+}
+
+/** The limit stands near the beginning of a report, before a table with all processes of the cgroup. */
+function limitBefore(entries: readonly JournalEntry[], at: number): number | undefined {
+  const line = entries.findLast(({ message }, each) => each < at && (LIMIT.test(message) || KILLED.test(message)));
+  const kib = LIMIT.exec(line?.message ?? '')?.[1];
+  return kib === undefined ? undefined : Number(kib) * 1024;
+}
+
+/** The kernel rounds a limit down to whole pages, which have up to this size. */
+const PAGE_BYTES = 64 * 1024;
+
+/** Replaces a supervisor's guess at when its limit has changed, if the kernel has reported the limit of the last kill. */
+export function datedLimit(
+  limit: MemoryLimit | undefined,
+  runs: readonly SupervisedRun[],
+  kills: readonly MemoryKill[],
+): MemoryLimit | undefined {
+  if (!limit?.mayHaveChanged) return limit;
+  const own = runs.flatMap((run) => {
+    const kill = kills.find(({ end }) => end === run.end && end.shortage === 'own-limit');
+    return kill === undefined ? [] : { endMs: run.endMs ?? kill.timeMs, bytes: kill.limitBytes };
+  });
+  if (own.at(-1)?.bytes === undefined) return limit;
+  const other = own.findLast(({ bytes }) => bytes === undefined || Math.abs(bytes - limit.bytes) >= PAGE_BYTES);
+  return { ...limit, changedMs: other && other.endMs + 1 };
 }
 
 function endOf(reason: string | undefined, limited: string | undefined, own: string | undefined): MemoryEnd {

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { nodeRecords } from '../../../src/node/examine/index.ts';
 import { findLocalMember } from '../../../src/node/index.ts';
-import { memoryKillsIn } from '../../../src/node/logs/memory-kills.ts';
+import { datedLimit, memoryKillsIn } from '../../../src/node/logs/memory-kills.ts';
 import type { SystemTools } from '../../../src/node/logs/system-tools.ts';
 import type { NodeRoot } from '../../support/node-root.ts';
 import { node } from '../cli/connection/local/node.ts';
@@ -101,6 +101,20 @@ describe("the kernel's reason for a kill", () => {
     const lines = starts.map((time) => `${JSON.stringify({ log, stream: 'stderr', time })}\n`);
     host.put(`/var/lib/docker/containers/${id}/${id}-json.log`, lines.join(''));
     expect(await endsOn(host, recorded)).toEqual(ends);
+  });
+
+  it.each([
+    [100, undefined],
+    [200, 2001],
+  ])("after a kill at 100 MiB, a container's limit of %i MiB counts from the time %s", (mib, changedMs) => {
+    const lines = [
+      'memory: usage 102400kB, limit 102400kB, failcnt 35',
+      'Memory cgroup out of memory: Killed process 7 (etcd) total-vm:1kB',
+    ];
+    const kills = memoryKillsIn(lines.map((message) => ({ message, timeMs: 1900 })));
+    const runs = kills.map(({ end }) => ({ startMs: 0, endMs: 2000, end }));
+    const guessed = { bytes: mib * 2 ** 20, setting: '--memory', place: '', changedMs: 5, mayHaveChanged: true };
+    expect(datedLimit(guessed, runs, kills)?.changedMs).toBe(changedMs);
   });
 
   it.each([

@@ -1,7 +1,8 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
+import { join } from 'node:path';
 import { attempt, systemCommand } from '../../../base/index.ts';
 import { quoteLine, type Run } from '../../../etcd-log/index.ts';
-import { mappingOf, textOf } from '../../definition/mapping.ts';
+import { listOf, mappingOf, textOf } from '../../definition/mapping.ts';
 import type { SupervisedEnd, SupervisedRun, SupervisorAdvice, SupervisorRecords } from '../../facts/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, statOf } from '../../files/node-root.ts';
@@ -9,7 +10,8 @@ import { readRotatedEnd } from '../../logs/found-logs.ts';
 import { entriesIn } from '../../logs/journal.ts';
 import { containerEnd, KILLED_STATUS } from '../../logs/container-end.ts';
 import type { Reading } from '../supervisor.ts';
-import type { DockerContainer } from './containers.ts';
+import { type DockerContainer, timeMsOf } from './containers.ts';
+import { cgroupsOf, textIn } from '../../files/proc.ts';
 
 /** Docker notes a start, and writes its files, some time after the event. */
 const RECORDING_MS = 10_000;
@@ -26,10 +28,10 @@ export async function readContainer(
   // Docker counts a restart as soon as it begins to wait for it, and resets the count when somebody starts the container.
   const restartCount = Math.max(0, (Number(config['RestartCount']) || 0) - Number(state === 'restarting'));
   const writtenMs = attempt(() => statOf(below(root, `${folderOf(container)}/hostconfig.json`))?.mtimeMs) ?? 0;
-  const runs = runsOf(container, logged, restartCount, writtenMs);
+  const runs = runsOf(container, logged, { restartCount, writtenMs, root });
   const changedMs = runs[runs.length - 1 - restartCount]?.startMs;
   const bytes = Number(hostConfig['Memory']);
-  const limitChangedMs = isUpdated(container, writtenMs) ? writtenMs : changedMs;
+  const limitChangedMs = isUpdated(container, writtenMs, root) ? writtenMs : changedMs;
   const limit = { bytes, setting: '--memory', place: `the container ${name}`, changedMs: limitChangedMs };
   return {
     title: 'Docker',
@@ -97,15 +99,47 @@ function asJsonFile(json: Buffer): Buffer {
   return Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
 }
 
-/** Docker writes the file at each start, end and health check. A write at another time comes from `docker update`. */
-const isUpdated = ({ config, startedMs = 0, finishedMs = 0 }: DockerContainer, writtenMs: number): boolean =>
-  !mappingOf(config['State'])['Health'] && writtenMs > Math.max(startedMs, finishedMs) + RECORDING_MS;
+/** The time within which Docker before 25 writes its files after a health check. */
+const HEALTH_RECORDING_MS = 2000;
 
 /**
- * Docker records only the latest start and the latest end, so the earlier runs come from the log.
- * @param restartCount how many of the earlier runs Docker has followed with a start of its own accord
+ * Guesses whether `docker update` has written the container's files. Docker also writes them at each start and end of
+ * the container, at a pause, when its daemon starts, and before its release 25 at each health check.
  */
-function runsOf(container: DockerContainer, logged: readonly Run[], restartCount: number, writtenMs: number) {
+function isUpdated(
+  { config, startedMs = 0, finishedMs = 0 }: DockerContainer,
+  writtenMs: number,
+  root: string,
+): boolean {
+  const { Health: health, Paused: isPaused } = mappingOf(config['State']);
+  const checkedMs = timeMsOf(mappingOf(listOf(mappingOf(health)['Log']).at(-1))['End']) ?? 0;
+  const daemonMs = attempt(() => statOf(below(root, '/run/docker.pid'))?.mtimeMs) ?? 0;
+  return (
+    isPaused !== true &&
+    writtenMs > Math.max(startedMs, finishedMs) + RECORDING_MS &&
+    writtenMs > checkedMs + HEALTH_RECORDING_MS &&
+    !(writtenMs >= daemonMs && writtenMs < daemonMs + RECORDING_MS)
+  );
+}
+
+/** Whether the kernel has killed a process in the container's present run. Its counter begins anew with each run. */
+function hasKillInPresentRun({ process }: DockerContainer, root: string): boolean {
+  const cgroups = process === undefined ? '' : cgroupsOf(process);
+  const [v1, v2] = [/^\d+:memory:(.*)$/m.exec(cgroups)?.[1], /^0::(.*)$/m.exec(cgroups)?.[1]];
+  const [folder, file] = v1 === undefined ? [v2, 'memory.events'] : [`/memory${v1}`, 'memory.oom_control'];
+  return folder !== undefined && /^oom_kill [1-9]/m.test(textIn(join(root, '/sys/fs/cgroup', folder), file));
+}
+
+interface Circumstances {
+  /** How many of the earlier runs Docker has followed with a start of its own accord. */
+  readonly restartCount: number;
+  /** When Docker last wrote the container's files. */
+  readonly writtenMs: number;
+  readonly root: string;
+}
+
+/** Docker records only the latest start and the latest end, so the earlier runs come from the log. */
+function runsOf(container: DockerContainer, logged: readonly Run[], { restartCount, writtenMs, root }: Circumstances) {
   const { startedMs, finishedMs, state } = container;
   const recorded = mappingOf(container.config['State']);
   const isOver =
@@ -125,8 +159,8 @@ function runsOf(container: DockerContainer, logged: readonly Run[], restartCount
   });
   if (!isOver && finishedMs !== undefined && (runs.length > 0 || restartCount > 0)) {
     const previous = runs.pop() ?? { startMs: finishedMs };
-    // Docker 20 keeps this flag while the next run lasts.
-    const isKilled = recorded['OOMKilled'] === true;
+    // Docker 20 keeps this flag while the next run lasts. From Docker 24 on, it is about the present run.
+    const isKilled = recorded['OOMKilled'] === true && !hasKillInPresentRun(container, root);
     runs.push({ ...previous, endMs: finishedMs, end: isKilled ? { kind: 'out-of-memory' } : previous.end });
   }
   if (startedMs !== undefined) {
