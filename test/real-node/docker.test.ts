@@ -1,5 +1,5 @@
 /** `--local`, `doctor` and a restore on a host whose etcd runs in real Docker. Go's etcdctl says what is true. */
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { BUILDS, describeOnNode, GO_ETCDCTL, type RealNode } from '../support/real-node/index.ts';
 import { indentedLines, OPERATORS, paste, recoverySteps, restoreByPrintedSteps } from './paste.ts';
 
@@ -148,6 +148,31 @@ describeOnNode('etcd in Docker', { kind: 'docker' }, (node) => {
   it("doctor quotes Docker's reason for a container that cannot be started", async () => {
     await node.run('docker run --name=etcd --network=host --volume=data:/data etcd:1 /missing/etcd --data-dir=/data');
     expect((await doctor(node)).named('never-started')?.text).toMatch(/^Docker cannot start .*\/missing\/etcd/);
+  });
+
+  it("doctor reads the containers that have a kubelet's labels, although the pod's folder has no link to them", async () => {
+    const folder = `/var/log/pods/kube-system_etcd-node1_${'a'.repeat(32)}/etcd`;
+    const container = { name: 'etcd', command: ['etcd', '--name=m1', '--data-dir=/data'] };
+    const volume = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+    const spec = {
+      containers: [{ ...container, ...volume }],
+      volumes: [{ name: 'data', hostPath: { path: '/srv/data' } }],
+    };
+    onTestFinished(async () => void (await node.must('rm -r /etc/kubernetes /var/log/pods')));
+    await node.must(`mkdir -p ${folder} /etc/kubernetes/manifests /srv/data`);
+    await node.write(
+      '/etc/kubernetes/manifests/etcd.yaml',
+      JSON.stringify({ kind: 'Pod', metadata: { name: 'etcd', namespace: 'kube-system' }, spec }),
+    );
+    const run = (number: number, command: string) =>
+      node.run(`docker run --network=host --log-driver=journald --label=io.kubernetes.pod.name=etcd-node1 \\
+        --label=io.kubernetes.container.logpath=${folder}/${number}.log etcd:1 ${command}`);
+
+    await run(0, 'etcd --no-such-flag');
+    await node.until('journalctl | grep no-such-flag');
+    expect((await doctor(node)).named('setting-refused')?.text).toContain('no-such-flag');
+    await run(1, '/missing/etcd');
+    expect((await doctor(node)).named('never-started')?.text).toMatch(/^the kubelet cannot start .*\/missing\/etcd/);
   });
 
   it.each([
