@@ -1,56 +1,27 @@
 /** Where `doctor --local` finds etcd's log and its supervisor's records, and what it may read and run for that. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, chownSync, lchownSync, mkdirSync, utimesSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inputLimits } from '../../../../src/base/index.ts';
-import { nodeRecords } from '../../../../src/node/examine/records.ts';
 import { podRecords } from '../../../../src/cli/commands/doctor/pod-records.ts';
-import { type SystemTools, systemTools } from '../../../../src/node/logs/system-tools.ts';
+import { systemTools } from '../../../../src/node/logs/system-tools.ts';
 import { runsOfUnit } from '../../../../src/node/supervisors/systemd/records.ts';
 import { readPod } from '../../../../src/cli/connection/kubectl/pod.ts';
-import { findLocalMember } from '../../../../src/node/member/local-member.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
-import { edit, type Layout, MANIFEST, node } from '../connection/local/node.ts';
-
-const START_MS = Date.UTC(2026, 0, 1);
-const UID = 'a'.repeat(32);
-const CONTAINER = 'c'.repeat(64);
-const GUEST = 64321;
-
-const timeAt = (seconds: number): string => new Date(START_MS + seconds * 1000).toISOString();
-const etcdLine = (version: string, seconds = 0): string =>
-  `${timeAt(seconds).replace('T', ' ').replace('Z', '000')} I | etcdmain: etcd Version: ${version}\n`;
-const podLog = (uid: string, number: number, pod = 'etcd-node1'): string =>
-  `/var/log/pods/kube-system_${pod}_${uid}/etcd/${number}.log`;
-const touch = (path: string, seconds: number): void =>
-  utimesSync(path, new Date(timeAt(seconds)), new Date(timeAt(seconds)));
-const journalOf = (...messages: string[]): string =>
-  messages
-    .map((MESSAGE) => `${JSON.stringify({ MESSAGE, __REALTIME_TIMESTAMP: `${Date.now() + 1000}000` })}\n`)
-    .join('');
-
-/** @param answers the output of journalctl, by one of its arguments */
-async function recordsOf(root: NodeRoot, answers: Record<string, string> = {}) {
-  const calls: string[][] = [];
-  const tools: SystemTools = async (tool, args) => {
-    calls.push([tool, ...args]);
-    return Buffer.from(args.map((arg) => answers[arg]).find(Boolean) ?? '');
-  };
-  const records = await nodeRecords(findLocalMember({ env: {}, userId: 0 }, { root: root.path, member: '' }), tools);
-  return {
-    ...records,
-    calls,
-    versions: records.log?.members.flatMap(({ runs }) => runs.map(({ version }) => version)),
-  };
-}
-
-async function nodeOf(layout: Layout): Promise<NodeRoot> {
-  const root = await node(layout);
-  root.put('/var/log/journal/system.journal');
-  if (layout === 'kubeadm') edit(root, MANIFEST, 'metadata:', 'metadata:\n  namespace: kube-system');
-  return root;
-}
+import { edit, MANIFEST } from '../connection/local/node.ts';
+import {
+  CONTAINER,
+  etcdLine,
+  GUEST,
+  journalOf,
+  nodeOf,
+  podLog,
+  recordsOf,
+  START_MS,
+  timeAt,
+  touch,
+  UID,
+} from './node-records.ts';
 
 describe('the files of a static pod', () => {
   it("doctor reads the pod's previous container, also from before the manifest got a new UID, and no other pod", async () => {
@@ -93,70 +64,6 @@ describe('the files of a static pod', () => {
     touch(root.at(`/var/log/pods/kube-system_etcd-node1_${UID}`), 20);
     const runs = [20, 30, 50].map((seconds) => ({ startMs: START_MS + seconds * 1000 }));
     expect((await recordsOf(root)).supervisor).toMatchObject({ runs, restarts: { count: 2 } });
-  });
-
-  /** Writes the files of a container that Docker runs for the kubelet, and returns the path of its log. */
-  function dockerRun(root: NodeRoot, State: object, driver = 'json-file', dataRoot = '/var/lib/docker'): string {
-    const folder = `${dataRoot}/containers/${CONTAINER}`;
-    const Labels = { 'io.kubernetes.pod.name': 'etcd-node1', 'io.kubernetes.container.logpath': podLog(UID, 3) };
-    root.put(`${folder}/config.v2.json`, JSON.stringify({ Created: timeAt(0), State, Config: { Labels } }));
-    root.put(`${folder}/hostconfig.json`, JSON.stringify({ LogConfig: { Type: driver } }));
-    mkdirSync(dirname(root.at(podLog(UID, 3))), { recursive: true });
-    return `${folder}/${CONTAINER}-json.log`;
-  }
-  const jsonLine = `${JSON.stringify({ log: etcdLine('3.3.15'), time: timeAt(0) })}\n`;
-  const killed = { OOMKilled: true, ExitCode: 137, Error: '', StartedAt: timeAt(0), FinishedAt: timeAt(5) };
-
-  it("with Docker, doctor follows the pod's link to the container's log and state", async () => {
-    const root = await nodeOf('kubeadm');
-    const log = dockerRun(root, killed, 'json-file', '/mnt/docker');
-    root.put(log, jsonLine);
-    root.link(podLog(UID, 3), log);
-    const runs = [{ end: { kind: 'out-of-memory' } }];
-    expect(await recordsOf(root)).toMatchObject({ versions: ['3.3.15'], supervisor: { runs } });
-  });
-
-  it("doctor quotes Docker's error for a pod's container that has neither an end time nor a log", async () => {
-    const root = await nodeOf('kubeadm');
-    const unset = '0001-01-01T00:00:00Z';
-    dockerRun(root, { ExitCode: 127, Error: 'executable file not found', StartedAt: unset, FinishedAt: unset });
-    const { supervisor } = await recordsOf(root);
-    expect(supervisor?.advice.startProblem(undefined)?.text).toBe(
-      'the kubelet cannot start etcd: executable file not found',
-    );
-  });
-
-  it("with Docker's logging driver journald, doctor reads the pod's log from the journal", async () => {
-    const root = await nodeOf('kubeadm');
-    dockerRun(root, killed, 'journald');
-    expect(
-      await recordsOf(root, { [`CONTAINER_ID_FULL=${CONTAINER}`]: journalOf(etcdLine('3.3.15').trim()) }),
-    ).toMatchObject({
-      versions: ['3.3.15'],
-      logCommand: `docker logs --tail=200 ${CONTAINER.slice(0, 12)}`,
-      supervisor: { restarts: { count: 3 }, runs: [{ end: { kind: 'out-of-memory' } }] },
-    });
-  });
-
-  it.each([
-    ['has a line', '2030-01-01 00:00:09.000000 I | embed: ready to serve client requests\n'],
-    ['is empty', ''],
-    ['has yet to be created', undefined],
-  ])('after a rotation, doctor reads one run from the newest rotated log, if the new log %s', async (_, text) => {
-    const root = await nodeOf('kubeadm');
-    root.put(`${podLog(UID, 3)}.20300101-000001`, etcdLine('3.3.1'));
-    root.put(`${podLog(UID, 3)}.20300101-000002`, etcdLine('3.3.2'));
-    if (text !== undefined) root.put(podLog(UID, 3), text);
-    expect(await recordsOf(root)).toMatchObject({ versions: ['3.3.2'], supervisor: { restarts: { count: 3 } } });
-  });
-
-  it("after Docker has rotated a pod's log, doctor reads the rotated log too", async () => {
-    const root = await nodeOf('kubeadm');
-    const log = dockerRun(root, killed);
-    root.put(`${log}.1`, jsonLine);
-    root.put(log);
-    root.link(podLog(UID, 3), log);
-    expect((await recordsOf(root)).versions).toEqual(['3.3.15']);
   });
 
   it("doctor takes the kubelet's error about etcd's pod, and ignores its delays and its errors about other pods", async () => {
