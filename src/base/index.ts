@@ -67,6 +67,7 @@ export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.t
 export { fileError, nodeFiles, systemPath, unsyncedFiles } from './node-files.ts';
 export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
+export { chain, group, pipeline } from './printed-chain.ts';
 export { decodeSavedText } from './saved-text.ts';
 export {
   etcdctl,

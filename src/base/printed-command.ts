@@ -10,8 +10,11 @@ import { shellWord } from './shell-quote.ts';
 
 type Word = string | Uint8Array | number | bigint;
 
-/** Flags by camel-case name. `true` gives `--name`; `false` and undefined give nothing. */
-export type PrintedFlags = { readonly [name: string]: Word | boolean | undefined };
+/**
+ * Flags by camel-case name. `true` gives `--name`; `false` and undefined give nothing; a list repeats the flag. A single
+ * value of `endpoints` gives `--only-endpoints`, because `--endpoints` would add up with the endpoints of an alias.
+ */
+export type PrintedFlags = { readonly [name: string]: Word | readonly string[] | boolean | undefined };
 
 /** A value interpolated into a command template: a word or part of a word, a list of operands, or optional flags. */
 type Value = Word | readonly Word[] | PrintedFlags;
@@ -23,6 +26,11 @@ export interface PrintedConnection {
   /** The command line that starts etcdctl, if that is more than the word `etcdctl`. */
   readonly program?: readonly string[];
   readonly flags: PrintedFlags;
+  /**
+   * The endpoints of a context that the user has named. A command that may change the cluster repeats them, because the
+   * endpoints of an alias would otherwise overrule the context.
+   */
+  readonly contextEndpoints?: string;
   /**
    * Set only for a connection through kubectl. `launcher` is the part of the command line before `kubectl`, and `flags`
    * select the Kubernetes cluster.
@@ -38,6 +46,10 @@ interface Token {
 
 /** The commands of etcdctl that contact no cluster. */
 const OFFLINE = /^(completion|context|help|options|sandbox|version|snapshot (?!save))/;
+
+/** The commands of etcdctl that change nothing. They warn if an alias overrules their context, and that is enough. */
+const READS_ONLY =
+  /^(get|ls|du|top|history|export|watch|browse|doctor|endpoint \w+|(alarm|lease|member|role|user) (list|get|timetolive)|auth status)\b/;
 
 // The connection settings that are added to suggested commands. They are global because the client and the operations
 // build hints without knowing the flags of the running command. That is safe, because a process runs only one command
@@ -72,7 +84,11 @@ export const systemScript = (line: string): string =>
 /**
  * Builds an etcdctl command with the current connection flags. Call it when the message is built, not at module load.
  */
-export const etcdctl: CommandTag = (literals, ...values) => etcdctlAt(inEffect.flags)(literals, ...values);
+export const etcdctl: CommandTag = (literals, ...values) => {
+  const { flags, contextEndpoints: endpoints } = inEffect;
+  const isPinned = endpoints !== undefined && !READS_ONLY.test(literals[0] ?? '');
+  return etcdctlAt(isPinned ? { ...flags, endpoints } : flags)(literals, ...values);
+};
 
 /** Like `etcdctl`, but for a cluster other than the current connection's. */
 export const etcdctlAt =
@@ -119,7 +135,8 @@ export function redirectCommands(text: string, connection: PrintedFlags, reword:
   const redirect = (part: string, index: number): string => {
     if (index % 2 === 1) return part;
     if (!part.startsWith(program)) return reword(part);
-    const own = words(inEffect.flags).reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
+    const current = [...words(inEffect.flags), ...words({ endpoints: inEffect.contextEndpoints })];
+    const own = current.reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
     if (OFFLINE.test(own)) return part;
     const added = words(connection).filter((word) => !own.includes(word.replace(/=.*/s, '=')));
     return `${systemCommand('etcdctl')} ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;
@@ -132,9 +149,10 @@ export function redirectCommands(text: string, connection: PrintedFlags, reword:
 }
 
 const isFlag = ({ text, isOperand }: Token): boolean => !isOperand && text.startsWith('-');
-const nameOf = ({ text }: Token): string => text.replace(/=.*/s, '').replace(/^--discovery-srv.*/, '--endpoints');
+const nameOf = ({ text }: Token): string =>
+  text.replace(/=.*/s, '').replace(/^--(discovery-srv.*|endpoints)$/, '--only-endpoints');
 
-/** A command's own flag, such as `--endpoints` for one member, replaces only the connection flag of the same name. */
+/** A command's own flag, such as `--only-endpoints` for one member, replaces only the connection flag of the same name. */
 const isReplaced = (flag: Token, own: readonly Token[]): boolean =>
   own.some((token) => isFlag(token) && nameOf(token) === nameOf(flag));
 
@@ -150,7 +168,9 @@ function flagTokens(flags: PrintedFlags): Token[] {
   return Object.entries(flags).flatMap(([key, value]) => {
     if (value === undefined || value === false) return [];
     const name = `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return { text: value === true ? name : `${name}=${textOf(value)}`, isOperand: false };
+    if (value === true) return { text: name, isOperand: false };
+    if (!isWord(value)) return value.map((each) => ({ text: `${name}=${each}`, isOperand: false }));
+    return { text: `${key === 'endpoints' ? '--only-endpoints' : name}=${textOf(value)}`, isOperand: false };
   });
 }
 

@@ -22,6 +22,7 @@ import { formats, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand } from './program/program.ts';
 import { reportError } from './program/report-error.ts';
 import { isGoCommandLine } from './program/go-commands.ts';
+import { withChosenEndpoints } from './program/chosen-endpoints.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
 async function answerCompletion(
@@ -33,6 +34,13 @@ async function answerCompletion(
   await (await import('./program/complete.ts')).complete(tool, words, io, command !== '__completeNoDesc', openClient);
   return ExitCode.Success;
 }
+
+/** Returns a command's name without the tool's name, such as `member list`. */
+const nameOf = (path: readonly CommandNode[]): string =>
+  path
+    .slice(1)
+    .map(({ name }) => name)
+    .join(' ');
 
 /** The dependencies that all steps of running a command share. */
 interface Run {
@@ -59,11 +67,9 @@ export async function main(
   const notices = new Notices(io);
   let exitCode: number = ExitCode.Success;
   const program = TreeCommand.program(tool, async (command, parsed) => {
-    isGo = isGoCommandLine(
-      command.path.map(({ name }) => name),
-      parsed.invocation.given,
-    );
-    exitCode = await runSelected({ io, notices, openClient }, command, parsed);
+    const name = nameOf(command.path);
+    isGo = isGoCommandLine(tool.name, name, parsed.invocation.given);
+    exitCode = await runSelected({ io, notices, openClient }, command, withChosenEndpoints(io, name, isGo, parsed));
   });
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
@@ -159,7 +165,8 @@ async function runOnline(
   invocation: Invocation,
 ): Promise<number> {
   const typed = given(values, invocation);
-  const reading = readEnvironment(io.env, inheritedFlags(path), typed, command.variables);
+  const replaced = typed.has('onlyEndpoints') ? [variableName('endpoints')] : [];
+  const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
   const merged = { ...values, ...Object.fromEntries(reading.values) };
   const options = await command.options(merged, invocation);
   if (reading.fatal !== undefined) throw new CliError(ExitCode.Error, reading.fatal);
@@ -178,32 +185,35 @@ async function runOnline(
     );
   }
   const startMs = performance.now();
-  const source = { flags, set, examinesStoppedPod: command.examinesStoppedPod };
+  const { endpointLists } = invocation;
+  const source = { flags, set, endpointLists: endpointLists?.lists, examinesStoppedPod: command.examinesStoppedPod };
   const settings = await resolveSettings(io, notices, source, typed).catch(async (error: unknown) => {
-    if (command.printsFailure !== undefined && isDocument(flags.writeOut)) {
-      const own = { ...defaultSettings, format: formatOf(flags.writeOut) };
-      await command.printsFailure(
-        await createPrinter(io, own, command.prints?.(options) ?? []),
-        options,
-        error,
-        startMs,
-      );
-    }
+    const examines =
+      flags.local || flags.localRoot !== '' || flags.localMember !== '' ? command.examinesNode : undefined;
+    const prints = isDocument(flags.writeOut) ? command.printsFailure : undefined;
+    if (examines === undefined && prints === undefined) throw error;
+    const own = { ...defaultSettings, format: formatOf(flags.writeOut) };
+    const printer = await createPrinter(io, own, command.prints?.(options) ?? []);
+    if (!(await examines?.(new LiveContext(io, own, printer, openClient, false, notices), options, flags)))
+      await prints?.(printer, options, error, startMs);
     throw error;
   });
   const print = await createPrinter(io, settings, command.prints?.(options) ?? [], values['dryRun'] === true);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
-  const routed = await settings.route?.clientsFor(
-    path
-      .slice(1)
-      .map(({ name }) => name)
-      .join(' '),
-    openClient ?? openRealClient,
-  );
-  const context = new LiveContext(io, settings, print, routed ?? openClient, waits, notices);
+  const open = (await settings.route?.clientsFor(nameOf(path), openClient ?? openRealClient)) ?? openClient;
+  const checked =
+    endpointLists === undefined || flags.discoverySrv !== ''
+      ? settings
+      : await (await import('./program/one-cluster.ts')).checkEndpointLists(
+          new LiveContext(io, settings, print, open, false, notices),
+          nameOf(path),
+          endpointLists,
+        );
+  const context = new LiveContext(io, checked, print, open, waits, notices);
   const mutation =
     typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
-  const bypassed = mutation === true && !settings.context ? bypassedContext(io, invocation.given) : undefined;
+  const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
+  const bypassed = mayBeBypassed ? bypassedContext(io, invocation.given) : undefined;
   const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
   try {
     if (!settings.context && !bypassed && typeof mutation === 'boolean') return await run();

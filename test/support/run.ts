@@ -2,6 +2,7 @@
  * Runs a command as a child process and collects what it writes, byte for byte.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Transcript } from './transcript.ts';
 import { play, type Step } from './steps.ts';
@@ -80,10 +81,12 @@ export function shellQuote(word: string): string {
 export const asTyped = (line: string): string =>
   `stty cols 80 rows 24; exec bash -c ${shellQuote(`set -m; ${line}; exit $?`)}`;
 
+/** A version manager's `python3` on PATH takes many times as long to start. */
+const PYTHON = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3';
 const OUTPUT_TERMINALS = fileURLToPath(new URL('output-terminals.py', import.meta.url));
 
 function commandLine(options: RunOptions): [string, ...string[]] {
-  if (options.outputTerminals) return ['python3', '-S', OUTPUT_TERMINALS, ...options.argv];
+  if (options.outputTerminals) return [PYTHON, '-S', OUTPUT_TERMINALS, ...options.argv];
   if (options.stdin === 'closed') return ['sh', '-c', 'exec "$@" <&-', 'sh', ...options.argv];
   if (!options.terminal) return [...options.argv];
   // Every Debian system has util-linux's `script`. --return passes on the child's exit code.

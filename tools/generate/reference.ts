@@ -8,7 +8,7 @@ import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
 import { aliasOf, type CommandNode, groups } from '../../src/cli/program/command-node.ts';
 import { root } from '../project.ts';
 import { doctorFiles } from './doctor-codes.ts';
-import { flagsInGo } from './go-commands.ts';
+import { flagsInGo } from '../../src/cli/program/go-commands.ts';
 
 const HEAD = `# Commands and flags
 

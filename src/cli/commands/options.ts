@@ -2,6 +2,7 @@ import type { AnyCommand } from '../program/command.ts';
 import { defineCommand } from '../program/command.ts';
 import type { CommandNode } from '../program/command-node.ts';
 import { optionsText } from '../program/help.ts';
+import { wrappingWidth } from '../io/audience.ts';
 
 /** The `options` command of a tool, which lists the global flags. */
 export const optionsCommand = (tool: CommandNode): AnyCommand =>
@@ -12,6 +13,6 @@ export const optionsCommand = (tool: CommandNode): AnyCommand =>
     offline: true,
     options: () => undefined,
     run: async (context) => {
-      context.io.stdout.write(optionsText(tool, context.io.stdout.columns));
+      context.io.stdout.write(optionsText(tool, wrappingWidth(context.io.stdout)));
     },
   });

@@ -1,4 +1,4 @@
-import { bool, duration, type FlagValues, int, string, stringSlice } from '../flags/index.ts';
+import { bool, duration, type FlagSpec, type FlagValues, int, string, stringSlice } from '../flags/index.ts';
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
@@ -27,10 +27,19 @@ export const localSpecs = {
   localRoot: string('', "the folder with the node's files for --local, such as /host in kubectl debug"),
 } as const;
 
+/** If such a flag is repeated, its lists do not add up. */
+const lastList = (spec: FlagSpec<readonly string[]>): FlagSpec<readonly string[]> => ({
+  ...spec,
+  join: (_earlier, later) => later,
+});
+
 /** The flags that every command accepts. Only `etcdctl options` lists them; the help of other commands does not. */
 export const globalFlags = {
   ...connectionSpecs,
   ...localSpecs,
+  onlyEndpoints: lastList(
+    stringSlice([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context'),
+  ),
   debug: bool(false, 'print the effective settings and what the client does to stderr'),
   writeOut: string('simple', 'set the output format (fields, json, protobuf, simple, table, yaml)', {
     short: 'w',

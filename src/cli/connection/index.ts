@@ -18,6 +18,7 @@ export {
   withoutOverridden,
 } from './contexts/connection.ts';
 export { readCredentials } from './credentials.ts';
+export { addedUp, distinctEndpoints, type EndpointList, narrowed, onlyEndpoints } from './endpoint-lists.ts';
 export { apiTwo, expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 export { hostsOf, includesEndpoint } from './hosts.ts';

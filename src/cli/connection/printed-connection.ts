@@ -3,6 +3,7 @@ import { connectionFlags, kubeFlags } from './contexts/connection.ts';
 import { formatCsvLine } from '../flags/csv.ts';
 import type { Io } from '../io/io.ts';
 import type { SettingsSource } from './settings.ts';
+import { distinctEndpoints } from './endpoint-lists.ts';
 
 /**
  * Returns the flags with which a suggested command reaches the same cluster, even in a shell with other variables or
@@ -13,14 +14,17 @@ import type { SettingsSource } from './settings.ts';
  */
 export function printedConnection(
   { env, isKubectlPlugin }: Io,
-  { flags, set }: SettingsSource,
+  { flags, set, endpointLists }: SettingsSource,
   context: string,
 ): PrintedConnection {
-  const printed: Record<string, string | true> = context === '' ? {} : { context };
+  const printed: Record<string, string | string[] | true> = context === '' ? {} : { context };
   for (const name of connectionFlags) {
     if (!set.has(name) || name === 'password' || name === 'authJwtToken') continue;
     const value = flags[name];
     if (name === 'user') printed[name] = flags.user.replace(/:.*/s, '');
+    // Lists that may name different clusters stay apart, so that our own commands notice that.
+    else if (name === 'endpoints')
+      printed[name] = endpointLists?.map(formatCsvLine) ?? formatCsvLine(distinctEndpoints(flags.endpoints));
     else printed[name] = typeof value === 'object' ? formatCsvLine(value) : value === true || String(value);
   }
   // If this run bypassed the current context, the suggested command needs an empty `--context` to bypass it too.

@@ -10,6 +10,7 @@ import type { Io } from '../io/io.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
+import { formatCsvLine } from '../flags/csv.ts';
 
 /**
  * Converts the merged global flags to settings, with the connection of a context if one is in force.
@@ -32,7 +33,11 @@ export async function resolveSettings(
   if (name !== '') {
     const { applyContext } = await import('./contexts/apply.ts');
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
-    setPrintedConnection(printedConnection(io, { flags: applied.flags, set: new Set(typed.keys()) }, name));
+    const printed = printedConnection(io, { ...source, flags: applied.flags, set: new Set(typed.keys()) }, name);
+    const isNamed = typed.has('context') || io.env['ETCDCTL_CONTEXT'] === name;
+    const { endpoints: own } = context.connection;
+    const isPinned = isNamed && own !== undefined && !targetFlags.some((flag) => typed.has(flag));
+    setPrintedConnection({ ...printed, ...(isPinned && { contextEndpoints: formatCsvLine(own) }) });
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
     return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }
@@ -41,14 +46,14 @@ export async function resolveSettings(
   }
   const searches = isPlugin && !source.set.has('kubePod');
   const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
-  setPrintedConnection(printedConnection(io, { flags, set: source.set }, ''));
+  setPrintedConnection(printedConnection(io, { ...source, flags }, ''));
   const settings = await settingsOf(io, notices, { ...source, flags });
   if (settings.route !== undefined) {
     // Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach
     // another cluster if kubectl's current context has changed.
     const { namespace, pod } = settings.route.target;
     const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
-    setPrintedConnection(printedConnection(io, found, ''));
+    setPrintedConnection(printedConnection(io, { ...source, ...found }, ''));
     return settings;
   }
   return { ...settings, ...localSuggestion(io, source) };
@@ -171,7 +176,7 @@ function tlsFiles(flags: GlobalValues, set: ReadonlySet<string>): TlsFiles | und
 }
 
 async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Promise<readonly string[]> {
-  if (flags.discoverySrv !== '') {
+  if (flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0) {
     const { discoverEndpoints } = await import('../../client/discovery.ts');
     const found = await discoverEndpoints({
       domain: flags.discoverySrv,
@@ -185,7 +190,14 @@ async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Pr
 }
 
 /** Flags that Go's etcdctl lacks. --debug shows them only if they are set. */
-const ownFlags: readonly string[] = [...kubeFlags, ...Object.keys(localSpecs), 'metricsUrls', 'context', 'yes'];
+const ownFlags: readonly string[] = [
+  ...kubeFlags,
+  ...Object.keys(localSpecs),
+  'onlyEndpoints',
+  'metricsUrls',
+  'context',
+  'yes',
+];
 
 /** Prints the settings that --debug shows first: one line per variable name, with secrets masked. */
 function printEffective(io: Io, flags: GlobalValues): void {

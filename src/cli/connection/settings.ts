@@ -11,6 +11,8 @@ import { type Format, formats } from '../printers/printer.ts';
 export interface SettingsSource {
   readonly flags: GlobalValues;
   readonly set: ReadonlySet<string>;
+  /** The lists of a repeated `--endpoints`, if they differ. */
+  readonly endpointLists?: readonly (readonly string[])[] | undefined;
   /** Whether the command goes on if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean | undefined;
 }

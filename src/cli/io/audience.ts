@@ -18,3 +18,7 @@ export const showsRemarks = (io: Audience): boolean =>
 
 /** Whether an output is a terminal with a size. `kubectl exec -it` gives it no size if a script reads the output. */
 export const isScreen = (output: Output): boolean => output.isTty && output.lacksSize !== true;
+
+/** Returns the width to which tables and help are wrapped, or undefined if they are not wrapped. */
+export const wrappingWidth = ({ columns, lacksSize }: Pick<Output, 'columns' | 'lacksSize'>): number | undefined =>
+  lacksSize === true ? undefined : columns;

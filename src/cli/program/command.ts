@@ -11,6 +11,10 @@ export interface Invocation {
   readonly argsBeforeDash: number | undefined;
   /** The flags on the command line, by their names in the `FlagSpecs` record. */
   readonly given: ReadonlySet<string>;
+  /** Set if `--endpoints` was repeated with lists that differ, and that add up. */
+  readonly endpointLists?:
+    | { readonly lists: readonly (readonly string[])[]; readonly mustBeOneCluster: boolean }
+    | undefined;
 }
 
 /** The names that shell completion reads from the cluster. */
@@ -42,6 +46,16 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
    * @param startMs when the set-up began, by `performance.now`
    */
   readonly printsFailure?: (print: Printer, options: Options, error: unknown, startMs: number) => Promise<void>;
+  /**
+   * If `--local` has found no member that can be reached, may print a report on the reason before the error.
+   * @param context has the default settings, and must not be used to connect
+   * @returns whether a report was printed, which then takes the place of `printsFailure`
+   */
+  readonly examinesNode?: (
+    context: Context,
+    options: Options,
+    search: { readonly localRoot: string; readonly localMember: string },
+  ) => Promise<boolean>;
   /** The command also runs if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */

@@ -1,7 +1,7 @@
 import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import { listKeys } from '../../operations/list/index.ts';
-import { globalFlags, loadResolver, readEnvironment } from '../connection/index.ts';
+import { globalFlags, loadResolver, onlyEndpoints, readEnvironment, variableName } from '../connection/index.ts';
 import { type FlagSpecs, type ParsedFlags, parseFlags } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import type { ClusterNames } from './command.ts';
@@ -115,9 +115,12 @@ async function openContext(
   openClient: OpenClient | undefined,
 ): Promise<LiveContext> {
   const given = new Map<string, unknown>([...parsed.given].map((name) => [name, Reflect.get(parsed.values, name)]));
+  const only = parsed.given.has('onlyEndpoints') ? parsed.values.onlyEndpoints : undefined;
+  const endpoints = onlyEndpoints(only, io.env[variableName('onlyEndpoints')]);
+  if (endpoints !== undefined) given.set('endpoints', endpoints);
   const variables = readEnvironment(io.env, globalFlags, given).values;
   const source = {
-    flags: { ...parsed.values, ...Object.fromEntries(variables) },
+    flags: { ...parsed.values, ...Object.fromEntries(variables), ...(endpoints && { endpoints }) },
     set: new Set([...given.keys(), ...variables.keys()]),
   };
   const { resolveSettings } = await loadResolver();

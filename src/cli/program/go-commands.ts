@@ -1,91 +1,95 @@
-/** The commands and flags of Go's etcdctl and etcdutl, 3.3 to 3.7. Scripts may depend on their exact output. */
+import { flagName } from '../flags/index.ts';
 
-/** The flags of each command, by their keys in the `FlagSpecs` records. */
-const COMMANDS: Readonly<Record<string, string>> = {
-  'alarm disarm': '',
-  'alarm list': '',
-  'auth disable': '',
-  'auth enable': '',
-  'auth status': '',
-  'check datascale': 'load prefix autoCompact autoDefrag',
-  'check perf': 'load prefix autoCompact autoDefrag',
-  'check v2store': 'dataDir walDir',
-  compaction: 'physical',
-  completion: '',
-  defrag: 'cluster dataDir',
-  del: 'prefix prevKv fromKey range',
-  'downgrade cancel': '',
-  'downgrade enable': '',
-  'downgrade validate': '',
-  elect: 'listen',
-  'endpoint hashkv': 'cluster rev',
-  'endpoint health': 'cluster',
-  'endpoint status': 'cluster',
-  get:
-    'consistency order sortBy limit prefix fromKey rev keysOnly countOnly printValueOnly ' +
-    'minCreateRev maxCreateRev minModRev maxModRev stream',
-  hashkv: 'rev',
-  help: '',
-  'lease grant': '',
-  'lease keep-alive': 'once',
-  'lease list': '',
-  'lease revoke': '',
-  'lease timetolive': 'keys',
-  lock: 'ttl',
-  'make-mirror':
-    'prefix rev maxTxnOps destPrefix noDestPrefix destCert destKey destCacert destInsecureTransport destUser destPassword',
-  'member add': 'peerUrls learner',
-  'member list': 'consistency',
-  'member promote': '',
-  'member remove': '',
-  'member update': 'peerUrls',
-  migrate: 'dataDir targetVersion force',
-  'move-leader': '',
-  options: '',
-  put: 'lease prevKv ignoreValue ignoreLease',
-  'role add': '',
-  'role delete': '',
-  'role get': '',
-  'role grant-permission': 'prefix fromKey',
-  'role list': '',
-  'role revoke-permission': 'prefix fromKey',
-  'snapshot restore':
-    'dataDir walDir initialCluster initialClusterToken initialAdvertisePeerUrls name skipHashCheck ' +
-    'initialMemoryMapSize bumpRevision markCompacted',
-  'snapshot save': '',
-  'snapshot status': '',
-  txn: 'interactive',
-  'user add': 'interactive newUserPassword noPassword',
-  'user delete': '',
-  'user get': 'detail',
-  'user grant-role': '',
-  'user list': '',
-  'user passwd': 'interactive',
-  'user revoke-role': '',
-  version: '',
-  watch: 'interactive prefix rev prevKv progressNotify',
+/**
+ * The commands of Go's etcdctl and etcdutl 3.7 with their flags, as listed in their help. The entry for a tool's name
+ * holds its global flags. Every command or flag that is not listed is our own addition.
+ */
+const GO_COMMANDS: Readonly<Record<string, string>> = {
+  etcdctl:
+    'auth-jwt-token cacert cert command-timeout debug dial-timeout discovery-srv discovery-srv-name endpoints hex insecure-discovery insecure-skip-tls-verify insecure-transport keepalive-time keepalive-timeout key max-recv-bytes max-request-bytes password user write-out',
+  'etcdctl alarm disarm': '',
+  'etcdctl alarm list': '',
+  'etcdctl auth disable': '',
+  'etcdctl auth enable': '',
+  'etcdctl auth status': '',
+  'etcdctl check datascale': 'auto-compact auto-defrag load prefix',
+  'etcdctl check perf': 'auto-compact auto-defrag load prefix',
+  'etcdctl compaction': 'physical',
+  'etcdctl completion': '',
+  'etcdctl defrag': 'cluster',
+  'etcdctl del': 'from-key prefix prev-kv range',
+  'etcdctl downgrade cancel': '',
+  'etcdctl downgrade enable': '',
+  'etcdctl downgrade validate': '',
+  'etcdctl elect': 'listen',
+  'etcdctl endpoint hashkv': 'rev cluster',
+  'etcdctl endpoint health': 'cluster',
+  'etcdctl endpoint status': 'cluster',
+  'etcdctl get':
+    'consistency count-only from-key keys-only limit max-create-rev max-mod-rev min-create-rev min-mod-rev order prefix print-value-only rev sort-by stream',
+  'etcdctl help': '',
+  'etcdctl lease grant': '',
+  'etcdctl lease keep-alive': 'once',
+  'etcdctl lease list': '',
+  'etcdctl lease revoke': '',
+  'etcdctl lease timetolive': 'keys',
+  'etcdctl lock': 'ttl',
+  'etcdctl make-mirror':
+    'dest-cacert dest-cert dest-insecure-transport dest-key dest-password dest-prefix dest-user max-txn-ops no-dest-prefix prefix rev',
+  'etcdctl member add': 'learner peer-urls',
+  'etcdctl member list': 'consistency',
+  'etcdctl member promote': '',
+  'etcdctl member remove': '',
+  'etcdctl member update': 'peer-urls',
+  'etcdctl move-leader': '',
+  'etcdctl options': '',
+  'etcdctl put': 'ignore-lease ignore-value lease prev-kv',
+  'etcdctl role add': '',
+  'etcdctl role delete': '',
+  'etcdctl role get': '',
+  'etcdctl role grant-permission': 'from-key prefix',
+  'etcdctl role list': '',
+  'etcdctl role revoke-permission': 'from-key prefix',
+  'etcdctl snapshot save': '',
+  'etcdctl txn': 'interactive',
+  'etcdctl user add': 'interactive new-user-password no-password',
+  'etcdctl user delete': '',
+  'etcdctl user get': 'detail',
+  'etcdctl user grant-role': '',
+  'etcdctl user list': '',
+  'etcdctl user passwd': 'interactive',
+  'etcdctl user revoke-role': '',
+  'etcdctl version': '',
+  'etcdctl watch': 'interactive prefix prev-kv progress-notify rev',
+  etcdutl: 'timeout write-out',
+  'etcdutl completion': '',
+  'etcdutl defrag': 'data-dir',
+  'etcdutl hashkv': 'rev',
+  'etcdutl help': '',
+  'etcdutl migrate': 'data-dir force target-version',
+  'etcdutl snapshot restore':
+    'bump-revision data-dir initial-advertise-peer-urls initial-cluster initial-cluster-token initial-memory-map-size mark-compacted name skip-hash-check wal-dir',
+  'etcdutl snapshot status': '',
+  'etcdutl version': '',
 };
 
-const GLOBAL_FLAGS =
-  'endpoints debug writeOut hex dialTimeout commandTimeout keepaliveTime keepaliveTimeout maxRequestBytes ' +
-  'maxRecvBytes insecureTransport insecureDiscovery insecureSkipTlsVerify cert key cacert authJwtToken user password ' +
-  'discoverySrv discoverySrvName help';
-
-/** The names of Go's commands, such as `member list`. */
-export const goCommands = (): string[] => Object.keys(COMMANDS);
-
-/** Returns the keys of the flags that Go's command accepts, or undefined if Go's tools lack the command. */
-export function goFlagsOf(command: string, tool = 'etcdctl'): string[] | undefined {
-  const own = COMMANDS[command];
-  if (own === undefined) return undefined;
-  return `${own} ${tool === 'etcdutl' ? 'timeout writeOut help' : GLOBAL_FLAGS}`.trim().split(' ');
+/**
+ * Returns the flags, including global flags, that a command such as `etcdctl get` accepts in Go. Returns undefined if
+ * Go lacks the command. Commands that Go has moved to etcdutl, such as `snapshot status`, count for both tools.
+ */
+export function flagsInGo(command: string): string[] | undefined {
+  const name = [command, command.replace(/^etcdctl /, 'etcdutl ')].find((each) => each in GO_COMMANDS);
+  return name === undefined ? undefined : `${GO_COMMANDS[name]} ${GO_COMMANDS[name.replace(/ .*/, '')]}`.split(' ');
 }
 
 /**
- * Whether Go's tool has this command and all these flags.
- * @param names the tool, and then the command, such as `['etcdctl', 'member', 'list']`
+ * Whether Go's tool accepts a command with these flags, so that scripts may depend on its exact output. Before 3.6,
+ * etcdctl also had the flags of etcdutl's commands.
+ * @param given the keys of the flags, such as `prevKv`
  */
-export function isGoCommandLine([tool, ...names]: readonly string[], given: Iterable<string>): boolean {
-  const flags = goFlagsOf(names.join(' '), tool);
-  return flags !== undefined && [...given].every((flag) => flags.includes(flag));
+export function isGoCommandLine(tool: string, command: string, given: Iterable<string>): boolean {
+  const own = flagsInGo(`${tool} ${command}`);
+  if (own === undefined) return false;
+  const accepted = new Set([...own, ...(flagsInGo(tool) ?? []), ...(flagsInGo(`etcdutl ${command}`) ?? []), 'help']);
+  return [...given].every((key) => accepted.has(flagName(key)));
 }

@@ -27,8 +27,8 @@ interface Guarded {
 }
 
 /**
- * Runs a command while a context is selected. Before a write, warns if the target is not the selected context's
- * cluster. Requires confirmation if the target is a protected cluster.
+ * Runs a command while a context is selected. Warns if the target is not the selected context's cluster: before a read
+ * only if the user has named that context. Requires confirmation before a write to a protected cluster.
  * @throws {CliError} exit code 1 without confirmation
  */
 export async function runGuarded<Result>(
@@ -37,9 +37,10 @@ export async function runGuarded<Result>(
   run: () => Promise<Result>,
 ): Promise<Result> {
   const used = context.settings.context;
+  const action = mutation === true ? 'writing to' : 'reading from';
+  if (bypassed !== undefined) await guardBypassed(context, bypassed, given, action);
+  else if (used !== undefined) await guardUsed(context, used, given, action);
   if (typeof mutation === 'object') await guardDestination(context, mutation.endpoints);
-  else if (bypassed !== undefined) await guardBypassed(context, bypassed, given);
-  else if (mutation && used !== undefined) await guardUsed(context, used, given);
   try {
     return await run();
   } catch (error) {
@@ -47,17 +48,33 @@ export async function runGuarded<Result>(
   }
 }
 
-async function guardUsed(context: Context, used: StoredContext, given: ReadonlySet<string>): Promise<void> {
+type Action = 'reading from' | 'writing to';
+
+const typedName = (flag: string, given: ReadonlySet<string>): string =>
+  flag === 'endpoints' && given.has('onlyEndpoints') ? '--only-endpoints' : `--${flagName(flag)}`;
+
+async function guardUsed(
+  context: Context,
+  used: StoredContext,
+  given: ReadonlySet<string>,
+  action: Action,
+): Promise<void> {
   const { endpoints } = context.settings.client;
-  const overrides = targetFlags.filter((flag) => given.has(flag)).map((flag) => `--${flagName(flag)}`);
-  if (overrides.length > 0) {
-    warnOfRedirect(context, used, `${overrides.join(', ')} is set`);
-    if (!used.isProtected) await guardDestination(context, foreignEndpoints(used, endpoints));
-  } else if (targetFlags.every((flag) => !used.connection[flag])) warnOfRedirect(context, used, 'it has no endpoints');
+  const overrides = targetFlags.filter((flag) => given.has(flag)).map((flag) => typedName(flag, given));
+  if (overrides.length > 0) warnOfRedirect(context, used, action, `${overrides.join(', ')} is set`);
+  if (action === 'reading from') return;
+  if (overrides.length === 0 && targetFlags.every((flag) => !used.connection[flag]))
+    warnOfRedirect(context, used, action, 'it has no endpoints');
+  if (overrides.length > 0 && !used.isProtected) await guardDestination(context, foreignEndpoints(used, endpoints));
   await announceChange(context, used, endpoints);
 }
 
-async function guardBypassed(context: Context, bypassed: BypassedContext, given: ReadonlySet<string>): Promise<void> {
+async function guardBypassed(
+  context: Context,
+  bypassed: BypassedContext,
+  given: ReadonlySet<string>,
+  action: Action,
+): Promise<void> {
   const { io, settings } = context;
   const { name, isScripted } = bypassed;
   const selected: StoredContext = storedContexts(context).find((each) => each.name === name) ?? {
@@ -67,7 +84,7 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
   };
   const causes = [...(settings.local ? ['local', 'localMember', 'localRoot'] : []), ...accessFlags]
     .filter((flag) => given.has(flag) || io.env[variableName(flag)])
-    .map((flag) => (given.has(flag) ? `--${flagName(flag)}` : variableName(flag)));
+    .map((flag) => (given.has(flag) ? typedName(flag, given) : variableName(flag)));
   // To recognize the local member in the selected context, compare its advertised URLs too. --local connects through
   // loopback if it can, but a context stores the advertised URL.
   const advertised = given.has('endpoints') ? [] : (settings.local?.advertisedUrls ?? []);
@@ -76,8 +93,9 @@ async function guardBypassed(context: Context, bypassed: BypassedContext, given:
   // protected context still requires confirmation.
   if (!isMember && (!settings.local || !given.has('local'))) {
     const cause = causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`;
-    warnOfRedirect(context, selected, cause);
+    warnOfRedirect(context, selected, action, cause);
   }
+  if (action === 'reading from') return;
   const { endpoints } = settings.client;
   const mayBeSamePod = selected.isProtected && settings.route?.hasPod(selected.connection.kubePod ?? '') === true;
   if (!isScripted && (mayBeSamePod || protects(selected, [...endpoints, ...advertised])))
@@ -111,10 +129,10 @@ function sharesRoute({ settings: { route } }: Context, { connection }: StoredCon
 }
 
 /**
- * Warns that a write goes to a different cluster than the context's. Unlike most warnings, it is also printed when a
+ * Warns that a command goes to a different cluster than the context's. Unlike most warnings, it is also printed when a
  * script succeeds.
  */
-function warnOfRedirect(context: Context, stored: StoredContext, cause: string): void {
+function warnOfRedirect(context: Context, stored: StoredContext, action: Action, cause: string): void {
   const { client, route } = context.settings;
   const through = route === undefined ? '' : ` through ${route.target.namespace}/${route.target.pod}`;
   const isSameRoute = sharesRoute(context, stored);
@@ -124,7 +142,7 @@ function warnOfRedirect(context: Context, stored: StoredContext, cause: string):
   const foreign = isSameRoute ? foreignEndpoints(stored, client.endpoints) : client.endpoints;
   if (foreign.length === 0) return;
   context.note(
-    `Warning: writing to ${foreign.join(', ')}${through}, which is not in the context ${stored.name}: ${cause}`,
+    `Warning: ${action} ${foreign.join(', ')}${through}, which is not in the context ${stored.name}: ${cause}`,
   );
 }
 

@@ -10,6 +10,7 @@ import { flagLines, flagUsages } from '../flags/usage.ts';
 import { fitCommand, reflow, twoColumns } from './help-layout.ts';
 import type { Io } from '../io/io.ts';
 import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from './program.ts';
+import { wrappingWidth } from '../io/audience.ts';
 
 const smallestNameColumn = 11; // cobra pads command names to at least this width
 
@@ -28,7 +29,7 @@ const flagList = (specs: FlagSpecs, width: Width): string =>
 /** Prints the description, the usage with examples, and a reference to the global flags on stdout. */
 export function printHelp(io: Io, command: TreeCommand): void {
   const { path, definition } = command;
-  const width = io.stdout.columns;
+  const width = wrappingWidth(io.stdout);
   configure(io, command, (helper) => {
     const examples = definition === undefined ? '' : examplesBlock(path, definition, width);
     const description = helpProse(helper.commandDescription(command), width);

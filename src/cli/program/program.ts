@@ -14,6 +14,7 @@ import {
   type FlagSpecs,
   flagValue,
   type FlagValues,
+  parseCsvLine,
   scanFlags,
   UnknownCommandError,
 } from '../flags/index.ts';
@@ -22,6 +23,8 @@ import {
 export interface Parsed {
   readonly values: FlagValues<FlagSpecs>;
   readonly invocation: Invocation;
+  /** Returns the list of each occurrence of a flag that takes a comma-separated list. */
+  readonly lists: (key: string) => (readonly string[])[];
 }
 
 /** Runs the selected command. That is a parent command if the command line names none of its subcommands. */
@@ -78,7 +81,7 @@ export class TreeCommand extends Commander {
   /** The command line without the names in `path`, once the command is selected. */
   words: readonly string[] = [];
   #subcommand: TreeCommand | undefined;
-  #given: ReadonlySet<string> = new Set();
+  #assignments: readonly { readonly key: string; readonly text: string }[] = [];
   #positional: Omit<Invocation, 'given'> = { args: [], argsBeforeDash: undefined };
 
   private constructor(node: CommandNode, above: readonly CommandNode[]) {
@@ -184,7 +187,7 @@ export class TreeCommand extends Commander {
     for (const { flag } of assignments) this.optionFor(flag.key, flag.spec);
     const result = super.parseOptions(assignments.map(({ flag, text }) => `--${flag.name}=${text}`));
     if (stop instanceof Error) throw stop;
-    this.#given = new Set(assignments.map(({ flag }) => flag.key));
+    this.#assignments = assignments.map(({ flag, text }) => ({ key: flag.key, text }));
     // Keep the positional arguments from commander, which would mistake an argument after `--` for a subcommand name.
     this.#positional = positional;
     return result;
@@ -192,7 +195,12 @@ export class TreeCommand extends Commander {
 
   #parsed(): Parsed {
     const defaults = Object.fromEntries(Object.entries(this.flags).map(([key, spec]) => [key, spec.default]));
-    return { values: { ...defaults, ...this.opts() }, invocation: { ...this.#positional, given: this.#given } };
+    const given = new Set(this.#assignments.map(({ key }) => key));
+    return {
+      values: { ...defaults, ...this.opts() },
+      invocation: { ...this.#positional, given },
+      lists: (wanted) => this.#assignments.filter(({ key }) => key === wanted).map(({ text }) => parseCsvLine(text)),
+    };
   }
 }
 

@@ -1,5 +1,5 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/etcdctl.md has the recipes. */
-import { etcdctl } from '../../base/index.ts';
+import { etcdctl, pipeline } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 
 const copy = (): string => `${etcdctl`export OLD/`} | ${etcdctl`import --from-prefix=OLD/ --to-prefix=NEW/`}`;
@@ -11,7 +11,9 @@ const recipes = (): Readonly<Record<string, readonly string[]>> => ({
     `hint: to rename a prefix, stop its writers and copy its keys: ${copy()}`,
     `hint: unless NEW/ begins with OLD/, then delete the old keys: ${etcdctl`del OLD/ --prefix`}`,
   ],
-  'grep search find': [`hint: to search in keys and values: ${etcdctl`export PREFIX --decode`} | grep -F TEXT`],
+  'grep search find': [
+    `hint: to search in keys and values: ${pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT')}`,
+  ],
   'edit patch': [
     'hint: to change a field without overwriting the write of another client, run these lines until they print SUCCESS:',
     `rev=$(${etcdctl`get KEY -w json`} | jq '.kvs[0].mod_revision')`,
@@ -19,7 +21,7 @@ const recipes = (): Readonly<Record<string, readonly string[]>> => ({
     `[ "$new" ] && printf 'mod("KEY") = "%s"\\n\\nput KEY %s\\n\\n\\n' "$rev" "$new" | ${etcdctl`txn`}`,
   ],
   'diff compare': [
-    `hint: to compare two clusters: diff <(${etcdctl`export --endpoints=FIRST`} | sed 1d) <(${etcdctl`export --endpoints=SECOND`} | sed 1d)`,
+    `hint: to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
     `hint: to compare two snapshots: ${etcdctl`snapshot diff FIRST SECOND`}`,
   ],
 });

@@ -1,5 +1,5 @@
 /** k3s, and RKE2, which is built from k3s and has the same files and flags. */
-import { shellWord } from '../../base/index.ts';
+import { chain, shellWord } from '../../base/index.ts';
 import type { DistributionRecord, GeneratedSettings, OwnRestore, Renewal } from '../record.ts';
 
 type Program = 'k3s' | 'rke2';
@@ -54,7 +54,7 @@ const restoreOf = (program: Program, stop: (dataDir: string | undefined) => stri
 
 function renewalOf(program: Program, unit: string): Renewal {
   const rotate: Renewal['renew'] = ({ dataDir }) =>
-    `\`systemctl stop ${unit} && ${program} certificate rotate --service=etcd${dataDirFlag(program, dataDir)}; systemctl start ${unit}\``;
+    `\`${chain(`systemctl stop ${unit}`, `${program} certificate rotate --service=etcd${dataDirFlag(program, dataDir)}`)}; systemctl start ${unit}\``;
   return {
     // The number is the time at which the authority was created.
     isIssuer: ({ certificate }) => /^CN=(.+-)?etcd-(server|peer)-ca@\d+$/m.test(certificate.issuer),

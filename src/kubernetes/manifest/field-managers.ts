@@ -30,9 +30,12 @@ export const isApplied = (stored: JsonObject): boolean =>
  * The script patches only objects that have the field manager `etcdctl-restore`. Any other object was never deleted or
  * is in another cluster, and may have newer ownership records. An object without any ownership records is patched too,
  * because a restored object that has no fields gets no manager. The patch is passed through a pipe, because it may
- * contain a Secret's data.
+ * contain a Secret's data. Behind `kubectl exec -it`, each line ends with a carriage return. The second line then
+ * assigns that character, and the third line stops the script. Its comment sign hides its own carriage return.
  */
 const prologue = `# Restores field managers and last applied configurations. Arguments go to kubectl: sh -s -- --context=prod
+carriage_return=
+if [ -n "$carriage_return" ]; then echo 'a terminal has changed this script: use kubectl exec -i without -t' >&2; exit 1; fi #
 failed=0
 restore() {
   object=$1 namespace=$2 manager=$3 patch=$4

@@ -1,4 +1,4 @@
-import { etcdctl, etcdutl, printable } from '../../base/index.ts';
+import { etcdctl, etcdutl, formatSize, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
@@ -52,7 +52,19 @@ export function requireKnownLearners({ remote }: Scope): void {
   if (names === '') return;
   throw new OperationError('out-of-reach', `the learner ${names} cannot be reached from here: its size is unknown`, {
     details: [
-      `hint: on the learner's host, check that its database is under the quota: ${etcdctl`endpoint status --endpoints=ITS_CLIENT_URL`}`,
+      `hint: on the learner's host, check that its database is under the quota: ${etcdctl`endpoint status --only-endpoints=ITS_CLIENT_URL`}`,
+    ],
+  });
+}
+
+/** Refuses to remove the history for a write that would not fit afterwards either. */
+export function requireRoom(usage: readonly Usage[], neededBytes: number): void {
+  const small = usage.find(({ quota }) => quota > 0n && neededBytes >= quota);
+  if (small === undefined) return;
+  throw new OperationError('still-full', 'a compaction would not free enough space: no history was removed', {
+    details: [
+      `cause: the keys would take about ${formatSize(Math.ceil(neededBytes))}, and the quota of ${printable(small.name)} is ${formatSize(small.quota)}`,
+      'hint: delete keys, or raise --quota-backend-bytes=BYTES on the servers',
     ],
   });
 }

@@ -1,7 +1,14 @@
 import { Deadline } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../protocol/wire/index.ts';
-import { compactLatest, isLockAlarm, LOCK_ALARM_NAME, latestRevision, type MemberDirectory } from '../cluster/index.ts';
+import {
+  compactLatest,
+  compactTo,
+  isLockAlarm,
+  latestRevision,
+  LOCK_ALARM_NAME,
+  type MemberDirectory,
+} from '../cluster/index.ts';
 import {
   clusterQueue,
   type DefragDependencies,
@@ -16,7 +23,7 @@ import {
 } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { findOutlook } from './outlook.ts';
-import { corruptError, requireKnownLearners, requireLearnerSpace, requireSpace } from './refusals.ts';
+import { corruptError, requireKnownLearners, requireLearnerSpace, requireRoom, requireSpace } from './refusals.ts';
 import { type ActiveAlarm, type AlarmResolution, alarmNames } from './report.ts';
 import { measureSpace, type Space, waitUntilCompacted } from './space.ts';
 
@@ -26,6 +33,13 @@ interface ResolveOptions {
   /** Alarms are disarmed only if every member uses at most this percentage of its quota. */
   readonly maxUsage: number;
   readonly isDryRun: boolean;
+  /** Frees space for a write that is about to be made, also if there is no alarm. */
+  readonly room?: {
+    /** The history is compacted only up to this revision, instead of by `keep`. 0 keeps the whole history. */
+    readonly compactTo: bigint;
+    /** The expected size of the database after that write. If it exceeds a quota, no history is removed. */
+    readonly neededBytes: number;
+  };
 }
 
 export type ResolveEvent =
@@ -66,16 +80,16 @@ class Resolution {
   }
 
   async run(): Promise<void> {
-    const { isDryRun } = this.#options;
+    const { isDryRun, room } = this.#options;
     this.report = { alarms: await this.#listAlarms() };
-    if (this.report.alarms.length === 0) return;
+    if (this.report.alarms.length === 0 && room === undefined) return;
     // Listing the roles checks that the user has the root role. Before etcd 3.6, a user without that role could compact
     // the history and would then fail at the next step.
     await (await this.#deps.access.client()).auth.roleList(requestBounds(this.#deps));
     this.#directory = await findScope(this.#deps, this.#directory);
     // Do not compact if the only alarms are those that `defrag` uses as its lock. Runs that were killed leave such
     // alarms behind.
-    if (this.report.alarms.every(({ id }) => isLockAlarm(id))) return this.#requireNoAlarms();
+    if (room === undefined && this.report.alarms.every(({ id }) => isLockAlarm(id))) return this.#requireNoAlarms();
     const before = await this.#withLock(() => this.#checkAndCompact());
     const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
     const { report, failure } = await defragment(this.#deps, clusterQueue(this.#deps, this.#directory), options);
@@ -107,19 +121,23 @@ class Resolution {
 
   async #checkAndCompact(): Promise<Space> {
     const { access, signal, timeoutMs = Infinity, onProgress } = this.#deps;
-    const { keep, maxUsage, isDryRun } = this.#options;
+    const { keep, maxUsage, isDryRun, room } = this.#options;
     await waitForHealthyCluster(this.#deps, this.#directory);
     const space = await measureSpace(this.#deps, this.#directory);
     onProgress({ kind: 'measured', alarms: this.report.alarms, space });
     requireLearnerSpace(space.usage, maxUsage);
-    const outlook = await findOutlook(this.#deps, space.states);
+    if (room !== undefined) requireRoom(space.usage, room.neededBytes);
+    const outlook = room === undefined ? await findOutlook(this.#deps, space.states) : undefined;
     if (outlook !== undefined) this.report = { ...this.report, outlook };
     if (isDryRun) {
       onProgress({ kind: 'compacted', revision: (await latestRevision(access)) - keep });
       return space;
     }
     const bounds = () => ({ deadline: Deadline.after(timeoutMs), signal });
-    const revision = await compactLatest(access, { keep, physical: true }, bounds);
+    const revision =
+      room === undefined
+        ? await compactLatest(access, { keep, physical: true }, bounds)
+        : await compactTo(access, { revision: room.compactTo, physical: true }, bounds);
     this.report = { ...this.report, compactedRevision: revision };
     onProgress({ kind: 'compacted', revision });
     await waitUntilCompacted(this.#deps, this.#directory, revision, bounds);

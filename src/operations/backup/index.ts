@@ -8,3 +8,4 @@ export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
 export { PartFile } from './part-file.ts';
 export { type BackupOptions, saveBackup, type SavedSnapshot } from './save.ts';
+export { requireKeys, requireSameHistory } from './safety-copy.ts';

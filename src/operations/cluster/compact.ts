@@ -23,7 +23,15 @@ export async function compactLatest(
   { keep, physical }: { readonly keep: bigint; readonly physical: boolean },
   freshBounds: () => CallBounds,
 ): Promise<bigint> {
-  const revision = (await latestRevision(access)) - keep;
+  return compactTo(access, { revision: (await latestRevision(access)) - keep, physical }, freshBounds);
+}
+
+/** Like `compactLatest`, up to a given revision. */
+export async function compactTo(
+  access: ClusterAccess,
+  { revision, physical }: { readonly revision: bigint; readonly physical: boolean },
+  freshBounds: () => CallBounds,
+): Promise<bigint> {
   if (revision <= 0n) return 0n;
   const { kv } = await access.client();
   try {

@@ -4,7 +4,7 @@
  */
 export { areFromSeveral, sampleStatus } from './balanced.ts';
 export { callCount, showsDefragmentation } from './call-counts.ts';
-export { compactLatest, latestRevision } from './compact.ts';
+export { compactLatest, compactTo, latestRevision } from './compact.ts';
 export { connectTo, connectToAny } from './connections.ts';
 export { pickCurrentMember, type SourceMember } from './current-member.ts';
 export { proveCurrent, reachesGrpcProxy, reachesSeveralMembers } from './current-connection.ts';
@@ -26,6 +26,7 @@ export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
 export { withResends } from './resend.ts';
+export { type ClusterIdentity, identifyCluster, mayBeOneCluster } from './same-cluster.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
 export { corruptIds, formerMemberFix } from './status-alarms.ts';

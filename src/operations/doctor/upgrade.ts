@@ -85,7 +85,7 @@ async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obst
   const withoutVersion = notChecked('its etcd version is unknown, because it could not be queried');
   const obstacles: Obstacle[] = unasked.map((member) => ({ ...withoutVersion, member }));
   if (facts.isBehindProxy && (await facts.hiddenPeers())?.length !== 0) {
-    const fix = "give the members' own addresses as --endpoints=URLS";
+    const fix = "give the members' own addresses as --only-endpoints=URLS";
     obstacles.push({ ...notChecked('the members behind the proxy'), fix });
   }
   const { member, text, fix } = failure ?? findings.find(({ level }) => level === 'unknown') ?? {};

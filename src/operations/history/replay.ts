@@ -165,7 +165,7 @@ class Replay {
 
   #stalled(cause: string): OperationError {
     return new OperationError('stalled', `the history could not be read up to revision ${this.#store.revision}`, {
-      details: [cause, "hint: if the endpoint is a proxy, give a member's own address with --endpoints=URL"],
+      details: [cause, "hint: if the endpoint is a proxy, give a member's own address with --only-endpoints=URL"],
     });
   }
 }

@@ -48,7 +48,7 @@ export async function snapshotOf(dependencies: Dependencies): Promise<Database> 
   throw new OperationError('stale-answer', `no snapshot had the cluster's history up to revision ${store.revision}`, {
     details: [
       'the cluster was restored, or the endpoint leads to members whose data differ',
-      "hint: if the endpoint is a proxy, give a member's own address with --endpoints=URL",
+      "hint: if the endpoint is a proxy, give a member's own address with --only-endpoints=URL",
     ],
   });
 }

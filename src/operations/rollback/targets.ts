@@ -120,7 +120,9 @@ async function eachUndone(
     // never ends, and older etcd releases do not reliably report when it has caught up.
     if (past.isLive && !isLatest) {
       throw new OperationError('incomplete-history', 'the server did not send the whole history: nothing was changed', {
-        details: ["hint: run it again; if the endpoint is a proxy, give a member's own address with --endpoints=URL"],
+        details: [
+          "hint: run it again; if the endpoint is a proxy, give a member's own address with --only-endpoints=URL",
+        ],
       });
     }
     if (trace?.run === undefined) return;

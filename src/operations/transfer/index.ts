@@ -5,4 +5,5 @@ export { applyImport, checkImport, type ImportOptions, type ImportReport, planIm
 export { expiredLeases, isLockKey } from './leases.ts';
 export { type InputOptions, readInput } from './read-input.ts';
 export { checkSpace, isNoSpace, NoSpaceError, type Space, totalCost } from './space.ts';
+export { storedBytes } from './stored-bytes.ts';
 export { checkWritable, ConflictError, isUnmodified, readKeys, writeGuarded } from './write.ts';

@@ -18,9 +18,10 @@ const names = flagsOfConnections.map(flagName);
  * Whether a case gets its connection from the context. It does not if its line has connection flags, which disable
  * contexts, or if it runs on a terminal, where commands print the name of their context.
  */
-export const usesContext = ({ line, terminal = false, bare = false }: Case): boolean =>
+export const usesContext = ({ line, terminal = false, outputTerminals = false, bare = false }: Case): boolean =>
   isInForce &&
   !terminal &&
+  !outputTerminals &&
   !bare &&
   !names.some((name) => line.includes(`--${name}`) || line.includes(variableOf(name)));
 
@@ -43,5 +44,5 @@ export async function writeCurrentContext(folder: string, cluster: EtcdCluster, 
 export const chooseContext = (folder: string, parityCase: Case): Promise<void> =>
   writeFile(
     join(folder, 'etcdctl/context'),
-    parityCase.terminal ? '' : usesContext(parityCase) ? 'cluster\n' : 'nowhere\n',
+    parityCase.terminal || parityCase.outputTerminals ? '' : usesContext(parityCase) ? 'cluster\n' : 'nowhere\n',
   );

@@ -6,7 +6,7 @@ import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
 import type { CommandNode } from '../../../src/cli/program/command-node.ts';
 import { findCommand, FlagOption } from '../../../src/cli/program/program.ts';
-import { flagsInGo } from '../../../tools/generate/go-commands.ts';
+import { flagsInGo } from '../../../src/cli/program/go-commands.ts';
 import { referenceText } from '../../../tools/generate/reference.ts';
 import { allCommands } from '../../support/command-tree.ts';
 

@@ -251,7 +251,7 @@ describe('help', () => {
     expect(
       out.startsWith('The following options can be passed to any command:\n\n      --auth-jwt-token string '),
     ).toBe(true);
-    expect(out.match(/^ {2}(-\w,| {3}) --[\w-]+/gm)).toHaveLength(30);
+    expect(out.match(/^ {2}(-\w,| {3}) --[\w-]+/gm)).toHaveLength(31);
   });
 
   it('etcdctl version needs no cluster and reads no variable', async () => {

@@ -1,4 +1,4 @@
-import { equalBytes, formatSize, printable, shellWord, utf8Decode } from '../../../base/index.ts';
+import { equalBytes, formatSize, pipeline, printable, shellWord, utf8Decode } from '../../../base/index.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
@@ -69,7 +69,7 @@ export class LevelView extends View {
 
   command(): string {
     const { all, du, ls } = commandsOn(this.host, this.prefix);
-    if (this.#search) return `${all} | grep -iFe ${shellWord(this.#search)}`;
+    if (this.#search) return pipeline(all, `grep -iFe ${shellWord(this.#search)}`);
     return this.#showsSizes ? du : ls;
   }
 

@@ -2,6 +2,7 @@ import type { PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts';
+import { chain, group, pipeline } from '../../../base/index.ts';
 
 /** The flags of all commands that print values. */
 export const valueFlags = {
@@ -128,4 +129,15 @@ export function objectSelectionOf(
   if ((flags.manifest || flags.fieldManagers) && given.has('limit'))
     throw badArgs('--limit would make the manifests incomplete');
   return selection;
+}
+
+/**
+ * Returns the two examples that restore the namespace `shop`. They are spelled out, because every `get` loads this file
+ * and `restoreCommands` needs the Kubernetes decoders.
+ * @param read returns the command that reads the namespace with the given flag
+ */
+export function restoreExamples(read: (flag: string) => string): string[] {
+  const guard = 'kubectl create namespace shop --dry-run=server';
+  const apply = 'kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -';
+  return [pipeline(read('--manifest'), group(chain(guard, apply))), pipeline(read('--field-managers'), 'sh')];
 }

@@ -17,6 +17,7 @@ import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
 import { clusterCheck, createCommand, rebindCommand, restoreCommands } from './restore-commands.ts';
+import { isPersonAtShell } from '../../io/audience.ts';
 
 const MAX_LISTED_NAMES = 10;
 
@@ -50,9 +51,11 @@ export function manifestPrinter(
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
     if (values.isFieldManagers) return context.io.stdout.write(fieldManagerScript(manifests.objects));
-    for (const warning of manifests.warnings) context.note(`Warning: ${warning}`);
-    for (const line of omissionLines(manifests)) context.note(line);
-    for (const line of place ? await deletedBeforeWarning(source, place, encryption) : []) context.note(line);
+    const notes = [
+      ...manifests.warnings.map((warning) => `Warning: ${warning}`),
+      ...omissionLines(manifests),
+      ...(place ? await deletedBeforeWarning(source, place, encryption) : []),
+    ];
     const command = (form: PrintedFlags): string =>
       source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     const steps =
@@ -60,9 +63,20 @@ export function manifestPrinter(
     // Advise the user to check that kubectl points to the cluster that was read. Skip this advice for a snapshot, whose
     // objects are often restored into another cluster on purpose.
     if (steps.length > 0 && !source.isSnapshot) steps.push(...clusterCheck(await clusterUid(source.store, encryption)));
-    for (const line of steps) context.note(line);
+    printNotes(context, [...notes, ...steps]);
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
   };
+}
+
+/** Behind `kubectl exec -it`, the notes would arrive inside the manifests, and kubectl might apply only some objects. */
+function printNotes(context: Context, notes: readonly string[]): void {
+  const { io } = context;
+  if (notes.length > 0 && io.stdout.lacksSize === true && io.stderr.isTty && !isPersonAtShell(io)) {
+    throw new CliError(ExitCode.Error, 'this terminal would mix the notes of --manifest into the manifests', {
+      details: ['hint: kubectl exec -t creates a terminal: use -i without -t'],
+    });
+  }
+  for (const line of notes) context.note(line);
 }
 
 const TWO_STEPS =
@@ -89,9 +103,10 @@ function namespaceSteps(
   { current }: ObjectSource,
 ): string[] {
   if (!manifests.rebindsVolumes && !hasApplied(manifests)) return [];
+  const isLacking = !manifests.objects.some(({ manifest }) => manifest['kind'] === 'Namespace');
   const lines = [
     TWO_STEPS,
-    ...indented(restoreCommands(command, { name })),
+    ...indented(restoreCommands(command, { name, isLacking })),
     `The first step stops if the namespace exists. To add only the objects that an existing namespace lacks, pipe the manifests into this instead: ${createCommand()}`,
   ];
   if (!manifests.rebindsVolumes) return lines;

@@ -1,8 +1,11 @@
 /** Builds the suggested commands that recreate Kubernetes objects from their manifests. */
 import {
+  chain,
+  group,
   isConnectedThroughKubectl,
   kubectl,
   kubectlScriptRunner,
+  pipeline,
   printable,
   type PrintedFlags,
 } from '../../../base/index.ts';
@@ -15,6 +18,8 @@ interface WholeNamespace {
   readonly name: string;
   /** Whether a part of the namespace is already back, so that its existence is no reason to stop. */
   readonly isPartlyBack?: boolean;
+  /** The manifests lack the Namespace object, so the guard has to create the namespace. */
+  readonly isLacking?: boolean;
 }
 
 /**
@@ -25,18 +30,19 @@ export function restoreCommands(read: (form: PrintedFlags) => string, namespace?
   // A whole namespace needs `kubectl apply`, because only apply can rebind a volume that still exists. For other
   // selections `kubectl create` is safer, because it never changes an existing object.
   const write = namespace === undefined ? createCommand() : guardedApply(namespace);
-  return [`${read({ manifest: true })} | ${write}`, `${read({ fieldManagers: true })} | ${kubectlScriptRunner()}`];
+  return [pipeline(read({ manifest: true }), write), pipeline(read({ fieldManagers: true }), kubectlScriptRunner())];
 }
 
 /**
  * Applying the manifests to existing claims would make the claims Lost, so the apply runs only behind a guard. The
- * guard is inside the pipeline, so that the step is one line that cannot be pasted without it.
+ * guard is inside the pipeline, so that the step is one line that cannot be pasted without it. The guard changes
+ * nothing, because it also runs if the manifests could not be read.
  */
-function guardedApply({ name, isPartlyBack }: WholeNamespace): string {
+function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace): string {
   const guard = isPartlyBack
-    ? `! ${kubectl`get pvc --namespace=${name} --output=name`} | grep .`
-    : kubectl`create namespace ${name}`;
-  return `{ ${guard} && ${kubectl`apply --server-side --force-conflicts --field-manager=${RESTORE_MANAGER} -f -`}; }`;
+    ? `! ${pipeline(kubectl`get pvc --namespace=${name} --output=name`, 'grep .')}`
+    : kubectl`create namespace ${name} ${{ dryRun: isLacking ? undefined : 'server' }}`;
+  return group(chain(guard, kubectl`apply --server-side --force-conflicts --field-manager=${RESTORE_MANAGER} -f -`));
 }
 
 /**

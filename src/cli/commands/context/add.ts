@@ -56,6 +56,7 @@ interface Options {
   readonly node: { readonly member: string; readonly root: string };
   /** The connection flags on the command line. */
   readonly typed: Connection;
+  readonly endpointLists: Invocation['endpointLists'];
   readonly isDirect: boolean;
   readonly discover: boolean;
   /** Undefined if certificates are not fetched. An empty `image` selects an image that is already on the node. */
@@ -67,7 +68,7 @@ interface Options {
   readonly protect: boolean | undefined;
 }
 
-function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
+function options(values: FlagValues<typeof flags>, { args, given, endpointLists }: Invocation): Options {
   const [name, text] = args;
   if (name === undefined || args.length > 2) throw badArgs('context add takes a name and an optional alias');
   const isLocal = values.local || (!given.has('local') && Boolean(values.localMember || values.localRoot));
@@ -96,6 +97,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     from,
     node: { member: values.localMember, root: values.localRoot },
     typed: Object.fromEntries(typed.map((flag) => [flag, values[flag]])),
+    endpointLists,
     isDirect: values.direct,
     discover: values.discover,
     fetch: values.fetchCertificates ? { image: values.fetchImage } : undefined,
@@ -126,7 +128,11 @@ async function run(context: Context, options: Options): Promise<void> {
   let stored: Connection;
   let isProtected: boolean;
   try {
-    stored = discover ? await withMembers(context, connection) : connection;
+    const lists = options.endpointLists?.lists;
+    const checked = lists
+      ? await (await import('./discover.ts')).withOneCluster(context, connection, lists)
+      : connection;
+    stored = discover ? await withMembers(context, checked) : checked;
     warnOfFiles(context, connection);
     isProtected = await store.write(name, stored, protect);
   } finally {

@@ -87,7 +87,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
   const waits = context.settings.hasExplicitTimeout
     ? 'without --command-timeout, defrag waits until it finishes; '
     : '';
-  const hint = `hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --endpoints=${endpoint}`}`;
+  const hint = `hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --only-endpoints=${endpoint}`}`;
   const lines =
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]

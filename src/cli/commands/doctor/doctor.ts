@@ -30,6 +30,7 @@ import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
 import { doctorReport, type TerminalOptions } from '../../command-parts/doctor-report.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
+import { pipeline } from '../../../base/index.ts';
 
 const flags = {
   hash: bool(false, "also compare the members' data (reads each entire database)"),
@@ -199,7 +200,7 @@ export const command = defineCommand<typeof flags, Options>({
   examples: [
     'etcdctl doctor',
     'etcdctl doctor --local',
-    'journalctl -u etcd -o json | etcdctl doctor --log -',
+    pipeline('journalctl -u etcd -o json', 'etcdctl doctor --log -'),
     'etcdctl doctor --hash --strict',
     'etcdctl doctor --objects --encryption-config=/etc/kubernetes/encryption.yaml',
     'etcdctl doctor --metrics-urls=http://127.0.0.1:2381 --skip=disk',

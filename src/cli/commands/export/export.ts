@@ -1,17 +1,35 @@
 import { exportKeys, type ExportOptions } from '../../../operations/transfer/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { badFeature } from '../../errors/errors.ts';
-import { bool, int64 } from '../../flags/index.ts';
+import { badArgs, badFeature } from '../../errors/errors.ts';
+import { bool, flagName, type FlagValues, int64, string, stringSlice } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { allowsStale, consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts/values/flags.ts';
+import type { OtherCluster } from './compare.ts';
 
-type Options = ExportOptions & { readonly values: ValueOptions };
+type Options = ExportOptions & { readonly values: ValueOptions; readonly other: OtherCluster | undefined };
 
-async function run(context: Context, { values, ...options }: Options): Promise<void> {
+const compareFlags = {
+  compareContext: string('', "instead of exporting, list the keys that differ in this context's cluster"),
+  compareEndpoints: stringSlice([], 'like --compare-context, for a cluster that takes the same certificates and user'),
+} as const;
+
+function otherCluster(flags: FlagValues<typeof compareFlags>, given: ReadonlySet<string>): OtherCluster | undefined {
+  const [flag, second] = ['compareContext', 'compareEndpoints', 'rev', 'decode', 'consistency'].filter((name) =>
+    given.has(name),
+  );
+  if (flag === undefined || !(flag in compareFlags)) return undefined;
+  if (second !== undefined) throw badArgs(`--${flagName(flag)} cannot be combined with --${flagName(second)}`);
+  if (flags.compareContext !== '') return { context: flags.compareContext };
+  if (flags.compareEndpoints.length > 0) return { endpoints: flags.compareEndpoints };
+  throw badArgs(`empty string is passed to --${flagName(flag)} option`);
+}
+
+async function run(context: Context, { values, other, ...options }: Options): Promise<void> {
+  if (other !== undefined) return (await import('./compare.ts')).compareWith(context, other, options.prefix);
   const { io, settings } = context;
   const { format } = settings;
   if (format !== 'simple' && format !== 'json') throw badFeature(`${format} not supported as output format`);
@@ -30,14 +48,22 @@ export const command = defineCommand({
   completions: 'keys',
   mutatesCluster: false,
   long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
-Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.`,
-  examples: ['etcdctl export /app/ >keys.jsonl', 'etcdctl export /registry/configmaps/ --decode --rev=1200'],
+Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.
+A comparison marks keys that only the other cluster has with +, keys that it lacks with -, and other values with ~. It exits
+with 0 only if it has read two different clusters, and their keys and values are the same.`,
+  examples: [
+    'etcdctl export /app/ >keys.jsonl',
+    'etcdctl export /registry/configmaps/ --decode --rev=1200',
+    'etcdctl export /app/ --compare-context=staging',
+  ],
+  prints: ({ other }: Options) => (other === undefined ? [] : ['line', 'report', 'fields']),
   flags: {
     ...prefixFlag,
     ...consistencyFlag,
     rev: int64(0n, 'read the keys as of this revision'),
     ...valueFlags,
     decode: bool(false, 'write values decoded: Kubernetes objects, JSON and text'),
+    ...compareFlags,
   },
   options: ({ rev, consistency, ...flags }, { args, given }): Options => {
     const prefix = prefixArgument('export', flags, args);
@@ -46,6 +72,7 @@ Keys with a lease include the lease's time to live. A file written with --decode
       allowStale: allowsStale(consistency),
       revision: rev > 0n ? rev : 0n,
       values: valueOptions(flags, given),
+      other: otherCluster(flags, given),
     };
   },
   run,

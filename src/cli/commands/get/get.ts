@@ -16,10 +16,11 @@ import { keyRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
-  readingFlags,
-  type TypedRead,
   objectSelectionOf,
+  readingFlags,
+  restoreExamples,
   selectsObjects,
+  type TypedRead,
   type ValueOptions,
 } from '../../command-parts/values/flags.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
@@ -201,8 +202,7 @@ export const command = defineCommand({
     'etcdctl get /app/config',
     'etcdctl get /app/ --prefix --keys-only',
     'etcdctl get --namespace shop --kind deployments,services --decode',
-    'kubectl create namespace shop && etcdctl get --namespace shop --manifest --rev 4711 | kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
-    'etcdctl get --namespace shop --field-managers --rev 4711 | sh',
+    ...restoreExamples((flag) => `etcdctl get --namespace shop ${flag} --rev 4711`),
   ],
   mutatesCluster: false,
   flags: { ...getFlags, ...objectFlags, mustExist },

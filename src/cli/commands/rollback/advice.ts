@@ -1,7 +1,7 @@
 /**
  * Builds the messages for a rollback that is refused, stops early or is incomplete, including the command to run next.
  */
-import { etcdctl, etcdutl, messageOf, printable } from '../../../base/index.ts';
+import { etcdctl, etcdutl, messageOf, printable, timeInName } from '../../../base/index.ts';
 import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
@@ -84,31 +84,23 @@ function backupHints(options: Options): string[] {
   ];
 }
 
-/** Returns hints for freeing space. No hint compacts the history before it has been saved to a file. */
+/** Returns hints for freeing space. Each is one command, so that no shell can skip the save before a compaction. */
 function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }): string[] {
-  const directly = "as root, with each member's own address in --endpoints";
-  if (fitsDefragmented) {
-    const cause = 'hint: a defragmentation frees enough space, and keeps the history';
-    if (!reachesAll) return [`${cause}: run defrag${hasAlarm ? ' and alarm disarm' : ''} ${directly}`];
-    const steps = [etcdctl`defrag --cluster`, ...(hasAlarm ? [etcdctl`alarm disarm`] : []), rollbackCommand(options)];
-    return [`${cause}: ${steps.join(' && ')}`];
+  const directly = reachesAll
+    ? []
+    : ["hint: that command needs the root role, and each member's own address as an endpoint"];
+  if (fitsDefragmented && !options.freeSpace) {
+    const command = rollbackCommand(options, { freeSpace: true, dryRun: false });
+    return [`hint: a defragmentation frees enough space, and keeps the history: ${command}`, ...directly];
   }
-  const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
-  // If the user runs the suggested line again after its compaction step, --skip-existing keeps the save from
-  // overwriting the only file that still has the history.
-  const save = etcdctl`snapshot save ${file} --skip-existing`;
-  const free = hasAlarm
-    ? [etcdctl`alarm resolve`]
-    : [etcdctl`compaction --latest --physical`, etcdctl`defrag --cluster`];
-  const again = rollbackCommand(options, { from: options.from || file, dryRun: false });
+  // The file of an earlier --save-first lacks the latest history, which is the history that can still be removed.
+  const saveFirst = `history-${timeInName(new Date())}.db`;
+  const command = rollbackCommand(options, { saveFirst, freeSpace: true, dryRun: false });
   const disarm = hasAlarm ? `, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
-  const raise = `hint: raise --quota-backend-bytes=BYTES on the members${disarm}`;
-  const cause = 'hint: or first save the history, because a compaction removes it';
-  if (reachesAll) return [raise, `${cause}, then free its space: ${[save, ...free, again].join(' && ')}`];
   return [
-    raise,
-    `${cause}: ${save}`,
-    `hint: then run ${hasAlarm ? 'alarm resolve' : 'compaction and defrag'} ${directly}, and after that: ${again}`,
+    `hint: raise --quota-backend-bytes=BYTES on the members${disarm}`,
+    `hint: or save the history to a file, free its space, and roll back from that file: ${command}`,
+    ...directly,
   ];
 }
 

@@ -16,8 +16,10 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
   const { prefix, fromKey, skipHashCheck, includeLocks, skipConflicts, allowVolumeDeletion, allowTerminating, dryRun } =
     switches;
   const rest = {
-    from: from || undefined,
+    from: from === switches.saveFirst ? undefined : from || undefined,
     skipHashCheck,
+    saveFirst: switches.saveFirst || undefined,
+    freeSpace: switches.freeSpace,
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
     includeLocks,
     skipConflicts,
@@ -41,6 +43,8 @@ export function undoCommand(options: Options, { revisions, written }: RollbackRe
     ...(shared !== undefined && { args: shared ? [shared] : [], prefix: shared !== '', fromKey: false }),
     undoRev: revisionsOf(revisions),
     from: '',
+    saveFirst: '',
+    freeSpace: false,
     skipHashCheck: false,
     expiredLeases: 'fail',
     skipConflicts: false,

@@ -21,6 +21,14 @@ export const flags = {
   undoRev,
   from: string('', "make the keys equal to those in this snapshot; with --undo-rev, use the snapshot's history"),
   skipHashCheck: bool(false, 'with --from, accept a database or data directory, which has no digest'),
+  saveFirst: string(
+    '',
+    'first save and verify a snapshot in this file, and read the history there; a second run uses the file again',
+  ),
+  freeSpace: bool(
+    false,
+    'if the database is too full, defragment it; with --save-first, also compact the saved history if necessary',
+  ),
   dryRun: bool(false, 'print the plan and change nothing'),
   expiredLeases: string(
     'fail',
@@ -49,6 +57,7 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
   if (isUndo && spanOf(values.undoRev)[0] < 2n) throw badArgs('--undo-rev must be at least 2');
   if (given.has('from') && values.from === '') throw badArgs('--from needs a filename');
+  if (given.has('saveFirst') && ['', '-'].includes(values.saveFirst)) throw badArgs('--save-first needs a filename');
   if (values.skipHashCheck && !given.has('from')) throw badArgs('--skip-hash-check needs --from');
   if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
     throw badArgs('--expired-leases must be fail, skip or permanent');

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -6,6 +7,7 @@ import {
   applyRollback,
   checkRollback,
   checkSpace,
+  NoSpaceError,
   type Past,
   planRollback,
   type RollbackPlan,
@@ -21,6 +23,7 @@ import { exceptionLines, planLines, rollbackReport } from './report.ts';
 import { progressBar } from '../../io/progress.ts';
 import { checkPrefix, explainRefusal, requireComplete, stopError } from './advice.ts';
 import { undoCommand } from './commands.ts';
+import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
 import { gentleSpoolOptions, withPast } from '../../command-parts/past-reading.ts';
@@ -31,12 +34,28 @@ import { readEncryptionConfig } from '../../command-parts/values/encryption-conf
 
 const MAX_LISTED_CHANGES = 50;
 
+interface Run {
+  readonly spool: Spool;
+  readonly signal: AbortSignal;
+  readonly saved?: Saved;
+}
+
+/** Returns the lack of space if `--free-space` may remedy it. A compaction needs `--save-first`. Throws otherwise. */
+function remediable(error: unknown, { freeSpace, saveFirst }: Options): NoSpaceError {
+  if (freeSpace && error instanceof NoSpaceError && (error.fitsDefragmented || saveFirst !== '')) return error;
+  throw error;
+}
+
+const remedyText = ({ fitsDefragmented }: NoSpaceError): string =>
+  fitsDefragmented
+    ? 'the database is too full, so each member is defragmented first'
+    : 'the database is too full, so the saved history is compacted and each member is defragmented first';
+
 /** Builds the plan, checks it, and asks for confirmation. Returns undefined if there is nothing to write. */
 async function prepare(
   context: Context,
   options: Options,
-  spool: Spool,
-  signal: AbortSignal,
+  { spool, signal, saved }: Run,
 ): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
   const { io, print, settings } = context;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
@@ -49,7 +68,11 @@ async function prepare(
     printLines(print, planLines(plan, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
     print.report(rollbackReport({ ...plan, transactions: 0, revision: plan.store.revision, undo: '' }));
-    warn((await checkSpace(deps, plan.store, plan.changes)).warnings);
+    const space = await checkSpace(deps, plan.store, plan.changes).catch((error: unknown) =>
+      remediable(error, options),
+    );
+    if (space instanceof NoSpaceError) context.note(remedyText(space));
+    else warn(space.warnings);
     requireComplete(options, plan);
     return undefined;
   }
@@ -60,12 +83,16 @@ async function prepare(
       details: ['hint: without a terminal, add --yes'],
     });
   }
-  const { roomBytes, warnings } = await checkRollback(deps, plan);
-  warn(warnings);
+  const space = await checkRollback(deps, plan).catch((error: unknown) => remediable(error, options));
+  const isFull = space instanceof NoSpaceError;
+  if (!isFull) warn(space.warnings);
   signal.throwIfAborted();
-  await Promise.race([confirm(io, settings.yes, { text: `${lines}\nApply these changes?` }), once(signal, 'abort')]);
+  const text = [lines, ...(isFull ? [remedyText(space)] : []), 'Apply these changes?'].join('\n');
+  await Promise.race([confirm(io, settings.yes, { text }), once(signal, 'abort')]);
   signal.throwIfAborted();
-  return { plan, roomBytes };
+  if (!isFull) return { plan, roomBytes: space.roomBytes };
+  await (await import('./free-space.ts')).freeSpace(context, plan, space.fitsDefragmented ? undefined : saved);
+  return { plan, roomBytes: (await checkRollback(deps, plan)).roomBytes };
 }
 
 async function makePlan(context: Context, options: Options, spool: Spool, signal: AbortSignal): Promise<RollbackPlan> {
@@ -133,18 +160,28 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
   requireComplete(options, { ...plan, skipped });
 }
 
-function run(context: Context, options: Options): Promise<void> {
+async function run(context: Context, options: Options): Promise<void> {
+  const { saveFirst, dryRun, from } = options;
+  const signal = context.io.interrupts();
   const spool = new Spool(gentleSpoolOptions(context.io));
-  return rollBack(context, options, spool).finally(() => spool.close());
+  try {
+    if (saveFirst === '' || (dryRun && !existsSync(saveFirst)))
+      return await rollBack(context, options, { spool, signal });
+    const { withSavedFirst } = await import('../snapshot/save-first.ts');
+    // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
+    await withSavedFirst(context, saveFirst, signal, (database, revision) =>
+      rollBack(context, { ...options, from: from || saveFirst }, { spool, signal, saved: { database, revision } }),
+    );
+  } finally {
+    spool.close();
+  }
 }
 
-async function rollBack(context: Context, options: Options, spool: Spool): Promise<void> {
-  const signal = context.io.interrupts();
-  const prepared = await orInterrupted(signal, () => prepare(context, options, spool, signal)).catch(
-    (error: unknown) => {
-      throw explainRefusal(error, options);
-    },
-  );
+async function rollBack(context: Context, options: Options, state: Run): Promise<void> {
+  const { signal } = state;
+  const prepared = await orInterrupted(signal, () => prepare(context, options, state)).catch((error: unknown) => {
+    throw explainRefusal(error, options);
+  });
   if (prepared === undefined) return;
   const { plan, roomBytes } = prepared;
   conclude(context, options, plan, await apply(context, plan, roomBytes, signal));
@@ -159,6 +196,7 @@ scripts need --yes. It never overwrites a change made after the plan, and can be
     'etcdctl rollback /app/ --prefix --undo-rev 1042-1050,1057',
     'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run',
     'etcdctl rollback /app/config --from backup.db --yes',
+    'etcdctl rollback --undo-rev 1042 --save-first history.db --free-space',
   ],
   flags,
   mutatesCluster: ({ dryRun }: Options) => !dryRun,

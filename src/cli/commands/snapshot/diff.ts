@@ -1,5 +1,4 @@
-import { etcdctl } from '../../../base/index.ts';
-import { etcdutl, type KeyRange, messageOf, prefixRange, printable } from '../../../base/index.ts';
+import { etcdctl, etcdutl, type KeyRange, messageOf, pipeline, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
@@ -39,7 +38,9 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     const hints =
       first === undefined || second !== undefined
         ? []
-        : [`hint: to compare it with the cluster: ${etcdctl`snapshot save -`} | ${etcdctl`snapshot diff ${first} -`}`];
+        : [
+            `hint: to compare it with the cluster: ${pipeline(etcdctl`snapshot save -`, etcdctl`snapshot diff ${first} -`)}`,
+          ];
     throw badArgs('snapshot diff needs two filenames as arguments and an optional key', hints);
   }
   if (first === '-' && second === '-') throw badArgs('only one of the two snapshots can come from stdin');

@@ -1,4 +1,4 @@
-import { etcdutl, type KeyRange, type PrintedFlags } from '../../../base/index.ts';
+import { etcdutl, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { Database } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
@@ -11,10 +11,11 @@ import { keyRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
-  readingFlags,
-  type TypedRead,
   objectSelectionOf,
+  readingFlags,
+  restoreExamples,
   selectsObjects,
+  type TypedRead,
   type ValueOptions,
 } from '../../command-parts/values/flags.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
@@ -151,9 +152,11 @@ export const command = defineCommand({
 The database of a member that was killed may lack the last changes, which are in its write-ahead log.`,
   examples: [
     'etcdutl snapshot get monday.db /app/ --prefix',
-    'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest | kubectl create --field-manager=etcdctl-restore -f -',
-    'kubectl create namespace shop && etcdutl snapshot get monday.db --namespace shop --manifest | kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
-    'etcdutl snapshot get monday.db --namespace shop --field-managers | sh',
+    pipeline(
+      'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest',
+      'kubectl create --field-manager=etcdctl-restore -f -',
+    ),
+    ...restoreExamples((flag) => `etcdutl snapshot get monday.db --namespace shop ${flag}`),
   ],
   flags,
   offline: true,

@@ -1,4 +1,4 @@
-import { type FileSystem, formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
+import { chain, type FileSystem, formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   BackupError,
@@ -87,6 +87,14 @@ const savedReport = ({ path, size, sha256, revision, keys, removed, isCurrent, w
 });
 
 async function saveToFile(context: Context, path: string, signal: AbortSignal): Promise<void> {
+  const version = await saveFile(context, path, signal);
+  const serverText = version === '' ? '' : `Server version ${version}\n`;
+  const facts = { path, ...(version !== '' && { server_version: version }) };
+  context.print.outcome(`Snapshot saved at ${path}\n${serverText}`, facts);
+}
+
+/** Saves a snapshot, and syncs it to the disk. Returns the server's version, or an empty string before etcd 3.6. */
+export async function saveFile(context: Context, path: string, signal: AbortSignal): Promise<string> {
   const files = callerFiles(context.io);
   // The file is created first, so that an unwritable path is reported before a server is contacted.
   const unused = [PartFile.create(files, path)];
@@ -107,9 +115,7 @@ async function saveToFile(context: Context, path: string, signal: AbortSignal): 
     } finally {
       await part.discard();
     }
-    const serverText = version === '' ? '' : `Server version ${version}\n`;
-    const facts = { path, ...(version !== '' && { server_version: version }) };
-    context.print.outcome(`Snapshot saved at ${path}\n${serverText}`, facts);
+    return version;
   } finally {
     await unused.pop()?.discard();
   }
@@ -190,7 +196,7 @@ function reportSource(
 }
 
 /** A failed save has exit code 5, as in Go's etcdctl. Invalid settings and a failed rotation keep their own codes. */
-function asSaveFailure(error: unknown): Error {
+export function asSaveFailure(error: unknown): Error {
   if (error instanceof CliError) return error;
   if (error instanceof ClientError && error.kind === 'config') return error;
   if (error instanceof BackupError && error.reason === 'not-rotated') return error;
@@ -224,7 +230,7 @@ snapshots removed, and never those from before the cluster was restored or empti
   examples: [
     'etcdctl snapshot save backup.db',
     'etcdctl snapshot save --dir /backup --keep-last 24 --keep-daily 7',
-    'etcdctl snapshot save - | gzip >backup.db.gz',
+    chain('etcdctl snapshot save backup.db', 'gzip backup.db'),
   ],
   flags,
   waits: (_options, { hasExplicitTimeout }) => !hasExplicitTimeout,

@@ -14,7 +14,9 @@ import { spoolOptions } from '../../io/spooled-output.ts';
  */
 export function stdoutTarget({ stdout }: Pick<Io, 'stdout'>): SnapshotTarget {
   if (stdout.isTty)
-    throw badArgs('"-" writes a snapshot to stdout, which is a terminal: redirect stdout to a file or a pipe');
+    throw badArgs('"-" writes a snapshot to stdout, which is a terminal: redirect stdout to a file or a pipe', [
+      'hint: kubectl exec -t creates a terminal: use -i without -t',
+    ]);
   const digest = new TrailingDigest();
   return {
     write: (bytes) => {

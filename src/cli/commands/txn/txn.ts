@@ -1,4 +1,4 @@
-import { atLeast, inputLimits, limited } from '../../../base/index.ts';
+import { atLeast, inputLimits, limited, pipeline } from '../../../base/index.ts';
 import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -85,7 +85,10 @@ async function sendWithLeases(
 
 export const command = defineCommand({
   usage: '[options]',
-  examples: ['etcdctl txn --interactive', 'printf \'version("a") = "0"\\n\\nput a 1\\n\\nget a\\n\\n\' | etcdctl txn'],
+  examples: [
+    'etcdctl txn --interactive',
+    pipeline('printf \'version("a") = "0"\\n\\nput a 1\\n\\nget a\\n\\n\'', 'etcdctl txn'),
+  ],
   flags,
   mutatesCluster: true,
   prints: () => ['txn'],

@@ -3,7 +3,7 @@ import { globalFlags } from '../globals.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
 import type { SettingsSource } from '../settings.ts';
-import { withoutOverridden, connectionFlags, type StoredContext } from './connection.ts';
+import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
 import { ContextStore } from './store.ts';
 
 /**
@@ -25,6 +25,14 @@ export function applyContext(
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const unused = open.map(variableName).filter((variable) => io.env[variable]);
   if (unused.length > 0) notices.add(`Warning: --context was given, which overrides ${unused.join(', ')}`);
+  // guard.ts warns about the flags that select another cluster.
+  const overruled = [...fileFlags, 'user' as const].filter(
+    (flag) => typed.has(flag) && ![undefined, typed.get(flag)].includes(context.connection[flag]),
+  );
+  if (overruled.length > 0)
+    notices.add(
+      `Warning: the command line overrules ${overruled.map((flag) => `--${flag}`).join(', ')} of the context ${name}`,
+    );
   const connection = withoutOverridden(context.connection, (flag) => typed.has(flag));
   const values = open.map((flag) => [flag, connection[flag] ?? globalFlags[flag].default]);
   return {

@@ -109,7 +109,7 @@ export const holdsSecret = ({ password, authJwtToken }: Connection): boolean =>
 export const unusable = (
   path: string,
   cause: string,
-  fix = `correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --endpoints=URL`}`,
+  fix = `correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --only-endpoints=URL`}`,
 ): CliError =>
   new CliError(ExitCode.Error, `${path}: ${cause}`, {
     details: [`hint: ${fix}`, 'hint: to run without a context, add --context=""'],

@@ -213,7 +213,7 @@ export class ContextStore {
     const names = this.names();
     const known =
       names.length === 0
-        ? `no contexts exist yet; to add this one: ${etcdctl`context add ${name} --endpoints=URL`}`
+        ? `no contexts exist yet; to add this one: ${etcdctl`context add ${name} --only-endpoints=URL`}`
         : `available contexts: ${names.join(', ')}`;
     const isCurrent =
       name === this.current

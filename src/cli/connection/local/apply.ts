@@ -25,7 +25,7 @@ interface Applied extends SettingsSource {
 export function applyLocal(
   io: Io,
   notices: Notices,
-  { flags: merged, set }: SettingsSource,
+  { flags: merged, set, endpointLists }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Applied {
   const other = (['context', 'discoverySrv', ...kubeFlags] as const).find((flag) => typed.get(flag));
@@ -47,7 +47,7 @@ export function applyLocal(
   if (io.env['ETCDCTL_CONTEXT']) unused.push('ETCDCTL_CONTEXT');
   if (unused.length > 0) notices.add(`Warning: --local was given, which overrides ${unused.join(', ')}`);
 
-  setPrinted(io, { flags, set: new Set(own) });
+  setPrinted(io, { flags, set: new Set(own), endpointLists });
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
   const local = localMemberOf(io, { root: rootOf(flags.localRoot), member: flags.localMember }, given);
   notices.add(local.summary);

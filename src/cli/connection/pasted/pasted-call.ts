@@ -27,6 +27,7 @@ const connectionNames: ReadonlyMap<string, ConnectionFlag> = new Map([
   ['cert-file', 'cert'],
   ['key-file', 'key'],
   ['endpoint', 'endpoints'],
+  ['only-endpoints', 'endpoints'],
 ]);
 
 function specOf(name: string): FlagSpec<unknown> | undefined {
@@ -55,6 +56,7 @@ function readFlags({ args, scope }: Call, { values, left }: Reading): void {
   // If a multi-line command was pasted as one line, each backslash now escapes the space before the next flag.
   const rest = args.filter((arg) => arg !== ' ').map((arg) => arg.replace(/^ (?=-)/, ''));
   let hasCommand = false;
+  let only: unknown;
   for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
     const [, name, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(word.replace(/^(-[wd])(?=[^=]+$)/, '$1=')) ?? [];
     if (name === undefined) {
@@ -76,8 +78,10 @@ function readFlags({ args, scope }: Call, { values, left }: Reading): void {
       continue;
     }
     const parsed = valueOf(flag, text, `--${name}`, scope);
+    if (name === 'only-endpoints') only = parsed;
     values.set(flag, values.has(flag) && spec.join ? spec.join(values.get(flag), parsed) : parsed);
   }
+  if (only !== undefined) values.set('endpoints', only);
 }
 
 function checkArgument(word: string): void {

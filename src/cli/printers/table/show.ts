@@ -2,19 +2,14 @@ import type { PrinterOptions } from '../options.ts';
 import type { Sequence } from '../sequence.ts';
 import { printTo } from '../sink.ts';
 import { draw, type Listing } from './draw.ts';
+import { wrappingWidth } from '../../io/audience.ts';
 
 /** Prints a table. */
 export type Show = (listing: Listing) => void;
 
-type TableOptions = Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize'>;
-
-/** Returns the maximum width of a table, or undefined if there is no limit. */
-export const tableWidth = ({ columns, lacksSize }: TableOptions): number | undefined =>
-  lacksSize === true ? undefined : columns;
-
-export function showTo(options: TableOptions): Show {
+export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize'>): Show {
   const print = printTo(options.out);
-  const columns = tableWidth(options);
+  const columns = wrappingWidth(options);
   return (listing) =>
     print((sink) => {
       for (const part of draw(listing, columns)) sink.text(part);

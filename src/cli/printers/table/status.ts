@@ -7,7 +7,8 @@ import type { PrinterOptions } from '../options.ts';
 import { type StatusColumn, statusRows } from '../status-columns.ts';
 import { wrapWords } from '../wrap-advice.ts';
 import { needsSeveralTables } from './draw.ts';
-import { showTo, tableWidth } from './show.ts';
+import { showTo } from './show.ts';
+import { wrappingWidth } from '../../io/audience.ts';
 
 /**
  * In this order, an 80-column terminal shows the members' identities in one table, and their figures in a second table.
@@ -38,7 +39,7 @@ const REMARKS: readonly (readonly [StatusColumn, string])[] = [
 
 export function showStatus(options: PrinterOptions, list: readonly EndpointStatus[]): void {
   const { out } = options;
-  const columns = tableWidth(options);
+  const columns = wrappingWidth(options);
   const show = showTo(options);
   const whole = statusRows(list);
   if (columns === undefined || !needsSeveralTables(whole, columns)) return show(whole);

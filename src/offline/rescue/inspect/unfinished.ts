@@ -1,6 +1,6 @@
 /** Recognizes the files left by an unfinished restore, join or snapshot. They look damaged, but are not. */
 import { join, resolve } from 'node:path';
-import { etcdctlAt, etcdutl, type FileSystem, systemCommand } from '../../../base/index.ts';
+import { chain, etcdctlAt, etcdutl, type FileSystem, systemCommand } from '../../../base/index.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';
@@ -52,7 +52,7 @@ function isBlank(files: FileSystem, path: string): boolean {
 /** The finding for a member that `hasNeverJoined`. */
 export function failedJoin({ work: { files }, paths, log }: Subject): Finding {
   const remains = 'these files are the remains of a first start or a join that did not finish, and hold no data';
-  const doctor = etcdctlAt({})`doctor --endpoints=URL`;
+  const doctor = etcdctlAt({})`doctor --only-endpoints=URL`;
   const cause = `etcd's own log has the cause; to check the cluster that this member should join: \`${doctor}\``;
   if (!log.exists) {
     const message = `${remains}: etcd starts as a new member, according to its flags; if etcd runs with --wal-dir, give that flag here too`;
@@ -66,7 +66,7 @@ export function failedJoin({ work: { files }, paths, log }: Subject): Finding {
     part: 'log',
     severity: 'notice',
     message: `${remains}: etcd waits for the other members, with the member ID and cluster ID in this log`,
-    fix: `${cause}. If the member was added again or its --initial-cluster flags have changed, move these files away so that etcd starts fresh: ${moves.join(' && ')}`,
+    fix: `${cause}. If the member was added again or its --initial-cluster flags have changed, move these files away so that etcd starts fresh: ${chain(...moves)}`,
   };
 }
 
@@ -96,7 +96,7 @@ export function checkNewestSnapFile(subject: Subject, startIndex: bigint): Findi
       part: 'snap',
       severity: 'unsafe',
       message: `${unrecorded}, so etcd starts only if its release is ${patch} or later`,
-      fix: `make etcd start from the snapshot that the log records, which loses no entry of the log: ${moves.join(' && ')}`,
+      fix: `make etcd start from the snapshot that the log records, which loses no entry of the log: ${chain(...moves)}`,
     },
   ];
 }

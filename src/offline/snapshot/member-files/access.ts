@@ -4,6 +4,7 @@
  */
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  chain,
   type FileInfo,
   type FileSystem,
   ifReadable,
@@ -69,7 +70,7 @@ export function accessProblem(
   return {
     path: first.path,
     message: `user ${user.name ?? user.uid} cannot ${verb} ${first.path}`,
-    command: commands.flat().join(' && '),
+    command: chain(...commands.flat()),
   };
 }
 

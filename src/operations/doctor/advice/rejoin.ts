@@ -1,6 +1,6 @@
 /** The fixes that bring a member into the cluster of the other members. None of them deletes data. */
 import { join } from 'node:path';
-import { etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { chain, etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
@@ -147,7 +147,7 @@ function setDataAside({ node, stored, now }: Situation): string | undefined {
   const moves = [member, ...(isLogApart ? [walDir] : [])].map((from) =>
     systemCommand('mv', from, `${from}.old-${timeInName(now)}`),
   );
-  return inTurn(node.advice.stop, `set its data aside with \`${moves.join(' && ')}\``);
+  return inTurn(node.advice.stop, `set its data aside with \`${chain(...moves)}\``);
 }
 
 /**
@@ -172,7 +172,7 @@ export function rejoinHere(situation: Situation, other: OtherCluster, entry: Mem
   const endpoints = endpointsOf(other);
   const command =
     entry === undefined
-      ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --endpoints=${endpoints}`
+      ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --only-endpoints=${endpoints}`
       : replaceCommand({ ...entry, peerURLs: [peerUrls] }, endpoints);
   if (entry === undefined)
     return inTurn(aside, `add it with \`${command}\``, startJoining(situation, other, undefined));

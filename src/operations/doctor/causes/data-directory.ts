@@ -1,5 +1,5 @@
 /** The node's data directory, and the file system that it is on. */
-import { etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { andStart, inTurn } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
@@ -89,9 +89,9 @@ export const dataInMemory = warning('data-in-memory', {
     if (walBytes > 0 && data.walDir !== undefined && !`${data.walDir}/`.startsWith(`${folder}/`))
       moves.push({ from: data.walDir, to: 'NEW-WAL-FOLDER' });
     // mkdir refuses a folder that exists, in which the copy could mix with other data.
-    const copy = moves
-      .flatMap(({ from, to }) => [systemCommand('mkdir', to), systemCommand('cp', '-a', `${from}/.`, to)])
-      .join(' && ');
+    const copy = chain(
+      ...moves.flatMap(({ from, to }) => [systemCommand('mkdir', to), systemCommand('cp', '-a', `${from}/.`, to)]),
+    );
     const changes = moves.map(({ from, to }) => `${to} in place of ${from}`).join(', and ');
     return {
       text: `${path} is on a file system in memory, so the member loses its data when the node restarts`,

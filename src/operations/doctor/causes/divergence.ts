@@ -18,7 +18,7 @@ import { flatMapAsync } from '../lists.ts';
  * @param agreeing the members that have the same data
  */
 async function differentDataFix(facts: Facts, agreeing: readonly Member[], odd: readonly Member[]): Promise<string> {
-  const save = `save a snapshot of each member with \`${etcdctl`snapshot save FILE --endpoints=URL`}\``;
+  const save = `save a snapshot of each member with \`${etcdctl`snapshot save FILE --only-endpoints=URL`}\``;
   const { hasQuorum, endpoints } = await listAccess(facts);
   const [first, ...more] = odd;
   if (first === undefined || !hasQuorum || votersOf({ members: agreeing }).length < majorityOf(votersOf(facts).length))

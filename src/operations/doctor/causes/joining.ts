@@ -98,7 +98,7 @@ export const memberRemoved = failure('member-removed', {
     text: `member ${formatId(fault.stored.memberId)}, whose data is in ${fault.node.data?.path}, was removed from the cluster, and cannot come back with that data`,
     fix: fault.other
       ? rejoinHere(fault, fault.other, fault.entry)
-      : `to add it back, run doctor again with the client URL of another member: ${etcdctl`doctor --endpoints=${'URL'}`}`,
+      : `to add it back, run doctor again with the client URL of another member: ${etcdctl`doctor --only-endpoints=${'URL'}`}`,
   })),
 });
 

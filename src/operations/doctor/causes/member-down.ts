@@ -42,7 +42,7 @@ export const memberStopped = failure('member-stopped', {
     if (isRunning || hearsNoPeer(situation)) return false;
     const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
     if (stored?.kind === 'empty' && other === undefined) {
-      const fix = `if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
+      const fix = `if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
       return { text: `${text}, and ${node.data?.path} has no data`, fix };
     }
     const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
@@ -150,7 +150,7 @@ export const memberNotStarted = failure('member-not-started', {
   log: forEach(unjoinedPeers, ({ peer, line, level, hasNoLeader }) => ({
     level,
     text: `the member ${peer} was added${atTime(line)}, and has not connected since. Probably it was never started, or has a wrong peer URL${hasNoLeader ? '. It counts for the quorum, which is now lost' : ''}`,
-    fix: `start the new member with the settings that \`member add\` has printed. To get these settings again, or the way out if it cannot run, ask this member: ${etcdctl`doctor --endpoints=${'URL'}`}`,
+    fix: `start the new member with the settings that \`member add\` has printed. To get these settings again, or the way out if it cannot run, ask this member: ${etcdctl`doctor --only-endpoints=${'URL'}`}`,
     values: { id: peer },
   })),
 });

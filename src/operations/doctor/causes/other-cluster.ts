@@ -33,12 +33,12 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
   const needsQuorum = `${leaderless.map(endpointsIn).join(' and ')} can add no member without a quorum, so to keep that data, follow \`${etcdctl`help recovery`}\` instead`;
   const wrong = await wronglyListed(facts, groups);
   const [id = '', ...otherIds] = new Set(wrong.map(({ member }) => formatId(member.ID)));
-  const update = etcdctl`member update ${otherIds.length === 0 ? id : 'ID'} --peer-urls=KEPT-URL --endpoints=KEPT-ENDPOINT`;
+  const update = etcdctl`member update ${otherIds.length === 0 ? id : 'ID'} --peer-urls=KEPT-URL --only-endpoints=KEPT-ENDPOINT`;
   const places = [...new Set(wrong.map(({ view }) => view.endpoint))].toSorted();
   const when = groups.every((group) => wrong.some((each) => each.group === group))
     ? 'First'
     : `If you keep ${places.join(' or ')}, first`;
-  const add = etcdctl`member add NAME --peer-urls=PEER-URL --endpoints=KEPT-ENDPOINT`;
+  const add = etcdctl`member add NAME --peer-urls=PEER-URL --only-endpoints=KEPT-ENDPOINT`;
   return [
     'keep the cluster that has the right data',
     ...(leaderless.length === 0 ? [] : [needsQuorum]),
@@ -132,7 +132,7 @@ function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
 const addThere = (other: OtherCluster, url: string): string =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
-    `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --endpoints=${endpointsOf(other)}`}`,
+    `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --only-endpoints=${endpointsOf(other)}`}`,
   );
 
 function withoutClients(
@@ -153,7 +153,7 @@ function withoutClients(
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
       fix: hasQuorum(theirs) ? addThere(theirs, url) : awaitQuorum(theirs),
     };
-  const askThem = `ask the other members: ${etcdctl`doctor --endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`}`;
+  const askThem = `ask the other members: ${etcdctl`doctor --only-endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.
   const changesList = hasStarted(listed) || facts.node?.advice.rejoin !== undefined;
   const fix = changesList

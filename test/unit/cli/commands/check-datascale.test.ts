@@ -136,7 +136,7 @@ describe('check datascale', () => {
     expect(await check([], client)).toMatchObject({
       code: 3,
       err: expect.stringMatching(
-        `^Error: prefix "${prefix}" has keys. Delete with etcdctl del --prefix ${prefix} first\n  hint: .*: etcdctl del --prefix ${prefix} --endpoints=127.0.0.1:\\d+\n$`,
+        `^Error: prefix "${prefix}" has keys. Delete with etcdctl del --prefix ${prefix} first\n  hint: .*: etcdctl del --prefix ${prefix} --only-endpoints=127.0.0.1:\\d+\n$`,
       ),
     });
   });

@@ -103,7 +103,7 @@ describe('defrag --cluster', () => {
       `Failed to defragment etcd member[http://m2:1]. took 30s. (context deadline exceeded)
   m2 is still defragmenting and cannot serve requests
   not started: m1, m3
-  hint: without --command-timeout, defrag waits until it finishes; to see when m2 is back: etcdctl endpoint health --endpoints=http://m2:1
+  hint: without --command-timeout, defrag waits until it finishes; to see when m2 is back: etcdctl endpoint health --only-endpoints=http://m2:1
 `,
     );
   });

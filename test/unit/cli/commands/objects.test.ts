@@ -203,8 +203,8 @@ describe('get --manifest', () => {
     expect(out).not.toContain('last-applied');
     const steps = printedCommands(err);
     expect(steps).toEqual([
-      "etcdctl get 'x y' --prefix --rev=9 --manifest --endpoints=a:1 | kubectl create --field-manager=etcdctl-restore -f -",
-      "etcdctl get 'x y' --prefix --rev=9 --field-managers --endpoints=a:1 | sh",
+      "etcdctl get 'x y' --prefix --rev=9 --manifest --only-endpoints=a:1 | kubectl create --field-manager=etcdctl-restore -f -",
+      "etcdctl get 'x y' --prefix --rev=9 --field-managers --only-endpoints=a:1 | sh",
     ]);
     const script = await runCli(printedArguments(steps[1]?.replace('| sh', '') ?? ''), answering(applied));
     expect(script).toMatchObject({ code: 0, err: '', out: expect.stringContaining('\nrestore Secret.v1./x ') });

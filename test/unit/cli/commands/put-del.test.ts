@@ -109,7 +109,7 @@ describe('del', () => {
   });
 
   it.each([
-    [true, "to undo: etcdctl rollback --undo-rev 7 --prefix --endpoints=127.0.0.1:1 --user=me -- '-a b'\n"],
+    [true, "to undo: etcdctl rollback --undo-rev 7 --prefix --only-endpoints=127.0.0.1:1 --user=me -- '-a b'\n"],
     [false, ''],
   ])('del shows the undo command only in an interactive shell: %s', async (isJob, err) => {
     const client = fakeClient({ kv: { deleteRange: { deleted: 3n, header: { revision: 7n } } } });

@@ -20,7 +20,7 @@ async function rollback(store: WatchedStore, line: string) {
 }
 
 const restoreOfShop = [
-  'etcdctl get --namespace=shop --rev=3 --manifest | { kubectl create namespace shop && kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -; }',
+  'etcdctl get --namespace=shop --rev=3 --manifest | { kubectl create namespace shop --dry-run=server && kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -; }',
   'etcdctl get --namespace=shop --rev=3 --field-managers | sh',
 ];
 
@@ -99,7 +99,7 @@ it.each([
     expect([code, err]).toEqual([0, expect.stringContaining(`Warning: ${NAMESPACE} ${warning}`)]);
     const guard = '! kubectl get pvc --namespace=shop --output=name | grep .';
     expect(printedCommands(err).slice(0, 2)).toEqual(
-      restoreOfShop.map((command) => command.replace('kubectl create namespace shop', guard)),
+      restoreOfShop.map((command) => command.replace('kubectl create namespace shop --dry-run=server', guard)),
     );
   },
 );

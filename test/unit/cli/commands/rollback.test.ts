@@ -36,7 +36,7 @@ it('the undo command that rollback prints repeats the endpoints, lists only the 
   store.onTxn = ({ success = [] }) => void (success.length > 0 && store.write(`/x/other=${store.revision}`));
   const { out } = await rollback(store, '--undo-rev=3 --endpoints=127.0.0.1:1 --user=u:secret');
   expect(printedCommands(out)).toEqual([
-    'etcdctl rollback --undo-rev 5,7 --prefix /x/ --endpoints=127.0.0.1:1 --user=u',
+    'etcdctl rollback --undo-rev 5,7 --prefix /x/ --only-endpoints=127.0.0.1:1 --user=u',
   ]);
 });
 
@@ -110,8 +110,7 @@ it('if rollback fails with NOSPACE, its undo command covers the failed transacti
   expect(printedCommands(err.replaceAll(/history-\w+/g, 'history'))).toEqual([
     'etcdctl rollback --undo-rev 4 --prefix a',
     'etcdctl alarm disarm',
-    'etcdctl snapshot save history.db --skip-existing',
-    'etcdctl rollback --undo-rev 3 --from=history.db',
+    'etcdctl rollback --undo-rev 3 --save-first=history.db --free-space',
   ]);
   expect(err).not.toContain('may have been applied');
 });

@@ -123,6 +123,6 @@ describe('a printed command', () => {
         throw new ClientError('rpc', 'full', { explanations: [{ cause: 'x', hint: etcdctl`alarm resolve` }] });
       },
     );
-    expect(printedCommands(err)).toEqual(['etcdctl alarm resolve --endpoints=127.0.0.1:2 --cacert=b']);
+    expect(printedCommands(err)).toEqual(['etcdctl alarm resolve --only-endpoints=127.0.0.1:2 --cacert=b']);
   });
 });

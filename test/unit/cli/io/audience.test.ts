@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
-import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { fromProc, fromPs, isShellJob, type ProcessFacts } from '../../../../src/cli/process/shell-job.ts';
-import { goCommands, goFlagsOf } from '../../../../src/cli/program/go-commands.ts';
-import { findCommand } from '../../../../src/cli/program/program.ts';
+import { isGoCommandLine } from '../../../../src/cli/program/go-commands.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 
@@ -39,13 +36,16 @@ describe('who gets hints', () => {
     expect(await table({ tty: true })).not.toBe(await table({}));
   });
 
-  it.each(goCommands())("our tools have Go's command %s, with all flags that are listed for it", async (name) => {
-    const known = new Set<string>();
-    for (const tree of [etcdctlTree, etcdutlTree]) {
-      const command = await findCommand(tree, name.split(' '));
-      if (command?.definition !== undefined) for (const flag of Object.keys(command.flags)) known.add(flag);
-    }
-    expect(goFlagsOf(name, 'etcdutl')!.filter((flag) => !known.has(flag) && flag !== 'timeout')).toEqual([]);
+  it.each([
+    ['etcdctl', 'put', ['prevKv', 'endpoints'], true],
+    ['etcdctl', 'put', ['ttl'], false],
+    ['etcdctl', 'get', ['context'], false],
+    ['etcdctl', 'snapshot restore', ['dataDir', 'cacert'], true],
+    ['etcdctl', 'defrag', ['dataDir'], true],
+    ['etcdctl', 'doctor', [], false],
+    ['etcdutl', 'snapshot status', ['writeOut'], true],
+  ])('Go accepts %s %s with the flags %j: %s', (tool, command, given, expected) => {
+    expect(isGoCommandLine(tool, command, given)).toBe(expected);
   });
 });
 

@@ -105,8 +105,8 @@ describe('resolveAlarms', () => {
       'revision 45',
       'out-of-reach: not defragmented: m2, m3 cannot be reached from here',
       'the cluster has a quorum',
-      'hint: on the host of m2: etcdctl defrag --move-leader --endpoints=far2',
-      'hint: on the host of m3: etcdctl defrag --move-leader --endpoints=far3',
+      'hint: on the host of m2: etcdctl defrag --move-leader --only-endpoints=far2',
+      'hint: on the host of m3: etcdctl defrag --move-leader --only-endpoints=far3',
     ]);
   });
 

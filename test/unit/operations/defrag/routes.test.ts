@@ -52,8 +52,8 @@ describe('defrag --cluster with members out of reach', () => {
       'notice: Moved leadership from m1 to m2',
       'out-of-reach: not defragmented: m2, m3 cannot be reached from here',
       'the cluster has a quorum',
-      `hint: on the host of m2: etcdctl defrag --move-leader --endpoints=${local}`,
-      `hint: on the host of m3: etcdctl defrag --move-leader --endpoints=${local}`,
+      `hint: on the host of m2: etcdctl defrag --move-leader --only-endpoints=${local}`,
+      `hint: on the host of m3: etcdctl defrag --move-leader --only-endpoints=${local}`,
     ]);
   });
 

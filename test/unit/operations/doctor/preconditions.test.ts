@@ -75,7 +75,7 @@ describe('a change addresses only the cluster that it means', () => {
   ])('beside a separate cluster, each command of the fix for %s names the endpoints', async (code, facts) => {
     const commands = (await fixOf(code, facts)).match(/etcdctl member [^`]*/g) ?? [];
     expect(commands.length).toBeGreaterThan(0);
-    for (const command of commands) expect(command).toContain(`--endpoints=${clientUrl(1)},${clientUrl(2)}`);
+    for (const command of commands) expect(command).toContain(`--only-endpoints=${clientUrl(1)},${clientUrl(2)}`);
   });
 
   it('a member that runs in the separate cluster is emptied only if the other cluster is kept', async () => {
@@ -87,7 +87,7 @@ describe('a change addresses only the cluster that it means', () => {
     const members = [memberOf(2, { clientURLs: ['https://localhost:2379'] })];
     const askPeer: LocalNode['askPeer'] = async (url) => (url === peerUrl(2) ? { clusterId: 0n, members } : undefined);
     expect(await fixOf('member-not-added', stoppedNode({ data: emptyData, askPeer })())).toContain(
-      `member add m1 --peer-urls=${peerUrl(1)} --endpoints=${clientUrl(2)}`,
+      `member add m1 --peer-urls=${peerUrl(1)} --only-endpoints=${clientUrl(2)}`,
     );
   });
 });

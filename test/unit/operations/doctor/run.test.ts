@@ -228,7 +228,7 @@ describe('runDoctor', () => {
 });
 
 const replacing = (id: number): string =>
-  `save a snapshot of each member with \`etcdctl snapshot save FILE --endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id}`;
+  `save a snapshot of each member with \`etcdctl snapshot save FILE --only-endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id}`;
 
 describe('the comparison of the data', () => {
   it('doctor finds a member that lacks revisions, even without hashes', async () => {

@@ -1,6 +1,6 @@
 /** Extracts the single snapshot from a stream or a packed file. */
 import { dirname, join } from 'node:path';
-import { etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
+import { chain, etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 import { hasDigest } from '../digest.ts';
 import { type Spool, spool } from '../spool.ts';
@@ -86,7 +86,7 @@ function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Nam
     const salvage = etcdutl`salvage ${join(directory, dirname(dirname(name)))} --output=${output}`;
     return error(
       'no snapshot, but a data directory, whose last writes are in its log',
-      `make a snapshot of it: mkdir ${directory} && ${extract} ${directory} && ${salvage}`,
+      `make a snapshot of it: ${chain(`mkdir ${directory}`, `${extract} ${directory}`, salvage)}`,
     );
   }
   // unzip treats the name as a pattern, so escape its special characters.

@@ -3,7 +3,7 @@ import { etcdctl, etcdctlAt } from '../../../../base/index.ts';
 import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, type Words } from './wording.ts';
 
 const askOthers = (): string =>
-  `run \`${etcdctl`doctor --endpoints=${'URL'}`}\` with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
+  `run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
 const setting = (says: string, fix: string): Wording => ({ says, fix, coveredBy: ['initial-cluster-differs'] });
 const membership = (says: string, fix: string): Wording => ({ says, fix, examines: true, coveredBy: MEMBERSHIP });
 const damage = (says: string, { inspect }: Words): Wording => ({
@@ -143,7 +143,7 @@ export const memberWordings = {
     ),
   'cluster-id-mismatch': ({ who }) => ({
     says: `it and ${who} belong to different clusters. One side was started as a new cluster, or with data of an earlier cluster. Both sides log this, so the log does not show which side is wrong`,
-    fix: `before you change any data, compare the sides: ${etcdctl`doctor --endpoints=${'URL_OF_EACH_MEMBER'}`}`,
+    fix: `before you change any data, compare the sides: ${etcdctl`doctor --only-endpoints=${'URL_OF_EACH_MEMBER'}`}`,
     coveredBy: [...MEMBERSHIP, 'separate-clusters'],
   }),
   'member-id-mismatch': () => ({
@@ -153,7 +153,7 @@ export const memberWordings = {
   }),
   'unknown-caller': ({ who }) => ({
     says: `it refuses the calls of ${who}, because its own member list has no such peer. Probably the caller was removed or belongs to another cluster, or this member's list is out of date`,
-    fix: `compare the member lists: ${etcdctl`doctor --endpoints=${'URL_OF_EACH_MEMBER'}`}`,
+    fix: `compare the member lists: ${etcdctl`doctor --only-endpoints=${'URL_OF_EACH_MEMBER'}`}`,
     coveredBy: ['peer-url-differs', 'separate-clusters', 'wrong-cluster', ...MEMBERSHIP],
   }),
   'removed-caller': ({ who }) => ({

@@ -1,5 +1,5 @@
 /** Certificate files that etcd cannot load, or does not use. */
-import { systemCommand } from '../../../../base/index.ts';
+import { chain, systemCommand } from '../../../../base/index.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
 import { failure, forEach, when } from '../../cause.ts';
@@ -19,7 +19,7 @@ export const certificateInvalid = failure('certificate-invalid', {
     if (fault.kind === 'no-access')
       return {
         text: `user ${fault.user} cannot read ${fault.path}, which etcd needs for its connections`,
-        fix: `${systemCommand('chown', fault.user, fault.path)} && ${systemCommand('chmod', 'u+r', fault.path)}`,
+        fix: chain(systemCommand('chown', fault.user, fault.path), systemCommand('chmod', 'u+r', fault.path)),
       };
     if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
     return {

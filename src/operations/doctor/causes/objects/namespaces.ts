@@ -1,11 +1,13 @@
 /** Findings about namespaces whose deletion is stuck, or that were removed without their objects. */
 import {
+  chain,
   formatJson,
   formatMs,
   groupBy,
   isConnectedThroughKubectl,
   type JsonObject,
   kubectl,
+  pipeline,
   shellQuote,
   shellWord,
   timeInName,
@@ -44,9 +46,9 @@ export const missingNamespaces = (survey: Survey): Detection[] =>
 export function commandLine({ namespaces }: Survey, commands: readonly string[]): string {
   if (commands.length === 0) return '';
   const uid = textAt(namespaces.get('kube-system'), 'metadata', 'uid');
-  if (isConnectedThroughKubectl() || uid === '') return `: ${commands.join(' && ')}`;
-  const guard = `${kubectl`get namespace kube-system --output=yaml`} | grep -F -e ${shellWord(uid)}`;
-  return `. The following line runs only if kubectl's current context is this cluster: ${[guard, ...commands].join(' && ')}`;
+  if (isConnectedThroughKubectl() || uid === '') return `: ${chain(...commands)}`;
+  const guard = pipeline(kubectl`get namespace kube-system --output=yaml`, `grep -F -e ${shellWord(uid)}`);
+  return `. The following line runs only if kubectl's current context is this cluster: ${chain(guard, ...commands)}`;
 }
 
 const namesOf = (objects: readonly Leftover[]): string =>
@@ -170,7 +172,7 @@ function ownFinalizers(name: string, namespace: JsonObject): Obstacle | undefine
   const path = `/api/v1/namespaces/${name}/finalize`;
   const command =
     foreign.length > 0
-      ? `printf %s ${shellQuote(formatJson(finalized))} | ${kubectl`replace --raw=${path} -f -`}`
+      ? pipeline(`printf %s ${shellQuote(formatJson(finalized))}`, kubectl`replace --raw=${path} -f -`)
       : kubectl`patch namespace ${name} --type=json --patch=${finalizerPatch(uid)}`;
   const text = `the finalizer ${[...inMetadata, ...foreign].join(' and ')} blocks the deletion of the namespace itself`;
   return { text, advice: FINALIZER_ADVICE, commands: [command] };

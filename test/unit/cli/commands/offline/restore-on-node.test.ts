@@ -202,7 +202,7 @@ describe('a restore on a node', () => {
       '--user=root:secret',
     ];
     const { out } = await run(['snapshot', 'restore', file, ...flags], 'etcdctl');
-    expect(out).toContain('endpoint health --cluster --wait=2m --endpoints=https://127.0.0.2:2379 --user=root\n');
+    expect(out).toContain('endpoint health --cluster --wait=2m --only-endpoints=https://127.0.0.2:2379 --user=root\n');
   });
 
   const sudo = {

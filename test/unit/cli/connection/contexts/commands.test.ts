@@ -127,12 +127,12 @@ describe('context add', () => {
     [
       ['use', 'x'],
       1,
-      'there is no context x\n  no contexts exist yet; to add this one: etcdctl context add x --endpoints=URL',
+      'there is no context x\n  no contexts exist yet; to add this one: etcdctl context add x --only-endpoints=URL',
     ],
     [
       ['rm', 'x'],
       1,
-      'there is no context x\n  no contexts exist yet; to add this one: etcdctl context add x --endpoints=URL',
+      'there is no context x\n  no contexts exist yet; to add this one: etcdctl context add x --only-endpoints=URL',
     ],
     [
       ['show'],

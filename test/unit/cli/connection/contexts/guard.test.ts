@@ -74,7 +74,10 @@ describe('a write that does not go to the selected context', () => {
       home.use('dev');
       const err = `Warning: writing to ${to}, which is not in the context dev: ${cause} is set\n`;
       expect(await run(['put', 'a', 'b', ...argv], { env })).toEqual({ code: 0, calls: 1, err });
-      expect(await run(['get', 'a', ...argv], { env })).toEqual({ code: 0, calls: 1, err: '' });
+      // A read warns only if the user has named the context.
+      const isNamed = argv.join().includes('--context') || 'ETCDCTL_CONTEXT' in env;
+      const ofRead = isNamed ? err.replace('writing to', 'reading from') : '';
+      expect(await run(['get', 'a', ...argv], { env })).toEqual({ code: 0, calls: 1, err: ofRead });
     },
   );
 

@@ -26,7 +26,8 @@ afterAll(() => home.remove());
 const connection = async (argv: readonly string[], env: object = {}): Promise<Partial<ClientConfig>> => {
   const options: FakeIoOptions = { env: { ...home.env, ...env } };
   const { configs, code, err } = await runCli(['get', 'k', ...argv], fakeClient({ kv: { range: {} } }), options);
-  expect({ code, err }).toEqual({ code: 0, err: '' });
+  // guard.test.ts checks the warning about an overruled context.
+  expect({ code, err: err.replace(/^Warning: reading from .*\n/, '') }).toEqual({ code: 0, err: '' });
   const { endpoints, tls, user, jwt } = configs[0]!;
   return { endpoints, ...(tls && { tls }), ...(user && { user }), ...(jwt !== undefined && { jwt }) };
 };
@@ -134,6 +135,6 @@ describe('which connection a command uses', () => {
     const beside = await runCli(['get', 'k', '--context=plain'], client, { env, tty: true });
     expect(beside.err).toBe('Warning: --context was given, which overrides ETCDCTL_ENDPOINTS\n');
     const named = await runCli(['get', 'k'], client, { env: { ...env, ETCDCTL_CONTEXT: 'plain' }, tty: true });
-    expect(named.err).toBe('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection\n');
+    expect(named.err).toMatch(/^Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection\n/);
   });
 });

@@ -1,0 +1,51 @@
+/** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
+import { prefixRange } from '../../../base/index.ts';
+import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
+import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
+import { printInBatches } from '../../command-parts/batches.ts';
+import { readDependencies } from '../../command-parts/key-reading.ts';
+import { configOf } from '../../command-parts/other-connection.ts';
+import { writingAccess } from '../../command-parts/writing-access.ts';
+import { ContextStore } from '../../connection/contexts/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { ConfigChanges, Context } from '../../program/context.ts';
+import { diffReport } from '../snapshot/diff.ts';
+
+export type OtherCluster = { readonly context: string } | { readonly endpoints: readonly string[] };
+
+async function connectionTo(context: Context, other: OtherCluster): Promise<ConfigChanges> {
+  if ('endpoints' in other) return other;
+  const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
+  for (const warning of warnings) context.inform(`Warning: ${warning}`);
+  return configOf(context, stored.connection);
+}
+
+const asLiveKey = (kv: KeyValue): LiveKey => ({
+  key: Buffer.from(kv.key),
+  modRevision: kv.mod_revision,
+  valueSize: kv.value.length,
+  read: () => kv,
+  peek: () => kv,
+});
+
+async function* changesOf({ differences }: Comparison): AsyncGenerator<KeyChange> {
+  for await (const [ours, theirs] of differences)
+    yield { before: ours && asLiveKey(ours), after: theirs && asLiveKey(theirs) };
+}
+
+/** @throws {CliError} exit code 1 if a key differs */
+export async function compareWith(context: Context, other: OtherCluster, prefix: Uint8Array): Promise<void> {
+  const { print, settings } = context;
+  const ours = readDependencies(context);
+  const theirs = { ...ours, access: writingAccess(context, await connectionTo(context, other)) };
+  const comparison = await compareClusters(ours, theirs, prefixRange(prefix));
+  const differing = await printInBatches(changesOf(comparison), settings.format, (batch) =>
+    print.report(diffReport(batch)),
+  );
+  const [here, there] = comparison.revisions;
+  const revisions = `revision ${here} here, and ${there} in the other cluster`;
+  if (differing > 0) throw new CliError(ExitCode.Error, `keys that differ: ${differing} (${revisions})`);
+  print.line(`both clusters have the same keys and values: ${comparison.count} (${revisions})`);
+}

@@ -1,0 +1,56 @@
+/** `--save-first=FILE`: the snapshot that a command saves and verifies before it removes anything. */
+import { statfsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { attempt, messageOf, nodeFiles, printable } from '../../../base/index.ts';
+import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
+import { requireSameHistory } from '../../../operations/backup/index.ts';
+import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+import { asSaveFailure, saveFile } from './save.ts';
+import { orInterrupted } from '../../command-parts/interruptible.ts';
+
+/** The number by which statfs(2) names overlayfs, the usual file system of a container's own files. */
+const OVERLAY_MAGIC = 0x794c_7630;
+
+async function requireSound(path: string, signal: AbortSignal): Promise<void> {
+  const problem = await verifySnapshot(path, { signal }).then(
+    ({ isSound, problems, digest }) =>
+      !isSound ? (problems[0] ?? 'its digest differs') : digest === 'absent' ? 'it has no digest' : undefined,
+    (error: unknown) => (signal.aborted ? Promise.reject(error) : messageOf(error)),
+  );
+  if (problem === undefined) return;
+  throw new CliError(ExitCode.Error, `${printable(path)} is not a sound snapshot: nothing was changed`, {
+    details: [`cause: ${problem}`, 'hint: give --save-first=NEW_FILE'],
+  });
+}
+
+/**
+ * Saves a snapshot unless the file exists, verifies the file, and lets `work` read it. An existing file is never
+ * replaced, because after a first run it may be the only copy of the removed data.
+ * @param work gets the revision of the snapshot
+ * @throws {CliError} exit code 5 if the save fails; OperationError if the file does not fit the cluster
+ */
+export async function withSavedFirst<T>(
+  context: Context,
+  path: string,
+  signal: AbortSignal,
+  work: (database: Database, revision: bigint) => Promise<T>,
+): Promise<T> {
+  const exists = attempt(() => nodeFiles.stat(path)) !== undefined;
+  await orInterrupted(signal, async () => {
+    if (!exists) await saveFile(context, path, signal).catch((error: unknown) => Promise.reject(asSaveFailure(error)));
+    await requireSound(path, signal);
+  });
+  return withDatabase(nodeFiles, path, async (database) => {
+    const revision = await requireSameHistory({ access: clusterAccess(context), signal }, database);
+    const file = printable(resolve(path));
+    context.note(
+      `${exists ? 'verified the existing' : 'saved and verified the'} snapshot ${file} (revision ${revision})`,
+    );
+    if (attempt(() => statfsSync(path).type) === OVERLAY_MAGIC)
+      context.note(`Warning: ${file} seems to be inside a container, and is lost when the container is removed`);
+    return work(database, revision);
+  });
+}

@@ -1,0 +1,28 @@
+/** Decides which of the endpoints on a command line a command uses. */
+import { addedUp, narrowed, onlyEndpoints, variableName } from '../connection/index.ts';
+import type { Io } from '../io/io.ts';
+import type { Parsed } from './program.ts';
+
+/** Go's `snapshot save` refuses several endpoints. The subcommands of `endpoint` report on each endpoint separately. */
+const addsUp = (command: string, isGo: boolean): boolean =>
+  command.startsWith('endpoint ') || (isGo && command !== 'snapshot save');
+
+/**
+ * Returns the command line with a single `--endpoints`, which stands for all its lists, or for `--only-endpoints`.
+ * @param command such as `member list`
+ * @param isGo whether Go's etcdctl accepts the command line
+ */
+export function withChosenEndpoints(io: Io, command: string, isGo: boolean, parsed: Parsed): Parsed {
+  const { values, invocation, lists } = parsed;
+  if (!('onlyEndpoints' in values)) return parsed;
+  const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);
+  if (only !== undefined) {
+    const given = new Set([...invocation.given, 'endpoints', 'onlyEndpoints']);
+    const { endpoints } = narrowed([only]);
+    return { ...parsed, values: { ...values, endpoints, onlyEndpoints: only }, invocation: { ...invocation, given } };
+  }
+  if (!invocation.given.has('endpoints')) return parsed;
+  const { endpoints, added } = (addsUp(command, isGo) ? addedUp : narrowed)(lists('endpoints'));
+  const endpointLists = added.length === 0 ? undefined : { lists: added, mustBeOneCluster: !addsUp(command, isGo) };
+  return { ...parsed, values: { ...values, endpoints }, invocation: { ...invocation, endpointLists } };
+}

@@ -1,0 +1,80 @@
+/**
+ * Checks the snapshot that a command has saved before it removes data. A second run of the command finds the file of the
+ * first run. But a file with that name may also come from another cluster, or from before a restore.
+ */
+import { allKeys, equalBytes, type KeyRange, printable } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
+import type { Database } from '../../offline/snapshot/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
+import { joinKeys, type KeyReader, openKeyReader } from '../keys/index.ts';
+
+/** How many of the cluster's first keys are looked up in the snapshot. */
+const SAMPLED_KEYS = 200n;
+
+const unfit = (database: Database, problem: string, cause: string): OperationError =>
+  new OperationError('unfit-snapshot', `${printable(database.file.path)} ${problem}: nothing was changed`, {
+    details: [`cause: ${cause}`, 'hint: keep that file, and give --save-first=NEW_FILE'],
+  });
+
+const foreign = (database: Database, cause: string): OperationError =>
+  unfit(database, 'is not a snapshot of this cluster as it is now', cause);
+
+interface Dependencies {
+  readonly access: ClusterAccess;
+  readonly signal: AbortSignal;
+}
+
+const openReader = ({ access, signal }: Dependencies): Promise<KeyReader> =>
+  openKeyReader({ access, signal, onWarning: () => undefined }, allKeys().key);
+
+/**
+ * Requires that the cluster can be a later state of the snapshot.
+ * @returns the revision of the snapshot
+ * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
+ */
+export async function requireSameHistory(deps: Dependencies, database: Database): Promise<bigint> {
+  const { identityOf, liveKeys } = await import('../../offline/snapshot/index.ts');
+  const { revision, index, memberIds } = identityOf(database);
+  const reader = await openReader(deps);
+  const { client } = reader.source;
+  const { members } = await client.cluster.memberList({}, reader.bounds());
+  // Before etcd 3.5, a database does not always list its members.
+  if (memberIds.length > 0 && !members.some(({ ID }) => memberIds.includes(ID.toString(16))))
+    throw foreign(database, 'it has other members');
+  // Every revision needs its own entry in the log, and a restore starts a new log.
+  const { raftIndex } = await client.maintenance.status(reader.bounds());
+  if (reader.revision < revision || raftIndex - index < reader.revision - revision)
+    throw foreign(database, 'the cluster was restored or emptied since it was saved');
+  const sample = [...(await reader.range({ ...allKeys(), limit: SAMPLED_KEYS, keys_only: true })).kvs];
+  const last = sample.at(-1);
+  if (last === undefined) return revision;
+  const range = { key: allKeys().key, range_end: keyAfter(last.key) };
+  for await (const [live, saved] of joinKeys(listing(sample), liveKeys(database, { range, signal: deps.signal }))) {
+    if (live !== undefined && live.mod_revision <= revision && saved?.modRevision !== live.mod_revision)
+      throw foreign(database, `the key ${printable(live.key)} has another history`);
+  }
+  return revision;
+}
+
+async function* listing(kvs: readonly KeyValue[]): AsyncGenerator<KeyValue> {
+  yield* kvs;
+}
+
+/**
+ * Requires that the snapshot has the present value of every key in a range.
+ * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
+ */
+export async function requireKeys(deps: Dependencies, database: Database, range: KeyRange): Promise<void> {
+  const { liveKeys } = await import('../../offline/snapshot/index.ts');
+  const { pages } = await readPages((await openReader(deps)).range, range);
+  for await (const [live, saved] of joinKeys(eachKey(pages), liveKeys(database, { range, signal: deps.signal }))) {
+    if (live !== undefined && !(saved?.modRevision === live.mod_revision && equalBytes(saved.peek().value, live.value)))
+      throw unfit(
+        database,
+        'lacks the present value of a key',
+        `${printable(live.key)} was written after the snapshot`,
+      );
+  }
+}

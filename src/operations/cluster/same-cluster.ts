@@ -1,0 +1,50 @@
+/**
+ * Decides whether two connections lead to one cluster, without a write. The cluster ID is not enough, because clusters
+ * that were started with the same peer URLs and token, such as containers with default settings, have the same ID.
+ */
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+
+export interface ClusterIdentity {
+  readonly client: Client;
+  readonly clusterId: bigint;
+  /** The member that has answered, and its advertised client URLs. */
+  readonly memberId: bigint;
+  readonly ownUrls: readonly string[];
+  /** The advertised client URLs of all members. */
+  readonly allUrls: readonly string[];
+}
+
+/** @throws ClientError */
+export async function identifyCluster(client: Client, bounds: CallBounds): Promise<ClusterIdentity> {
+  const { header, members } = await client.cluster.memberList({}, bounds);
+  return {
+    client,
+    clusterId: header?.cluster_id ?? 0n,
+    memberId: header?.member_id ?? 0n,
+    ownUrls: members.find(({ ID }) => ID === header?.member_id)?.clientURLs ?? [],
+    allUrls: members.flatMap(({ clientURLs }) => clientURLs),
+  };
+}
+
+/** Returns false only if the clusters are certain to differ. */
+export async function mayBeOneCluster(
+  a: ClusterIdentity,
+  b: ClusterIdentity,
+  freshBounds: () => CallBounds,
+): Promise<boolean> {
+  if (a.clusterId !== b.clusterId || !a.allUrls.some((url) => b.allUrls.includes(url))) return false;
+  if (a.memberId !== b.memberId) return true;
+  try {
+    // The log of one member never shrinks, whichever connection asks for its length.
+    let previous = 0n;
+    for (const { client } of [a, b, a]) {
+      const { header, raftIndex } = await client.maintenance.status(freshBounds());
+      if (header?.member_id !== a.memberId) return true;
+      if (raftIndex < previous) return false;
+      previous = raftIndex;
+    }
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+  }
+  return true;
+}
