@@ -69,11 +69,12 @@ export class RestoreOnNode {
     const member = this.#member;
     const { mismatch } = this.placement;
     const supervision = member && supervisionOf(member, 'now');
-    const unknown = member === undefined && !hasReplaced ? this.#unknown : undefined;
+    const unknown = member === undefined && mismatch === undefined && !hasReplaced ? this.#unknown : undefined;
     const dataDir = resolve(this.#target.dataDir);
     return {
       preconditions: [
-        ...(member && mismatch ? [`etcd does not read these files yet: ${mismatch.change}`] : []),
+        ...(mismatch?.isDoubt && !this.placement.isUnrelated ? [mismatch.change] : []),
+        ...(member && mismatch && !mismatch.isDoubt ? [`etcd does not read these files yet: ${mismatch.change}`] : []),
         ...(unknown
           ? [printable(`check that etcd reads ${dataDir}, which could not be verified: ${unknown.reason}`)]
           : []),

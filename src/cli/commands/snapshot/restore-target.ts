@@ -31,6 +31,8 @@ export interface Mismatch {
   readonly hint: string;
   /** How to make etcd read the target instead. */
   readonly change: string;
+  /** Whether etcd may read the target after all. `change` then says what to check. */
+  readonly isDoubt?: boolean;
 }
 
 export interface Placement {
@@ -46,18 +48,25 @@ const NOWHERE: Placement = { member: undefined, mismatch: undefined, isUnrelated
 /** Returns the command line of the same restore with another target. */
 export type RestoreCommand = (target: Target) => string;
 
-export function placementOf({ members, main }: Installation, target: Target, commandFor: RestoreCommand): Placement {
+export function placementOf(installation: Installation, target: Target, commandFor: RestoreCommand): Placement {
+  const { members, main, obscure = [] } = installation;
   const reader = members.find(({ dataDir }) => isSameDirectory(dataDir, target.dataDir));
-  const member = reader ?? main;
+  const mountsTarget = ({ volumes }: Pick<InstalledMember, 'volumes'>): boolean =>
+    volumes.some((volume) => isSameDirectory(volume, target.dataDir) || contains(volume, target.dataDir));
+  const unknown = reader === undefined ? obscure.find((each) => each.isMain || mountsTarget(each)) : undefined;
+  if (unknown !== undefined) return { ...NOWHERE, mismatch: doubtAbout(target, unknown.reason) };
+  const member = reader ?? (main && mountsTarget(main) ? main : (members.find(mountsTarget) ?? main));
   if (member === undefined) return NOWHERE;
   const { dataDir, name } = member;
   const isNear = contains(dataDir, target.dataDir) || contains(target.dataDir, dataDir);
-  if (reader === undefined && !isNear && member.mayBeUnused) return NOWHERE;
+  if (reader === undefined && !isNear && !mountsTarget(member) && member.mayBeUnused) return NOWHERE;
   const hasOtherName = name !== undefined && target.name !== undefined && name !== target.name;
   const isUnrelated = reader === undefined && !isNear && hasOtherName;
 
   const doubt = volumeMismatch(member) ?? processMismatch(member);
   if (doubt !== undefined) return { member, mismatch: doubt, isUnrelated };
+  const { dataDirDoubt } = member.definition;
+  if (dataDirDoubt !== undefined) return { member, mismatch: doubtAbout(target, dataDirDoubt), isUnrelated };
   const message = reader === undefined ? dataMismatch(member, target) : logMismatch(member, target);
   if (message === undefined) return { member, mismatch: undefined, isUnrelated };
   const { title, restore } = recordOf(member.distribution);
@@ -113,6 +122,14 @@ function processMismatch({ runsElsewhere }: InstalledMember): Mismatch | undefin
   return { message, hint: change, change };
 }
 
+function doubtAbout({ dataDir }: Target, reason: string): Mismatch {
+  const change = printable(
+    `check that the data directory in the container's log is the folder ${resolve(dataDir)} of this node`,
+  );
+  const message = `cannot tell which directory this node's etcd will read: ${reason}`;
+  return { message, hint: change, change, isDoubt: true };
+}
+
 const fileOf = (definition: InstalledMember['definition'], flag: string): string =>
   settingOf(definition, flag)?.file ?? definition.source;
 
@@ -140,7 +157,8 @@ export function mismatchWarning({ message, hint, change }: Mismatch): string {
 export async function confirmMismatch({ io, settings }: Context, mismatch: Mismatch): Promise<void> {
   if (settings.yes) return;
   if (canAsk(io)) return confirm(io, false, { text: `${mismatchWarning(mismatch)}\nRestore anyway?` });
+  const intent = mismatch.isDoubt ? 'you have checked that' : "you will change etcd's settings";
   throw new CliError(ExitCode.Error, printable(mismatch.message), {
-    details: [`hint: ${mismatch.hint}`, "hint: add --yes if you will change etcd's settings, or only want a copy"],
+    details: [`hint: ${mismatch.hint}`, `hint: add --yes if ${intent}, or only want a copy`],
   });
 }
