@@ -4,9 +4,9 @@ import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
+import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
-import { writingAccess } from '../../command-parts/writing-access.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -39,7 +39,7 @@ async function* changesOf({ differences }: Comparison): AsyncGenerator<KeyChange
 export async function compareWith(context: Context, other: OtherCluster, prefix: Uint8Array): Promise<void> {
   const { print, settings } = context;
   const ours = readDependencies(context);
-  const theirs = { ...ours, access: writingAccess(context, await connectionTo(context, other)) };
+  const theirs = { ...ours, access: clusterAccess(context, await connectionTo(context, other)) };
   const comparison = await compareClusters(ours, theirs, prefixRange(prefix));
   const differing = await printInBatches(changesOf(comparison), settings.format, (batch) =>
     print.report(diffReport(batch)),
