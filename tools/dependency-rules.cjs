@@ -96,6 +96,7 @@ const mayUse = {
     'library',
     'member',
     'mvcc',
+    'operations',
     'pki',
     'raft',
     'api',
@@ -139,8 +140,6 @@ const otherEntries = [
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/node/pods/container\\.ts$',
-  // `import` reads the YAML and JSON files of a test cluster, without loading the server.
-  '^src/embed/data/yaml-values\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.
@@ -187,7 +186,7 @@ const packagesOf = {
   'string-width': ['cli'],
   unbash: ['node', 'shell'],
   'cli-table3': ['cli'],
-  'js-yaml': ['cli', 'embed', 'kubernetes', 'node', 'process'],
+  'js-yaml': ['cli', 'kubernetes', 'node', 'operations', 'process'],
   etcd3: ['client', 'embed'],
   '@noble/ciphers': ['kubernetes'],
   diff: ['cli'],

@@ -71,7 +71,7 @@ export interface LaunchDeps {
  */
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
   const settings = settingsOf(options, randomInt(SEEDS));
-  const entries = options.data === undefined ? [] : await firstKeys(options.data);
+  const entries = options.data === undefined ? [] : await firstKeys(options.data, options);
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings), {
     tls: tls?.server,

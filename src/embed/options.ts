@@ -37,11 +37,13 @@ export interface CommonOptions {
    */
   readonly tls?: boolean | TlsOptions | undefined;
   /**
-   * The initial keys: an object, the path of a YAML or JSON file that contains an object, or a snapshot (a path or
-   * bytes). Values that are not strings or bytes are stored as JSON. From a snapshot, only the latest value of each key
-   * is loaded, without its lease. A lock or election in the snapshot therefore stays held until its keys are deleted.
+   * The initial keys: an object, the path of a file that `etcdctl import` reads, or a snapshot (a path or bytes). Values
+   * that are not strings or bytes are stored as JSON. Only the latest value of each key is loaded, without its lease. A
+   * lock or election in a snapshot or an export therefore stays held until its keys are deleted.
    */
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>> | undefined;
+  /** Makes a key of each leaf of `data`, such as `/db/host`, as `etcdctl import --flatten` does. Default: false. */
+  readonly flatten?: boolean | undefined;
   /** Enables authentication as `root`. `true` generates a password (`Cluster.credentials`). Default: false. */
   readonly auth?: boolean | { readonly rootPassword: string } | undefined;
   /**

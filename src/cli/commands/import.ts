@@ -5,6 +5,7 @@ import {
   applyImport,
   checkImport,
   type ImportOptions,
+  type ImportPlan,
   type ImportReport,
   planImport,
   readInput,
@@ -31,6 +32,7 @@ const leasePolicies = ['fail', 'skip', 'permanent'] as const;
 interface Options extends ImportOptions {
   /** `-` for stdin. */
   readonly path: string;
+  readonly flatten: boolean;
   readonly dryRun: boolean;
 }
 
@@ -45,19 +47,18 @@ async function run(context: Context, options: Options): Promise<void> {
   await importWith(context, spool, options).finally(() => spool.close());
 }
 
-/** Reads the same files as the option `data` of a test cluster. */
-const parseMapping = async (text: string) => (await import('../../embed/data/yaml-values.ts')).yamlValues(text);
-
 async function importWith(context: Context, spool: Spool, options: Options): Promise<void> {
   const source = options.path === '-' ? context.io.stdin : chunksOf(options.path);
-  const input = readInput(source, { maxRequestBytes: context.settings.client.maxRequestBytes, parseMapping });
+  const onWarning = (text: string): void => context.note(`Warning: ${text}`);
+  const { maxRequestBytes } = context.settings.client;
+  const input = readInput(source, { maxRequestBytes, fileName: options.path, flatten: options.flatten, onWarning });
   const bars = { comparing: progressBar(context.io, 'comparing'), writing: progressBar(context.io, 'writing') };
   let written = '0';
   const dependencies = {
     access: writingAccess(context),
     inspector: createInspector(context.settings.client),
     spool,
-    onWarning: (text: string) => context.note(`Warning: ${text}`),
+    onWarning,
     onProgress: (step: keyof typeof bars, done: number, total: number) => {
       bars[step].update(done, total);
       if (step === 'writing') written = `${done} of ${total}`;
@@ -66,7 +67,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
   if (options.dryRun) {
-    for (const { from, to } of plan.examples) context.note(`${printable(from)} becomes ${printable(to)}`);
+    for (const line of previewOf(plan, options)) context.note(line);
     context.print.report(report);
   }
   await checkImport(dependencies, plan);
@@ -82,6 +83,18 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     context.print.report(report);
   }
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
+}
+
+/** Shows how the first keys of the input are stored. It shows no values, which may be secrets. */
+function previewOf({ examples, firstKeys, nested }: ImportPlan, { flatten }: Options): string[] {
+  const lines = examples.map(({ from, to }) => `${printable(from)} becomes ${printable(to)}`);
+  if (flatten && lines.length === 0) return firstKeys.map((key) => `${printable(key)} becomes a key`);
+  if (nested.count === 0) return lines;
+  return [
+    ...lines,
+    ...nested.examples.map(({ key, nested: kind }) => `${printable(key)} is a ${kind}, and becomes one value in JSON`),
+    `maps and lists that become one value each: ${nested.count}; --flatten makes a key of each leaf instead`,
+  ];
 }
 
 function importReport({ added, replaced, equal, skipped }: ImportReport, leftOut: number, isDryRun: boolean): Report {
@@ -106,10 +119,15 @@ another client is lost.`,
     'etcdctl import keys.jsonl',
     'etcdctl import keys.jsonl --if-exists=replace --dry-run',
     'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/',
+    'etcdctl import config.yaml --flatten --to-prefix=/app/',
   ],
   flags: {
     fromPrefix: string('', 'import only the keys with this prefix'),
     toPrefix: string('', 'replace --from-prefix with this prefix (default: keep the prefix)'),
+    flatten: bool(
+      false,
+      'make a key of each leaf of nested YAML or JSON, such as /db/host (default: one value in JSON)',
+    ),
     ifExists: string('fail', 'what to do if keys exist: fail, skip or replace', { values: policies }),
     expiredLeases: string(
       'fail',
@@ -129,9 +147,12 @@ another client is lost.`,
     if (ifExists === undefined) throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
     const expiredLeases = leasePolicies.find((name) => name === flags.expiredLeases);
     if (expiredLeases === undefined) throw badArgs('--expired-leases must be fail, skip or permanent');
+    // Flattened keys begin with a slash, which a prefix such as /app/ must not double.
+    const fromPrefix = flags.fromPrefix || (flags.flatten && flags.toPrefix.endsWith('/') ? '/' : '');
     return {
       path,
-      fromPrefix: keyBytes(flags.fromPrefix),
+      flatten: flags.flatten,
+      fromPrefix: keyBytes(fromPrefix),
       toPrefix: keyBytes(given.has('toPrefix') ? flags.toPrefix : flags.fromPrefix),
       ifExists,
       expiredLeases,

@@ -1,18 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
-import {
-  decodeSavedText,
-  inputLimits,
-  limited,
-  messageOf,
-  nodeFiles,
-  peek,
-  quote,
-  readLimited,
-  utf8Encode,
-  writeFully,
-} from '../../base/index.ts';
+import { inputLimits, limited, messageOf, nodeFiles, peek, quote, utf8Encode, writeFully } from '../../base/index.ts';
 import { MemoryFiles } from '../files/memory-files.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
@@ -22,35 +11,71 @@ const PAGE_NUMBER_BYTES = 8;
 /** The number of bytes needed to recognize an archive format. */
 const HEAD_BYTES = 512;
 
+type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'>;
+
 /**
  * Returns the keys of the option `data`.
  * @throws StartError that names the file and what is wrong with it
  */
-export async function firstKeys(data: NonNullable<ClusterOptions['data']>): Promise<readonly KeyAndValue[]> {
-  if (data instanceof Uint8Array) return read(Readable.from([data]), 'the snapshot');
-  if (typeof data === 'object') return Object.entries(data).map(entryOf);
-  return read(createReadStream(data), quote(data));
+export async function firstKeys(
+  data: NonNullable<ClusterOptions['data']>,
+  options: Reading = {},
+): Promise<readonly KeyAndValue[]> {
+  if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
+  if (typeof data === 'string') return read(createReadStream(data), data, options);
+  return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
 }
+
+async function flattened(data: object): Promise<readonly KeyAndValue[]> {
+  const { childKey, requireUniqueKeys } = await import('../../operations/transfer/index.ts');
+  const leavesOf = (parent: string, node: object): (readonly [string, unknown])[] =>
+    Object.entries(node).flatMap(([name, value]) =>
+      hasMembers(value) ? leavesOf(childKey(parent, name), value) : [[childKey(parent, name), value] as const],
+    );
+  try {
+    const entries = leavesOf('', data).map(entryOf);
+    requireUniqueKeys(entries);
+    return entries;
+  } catch (cause) {
+    throw cause instanceof StartError
+      ? cause
+      : new StartError(`data: cannot flatten it: ${messageOf(cause)}`, { cause });
+  }
+}
+
+const hasMembers = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !(value instanceof Uint8Array) && Object.keys(value).length > 0;
 
 const isDatabase = (bytes: Uint8Array): boolean =>
   bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
 
-/** Reads the keys from a snapshot or from YAML or JSON text. The first bytes of the input show which format it has. */
-async function read(input: AsyncIterable<Uint8Array>, name: string): Promise<readonly KeyAndValue[]> {
+/** Reads the keys from a snapshot, or from any input of `import`. The first bytes show which format the input has. */
+async function read(
+  input: AsyncIterable<Uint8Array>,
+  path: string | undefined,
+  options: Reading,
+): Promise<readonly KeyAndValue[]> {
   const { head, chunks } = await peek(input, HEAD_BYTES).catch((cause: unknown) => {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   });
   try {
+    if (head.length === 0) throw new Error('it is empty');
     const { formatOf } = await import('../../offline/snapshot/index.ts');
     const format = formatOf(head);
-    if (isDatabase(head) || format?.reader) return await keysOfSnapshot(chunks);
-    return await keysOfText(chunks).catch((cause: unknown) => {
+    if (isDatabase(head) || format?.reader) {
+      if (options.flatten) throw new Error('the keys of a snapshot are not nested, so flatten does not apply');
+      return await keysOfSnapshot(chunks);
+    }
+    return await keysOfText(chunks, path, options).catch((cause: unknown) => {
       // Report the input as an unsupported archive only after parsing it as text has failed. A valid YAML key may begin
       // with the same bytes as an archive.
       throw format === undefined ? cause : new Error(`it is ${format.name}`, { cause });
     });
   } catch (cause) {
-    throw new StartError(`data: cannot read ${name}: ${messageOf(cause)}`, { cause });
+    throw new StartError(
+      `data: cannot read ${path === undefined ? 'the snapshot' : quote(path)}: ${messageOf(cause)}`,
+      { cause },
+    );
   }
 }
 
@@ -71,9 +96,18 @@ async function keysOfSnapshot(input: AsyncIterable<Uint8Array>): Promise<readonl
   }
 }
 
-async function keysOfText(input: AsyncIterable<Uint8Array>): Promise<readonly KeyAndValue[]> {
-  const text = decodeSavedText(await readLimited(input, inputLimits.testData));
-  return (await import('./yaml-values.ts')).yamlValues(text).map(entryOf);
+async function keysOfText(
+  input: AsyncIterable<Uint8Array>,
+  fileName = '',
+  { flatten, maxRequestBytes = 0 }: Reading,
+): Promise<readonly KeyAndValue[]> {
+  const { readInput, requireUniqueKeys } = await import('../../operations/transfer/index.ts');
+  const entries: KeyAndValue[] = [];
+  for await (const batch of readInput(limited(input, inputLimits.testData), { maxRequestBytes, fileName, flatten })) {
+    for (const { key, value } of batch) entries.push({ key, value });
+  }
+  requireUniqueKeys(entries);
+  return entries;
 }
 
 /** Text and bytes are stored as they are, other values as JSON. */

@@ -37,6 +37,8 @@ export interface Entry {
   readonly ttl: bigint | undefined;
   /** The ID of the key's lease, if its time to live is not known. */
   readonly lease?: bigint | undefined;
+  /** Set if the input has a map or a list for this key, which `value` holds as JSON. */
+  readonly nested?: 'map' | 'list';
 }
 
 export const READABLE_INPUTS =
@@ -96,13 +98,13 @@ export const escapeNonAscii = (json: string): string =>
   json.replaceAll(/[\u007f-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** @throws TextError if the first line of a file is not the header of an export that can be imported */
-export function checkHeader(text: string): void {
+export function checkHeader(text: string, line: number): void {
   if (text === '{') throw new TextError('each line must be one JSON object, as in the output of jq -c');
   if (text.startsWith('[') || text.startsWith('- ')) throw new TextError('it is a list');
   const fields = objectOf(text);
   const version = fields?.['etcdctl'];
   if (typeof version !== 'bigint' && typeof version !== 'number') {
-    throw new TextError('it does not begin with the first line of an export, {"etcdctl":1,…}');
+    throw new TextError(`line ${line} is neither the first line of an export, {"etcdctl":1,…}, nor "key: value"`);
   }
   if (Number(version) !== FORMAT_VERSION) {
     throw new TextError(`it has version ${version} of the format, and this etcdctl reads version ${FORMAT_VERSION}`);
@@ -165,6 +167,8 @@ function parseUsualLine(text: string): JsonValue | undefined {
 function bytesOf(fields: JsonObject, name: string, name64: string): Uint8Array {
   const text = fields[name];
   const base64 = fields[name64];
+  if (text === null)
+    throw new TextError(`${name} is null, as jq writes it for a line that has ${name64} or no ${name}`);
   if ((text === undefined) === (base64 === undefined)) throw new TextError(`it needs either ${name} or ${name64}`);
   if (text === undefined) return fromBase64(base64, name64);
   if (typeof text === 'string' && !/\p{Surrogate}/u.test(text)) return Buffer.from(text);

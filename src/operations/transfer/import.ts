@@ -18,6 +18,7 @@ import {
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
 import { checkSpace, NoSpaceError, type SpaceDependencies } from './space.ts';
+import { requireUniqueKeys } from './unique-keys.ts';
 import { checkManyPuts, checkWritable, type GuardedChange, writeGuarded } from './write.ts';
 
 const MAX_EXAMPLES = 3;
@@ -46,12 +47,21 @@ export interface ImportReport {
   readonly skipped: number;
 }
 
-interface ImportPlan {
+/** The maps and lists of the input that become one value each: their number, and the first few. */
+interface NestedValues {
+  count: number;
+  readonly examples: Entry[];
+}
+
+export interface ImportPlan {
   readonly report: ImportReport;
   /** The number of keys that are not imported because they belong to a lock, or because their lease is gone. */
   readonly leftOut: number;
   /** The first few keys whose prefix is replaced. */
   readonly examples: readonly Renamed[];
+  /** The first few keys, as they are written. */
+  readonly firstKeys: readonly Uint8Array[];
+  readonly nested: NestedValues;
   /** Why the plan cannot be applied. */
   readonly refusal: OperationError | undefined;
   /** Set if the import has to fail after it has written the other keys. */
@@ -80,7 +90,7 @@ export async function planImport(
   input: AsyncIterable<readonly Entry[]>,
   options: ImportOptions,
 ): Promise<ImportPlan> {
-  const { all, hasLocks, hasLeaseIds, hasObjects } = await collect(input, spool, options);
+  const { all, hasLocks, hasLeaseIds, hasObjects, nested } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
   const client = await connectToCurrent(access, first.key, onWarning);
   const bounds = () => access.freshBounds();
@@ -100,7 +110,9 @@ export async function planImport(
   ];
   for (const doubt of doubts) if (doubt !== undefined) onWarning(doubt);
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
-  return { report, leftOut: all.length - entries.length, examples, refusal, incompleteness, client, changes };
+  const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
+  const leftOut = all.length - entries.length;
+  return { report, leftOut, examples, firstKeys, nested, refusal, incompleteness, client, changes };
 }
 
 /** Stores the keys under their new names, and notes which checks they need. */
@@ -108,12 +120,14 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   // The keys are needed several times, and parsing the text costs more than all other steps together.
   const parsed = new SpooledList(entryPacking, spool);
   const found = { hasLocks: false, hasLeaseIds: false, hasObjects: false };
+  const nested: NestedValues = { count: 0, examples: [] };
   const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
   for await (const batch of input) {
     for (const entry of hasPrefixes ? renamed(batch, options) : batch) {
       found.hasLocks ||= looksLikeLock(entry);
       found.hasLeaseIds ||= entry.lease !== undefined;
       found.hasObjects ||= isKubernetesObject(entry);
+      if (entry.nested !== undefined && nested.count++ < MAX_EXAMPLES) nested.examples.push(entry);
       parsed.push(entry);
     }
   }
@@ -122,7 +136,7 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   if (all.length === 0 && options.fromPrefix.length > 0) {
     throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
   }
-  return { all, ...found };
+  return { all, nested, ...found };
 }
 
 function changesOf(
@@ -219,27 +233,6 @@ function* renamed(entries: Iterable<Entry>, { fromPrefix, toPrefix }: ImportOpti
       );
     }
     yield { ...entry, key };
-  }
-}
-
-/**
- * Rejects duplicate keys. Keys in ascending order, as `export` writes them, can be checked without remembering them.
- */
-function requireUniqueKeys(entries: Iterable<Entry>): void {
-  let previous: Uint8Array = new Uint8Array(0);
-  for (const { key } of entries) {
-    if (compareBytes(previous, key) >= 0) return requireUniqueUnsortedKeys(entries);
-    previous = key;
-  }
-}
-
-function requireUniqueUnsortedKeys(entries: Iterable<Entry>): void {
-  const seen = new Set<string>();
-  for (const { key } of entries) {
-    const text = Buffer.from(key).toString('latin1');
-    if (seen.has(text))
-      throw new OperationError('invalid-export', `the export has ${quote(key)} twice: nothing was imported`);
-    seen.add(text);
   }
 }
 

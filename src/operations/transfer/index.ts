@@ -1,9 +1,18 @@
 /** transfer/: exports and imports keys. Writes detect concurrent changes, and adapt to the server's request limits. */
 export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
 export { escapeNonAscii } from './format.ts';
-export { applyImport, checkImport, type ImportOptions, type ImportReport, planImport } from './import.ts';
+export {
+  applyImport,
+  checkImport,
+  type ImportOptions,
+  type ImportPlan,
+  type ImportReport,
+  planImport,
+} from './import.ts';
 export { expiredLeases, isLockKey } from './leases.ts';
-export { type InputOptions, readInput } from './read-input.ts';
+export { childKey } from './mapping/keys.ts';
+export { readInput } from './read-input.ts';
 export { checkSpace, isNoSpace, NoSpaceError, type Space, totalCost } from './space.ts';
 export { storedBytes } from './stored-bytes.ts';
+export { requireUniqueKeys } from './unique-keys.ts';
 export { checkWritable, ConflictError, isUnmodified, readKeys, writeGuarded } from './write.ts';

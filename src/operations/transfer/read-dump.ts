@@ -13,6 +13,7 @@ import {
   type JsonValue,
   messageOf,
   parseJson,
+  quote,
   TextError,
 } from '../../base/index.ts';
 import { type Entry, fromBase64, invalidInput, isObject } from './format.ts';
@@ -32,6 +33,9 @@ const PAIR_FIELDS: ReadonlySet<string> = new Set([
   'lease',
 ]);
 
+/** Base64 that begins with a slash stands for this byte or a higher one, with which no text begins. */
+const BASE64_SLASH = 0xfc;
+
 const AGAIN = 'dump the keys again, or use another copy';
 
 /**
@@ -43,16 +47,20 @@ const AGAIN = 'dump the keys again, or use another copy';
 export async function* readDump(
   input: AsyncIterable<Uint8Array>,
   pairLimit: InputLimit,
+  onWarning?: (text: string) => void,
 ): AsyncGenerator<readonly Entry[], undefined> {
   const splitter = new PairSplitter({ ...pairLimit, name: 'a key-value pair' });
   let count = 0;
   let hasValues = false;
+  let looksDecoded = true;
   try {
     for await (const chunk of input) {
       const entries: Entry[] = [];
       for (const text of splitter.push(chunk)) {
         const pair = parseJson(text);
-        entries.push(entryOf(pair));
+        const entry = entryOf(pair);
+        entries.push(entry);
+        looksDecoded &&= (entry.key[0] ?? 0) >= BASE64_SLASH;
         hasValues ||= 'value' in Object(pair);
         count++;
       }
@@ -70,18 +78,23 @@ export async function* readDump(
       'dump the keys without that flag. If all values are really empty, add "value":"" to one key',
     );
   }
+  if (count > 0 && looksDecoded) {
+    onWarning?.('all keys of the dump begin with "/" and may be decoded already, but a dump is read as base64');
+  }
 }
 
 function checkResponse(response: JsonValue, keys: number): void {
-  const { more, count, kvs = [] } = fieldsOf(response, RESPONSE_FIELDS);
-  if (!Array.isArray(kvs) || kvs.length > 0) throw new TextError('kvs is not a list of key-value pairs');
-  if (more !== undefined && more !== false) {
+  // jq writes null for a field that the dump leaves out.
+  const { more = null, count = null, kvs = null } = fieldsOf(response, RESPONSE_FIELDS);
+  if (kvs !== null && (!Array.isArray(kvs) || kvs.length > 0))
+    throw new TextError('kvs is not a list of key-value pairs');
+  if (more !== null && more !== false) {
     throw invalidInput(
       `the dump has only the first ${keys} keys of its range: it says "more":true`,
       'dump the keys without --limit',
     );
   }
-  if (count !== undefined && integerOf(count, 'count') !== BigInt(keys)) {
+  if (count !== null && integerOf(count, 'count') !== BigInt(keys)) {
     throw invalidInput(
       `the dump has ${keys} keys, and its count says ${integerOf(count, 'count')}`,
       `if keys were filtered out or added on purpose, change it to "count":${keys}`,
@@ -92,10 +105,16 @@ function checkResponse(response: JsonValue, keys: number): void {
 function entryOf(pair: JsonValue): Entry {
   if ('value_type' in Object(pair))
     throw invalidInput('the values of the dump are decoded', 'dump the keys without --decode');
-  const { key: key64, value = '', lease = 0n } = fieldsOf(pair, PAIR_FIELDS);
+  const { key: key64, value = '', lease } = fieldsOf(pair, PAIR_FIELDS);
   const key = fromBase64(key64, 'key');
   if (key.length === 0) throw new TextError('the key is empty');
-  const id = integerOf(lease, 'lease');
+  if (value === null) {
+    throw invalidInput(
+      `the value of ${quote(key)} is null, which jq writes for an empty value, because a dump leaves that field out`,
+      'in the filter of jq, write (.value // "") instead of .value',
+    );
+  }
+  const id = integerOf(lease ?? 0n, 'lease');
   if (BigInt.asIntN(64, id) !== id) throw new TextError('lease is not the ID of a lease');
   return { key, value: fromBase64(value, 'value'), ttl: undefined, lease: id === 0n ? undefined : unrounded(id, key) };
 }
@@ -141,6 +160,8 @@ class PairSplitter {
   #isEscaped = false;
   #isInList = false;
   #hasEnded = false;
+  /** The last thing in the list of pairs, which tells whether a comma is due. */
+  #last: 'start' | 'pair' | 'comma' = 'start';
   #pairParts: Uint8Array[] = [];
   #pairBytes = 0;
   /** The response without its pairs and the commas between them. */
@@ -171,6 +192,8 @@ class PairSplitter {
       } else if (wasInPair) {
         this.#addToPair(chunk.subarray(start, at + 1));
         this.#pairBytes = 0;
+        if (this.#last === 'pair') throw new TextError('a comma is missing');
+        this.#last = 'pair';
         yield Buffer.concat(this.#pairParts.splice(0)).toString();
       } else start = at;
     }
@@ -204,7 +227,11 @@ class PairSplitter {
 
   #addToRest(byte: number): void {
     const character = String.fromCodePoint(byte);
-    const isSeparator = !this.#isInString && (' \t\r\n'.includes(character) || (this.#isInList && character === ','));
+    const isComma = !this.#isInString && this.#isInList && character === ',';
+    if (isComma ? this.#last !== 'pair' : character === ']' && this.#last === 'comma')
+      throw new TextError('kvs is not a list of key-value pairs');
+    if (isComma) this.#last = 'comma';
+    const isSeparator = isComma || (!this.#isInString && ' \t\r\n'.includes(character));
     // Separators count towards the limit of the next pair, so that endless blanks are refused.
     if (isSeparator) checkLimit(++this.#pairBytes, this.#pairLimit);
     else checkLimit(this.#rest.push(byte), inputLimits.dumpHeader);

@@ -57,9 +57,9 @@ class ExportReader {
   }
 }
 
-function checkFirst({ text }: SavedLine): void {
+function checkFirst({ number, text }: SavedLine): void {
   try {
-    checkHeader(text);
+    checkHeader(text, number);
   } catch (error) {
     throw invalidInput(`not a valid export file: ${messageOf(error)}`, foreign);
   }

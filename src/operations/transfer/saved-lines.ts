@@ -17,8 +17,15 @@ export interface SavedLine {
 }
 
 const MAX_EMPTY_LINES = 100_000;
-const MAGIC_BYTES = 4;
-const compressions = { gzip: '1f8b', zip: '504b0304', zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68' };
+const MAGIC_BYTES = 10;
+/** The first bytes in hex. bzip2 begins with letters, so its pattern is long enough to match no key of a YAML file. */
+const compressions = {
+  gzip: /^1f8b/,
+  zip: /^504b0304/,
+  zstd: /^28b52ffd/,
+  xz: /^fd377a58/,
+  bzip2: /^425a683\d314159265359/,
+};
 
 /**
  * Reads the lines of a UTF-8 file that any editor may have saved: with a byte order mark, or with CRLF. Skips empty
@@ -89,8 +96,9 @@ type ToUtf8 = (chunk: Uint8Array, isLast: boolean) => Uint8Array;
 function converterFor(head: Uint8Array): ToUtf8 {
   const start = Buffer.from(head.subarray(0, MAGIC_BYTES)).toString('hex');
   for (const [name, magic] of Object.entries(compressions)) {
-    if (start.startsWith(magic)) throw notText(`the input is compressed with ${name}`, 'unpack it first');
+    if (magic.test(start)) throw notText(`the input is compressed with ${name}`, 'unpack it first');
   }
+  if (/^(?:fffe0000|0000feff)/.test(start)) throw notText('the input is in UTF-32');
   if (/^(?:0000|(?!fffe|feff|00|..00))/.test(start)) return (chunk) => chunk;
   const isBigEndian = /^(?:feff|00)/.test(start);
   // Some builds of Node cannot decode big-endian UTF-16.

@@ -48,8 +48,7 @@ describe('with a lowered limit', () => {
   it('an export is read up to its size limit and no further', async () => {
     lower(inputLimits.export, MIB);
     const [header, line] = [Buffer.from('{"etcdctl":1}\n'), Buffer.from(`${'{"key":"a","value":""}'.padEnd(999)}\n`)];
-    const read = (bytes: number) =>
-      sizeOf(readInput(streamOf(bytes, header, line), { maxRequestBytes: 0, parseMapping: async () => [] }));
+    const read = (bytes: number) => sizeOf(readInput(streamOf(bytes, header, line), { maxRequestBytes: 0 }));
     // An error about the truncated last line proves that the whole export was read.
     await expect(read(MIB)).rejects.toThrow('cut short');
     for (const bytes of [MIB + 1, Infinity])

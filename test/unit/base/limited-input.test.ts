@@ -14,8 +14,7 @@ async function* stream(...texts: string[]): AsyncGenerator<Uint8Array> {
 
 async function entriesOf(chunks: readonly Uint8Array[]) {
   const entries = [];
-  for await (const batch of readInput(Readable.from(chunks), { maxRequestBytes: 0, parseMapping: async () => [] }))
-    entries.push(...batch);
+  for await (const batch of readInput(Readable.from(chunks), { maxRequestBytes: 0 })) entries.push(...batch);
   return entries;
 }
 

@@ -68,6 +68,27 @@ describe('a cluster begins with the keys', () => {
     expect(await begun(fileOf(Buffer.from(windows, 'utf16le')))).toStrictEqual(stored);
   });
 
+  it.each([
+    ['an export', '{"etcdctl":1}\n{"key":"/a","value":"1","ttl":30}\n{"end":1}\n'],
+    ['a dump of get', '{"header":{"revision":2},"kvs":[{"key":"L2E=","value":"MQ=="}],"count":1}'],
+  ])("startCluster's data option reads %s as import does", async (_, content) => {
+    expect(await begun(fileOf(content))).toStrictEqual({ '/a': '1' });
+  });
+
+  it("startCluster's flatten option makes the same keys of a file and of an object", async () => {
+    const data = { db: { host: 'db1', ports: [1, 2], none: {} } };
+    const stored = { '/db/host': 'db1', '/db/none': '{}', '/db/ports/0': '1', '/db/ports/1': '2' };
+    expect(await begun(data, { flatten: true })).toStrictEqual(stored);
+    expect(await begun(fileOf(JSON.stringify(data)), { flatten: true })).toStrictEqual(stored);
+  });
+
+  it("startCluster's flatten option refuses two leaves with the same key, and a snapshot", async () => {
+    const data = { a: { b: 1 }, 'a/b': 2 };
+    await expect(begun(data, { flatten: true })).rejects.toThrow('has "/a/b" twice');
+    await expect(begun(fileOf(JSON.stringify(data)), { flatten: true })).rejects.toThrow('has "/a/b" twice');
+    await expect(begun(new Uint8Array(5000), { flatten: true })).rejects.toThrow('flatten does not apply');
+  });
+
   it("startCluster's data option accepts a JSON file with more keys than fit into one request", async () => {
     const data = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`key${index}`, `value ${index}`]));
     expect(await begun(fileOf(JSON.stringify(data, undefined, '\t')), { size: 3 })).toEqual(data);
@@ -101,8 +122,10 @@ describe('a cluster begins with the keys', () => {
   it.each([
     ['7z', Buffer.from('377abcaf271c0004', 'hex'), /: it is a 7z archive$/],
     ['an empty file', '', /^data: cannot read ".*data": it is empty$/],
-    ['a text', 'hello', /nor a mapping of keys to values/],
+    ['a text', 'hello', /line 1 is neither .* nor "key: value"/],
     ['a key twice', 'a: 1\na: 2', /duplicated mapping key/],
+    ['JSON with a comment', '{"a": 1,\n// "b": 2,\n"c": 3}', /line 2: JSON has no comments/],
+    ['a manifest', 'apiVersion: v1\nkind: Secret', /seems to be a manifest of Kubernetes/],
     ['an empty key', '"": 1', /a key is empty/],
     ['zeros', new Uint8Array(5000), /^data: cannot read ".*data": invalid database/],
     ['a packed file', Buffer.from('1f8b0800', 'hex'), /the packed file is cut short/],

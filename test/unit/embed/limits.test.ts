@@ -17,9 +17,9 @@ describe('the file of the option data', () => {
 
   it("a text file for startCluster's data option may be up to 64 MiB", async () => {
     // Not UTF-8, so that it is refused right after it has been read.
-    writeFileSync(path, Buffer.of(0x61, 0xff));
+    writeFileSync(path, Buffer.from('a: \xff', 'latin1'));
     truncateSync(path, 64 * 1024 * 1024);
-    await expect(firstKeys(path)).rejects.toThrow('the file is not UTF-8');
+    await expect(firstKeys(path)).rejects.toThrow('is not UTF-8');
     truncateSync(path, 64 * 1024 * 1024 + 1);
     await expect(firstKeys(path)).rejects.toThrow('the file is larger than 64 MiB');
   });

@@ -142,6 +142,37 @@ describe('import', () => {
     });
   });
 
+  it('import --dry-run shows that a nested map becomes one value, without showing the value', async () => {
+    const stdin = '/db:\n  password: secret\n/name: a\n/ids: [1]\n';
+    expect(await runCli(['import', '--dry-run'], new KeyStore().client, { stdin })).toMatchObject({
+      code: 0,
+      out: '+ 3 ~ 0 = 0\n',
+      err:
+        '/db is a map, and becomes one value in JSON\n/ids is a list, and becomes one value in JSON\n' +
+        'maps and lists that become one value each: 2; --flatten makes a key of each leaf instead\n',
+    });
+    const flat = await runCli(['import', '--dry-run', '--flatten'], new KeyStore().client, { stdin });
+    expect(flat.err).toBe('/db/password becomes a key\n/name becomes a key\n/ids/0 becomes a key\n');
+  });
+
+  it.each([
+    [[], '/db/host'],
+    [['--to-prefix=/app'], '/app/db/host'],
+    [['--to-prefix=/app/'], '/app/db/host'],
+    [['--from-prefix=/', '--to-prefix='], 'db/host'],
+  ])('import --flatten with the flags %j writes the key %s', async (flags, key) => {
+    const store = new KeyStore();
+    const run = await runCli(['import', '--flatten', ...flags], store.client, { stdin: 'db:\n  host: db1\n' });
+    expect([run.code, run.err, store.keys()]).toEqual([0, '', { [key]: 'db1' }]);
+  });
+
+  it('import reads a file that is named *.json as JSON', async () => {
+    const path = join(directory, 'seed.json');
+    writeFileSync(path, '{a: 1}');
+    const run = await runCli(['import', path], new KeyStore().client);
+    expect([run.code, run.err]).toEqual([1, expect.stringContaining('cannot read the input as JSON: line 1')]);
+  });
+
   it('import counts the keys that it leaves out, and fails unless --expired-leases allows that', async () => {
     const store = new KeyStore();
     const stdin = whole.replace('"ttl":30', '"lease":"5"');

@@ -244,7 +244,7 @@ describe('an export file', () => {
     expect(store.keys()['a'] === value).toBe(true);
   });
 
-  const noHeader = foreign('it does not begin with the first line of an export, {"etcdctl":1,…}');
+  const noHeader = foreign('line 1 is neither the first line of an export, {"etcdctl":1,…}, nor "key: value"');
   const notLines = foreign('each line must be one JSON object, as in the output of jq -c');
   const saveHint = 'hint: save the file as UTF-8, or export again';
   it.each<[string | Uint8Array, string[]]>([
@@ -258,8 +258,8 @@ describe('an export file', () => {
       ),
     ],
     [abc + abc, invalid('line 6 follows the end of the export', 'import several exports one after the other')],
-    [abc.replace('"b"', '"a"'), ['the export has "a" twice: nothing was imported']],
-    [abc.replace('"c"', '"a"'), ['the export has "a" twice: nothing was imported']],
+    [abc.replace('"b"', '"a"'), ['the input has "a" twice: nothing was imported']],
+    [abc.replace('"c"', '"a"'), ['the input has "a" twice: nothing was imported']],
     ...['[]', 'null', '1'].map((line): [string, string[]] => [
       `{"etcdctl":1}\n${line}`,
       damaged('it is not an object'),

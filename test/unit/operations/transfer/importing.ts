@@ -1,7 +1,6 @@
 import { Readable } from 'node:stream';
 import { memorySpool } from '../../../../src/base/spool.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { yamlValues } from '../../../../src/embed/data/yaml-values.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import {
   applyImport,
@@ -22,18 +21,33 @@ export async function importInto(
   const content = Buffer.from(file);
   const chunks = [0, 1, 20, 4999].map((start, at, starts) => content.subarray(start, starts[at + 1]));
   const all = { ...dependencies, spool: memorySpool(), inspector: createInspector(defaultSettings.client) };
-  const parseMapping = async (text: string) => yamlValues(text);
-  const plan = await planImport(all, readInput(Readable.from(chunks), { maxRequestBytes: 0, parseMapping }), {
-    fromPrefix: bytes(''),
-    toPrefix: bytes(''),
-    ifExists: 'fail',
-    resume: false,
-    expiredLeases: 'fail',
-    includeLocks: false,
-    ...options,
-  });
+  const plan = await planImport(
+    all,
+    readInput(Readable.from(chunks), { maxRequestBytes: 0, onWarning: dependencies.onWarning }),
+    {
+      fromPrefix: bytes(''),
+      toPrefix: bytes(''),
+      ifExists: 'fail',
+      resume: false,
+      expiredLeases: 'fail',
+      includeLocks: false,
+      ...options,
+    },
+  );
   await checkImport(all, plan);
   await applyImport(all, plan);
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
   return Object.values(plan.report);
+}
+
+/** Reads a file as import does, and returns its keys and values as text, in their order. */
+export async function pairsOf(
+  file: string | Uint8Array,
+  options: Partial<Parameters<typeof readInput>[1]> = {},
+): Promise<[key: string, value: string][]> {
+  const pairs: [string, string][] = [];
+  for await (const batch of readInput(Readable.from([Buffer.from(file)]), { maxRequestBytes: 0, ...options })) {
+    for (const { key, value } of batch) pairs.push([Buffer.from(key).toString(), Buffer.from(value).toString()]);
+  }
+  return pairs;
 }

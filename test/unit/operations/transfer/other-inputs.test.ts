@@ -14,6 +14,7 @@ const keys = { '/a': 'x'.repeat(6000), '/empty': '', '/\xff\0': '\0\xfe"\\' };
 const dump = dumpOf(...Object.entries(keys).map(([key, value]) => pair(key, value)));
 const { header, kvs, count } = JSON.parse(dump);
 const reversed = (fields: object): object => Object.fromEntries(Object.entries(fields).toReversed());
+const withNullLease = (fields: object): object => ({ ...fields, lease: null });
 const utf16 = (content: string): Buffer => Buffer.from(content, 'utf16le');
 
 async function refusal(file: string | Uint8Array): Promise<string | undefined> {
@@ -32,6 +33,7 @@ describe('a dump of get', () => {
     ['with sorted fields', JSON.stringify({ count, header, kvs })],
     ['with reversed fields', JSON.stringify({ count, kvs: kvs.map(reversed), header: reversed(header) })],
     ['with escaped slashes', dump.replaceAll('/', '\\/')],
+    ['in which jq has written null for absent fields', JSON.stringify({ kvs: kvs.map(withNullLease), more: null })],
     ['that has only its keys', JSON.stringify({ kvs })],
     ["of etcd's JSON gateway", dump.replaceAll(/:(\d+)/g, ':"$1"')],
   ])('import reads a dump %s', async (_, file) => {
@@ -42,6 +44,13 @@ describe('a dump of get', () => {
 
   it('import accepts the dump of an empty range', async () => {
     expect(await importInto(new KeyStore(), `{${HEADER}}`)).toEqual([0, 0, 0, 0]);
+  });
+
+  it('import warns about a dump whose keys are decoded, but happen to be valid base64', async () => {
+    const store = new KeyStore();
+    const dependencies = store.reading();
+    await importInto(store, dumpOf('{"key":"/db/port","value":"5432"}'), {}, dependencies);
+    expect(dependencies.onWarning.mock.calls).toEqual([[expect.stringContaining('may be decoded already')]]);
   });
 
   it('import refuses a dump that is cut short at any byte', async () => {
@@ -61,6 +70,10 @@ describe('a dump of get', () => {
     [dumpOf(pair('/a', '1'), '7'), 'kvs is not a list of key-value pairs'],
     [dumpOf(pair('/a', '1', ',"lease":1.5')), 'lease is not a whole number'],
     [dumpOf(pair('/a', '1'), pair('/a', '2')), 'has "/a" twice'],
+    [dump.replace('},{', '}{'), 'a comma is missing'],
+    [dump.replace('},{', '},,{'), 'kvs is not a list of key-value pairs'],
+    [dumpOf('{"key":"L2E=","value":null}'), 'the value of "/a" is null, which jq writes for an empty value'],
+    ['{"etcdctl":1}\n{"key":"/a","value":null}', 'value is null, as jq writes it for a line that has value64'],
     [dump + dump, 'more JSON follows the end of the dump'],
     [`${dump}Connection closed.\n`, 'unexpected text after the value'],
     [`$ etcdctl get / --prefix -w json\n${dump}`, 'other text before its JSON, which begins in line 2'],
@@ -129,9 +142,9 @@ describe('a mapping of keys to values', () => {
   });
 
   it.each([
-    ['{"/a": "1", "/b": "sec', 'cannot read the input as YAML or JSON: unexpected end'],
-    ['a: secret\na: secret\n', 'duplicated mapping key (2:1)'],
-    ['"": 1', 'a key of the input is empty'],
+    ['{"/a": "1", "/b": "sec', 'cannot read the input as JSON: line 1: unexpected end'],
+    ['a: secret\na: secret\n', 'line 2: duplicated mapping key'],
+    ['"": 1', 'a key is empty'],
     [Buffer.from('a: grün', 'latin1'), 'the input is not UTF-8'],
     ['header:\n  revision: 4\nkvs:\n- key: /a\n', 'the output of get in another format than JSON'],
     ['"ClusterID" : 1\n"MemberID" : 2\n"Key" : "/a"\n', 'the output of get in another format than JSON'],

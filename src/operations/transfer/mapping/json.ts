@@ -1,0 +1,131 @@
+/** Reads a JSON object strictly, and keeps the text of its numbers and the order of its members. */
+import { closingQuote } from '../../../base/index.ts';
+import { duplicateKey, END, JSON_NUMBER, MappingError, type Part } from './parts.ts';
+
+const LITERAL = new RegExp(String.raw`(?:${JSON_NUMBER}|true|false|null)(?![\w.+-])`, 'y');
+// oxlint-disable-next-line no-control-regex -- JSON forbids these characters in a string
+const NEEDS_PARSING = /[\\\0-\x1f]/;
+/** Programs that write YAML may end even a document in JSON's syntax with one of these marks. */
+const FINAL_MARK = /(?<=[\r\n])(?:---|\.\.\.)/y;
+
+/** An object with the names that it has so far, or an array. */
+type Open = Set<string> | 'array';
+
+/** @throws MappingError */
+export function* jsonParts(text: string): Generator<Part, undefined> {
+  const scanner = new Scanner(text);
+  if (!scanner.take('{')) throw scanner.unexpected('"{"');
+  yield { kind: 'map', name: undefined };
+  const enclosing: Open[] = [new Set()];
+  let isFirst = true;
+  for (let open = enclosing.at(-1); open !== undefined; open = enclosing.at(-1)) {
+    if (!scanner.hasMember(open === 'array' ? ']' : '}', isFirst)) {
+      enclosing.pop();
+      isFirst = false;
+      yield END;
+      continue;
+    }
+    const part = scanner.value(open === 'array' ? undefined : scanner.name(open));
+    isFirst = part.kind !== 'scalar';
+    if (isFirst) enclosing.push(part.kind === 'map' ? new Set() : 'array');
+    yield part;
+  }
+  scanner.end();
+}
+
+class Scanner {
+  readonly #text: string;
+  #at = 0;
+  #line = 1;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** Consumes a character if it comes next. */
+  take(character: string): boolean {
+    if (this.#next() !== character) return false;
+    this.#at++;
+    return true;
+  }
+
+  /** Consumes the comma before the next member, or the closing bracket. */
+  hasMember(bracket: string, isFirst: boolean): boolean {
+    if (this.take(bracket)) return false;
+    if (isFirst) return true;
+    if (!this.take(',')) throw this.unexpected(`a comma or "${bracket}"`);
+    const line = this.#line;
+    if (this.#next() === bracket) throw new MappingError(line, 'JSON allows no comma after the last member');
+    return true;
+  }
+
+  /** Consumes a name and its colon, and adds the name to those of its object. */
+  name(names: Set<string>): string {
+    if (this.#next() !== '"') throw this.unexpected('a key in double quotes');
+    const name = this.#string();
+    if (names.has(name)) throw duplicateKey(this.#line, name);
+    names.add(name);
+    if (!this.take(':')) throw this.unexpected('a colon');
+    return name;
+  }
+
+  /** Consumes a scalar, or the opening bracket of an object or an array. */
+  value(name: string | undefined): Exclude<Part, typeof END> {
+    const first = this.#next();
+    const line = this.#line;
+    if (first === '"') return { kind: 'scalar', name, line, text: this.#string(), json: undefined };
+    if (this.take('{')) return { kind: 'map', name, line };
+    if (this.take('[')) return { kind: 'list', name, line };
+    const text = this.#match(LITERAL);
+    if (text === undefined) throw this.unexpected('a string in double quotes, a number, true, false or null');
+    return { kind: 'scalar', name, line, text, json: text };
+  }
+
+  end(): void {
+    if (this.#next() === '{') {
+      throw new MappingError(this.#line, 'a second object follows the first', 'merge the objects, as jq -s add does');
+    }
+    this.#match(FINAL_MARK);
+    if (this.#next() !== undefined) throw this.unexpected('the end of the file');
+  }
+
+  unexpected(expected: string): MappingError {
+    const rest = this.#text.slice(this.#at, this.#at + 2);
+    if (rest === '') return new MappingError(this.#line, 'unexpected end of the file');
+    if (/^(?:#|\/[/*])/.test(rest)) return new MappingError(this.#line, 'JSON has no comments');
+    return new MappingError(this.#line, `expected ${expected}`);
+  }
+
+  #string(): string {
+    const start = this.#at;
+    const end = closingQuote(this.#text, start + 1);
+    if (end < 0) throw new MappingError(this.#line, 'unexpected end of the file in a string');
+    this.#at = end + 1;
+    const content = this.#text.slice(start + 1, end);
+    if (!NEEDS_PARSING.test(content)) return content;
+    try {
+      return String(JSON.parse(this.#text.slice(start, this.#at)));
+    } catch {
+      const problem = /[\r\n]/.test(content)
+        ? 'a string is not closed in its line'
+        : 'a string has an invalid escape, a tab or another control character';
+      throw new MappingError(this.#line, problem);
+    }
+  }
+
+  #match(pattern: RegExp): string | undefined {
+    pattern.lastIndex = this.#at;
+    const match = pattern.exec(this.#text)?.[0];
+    this.#at += match?.length ?? 0;
+    return match;
+  }
+
+  /** Skips white space, and returns the character after it. */
+  #next(): string | undefined {
+    for (; ; this.#at++) {
+      const character = this.#text[this.#at];
+      if (character === '\n' || (character === '\r' && this.#text[this.#at + 1] !== '\n')) this.#line++;
+      else if (character !== ' ' && character !== '\t' && character !== '\r') return character;
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/** Reads a YAML or JSON file that maps keys to values. */
+import { inputLimits, readLimited, utf8DecodeStrict } from '../../../base/index.ts';
+import { type Entry, invalidInput, READABLE_INPUTS } from '../format.ts';
+import { jsonParts } from './json.ts';
+import { type KeyMaker, LeafKeys, MemberKeys } from './keys.ts';
+import { Lookalikes } from './lookalikes.ts';
+import { MappingError, type Part, type Warn } from './parts.ts';
+
+export type Syntax = 'JSON' | 'YAML';
+
+export interface MappingOptions {
+  /** Makes a key of each leaf, instead of one value of each nested map or list. */
+  readonly flatten?: boolean | undefined;
+  /** Told about a value that is stored as the file says, but probably not as its author meant it. */
+  readonly onWarning?: (text: string) => void;
+}
+
+const BATCH_KEYS = 1000;
+
+/**
+ * Yields the keys in the order of the file. The file is checked meanwhile, so only a generator that finishes without an
+ * error has read a valid file.
+ * @param input UTF-8
+ * @throws OperationError `invalid-export`; InputLimitError
+ */
+export async function* readMapping(
+  input: AsyncIterable<Uint8Array>,
+  syntax: Syntax,
+  { flatten = false, onWarning = () => {} }: MappingOptions,
+): AsyncGenerator<readonly Entry[], undefined> {
+  const text = await readText(input);
+  const doubts = new Set<string>();
+  const warn: Warn = (doubt, line) => {
+    if (!doubts.has(doubt)) onWarning(`line ${line()}: ${doubt}`);
+    doubts.add(doubt);
+  };
+  try {
+    const parts = syntax === 'JSON' ? jsonParts(text) : (await import('./yaml.ts')).yamlParts(text, warn);
+    const keys: KeyMaker = flatten ? new LeafKeys() : new MemberKeys();
+    const lookalikes = new Lookalikes();
+    let batch: Entry[] = [];
+    for (const part of parts) {
+      lookalikes.push(part);
+      const entry = keys.push(part);
+      if (entry === undefined) continue;
+      if (syntax === 'JSON') warnAboutJq(part, warn);
+      if (batch.push(entry) < BATCH_KEYS) continue;
+      yield batch;
+      batch = [];
+    }
+    yield batch;
+  } catch (error) {
+    if (!(error instanceof MappingError)) throw error;
+    const hint = error.hint ?? (syntax === 'JSON' ? AS_YAML : READABLE_INPUTS);
+    throw invalidInput(`cannot read the input as ${syntax}: ${error.message}`, hint);
+  }
+}
+
+const AS_YAML = 'correct that line. If the file is meant as YAML, name it *.yaml, or pipe it with a first line ---';
+
+async function readText(input: AsyncIterable<Uint8Array>): Promise<string> {
+  const bytes = await readLimited(input, inputLimits.testData);
+  const text = utf8DecodeStrict(bytes);
+  if (text !== undefined) return text.startsWith('\ufeff') ? text.slice(1) : text;
+  const lenient = Buffer.from(bytes).toString();
+  const line = lenient.slice(0, lenient.indexOf('\ufffd')).split('\n').length;
+  throw invalidInput(`the input is not UTF-8 in line ${line}`, 'save the file as UTF-8');
+}
+
+/** People make such a mapping from a dump with jq, which cannot decode an empty or a binary value. */
+function warnAboutJq(part: Part, warn: Warn): void {
+  if (part.kind !== 'scalar') return;
+  if (part.json === 'null') warn('null is stored as the text "null". For an empty value, write ""', () => part.line);
+  if (!part.text.includes('\ufffd')) return;
+  const cause = "a value has U+FFFD, which jq's @base64d writes for binary data and for an empty value";
+  warn(`${cause}. Import the dump itself to keep those values`, () => part.line);
+}
