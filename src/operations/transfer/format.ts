@@ -100,6 +100,7 @@ export const escapeNonAscii = (json: string): string =>
 /** @throws TextError if the first line of a file is not the header of an export that can be imported */
 export function checkHeader(text: string, line: number): void {
   if (text === '{') throw new TextError('each line must be one JSON object, as in the output of jq -c');
+  if (/^\{.*\}\r\{/.test(text)) throw new TextError('its lines end with CR instead of LF or CRLF');
   if (text.startsWith('[') || text.startsWith('- ')) throw new TextError('it is a list');
   const fields = objectOf(text);
   const version = fields?.['etcdctl'];
@@ -131,6 +132,8 @@ export function parseLine(text: string): Entry | bigint {
   if (!isObject(fields)) throw new TextError('it is not an object');
   const { end, ttl, lease } = fields;
   if (typeof end === 'bigint') return end;
+  if (typeof end === 'number' && Number.isInteger(end)) return BigInt(end);
+  if (end !== undefined) throw new TextError('end is not the number of keys');
   const unknown = Object.keys(fields).find((name) => !FIELDS.has(name));
   if (unknown !== undefined) throw new TextError(`it has an unknown field ${JSON.stringify(unknown)}`);
   if (ttl !== undefined && (typeof ttl !== 'bigint' || ttl < 1n || ttl > MAX_TTL))
@@ -147,7 +150,7 @@ function leaseOf(lease: JsonValue | undefined, ttl: bigint | undefined): bigint 
   return BigInt.asIntN(64, BigInt(`0x${lease}`)) || undefined;
 }
 
-const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'lease', 'end']);
+const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'lease']);
 const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const USUAL_LINE = new RegExp(String.raw`^\{"key(?:64)?":${STRING},"value(?:64)?":${STRING}\}$`);
 

@@ -34,6 +34,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
     `if all values are text, convert it with jq 'map({(.key // .Key): (.value // .Value // "" | @base64d)}) | add'`,
   ],
   [/^\[\[?[A-Za-z_][\w. /-]*\]\]?[ \t]*[\r\n]+\s*[^\s=]+ *=/, 'TOML or an INI file', 'convert it to YAML or JSON'],
+  [/^```/, 'a code block of Markdown', 'remove the lines with ```'],
   [/^(?:export )?[\w./-]+ ?=(?!.*:(?:\s|$))/, 'lines of the form KEY=VALUE', 'write each line as KEY: VALUE'],
 ];
 

@@ -27,6 +27,8 @@ const SIGNATURES: readonly Signature[] = [
   [ETCDCTL, 'hash', 'revision', 'totalKey'],
   [ETCDCTL, 'Hash', 'Revision', 'Keys'],
   [ETCDCTL, 'Authentication Status'],
+  [ETCDCTL, 'ok', 'checks.check', 'checks.level'],
+  [ETCDCTL, 'sound', 'problemCount'],
   [ETCD, 'result.cluster_id', 'result.raft_term'],
   [ETCD, 'etcdserver', 'etcdcluster'],
   ['a response of the v2 API', 'action', 'node'],
@@ -48,6 +50,7 @@ const SIGNATURES: readonly Signature[] = [
 /** These names are common in ordinary files too, so they count only if the mapping has no other name. */
 const WHOLE_SIGNATURES: readonly Signature[] = [
   [ETCDCTL, 'User', 'Roles'],
+  [ETCDCTL, 'name', 'prefix', 'keys'],
   [GET, 'kvs.mod_revision'],
   ['a response of the v2 API', 'members.peerURLs'],
   [ETCD, 'health'],

@@ -134,6 +134,7 @@ export class YamlChecks {
   }
 
   #checkPlain({ start }: Frame, text: string): void {
+    if (/^\S+:\u00a0/.test(text)) throw this.#error(start, 'a no-break space follows a colon', 'type a space instead');
     const hasComment = FOREIGN_COMMENT.test(text);
     if (!hasComment && !BROKEN_JSON.test(text)) return;
     const isWithin = (opening: RegExp): boolean => this.#frames.some((frame) => this.#matches(opening, frame.start));

@@ -229,7 +229,7 @@ describe('an export file', () => {
     ['in UTF-16 without a mark', utf16(abc)],
     ['in UTF-16BE without a mark', utf16(abc).swap16()],
     ['without the last line end', abc.trimEnd()],
-    ['with numbers that another program wrote', abc.replace(':1}', ':1.0}')],
+    ['with numbers that another program wrote', abc.replace(':1}', ':1.0}').replace(':3}', ':3.0}')],
     ['with empty lines', `\n${abc}\n\n`],
   ])('import reads a file %s', async (_, file) => {
     const store = new KeyStore();
@@ -283,6 +283,8 @@ describe('an export file', () => {
       foreign('its values are decoded and cannot be imported: export again without --decode'),
     ],
     ['{\n  "etcdctl": 1\n}', notLines],
+    [abc.replaceAll('\n', '\r'), foreign('its lines end with CR instead of LF or CRLF')],
+    [fileOf({ end: '0' }), damaged('end is not the number of keys')],
     ['[{}]', foreign('it is a list')],
     [fileOf({ key: 'a', value: '', lease: 5 }), damaged('lease is not an ID in hex')],
     [fileOf({ key: 'a', value: '', lease: '5', ttl: 5 }), damaged('it has both ttl and lease')],
