@@ -19,8 +19,8 @@ export function parseInt64(text: string, base = 10): bigint {
   const unsigned = isNegative || text.startsWith('+') ? text.slice(1) : text;
   const limit = isNegative ? -minInt64 : maxInt64;
   const magnitude = parseMagnitude(unsigned, base);
-  if (typeof magnitude === 'string') throw numberError('ParseInt', text, magnitude);
-  if (magnitude > limit) throw numberError('ParseInt', text, 'value out of range');
+  if (typeof magnitude === 'string') throw new NumberError('ParseInt', text, magnitude);
+  if (magnitude > limit) throw new NumberError('ParseInt', text, 'value out of range');
   return isNegative ? -magnitude : magnitude;
 }
 
@@ -30,7 +30,7 @@ export function parseInt64(text: string, base = 10): bigint {
  */
 export function parseUint64(text: string, base = 10): bigint {
   const magnitude = parseMagnitude(text, base);
-  if (typeof magnitude === 'string') throw numberError('ParseUint', text, magnitude);
+  if (typeof magnitude === 'string') throw new NumberError('ParseUint', text, magnitude);
   return magnitude;
 }
 
@@ -41,7 +41,7 @@ export function parseUint64(text: string, base = 10): bigint {
 export function parseBool(text: string): boolean {
   if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;
   if (/^(0|f|F|false|FALSE|False)$/.test(text)) return false;
-  throw numberError('ParseBool', text, 'invalid syntax');
+  throw new NumberError('ParseBool', text, 'invalid syntax');
 }
 
 /**
@@ -76,6 +76,12 @@ function hasValidUnderscores(text: string): boolean {
   return !digits.startsWith('_') && !digits.endsWith('_') && !digits.includes('__');
 }
 
-function numberError(fn: string, text: string, fault: Fault): TextError {
-  return new TextError(`strconv.${fn}: parsing ${quote(text)}: ${fault}`);
+/** Go's strconv.NumError. */
+export class NumberError extends TextError {
+  readonly fault: Fault;
+
+  constructor(fn: string, text: string, fault: Fault) {
+    super(`strconv.${fn}: parsing ${quote(text)}: ${fault}`);
+    this.fault = fault;
+  }
 }

@@ -8,11 +8,13 @@ interface Answer {
 }
 
 /** @param peerUrls the value of `--peer-urls` as it was typed; by default the URLs of the member */
-export function addedText(response: MemberAddResponse, name: string, peerUrls?: string): string {
+export function addedLine(response: MemberAddResponse): string {
   const how = response.member?.isLearner === true ? ' as learner' : '';
-  const added = `Member ${wide(response.member?.ID)} added${how} to ${clusterOf(response)}`;
-  return `${added}\n\n${startSettings(response, name, peerUrls)}`;
+  return `Member ${wide(response.member?.ID)} added${how} to ${clusterOf(response)}`;
 }
+
+export const addedText = (response: MemberAddResponse, name: string, peerUrls?: string): string =>
+  `${addedLine(response)}\n\n${startSettings(response, name, peerUrls)}`;
 
 export const removedText = (id: bigint, answer: Answer): string =>
   `Member ${wide(id)} removed from ${clusterOf(answer)}`;

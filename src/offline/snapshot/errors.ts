@@ -20,16 +20,31 @@ export type SnapshotFault =
   | 'choice'
   | 'version';
 
+/**
+ * The cases within a fault that callers treat differently.
+ * - `encrypted` (`packed`): the entry of an archive needs a password
+ * - `no-snapshot` (`choice`): an archive has neither a snapshot nor a data directory
+ * - `etcd-runs` (`exists`): etcd has the target open
+ */
+type SnapshotReason = 'encrypted' | 'no-snapshot' | 'etcd-runs';
+
+interface SnapshotErrorOptions extends ErrorOptions {
+  readonly hint?: string;
+  readonly reason?: SnapshotReason | undefined;
+}
+
 /** An error of this module. The message is etcd's if etcd has one for the case. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError';
   readonly fault: SnapshotFault;
+  readonly reason: SnapshotReason | undefined;
   /** How to solve the problem, if that depends on the file. */
   readonly hint: string | undefined;
 
-  constructor(fault: SnapshotFault, message: string, options: ErrorOptions & { readonly hint?: string } = {}) {
+  constructor(fault: SnapshotFault, message: string, options: SnapshotErrorOptions = {}) {
     super(message, options);
     this.fault = fault;
+    this.reason = options.reason;
     this.hint = options.hint;
   }
 }

@@ -23,7 +23,14 @@ import type { Context } from '../../program/context.ts';
 import { badArgs, CliError, SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration, string } from '../../flags/index.ts';
-import { addedText, leaderMovedText, promotedText, removedText, startSettings } from '../../printers/member-text.ts';
+import {
+  addedLine,
+  addedText,
+  leaderMovedText,
+  promotedText,
+  removedText,
+  startSettings,
+} from '../../printers/member-text.ts';
 import { type StatusLine, statusLine } from '../../io/status-line.ts';
 import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { findMember } from '../../command-parts/find-member.ts';
@@ -121,12 +128,11 @@ function show(context: Context, line: StatusLine, event: ReplaceEvent, kind: Set
   // json, table and yaml print nothing until the command ends. The user needs the start settings earlier, to start the
   // new member, so they are written to stderr.
   const isPrintedLater = ['json', 'table', 'yaml'].includes(context.settings.format);
-  const text = addedText(response, name, urls);
   // If stdout is not a terminal, always print the ETCD_* variables, because scripts parse them. A terminal gets them
   // only if the members are configured by variables.
   const hasVariables = kind === 'variable' || !context.io.stdout.isTty;
   if (isPrintedLater && hasVariables) context.note(startSettings(response, name, urls));
-  context.print.line(hasVariables || isPrintedLater ? text : text.replace(/\n\n.*/s, ''));
+  context.print.line(hasVariables || isPrintedLater ? addedText(response, name, urls) : addedLine(response));
   if (kind !== 'variable') context.note(startSettingsAs(kind, response, name, urls));
 }
 

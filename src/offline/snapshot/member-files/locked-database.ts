@@ -28,6 +28,7 @@ export const STOP_ETCD = 'a kubelet keeps restarting etcd until its manifest is 
 export const startedMeanwhile = (path: string, cause?: unknown): SnapshotError =>
   new SnapshotError('exists', `etcd was started on ${quote(path)} meanwhile, so its files were not replaced`, {
     hint: `stop etcd and run this again; ${STOP_ETCD}`,
+    reason: 'etcd-runs',
     cause,
   });
 

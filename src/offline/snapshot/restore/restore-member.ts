@@ -200,6 +200,7 @@ async function lockMember(files: FileSystem, { target }: Staging, { lock }: Mach
     if (!isLockTimeout(error)) throw error;
     throw new SnapshotError('exists', `etcd runs on data-dir ${quote(target.dataDir)}`, {
       hint: `stop it first; ${STOP_ETCD}`,
+      reason: 'etcd-runs',
     });
   }
 }

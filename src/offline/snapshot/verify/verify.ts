@@ -12,7 +12,6 @@ import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
-const NOT_ETCD = 'not a database of etcd';
 
 /** The result of a verification. */
 export interface Verification {
@@ -25,6 +24,8 @@ export interface Verification {
   readonly leases: number;
   /** Whether the database is sound, but no key exists at its latest revision. */
   readonly isEmpty: boolean;
+  /** The number of buckets that every database of etcd v3 has, and this file lacks. Each is one of the problems. */
+  readonly missingBuckets: number;
   readonly problemCount: number;
   /** The first thousand page problems, followed by the content problems, one per line. */
   readonly problems: readonly string[];
@@ -64,8 +65,8 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
 }
 
 /** Whether a file is an intact database that has no etcd v3 keys. A backup of the v2 store contains such a database. */
-export const isOtherDatabase = ({ digest, problems }: Verification): boolean =>
-  digest === 'absent' && problems.length > 0 && problems.every((problem) => problem.startsWith(NOT_ETCD));
+export const isOtherDatabase = ({ digest, missingBuckets, problemCount }: Verification): boolean =>
+  digest === 'absent' && missingBuckets > 0 && missingBuckets === problemCount;
 
 /** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
 export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
@@ -129,24 +130,24 @@ class Pass {
   *run(): Generator<void, Omit<Verification, 'isSound' | 'isEmpty' | 'digest'>> {
     const pages = yield* this.#checker.run(this.#visitRoot());
     this.#audit.finish();
-    if (pages.count === 0) this.#checkRestorable();
+    const missing = pages.count === 0 ? [KEY_BUCKET, META_BUCKET].filter((name) => !this.#database.bucket(name)) : [];
+    if (pages.count === 0) this.#checkSize();
+    for (const name of missing) this.#problems.add(`not a database of etcd: it has no bucket "${name}"`);
     return {
       pages: this.#database.meta.pageCount,
       records: this.#audit.records,
       leases: this.#leases?.count ?? 0,
+      missingBuckets: missing.length,
       problemCount: pages.count + this.#problems.count,
       problems: [...pages.messages, ...this.#problems.messages],
     };
   }
 
-  /** Finds problems that would make a restore refuse the file although all its pages are valid. */
-  #checkRestorable(): void {
+  /** A restore refuses a file of an odd size, although all its pages are valid. */
+  #checkSize(): void {
     const size = this.#database.file.size();
     if (size % SECTOR_BYTES !== 0 && !hasDigest(size))
       this.#problems.add('the file is truncated or has trailing bytes');
-    for (const name of [KEY_BUCKET, META_BUCKET]) {
-      if (!this.#database.bucket(name)) this.#problems.add(`${NOT_ETCD}: it has no bucket "${name}"`);
-    }
   }
 
   #visitRoot(): BucketVisitor {

@@ -117,7 +117,7 @@ function failure(error: unknown): Examined {
   if (error instanceof FileError || error instanceof InputLimitError)
     return { state: 'unreadable', detail, needsTemporaryFile: error instanceof TemporaryFileError };
   if (!(error instanceof SnapshotError && error.fault === 'packed')) return { state: 'damaged', detail };
-  return { state: 'unchecked', detail, isEncrypted: detail.endsWith('is encrypted') };
+  return { state: 'unchecked', detail, isEncrypted: error.reason === 'encrypted' };
 }
 
 function describeOther(name: string, head: Buffer, isUnpacked: boolean): Examined {

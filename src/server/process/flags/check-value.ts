@@ -2,6 +2,7 @@ import { parseBool, parseDuration, parseInt64, parseUint64, quote, TextError } f
 import { parsePeerUrls } from '../../../base/peer-urls.ts';
 import type { Flag } from './flag.ts';
 import { parseGates } from './gates.ts';
+import { NumberError } from '../../../base/go-number.ts';
 
 /**
  * Runs `parse` and replaces its error with the message of Go's flag package for a number or duration: "value out of
@@ -12,7 +13,8 @@ function inFlagWords(parse: () => unknown): void {
     parse();
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    throw new TextError(error.message.endsWith('value out of range') ? 'value out of range' : 'parse error');
+    const isOutOfRange = error instanceof NumberError && error.fault === 'value out of range';
+    throw new TextError(isOutOfRange ? 'value out of range' : 'parse error');
   }
 }
 

@@ -90,6 +90,7 @@ export async function* filesInZip(file: File): AsyncGenerator<ArchivedFile, unde
       const what = entry.isEncrypted() ? 'is encrypted' : `has the unsupported compression method ${method}`;
       throw new SnapshotError('packed', `${printable(name)} in the zip archive ${what}`, {
         hint: 'extract the snapshot first, with unzip or 7z',
+        reason: entry.isEncrypted() ? 'encrypted' : undefined,
       });
     }
     const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true });

@@ -11,7 +11,6 @@ import { formatOf, formatOfFile } from './formats.ts';
 import { operand, refusalOfFile } from './refusal.ts';
 
 const MAX_LISTED = 5;
-const NO_SNAPSHOT = 'no snapshot';
 
 type Names = Content['names'];
 
@@ -73,12 +72,13 @@ const subjectOf = (source: SnapshotSource): string => (typeof source === 'string
 function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Names[]): SnapshotError {
   const isZip = typeof source === 'string' && formatOfFile(files, source)?.reader === 'zip';
   const archive = typeof source === 'string' ? operand(source) : 'FILE';
-  const error = (what: string, hint: string): SnapshotError =>
-    new SnapshotError('choice', `${subjectOf(source)} has ${what}`, { hint });
+  const error = (what: string, hint: string, reason?: 'no-snapshot'): SnapshotError =>
+    new SnapshotError('choice', `${subjectOf(source)} has ${what}`, { hint, reason });
   // Backup names contain their time, so the last name in sort order is the newest backup.
   const sorted = found.toSorted((a, b) => (entryName(a) < entryName(b) ? -1 : 1));
   const [name] = sorted.at(-1) ?? [];
-  if (name === undefined) return error(NO_SNAPSHOT, `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`);
+  if (name === undefined)
+    return error('no snapshot', `to list its files: ${isZip ? 'unzip -l' : 'tar -tvf'} ${archive}`, 'no-snapshot');
   const output = unusedPath(files, 'snapshot', '.db');
   if (isMemberDatabase(name)) {
     const directory = unusedPath(files, 'extracted', '');
@@ -140,7 +140,7 @@ async function* untilDamage(path: string, options: UnpackOptions): AsyncGenerato
     }
   } catch (error) {
     // Do not report "no snapshot" for a damaged archive, because the snapshot may have been in the lost part.
-    const isMissing = error instanceof SnapshotError && error.message.endsWith(NO_SNAPSHOT);
+    const isMissing = error instanceof SnapshotError && error.reason === 'no-snapshot';
     if (!isMissing || damage.length === 0) throw error;
   }
   if (isEmpty && damage[0]) {
