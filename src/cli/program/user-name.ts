@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { ClientConfig } from '../../client/index.ts';
 import { readTls } from '../../client/tls.ts';
 import { standardChain } from '../../protocol/grpc/index.ts';
+import { commonNameOf } from '../../client/certificate-contents.ts';
 
 /**
  * The name by which etcd knows this client: the given user name, or else the common name of the client certificate.
@@ -12,6 +13,5 @@ export async function userNameOf({ user, jwt, tls }: ClientConfig): Promise<stri
   if (jwt !== undefined || tls === undefined) return undefined;
   const cert = (await readTls(tls).catch(() => undefined))?.options.cert;
   if (cert === undefined) return undefined;
-  // Of several common names, Go uses the last.
-  return [new X509Certificate(standardChain(cert)).toLegacyObject().subject?.CN].flat().at(-1);
+  return commonNameOf(new X509Certificate(standardChain(cert)));
 }

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { LogEvent } from '../../base/index.ts';
 import type { ServerSettings } from './settings.ts';
+import { hostOf } from '../../base/member-urls.ts';
 
 export interface LocalAddress {
   /** Undefined if the operating system chooses the address. */
@@ -27,8 +28,6 @@ export function localAddressOf({ gates, advertisePeerUrls }: ServerSettings): Lo
   }
   return { address, notes };
 }
-
-const hostOf = (url: string): string => (URL.canParse(url) ? new URL(url).hostname.replace(/^\[(.*)\]$/, '$1') : '');
 
 /**
  * Whether an IP address is a loopback address or the wildcard address. Matching the text is enough, because the URL

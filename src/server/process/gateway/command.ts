@@ -133,13 +133,13 @@ async function start(flags: GatewayFlags, { log }: GatewayOutput): Promise<Serve
 function givenEndpoints(list: string): Endpoint[] {
   if (list === '') return [];
   return list.split(',').map((text) => {
-    const place = splitHostPort(hostOf(text));
-    if (place === undefined) throw new StartError(`error parsing endpoint ${JSON.stringify(hostOf(text))}`);
+    const place = splitHostPort(hostAndPortOf(text));
+    if (place === undefined) throw new StartError(`error parsing endpoint ${JSON.stringify(hostAndPortOf(text))}`);
     return { host: place.host, port: Number(place.port), priority: 0, weight: 0 };
   });
 }
 
-function hostOf(text: string): string {
+function hostAndPortOf(text: string): string {
   try {
     return parseGoUrl(text).host || text;
   } catch {
