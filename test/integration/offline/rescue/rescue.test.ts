@@ -26,8 +26,6 @@ import { followAdvice, serve, writeTree } from './served.ts';
 
 const ROUNDS = byDepth({ full: 1, soak: 3 });
 const TIMEOUT_MS = 300_000 * ROUNDS;
-/** With some kinds of damage, etcd neither exits nor serves. */
-const FAILING_START_MS = 1500;
 /** The memory limit for the whole test process, including its copies of the data directories. */
 const MAX_MEMORY_KIB = 1024 * 1024;
 const PAIRS = Object.entries(DATABASE_DAMAGES).flatMap((database) =>
@@ -241,7 +239,7 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
       const { members } = await inspectDataDirs({ files: filesOf(tree), lock: noLock }, [{ dataDir: '/data' }], 0);
       const { starts, findings } = members[0]!;
       writeTree(cluster, tree);
-      const model = await serve(cluster, history, starts === 'yes' ? undefined : FAILING_START_MS);
+      const model = await serve(cluster, history, { mayBeStuck: starts !== 'yes' });
       const found = !model ? 'no' : isDeepStrictEqual(model, history.model) ? 'yes' : 'wrong data';
       // The verdict does not cover damage that the log does not reveal.
       const isHidden =

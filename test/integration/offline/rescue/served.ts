@@ -1,5 +1,5 @@
 /** Starts real etcd on data directories, and follows our advice for damaged directories. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
@@ -21,19 +21,43 @@ export function writeTree({ members, directory }: EtcdCluster, tree: Tree): void
   }
 }
 
-/** Starts etcd and kills it. Returns its data if it served a read and a write. */
+/** With some kinds of damage, etcd neither exits nor serves. It counts as stuck after being idle for this long. */
+const STUCK_MS = 1500;
+const POLL_MS = 20;
+
+/** Whether a thread of a process runs, or waits for a processor or the disk. Without /proc, it always may. */
+function isBusy(pid: number | undefined): boolean {
+  const tasks = `/proc/${pid}/task`;
+  try {
+    return readdirSync(tasks).some((task) => /\) [RD] /.test(readFileSync(`${tasks}/${task}/stat`, 'utf8')));
+  } catch {
+    return true;
+  }
+}
+
+/**
+ * Starts etcd and kills it. Returns its data if it served a read and a write.
+ * @param mayBeStuck whether to give up on an etcd that does nothing. An etcd that a busy machine delays is not idle.
+ */
 export async function serve(
   cluster: EtcdCluster,
   { kind }: Pick<History, 'kind'>,
-  timeoutMs = 30_000,
+  { mayBeStuck = false } = {},
 ): Promise<Model | undefined> {
   const member = cluster.members[0]!;
   // etcd 3.4 does not answer a request with a token from before a restore.
   const gateway = new Gateway(cluster.endpoints[0]!);
   const ended = new AbortController();
+  let isHealthy = false;
+  const untilStuck = async (): Promise<undefined> => {
+    for (let idleMs = 0; idleMs < STUCK_MS; await sleep(POLL_MS, undefined, ended))
+      if (!isHealthy && !isBusy(member.pid)) idleMs += POLL_MS;
+    return undefined;
+  };
   const use = async (): Promise<Model | undefined> => {
     // The wait must end with this call. Otherwise it would find the etcd of the next call, and write to that etcd.
-    while (member.alive && !(await gateway.health().catch(() => false))) await sleep(20, undefined, ended);
+    while (member.alive && !(await gateway.health().catch(() => false))) await sleep(POLL_MS, undefined, ended);
+    isHealthy = true;
     if (kind !== 'kubernetes') await gateway.login(ROOT);
     const model = await readModel(gateway);
     await gateway.call('kv/put', { key: base64('written'), value: base64('now') });
@@ -43,7 +67,8 @@ export async function serve(
   try {
     return await Promise.race([
       use().catch(() => undefined),
-      sleep(timeoutMs, undefined, ended).catch(() => undefined),
+      sleep(30_000, undefined, ended).catch(() => undefined),
+      ...(mayBeStuck ? [untilStuck().catch(() => undefined)] : []),
     ]);
   } finally {
     ended.abort();
