@@ -62,6 +62,7 @@ const sound = {
   digest: 'matches',
   pages: 6,
   records: 35,
+  missingBuckets: 0,
   leases: 1,
   problemCount: 0,
   problems: [],
