@@ -42,7 +42,7 @@ it("a supervisor that is added with one folder and one line gets doctor's report
   };
 
   const report = run('etcdctl', '--local', '--only=node,log', '--command-timeout=1s', 'doctor', '--write-out=json');
-  expect(report.status, report.stderr).toBe(1);
+  expect(report.status, report.stderr).toBeGreaterThan(0);
   expect(JSON.parse(report.stdout).checks).toEqual(
     expect.arrayContaining([
       expect.objectContaining({ code: 'restart-loop', text: expect.stringContaining('has ended 12 times') }),

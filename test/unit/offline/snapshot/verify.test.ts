@@ -68,6 +68,7 @@ describe('verifying a snapshot', () => {
       pages,
       records: 52,
       leases: 1,
+      missingBuckets: 0,
       problemCount: 0,
       problems: [],
     });
