@@ -1,26 +1,21 @@
-import { messageOf } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { SpooledList } from '../../base/spooled-list.ts';
-import { type CallBounds, ClientError, failedWith } from '../../client/index.ts';
-import { StatusCode } from '../../protocol/grpc/index.ts';
-import { requestFailure } from '../cluster/index.ts';
+import { type CallBounds, failedWith } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
 import {
   checkWritable,
   ConflictError,
   readKeys,
-  writeGuarded,
+  GuardedRun,
   checkSpace,
   expiredLeases,
   isNoSpace,
   NoSpaceError,
   type Space,
-  totalCost,
 } from '../transfer/index.ts';
 import { type Change, changePacking, isDone, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
-import { findWrite } from './lost-response.ts';
 import type { RollbackPlan } from './plan.ts';
 import { protectVolumes } from './volumes.ts';
 
@@ -56,8 +51,6 @@ interface ApplyOptions {
   readonly roomBytes?: number;
 }
 
-/** A plan within these limits is first tried as one transaction, because a server may accept more than the defaults. */
-const SINGLE_TXN = { maxItems: 8192, maxBytes: 16_000_000 };
 /**
  * A transaction can fail with a conflict although its keys are unmodified when they are read afterwards. Such a
  * transaction is retried at most this many times.
@@ -83,114 +76,63 @@ export async function applyRollback(plan: RollbackPlan, options: ApplyOptions = 
   const run = new Run(plan, options);
   const stop = await run.writeAll().then(
     () => undefined,
-    (error: unknown) => ({ error, uncertain: run.uncertain }),
+    (error: unknown) => ({ error, uncertain: run.writer.uncertain }),
   );
-  const { revisions, written, skipped, permanent } = run;
+  const { written, skipped, permanent } = run;
+  const { revisions, revision } = run.writer;
   const result = { revisions, written: written.items(), skipped, permanent, concurrent: [] };
   if (stop?.error instanceof OperationError && stop.error.reason === 'history-changed')
     return { ...result, revisions: [], stop };
   if (stop !== undefined) return { ...result, stop };
-  const isOnlyWriter = run.revision - plan.store.revision === BigInt(revisions.length);
+  const isOnlyWriter = revision - plan.store.revision === BigInt(revisions.length);
   if (isOnlyWriter || plan.options.target.kind === 'undo') return result;
   // Everything is written by now. If this read fails because of a compaction or a timeout, only the list of keys that
   // other clients changed is lost.
-  return { ...result, concurrent: await concurrentKeys(plan, run.revision).catch(() => []) };
+  return { ...result, concurrent: await concurrentKeys(plan, revision).catch(() => []) };
 }
 
 class Run {
-  readonly revisions: bigint[] = [];
+  readonly writer: GuardedRun<Change>;
   readonly written: SpooledList<Change>;
   skipped: readonly Skipped[] = [];
   permanent: readonly Uint8Array[] = [];
-  uncertain: readonly Change[] = [];
   readonly #plan: RollbackPlan;
-  readonly #options: ApplyOptions;
-  /** A copy of the plan's store whose requests are not cancelled by the abort signal. */
-  #store: Store;
   #pending: List<Change>;
   #vanishedConflicts = 0;
 
-  constructor(plan: RollbackPlan, options: ApplyOptions) {
+  constructor(plan: RollbackPlan, { signal, roomBytes, onProgress }: ApplyOptions) {
     this.#plan = plan;
-    this.#options = options;
     this.#pending = plan.changes;
     this.written = new SpooledList(changePacking, plan.spool);
+    // The abort signal must not cancel a request, because the revision of each transaction has to be known.
     const bounds = (): CallBounds => {
       const { signal: _, ...rest } = plan.store.bounds();
       return rest;
     };
-    this.#store = { ...plan.store, bounds };
+    const onWritten = (batch: readonly Change[]): void => {
+      for (const change of batch)
+        this.written.push({ ...change, value: change.value && NO_VALUE, currentValue: undefined });
+      onProgress?.(this.written.length);
+    };
+    this.writer = new GuardedRun({ ...plan.store, bounds }, { signal, roomBytes, onWritten });
   }
 
-  get revision(): bigint {
-    return this.revisions.at(-1) ?? this.#store.revision;
+  get #store(): Store {
+    return { ...this.#plan.store, ...this.writer.store };
   }
 
+  /** After a failed transaction, removes the changes that made it fail from the pending changes, and continues. */
   async writeAll(): Promise<void> {
     while (this.#pending.length > 0) {
-      const changes = this.#pending;
-      let done = 0;
-      let batch: readonly Change[] = [];
-      const onSending = (count: number): void => {
-        this.#options.signal?.throwIfAborted();
-        batch = Array.from(changes.slice(done, done + count));
-      };
-      const onWritten = (count: number, revision: bigint): void => {
-        done += count;
-        this.#record(batch, revision);
-      };
       try {
-        return await writeGuarded(
-          { ...this.#store, revision: this.revision, onSending, onWritten },
-          changes,
-          this.#limits(),
-        );
+        return await this.writer.write(this.#pending);
       } catch (error) {
-        this.#pending = changes.slice(done);
-        await this.#recover(batch, error);
+        this.#pending = this.writer.unwritten;
+        if (error instanceof ConflictError) await this.#passConflict(error);
+        else if (failedWith(error, 'lease-not-found')) await this.#passExpired(error);
+        else throw error;
       }
     }
-  }
-
-  #limits(): Partial<typeof SINGLE_TXN> {
-    const isSmall = this.revisions.length === 0 && this.#pending.length <= SINGLE_TXN.maxItems;
-    return isSmall && totalCost(this.#pending) < (this.#options.roomBytes ?? Infinity) ? SINGLE_TXN : {};
-  }
-
-  #record(batch: readonly Change[], revision: bigint): void {
-    this.revisions.push(revision);
-    for (const change of batch)
-      this.written.push({ ...change, value: change.value && NO_VALUE, currentValue: undefined });
-    this.#options.onProgress?.(this.written.length);
-  }
-
-  /**
-   * Removes the changes that made a transaction fail from the pending changes. Throws if the failure has another cause.
-   */
-  async #recover(batch: readonly Change[], error: unknown): Promise<void> {
-    if (error instanceof ConflictError) return this.#passConflict(error);
-    if (!(error instanceof ClientError)) throw error;
-    if (failedWith(error, 'lease-not-found')) return this.#passExpired(error);
-    if (error.code === StatusCode.PermissionDenied || error.code === StatusCode.InvalidArgument) throw error;
-    const revision = await this.#findWrite(batch).catch(() => 'unknown');
-    if (typeof revision !== 'bigint') {
-      // The outcome of the batch is uncertain: a request that has timed out may still be in a member's Raft log, and be
-      // applied later.
-      if (revision !== undefined || !isNoSpace(error)) this.uncertain = batch;
-      throw error;
-    }
-    this.#record(batch, revision);
-    this.#pending = this.#pending.slice(batch.length);
-  }
-
-  /**
-   * Finds the revision at which a batch was written. If the member has failed, reads the history from another member.
-   */
-  async #findWrite(batch: readonly Change[]): Promise<bigint | undefined> {
-    const found = await findWrite(this.#store, batch, this.revision).catch(requestFailure);
-    if (!(found instanceof ClientError)) return found;
-    this.#store = { ...this.#store, client: await this.#store.reconnect() };
-    return findWrite(this.#store, batch, this.revision);
   }
 
   async #passConflict(error: ConflictError): Promise<void> {
@@ -210,7 +152,7 @@ class Run {
     if (keys.length > 0) await this.#checkVolumes();
   }
 
-  async #passExpired(error: ClientError): Promise<void> {
+  async #passExpired(error: unknown): Promise<void> {
     const expired = await expiredLeases(this.#store, this.#pending);
     if (expired.size === 0) throw error;
     const { changes, skipped, permanent } = withoutExpired(
@@ -231,10 +173,10 @@ class Run {
     const { client, bounds } = this.#store;
     const { options } = this.#plan;
     const { header } = await client.kv.range({ key: options.range.key, count_only: true }, bounds());
-    const now = { ...this.#store, revision: header?.revision ?? this.revision };
+    const now = { ...this.#store, revision: header?.revision ?? this.writer.revision };
     await protectVolumes(now, this.#pending, options).catch((error: unknown) => {
-      if (!(error instanceof OperationError)) throw error;
-      const message = messageOf(error).replace(': nothing was changed', ' without the skipped keys');
+      if (!(error instanceof OperationError) || error.reason !== 'unsafe-volumes') throw error;
+      const message = 'Kubernetes could delete the data of volumes without the skipped keys';
       throw new OperationError('unsafe-volumes', message, { details: error.details });
     });
   }

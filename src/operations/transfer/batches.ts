@@ -29,7 +29,7 @@ interface Batch<Item> {
 
 const hasTooManyOps = (error: unknown): boolean => failedWith(error, 'too-many-operations');
 
-const hasTooManyBytes = (error: unknown): boolean =>
+export const hasTooManyBytes = (error: unknown): boolean =>
   failedWith(error, 'request-too-large', 'send-limit', 'receive-limit');
 
 /**

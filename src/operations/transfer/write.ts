@@ -1,6 +1,7 @@
-import { etcdctl, printable, quote } from '../../base/index.ts';
+import { equalBytes, etcdctl, printable, quote } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
+import { keyAfter } from '../../client/pages.ts';
 import {
   type Compare,
   Compare_CompareResult,
@@ -25,6 +26,23 @@ export interface GuardedChange {
   readonly lease?: bigint | undefined;
   /** The TTL of a new lease to grant for the key. It is used only if `lease` is not set. */
   readonly ttl?: bigint | undefined;
+  /** The key that the value is copied from. It is compared in the same transaction, and a move deletes it there. */
+  readonly source?: { readonly key: Uint8Array; readonly modRevision: bigint; readonly isMoved: boolean };
+  /**
+   * The key is to be created in a range that was empty. Such changes must be in ascending order. A transaction then
+   * needs only one comparison for all of them.
+   */
+  readonly isInEmptyRange?: boolean;
+}
+
+type Guard = Pick<GuardedChange, 'key' | 'modRevision'>;
+
+export interface WriteLimits {
+  /** The limits of the first transaction. They default to etcd's default limits. */
+  readonly maxItems?: number;
+  readonly maxBytes?: number;
+  /** Fail if a value is too large for a transaction, instead of writing the value without a comparison. */
+  readonly isAlwaysCompared?: boolean;
 }
 
 export interface WriteDependencies {
@@ -47,9 +65,24 @@ const OP_OVERHEAD_BYTES = 50;
 /** The maximum number of bytes that a put gains when it is wrapped in a transaction without compares. */
 const TXN_OVERHEAD_BYTES = 10;
 
-const sizeOf = ({ key, value }: GuardedChange): number => 2 * key.length + (value?.length ?? 0) + OP_OVERHEAD_BYTES;
+const sizeOf = ({ key, value, source }: GuardedChange): number =>
+  2 * key.length + (value?.length ?? 0) + OP_OVERHEAD_BYTES + (source ? 2 * source.key.length + OP_OVERHEAD_BYTES : 0);
 
-const compareOf = ({ key, modRevision }: GuardedChange): Init<Compare> => ({
+/** Returns the keys that a transaction compares: the keys of its changes, and then their sources. */
+const guardsOf = (batch: readonly GuardedChange[]): Guard[] => [
+  ...batch,
+  ...batch.map(({ source }) => source).filter((source) => source !== undefined),
+];
+
+/** Returns the puts and deletions of a transaction. */
+export function writesOf(batch: readonly GuardedChange[]): GuardedChange[] {
+  const writes = [...batch];
+  for (const { source } of batch)
+    if (source?.isMoved) writes.push({ key: source.key, modRevision: source.modRevision, value: undefined });
+  return writes;
+}
+
+const compareOf = ({ key, modRevision }: Guard): Init<Compare> => ({
   key,
   target: Compare_CompareTarget.MOD,
   result: Compare_CompareResult.EQUAL,
@@ -59,9 +92,17 @@ const compareOf = ({ key, modRevision }: GuardedChange): Init<Compare> => ({
 const requestOf = ({ key, value, lease = 0n }: GuardedChange): Init<RequestOp> =>
   value === undefined ? { request_delete_range: { key } } : { request_put: { key, value, lease } };
 
+function comparesOf(batch: readonly GuardedChange[]): Init<Compare>[] {
+  const [first, last] = [batch[0], batch.at(-1)];
+  const guards = guardsOf(batch);
+  if (!first || !last || first === last || !batch.every(({ isInEmptyRange }) => isInEmptyRange))
+    return guards.map(compareOf);
+  return [{ ...compareOf(first), range_end: keyAfter(last.key) }, ...guards.slice(batch.length).map(compareOf)];
+}
+
 const txnOf = (batch: readonly GuardedChange[]): Init<TxnRequest> => ({
-  compare: batch.map(compareOf),
-  success: batch.map(requestOf),
+  compare: comparesOf(batch),
+  success: writesOf(batch).map(requestOf),
 });
 
 const needsNewLease = (change: GuardedChange): change is GuardedChange & { readonly ttl: bigint } =>
@@ -98,10 +139,14 @@ export async function readKeys(
   return found;
 }
 
-export const isUnmodified = ({ modRevision }: GuardedChange, found: KeyValue | undefined): boolean =>
+export const isUnmodified = ({ modRevision }: Guard, found: KeyValue | undefined): boolean =>
   (found?.mod_revision ?? 0n) === modRevision;
 
-async function conflictIn(dependencies: WriteDependencies, batch: readonly GuardedChange[]): Promise<ConflictError> {
+/** Whether the key that was read already has the value and lease that the change would give it. */
+export const isApplied = ({ value, lease = 0n }: GuardedChange, found: KeyValue | undefined): boolean =>
+  value && found ? lease === found.lease && equalBytes(value, found.value) : value === found;
+
+async function conflictIn(dependencies: WriteDependencies, batch: readonly Guard[]): Promise<ConflictError> {
   const found = await readKeys(dependencies, batch);
   const keys = batch.filter((change, at) => !isUnmodified(change, found[at])).map(({ key }) => key);
   const revisions = batch.flatMap((change, at) =>
@@ -117,7 +162,7 @@ async function conflictIn(dependencies: WriteDependencies, batch: readonly Guard
  */
 export async function checkWritable({ client, bounds }: WriteDependencies, changes: Changes): Promise<void> {
   const probe = async (batch: readonly GuardedChange[], valueEnd: number): Promise<void> => {
-    const failure = batch.map((change) => requestOf({ ...change, value: change.value?.subarray(0, valueEnd) }));
+    const failure = writesOf(batch).map((write) => requestOf({ ...write, value: write.value?.subarray(0, valueEnd) }));
     await client.kv.txn({ failure }, bounds());
   };
   let largest: GuardedChange | undefined;
@@ -143,21 +188,34 @@ export async function checkManyPuts(dependencies: WriteDependencies, puts: List<
     () => false,
   );
   if (!isUnrestricted) return checkWritable(dependencies, puts);
+  return checkWritable(dependencies, largestOf(puts));
+}
+
+/** Returns the largest change, or nothing if there are no changes. */
+function largestOf(changes: Changes): GuardedChange[] {
   let largest: GuardedChange | undefined;
-  for (const put of puts) if (largest === undefined || sizeOf(put) > sizeOf(largest)) largest = put;
-  return checkWritable(dependencies, largest === undefined ? [] : [largest]);
+  for (const change of changes) if (largest === undefined || sizeOf(change) > sizeOf(largest)) largest = change;
+  return largest === undefined ? [] : [largest];
+}
+
+/**
+ * Checks that even the largest change fits in a transaction with its comparisons. No key has the mod revision that is
+ * compared here, so nothing is written.
+ * @throws ClientError
+ */
+export async function checkComparable({ client, bounds }: WriteDependencies, changes: Changes): Promise<void> {
+  for (const largest of largestOf(changes)) await client.kv.txn(txnOf([{ ...largest, modRevision: -1n }]), bounds());
 }
 
 /**
  * Writes changes in transactions that fit the server's limits. A transaction is applied only if none of its keys was
  * modified or deleted meanwhile.
- * @param limits the limits of the first transaction. They default to etcd's default limits.
  * @throws OperationError `conflict`, `history-changed`; earlier transactions stay applied
  */
 export async function writeGuarded(
   dependencies: WriteDependencies,
   changes: Changes,
-  limits: { readonly maxItems?: number; readonly maxBytes?: number } = {},
+  { isAlwaysCompared = false, ...limits }: WriteLimits = {},
 ): Promise<void> {
   const { client, bounds, onSending, onWritten } = dependencies;
   // Each lease is granted just before its transaction, so that it does not expire before it is used.
@@ -189,6 +247,8 @@ export async function writeGuarded(
     leases.clear();
     onWritten?.(count, revision);
   };
+  const sendAlone = async (change: GuardedChange): Promise<void> =>
+    written(1, await writeAlone(dependencies, await withLease(change)));
   await sendInBatches(changes, {
     ...limits,
     sizeOf,
@@ -203,10 +263,10 @@ export async function writeGuarded(
       const request = prepared.get(batch) ?? (await leasedTxnOf(batch));
       const { succeeded, header } = await client.kv.txn(request, bounds());
       requireSameHistory(header?.revision);
-      if (!succeeded) throw await conflictIn(dependencies, batch);
+      if (!succeeded) throw await conflictIn(dependencies, guardsOf(batch));
       written(batch.length, header?.revision);
     },
-    sendAlone: async (change) => written(1, await writeAlone(dependencies, await withLease(change))),
+    ...(!isAlwaysCompared && { sendAlone }),
   });
 }
 

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { sendInBatches } from '../../../../src/operations/transfer/batches.ts';
-import { checkWritable, writeGuarded } from '../../../../src/operations/transfer/index.ts';
+import { checkWritable, writeGuarded } from '../../../../src/operations/transfer/write.ts';
 import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
 
 const writing = ({ client }: KeyStore) => ({ client, bounds: () => ({}) });
