@@ -11,7 +11,9 @@ const kv = inGroup('kv', [
   ...clusterTwins,
   leaf('browse', 'Browse keys, history and members in the terminal', () => import('./commands/browse.ts')),
   leaf('compaction', 'Compact the history up to a revision', () => import('./commands/compaction.ts')),
+  leaf('cp', 'Copy a key, or all keys with a prefix', () => import('./commands/copy/cp.ts')),
   leaf('del', 'Delete a key or a range of keys [key, range_end)', () => import('./commands/del/del.ts')),
+  leaf('edit', 'Change a value in your editor', () => import('./commands/edit/edit.ts')),
   leaf('export', 'Write keys to a file that import reads', () => import('./commands/export/export.ts')),
   leaf('get', 'Read a key or a range of keys', () => import('./commands/get/get.ts')),
   leaf('import', 'Write keys from an export, a JSON dump or YAML to the cluster', () => import('./commands/import.ts')),
@@ -22,6 +24,7 @@ const kv = inGroup('kv', [
     leaf('revoke', 'Revoke a lease and delete its keys', () => import('./commands/lease/revoke.ts')),
     leaf('timetolive', "Show a lease's remaining time and keys", () => import('./commands/lease/timetolive.ts')),
   ]),
+  leaf('mv', 'Rename a key, or all keys with a prefix', () => import('./commands/copy/mv.ts')),
   leaf('put', 'Write a key', () => import('./commands/put/put.ts')),
   leaf(
     'rollback',

@@ -176,7 +176,7 @@ export class KeyStore {
           }),
       },
       lease: {
-        leaseGrant: ({ TTL = 0n }) => this.#answer('grant', {}, () => ({ ID: this.grant(TTL) })),
+        leaseGrant: ({ TTL = 0n }) => this.#answer('grant', {}, () => ({ ID: this.grant(TTL), TTL })),
         leaseRevoke: ({ ID = 0n }) =>
           this.ttls.delete(ID) ? {} : rpcError('etcdserver: requested lease not found', 5),
         leaseTimeToLive: ({ ID = 0n }) => ({ TTL: this.ttls.has(ID) ? 0n : -1n, grantedTTL: this.ttls.get(ID) ?? 0n }),

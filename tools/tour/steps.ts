@@ -50,6 +50,18 @@ export const onlineSteps: readonly Step[] = [
     stopAfterLines: 6,
     expect: /PUT\ngreeting\nhello\nPUT\ngreeting\nhello again/,
   },
+  {
+    about: 'Write a key only if it does not exist',
+    args: ['put', 'greeting', 'hi', '--if-absent'],
+    exitCode: 8,
+    expect: /the condition is false: greeting exists/,
+  },
+  { about: 'Copy a key', args: ['cp', 'greeting', 'drafts/greeting'], expect: /^1 key copied$/m },
+  {
+    about: 'Rename a prefix in one transaction',
+    args: ['mv', 'drafts/', 'archive/', '--prefix'],
+    expect: /^1 key moved$/m,
+  },
   { about: 'A lease: keys that go when it ends', args: ['lease', 'grant', '60'], expect: /granted with TTL\(60s\)/ },
   { about: 'All leases', args: ['lease', 'list'], expect: /found 1 leases/ },
   {

@@ -1,19 +1,65 @@
 /** Hints for arguments that are valid keys, but were probably meant as something else. */
-import { attempt, etcdctl, nodeFiles, printable, rawText } from '../../base/index.ts';
+import { attempt, etcdctl, nodeFiles, prefixRange, printable, quote, rawText, shellWord } from '../../base/index.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
+import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';
-import { showsRemarks } from '../io/audience.ts';
+import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 
-/** For a key that has matched nothing, tells a person that `*` is no wildcard. */
-export function hintAtWildcard(context: Context, key: Uint8Array): void {
-  const text = rawText(key);
-  const star = text.indexOf('*');
-  if (star < 0 || !showsRemarks(context.io)) return;
-  const list = etcdctl`get ${key.subarray(0, star)} --prefix --keys-only`;
-  const command = /^\**$/.test(text.slice(star)) ? list : `${list} | grep PATTERN`;
+const [ASTERISK, SLASH] = [0x2a, 0x2f];
+
+/** Returns a command that shows which keys a flag selects. It changes nothing. */
+function preview(command: 'get' | 'del' | 'ls', key: Uint8Array, flag: { glob: true } | { prefix: true }): string {
+  if (command === 'del') return etcdctl`del ${key} ${flag} --dry-run --prev-kv`;
+  return command === 'get' ? etcdctl`get ${key} ${flag}` : etcdctl`ls ${key} ${flag}`;
+}
+
+/** The count only decides a hint, so errors such as a missing permission give undefined. */
+const countKeys = (context: Context, range: Init<RangeRequest>): Promise<bigint | undefined> =>
+  context
+    .client()
+    .then(async ({ kv }) => (await kv.range({ ...range, count_only: true }, context.freshBounds())).count)
+    .catch(() => undefined);
+
+/** For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`. */
+export function hintAtWildcard(context: Context, key: Uint8Array, command: 'get' | 'del' | 'ls' = 'ls'): void {
+  if (!key.includes(ASTERISK) || !showsRemarks(context.io)) return;
+  const matches = preview(command, key, { glob: true });
+  context.note(`hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`);
+}
+
+/** For a request that has matched nothing, tells a person if its key looks like a pattern, or is a folder of keys. */
+export async function hintAtMissingKey(
+  context: Context,
+  command: 'get' | 'del',
+  { key = new Uint8Array(0), range_end: end, revision = 0n, serializable = false }: Init<RangeRequest>,
+): Promise<void> {
+  if (key.includes(ASTERISK)) return hintAtWildcard(context, key, command);
+  if (end?.length || !isPersonAtShell(context.io)) return;
+  const folder = key.at(-1) === SLASH ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
+  const count = await countKeys(context, { ...prefixRange(folder), revision, serializable });
+  if (!count) return;
+  const keys = count === 1n ? '1 key begins' : `${count} keys begin`;
+  const finding = `there is no key ${printable(key)}, but ${keys} with ${printable(folder)}`;
+  context.note(`hint: ${finding}. To see what --prefix selects: ${preview(command, folder, { prefix: true })}`);
+}
+
+/** Tells a person that several arguments of `get` are not several keys. */
+export function hintAtRange(context: Context, [first = '', end = '', ...ignored]: readonly string[]): void {
+  if (!isPersonAtShell(context.io)) return;
+  const rest = ignored.length > 0 ? ', and ignores further arguments' : '';
   context.note(
-    `hint: * is no wildcard, but --prefix selects the keys that begin with a text. To list them: ${command}`,
+    `hint: get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`,
   );
+}
+
+/** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */
+export async function hintAtExportArgument(context: Context, prefix: Uint8Array): Promise<void> {
+  const path = rawText(prefix);
+  if (!/\*|\.\w+$/.test(path) || !isPersonAtShell(context.io)) return;
+  if ((await countKeys(context, prefixRange(prefix))) !== 0n) return;
+  if (prefix.includes(ASTERISK)) return hintAtWildcard(context, prefix);
+  const finding = `no key begins with ${printable(path)}, which export takes as a prefix`;
+  context.note(`hint: ${finding}. To write all keys to that file: ${etcdctl`export`} >${shellWord(path)}`);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { etcdutl, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import { attempt, etcdutl, type KeyRange, prefixRange, printable, utf8Decode, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
 import { Spool } from '../../base/spool.ts';
@@ -18,6 +18,7 @@ import { eventTypeName, hex16 } from '../printers/text.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, int64, uint } from '../flags/index.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import { progressBar } from '../io/progress.ts';
 import { gentleSpoolOptions, withPast } from '../command-parts/past-reading.ts';
 import { isDocument } from '../connection/index.ts';
@@ -34,7 +35,7 @@ import {
   valueOptions,
 } from '../command-parts/values/flags.ts';
 import { decoderOf } from '../command-parts/values/print.ts';
-import { watchMethod } from '../command-parts/values/printer.ts';
+import { hintAtDecode, watchMethod } from '../command-parts/values/printer.ts';
 import { warnOfUnknownKinds } from '../command-parts/values/unknown-kinds.ts';
 
 const flags = {
@@ -117,6 +118,23 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   else if (decode) print.decodedWatch(update, decode, { isImplicit: values.form === 'auto' });
   else print.watch(update);
   printNotes(context, options, found);
+  if (!isDecoded && !keysOnly && values.form === 'auto') hintAtDecoding(context, events, isSimple && isDiff);
+}
+
+/** Only the newest changes are searched for a value that `--decode` shows better. */
+const HINT_EVENTS = 1000;
+
+function hintAtDecoding(context: Context, events: List<Event>, showsLines: boolean): void {
+  if (!isPersonAtShell(context.io) || !context.io.stdout.isTty) return;
+  const newest = events.slice(0, HINT_EVENTS);
+  hintAtDecode(context, [...pairsOf(newest)]);
+  if (showsLines && Array.from(newest).some(({ kv, prev_kv: previous }) => isJsonLine(kv) && isJsonLine(previous)))
+    context.note('hint: add --decode to compare JSON field by field');
+}
+
+function isJsonLine(kv: KeyValue | undefined): boolean {
+  const text = kv === undefined ? '' : utf8Decode(kv.value).trimEnd();
+  return text.startsWith('{') && !text.includes('\n') && attempt((): unknown => JSON.parse(text)) !== undefined;
 }
 
 /** Adds the manager, and removes the values that were read only to find it. */

@@ -1,12 +1,13 @@
 import { childController, formatMs, printable, systemClock } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
-import { Mutex, openSession, type Session } from '../../client/concurrency/index.ts';
+import { directoryOf, Mutex, oldest, openSession, type Session } from '../../client/concurrency/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
+import { hex16 } from '../printers/text.ts';
 import { giveUp, heldUntil, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import { showsRemarks } from '../io/audience.ts';
@@ -83,11 +84,25 @@ async function acquire(
     throw new CliError(
       ExitCode.LockHeld,
       `another client ${after && 'still '}holds the lock ${printable(name)}${after}`,
-      { cause },
+      { details: await obstacleLines(context, name), cause },
     );
   } finally {
     cancelTimer?.();
   }
+}
+
+/** Names the oldest key below the lock's name. etcd takes that key as the holder, even if it is an ordinary key. */
+async function obstacleLines(context: Context, name: string): Promise<string[]> {
+  const { kv } = await context.client();
+  // The lock's own error matters more than a failure of this request.
+  const response = await kv.range(oldest(directoryOf(name)), context.freshBounds()).catch(() => undefined);
+  const { key, lease } = response?.kvs[0] ?? {};
+  if (key === undefined) return [];
+  if (lease) return [`the key in the way is ${printable(key)}, with the lease ${hex16(lease)}`];
+  return [
+    `the key in the way is ${printable(key)}. It has no lease, so it is no client's lock, and it never expires`,
+    `hint: every key that begins with ${printable(`${name}/`)} blocks this lock, so choose a name that no data uses`,
+  ];
 }
 
 /** Prints the lock's key and holds the lock until a signal arrives. */

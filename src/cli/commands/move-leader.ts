@@ -1,10 +1,9 @@
-import { messageOf, parseUint64 } from '../../base/index.ts';
+import { etcdctl, messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
-import { only } from '../command-parts/arguments.ts';
 import { findMember } from '../command-parts/find-member.ts';
 
 function transferee(text: string): bigint {
@@ -64,7 +63,13 @@ export const command = defineCommand({
   completions: 'members',
   mutatesCluster: true,
   prints: () => ['moveLeader'],
-  options: (_flags, invocation) => only(invocation, 'move-leader command needs 1 argument'),
+  options(_flags, { args }) {
+    const [member] = args;
+    if (member !== undefined && args.length === 1) return member;
+    // `move` abbreviates this command.
+    const hints = args.length === 2 ? [`hint: to rename a key: ${etcdctl`mv SOURCE TARGET`}`] : [];
+    throw badArgs('move-leader command needs 1 argument', hints);
+  },
   run: async (context, text) => {
     const { id: targetID, members } = await findMember(context, text, transferee);
     const leader = await findLeader(context, members);

@@ -2,23 +2,10 @@
 import { etcdctl, pipeline } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 
-const copy = (): string => `${etcdctl`export OLD/`} | ${etcdctl`import --from-prefix=OLD/ --to-prefix=NEW/`}`;
-
 /** The recipes by the words that users try. */
 const recipes = (): Readonly<Record<string, readonly string[]>> => ({
-  'cp copy': [`hint: to copy the keys of a prefix: ${copy()}`],
-  'mv move rename': [
-    `hint: to rename a prefix, stop its writers and copy its keys: ${copy()}`,
-    `hint: unless NEW/ begins with OLD/, then delete the old keys: ${etcdctl`del OLD/ --prefix`}`,
-  ],
   'grep search find': [
     `hint: to search in keys and values: ${pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT')}`,
-  ],
-  'edit patch': [
-    'hint: to change a field without overwriting the write of another client, run these lines until they print SUCCESS:',
-    `rev=$(${etcdctl`get KEY -w json`} | jq '.kvs[0].mod_revision')`,
-    `new=$(${etcdctl`get KEY --raw`} | jq -e '.FIELD = VALUE | tojson')`,
-    `[ "$new" ] && printf 'mod("KEY") = "%s"\\n\\nput KEY %s\\n\\n\\n' "$rev" "$new" | ${etcdctl`txn`}`,
   ],
   'diff compare': [
     `hint: to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
@@ -45,4 +32,14 @@ export function timeFlagHint(typed: string, own: FlagSpecs): string[] {
     `hint: etcd records revisions, but no times: use ${instead}`,
     `hint: to see the latest revisions: ${etcdctl`history PREFIX --prefix --keys-only --limit=20`}`,
   ];
+}
+
+const CONDITION_FLAG =
+  /^(cas|nx|xx|create(-only)?|compare|modify-index|prev-(value|exist|index)|if(-.*)?|no-(clobber|overwrite))$/;
+
+/** Returns a hint if an unknown flag asks for a condition, as the flags of other stores do, and the command has conditions. */
+export function conditionFlagHint(typed: string, own: FlagSpecs): string[] {
+  if (!CONDITION_FLAG.test(typed) || !('ifModRev' in own)) return [];
+  const absent = 'ifAbsent' in own ? '; --if-absent writes it only if it does not exist' : '';
+  return [`hint: --if-mod-rev=N and --if-value=V change the key only if it is unchanged${absent}`];
 }

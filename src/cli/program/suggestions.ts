@@ -10,7 +10,10 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
   status: ['endpoint status', 'doctor', 'snapshot status', 'inspect'],
   'health healthcheck ping': ['endpoint health', 'doctor', 'inspect'],
   'delete remove rm unset': ['del'],
-  'set write create': ['put'],
+  'set write create cas setnx': ['put'],
+  'copy clone duplicate': ['cp', 'make-mirror'],
+  rename: ['mv'],
+  'patch modify change': ['edit', 'put'],
   'read cat show': ['get', 'snapshot get'],
   'keys tree dir': ['ls', 'snapshot ls'],
   'undo revert undelete': ['rollback', 'history', 'snapshot history'],
@@ -75,6 +78,8 @@ const FLAG_SYNONYMS = new Map([
   ['revision', 'rev'],
   ['recursive', 'prefix'],
   ['force', 'yes'],
+  ...['pattern', 'match', 'wildcard', 'regex', 'regexp', 'filter', 'suffix'].map((name) => [name, 'glob'] as const),
+  ...['overwrite', 'replace', 'no-clobber'].map((name) => [name, 'if-exists'] as const),
   ...['format', 'output', 'json', 'yaml'].map((name) => [name, 'write-out'] as const),
 ]);
 

@@ -6,7 +6,7 @@ import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts
 import { secondsHint } from '../flags/seconds-hint.ts';
 import type { Io } from '../io/io.ts';
 import type { TreeCommand } from './program.ts';
-import { recipeFor, timeFlagHint } from './recipes.ts';
+import { conditionFlagHint, recipeFor, timeFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { v2Hints } from './v2-hints.ts';
 
@@ -29,8 +29,10 @@ export function withUsageHint(
   const isKubectlHabit = ['o', 'output'].includes(error.flag) && hints.length === 1;
   if (hints.length > 0 && !isKubectlHabit) return usageError(error, hints);
   const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
-  const timeHints = timeFlagHint(typed ?? '', command.definition?.flags ?? {});
-  if (timeHints.length > 0) return new CliError(ExitCode.Error, error.message, { details: timeHints, cause: error });
+  const details = [timeFlagHint, conditionFlagHint].flatMap((hint) =>
+    hint(typed ?? '', command.definition?.flags ?? {}),
+  );
+  if (details.length > 0) return new CliError(ExitCode.Error, error.message, { details, cause: error });
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
   if (nearest) return usageError(error, [`did you mean --${nearest}?`]);
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));

@@ -8,8 +8,8 @@ const commands = (): Readonly<Record<string, string>> => ({
   'cluster-health': etcdctl`endpoint health --cluster`,
   backup: etcdctl`snapshot save FILE`,
   set: etcdctl`put KEY VALUE`,
-  mk: `${etcdctl`txn`}, with the comparison create("KEY") = "0" and the request put KEY VALUE`,
-  update: `${etcdctl`txn`}, with the comparison create("KEY") > "0" and the request put KEY VALUE`,
+  mk: etcdctl`put KEY VALUE --if-absent`,
+  update: etcdctl`put KEY VALUE --if-mod-rev=REVISION`,
   rm: etcdctl`del KEY`,
   rmdir: etcdctl`del DIRECTORY/ --prefix`,
   mkdir: NO_DIRECTORIES,
@@ -33,18 +33,16 @@ const GLOBAL_FLAGS: Readonly<Record<string, string>> = {
   '--no-sync': 'omit it: only the given endpoints are used',
 };
 
-const COMPARE = 'a comparison in txn';
-
 /** The v3 equivalents of v2 flags, by the first word of the command. */
 const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>>>> => {
-  const ttl = { '--ttl': `--lease=ID, with the ID from \`${etcdctl`lease grant SECONDS`}\`` };
+  const ttl = { '--ttl': 'put has the same flag' };
   const watch = {
     '--forever -f': 'omit it: watch runs until it is stopped, unless --once is given',
     '--recursive -r': '--prefix',
     '--after-index': '--rev=REVISION, which is the first revision to show',
   };
-  const set = { '--ttl': 'put has the same flag', '--swap-with-value --swap-with-index': COMPARE };
-  const rm = { '--recursive -r --dir': '--prefix', '--with-value --with-index': COMPARE };
+  const set = { ...ttl, '--swap-with-value': '--if-value', '--swap-with-index': '--if-mod-rev' };
+  const rm = { '--recursive -r --dir': '--prefix', '--with-value': '--if-value', '--with-index': '--if-mod-rev' };
   return {
     '': { '-v': '--version' },
     get: { '--quorum -q': 'omit it: reads are linearizable by default', '--sort': '--sort-by=KEY' },

@@ -67,8 +67,8 @@ async function runTrial(
   trial: Pick<Trial, 'line' | 'stdin' | 'holds'>,
 ) {
   const { line, stdin = '', holds = false } = trial;
-  const env = { XDG_CONFIG_HOME: directory, HOME: directory };
-  const io = fakeIo({ env, stdin, runChild: async () => ({ code: 1 }) });
+  const env = { XDG_CONFIG_HOME: directory, HOME: directory, EDITOR: 'true' };
+  const io = fakeIo({ env, stdin, runChild: async ([program]) => ({ code: program === 'true' ? 0 : 1 }) });
   const words = ['-w', format, ...line.split(' ')];
   const running =
     tool === 'etcdutl'

@@ -2,17 +2,19 @@
  * Compares the guards of all commands that write old data back. Each command meets each hazard, and must prevent the harm
  * unless the table gives a reason.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../support/cli.ts';
+import type { FakeIoOptions } from '../../support/fake-io.ts';
 import { denied, text } from '../../support/key-store.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeAlone, describeTogether, type Scene } from './harness/scenario.ts';
 
-type Etcdctl = (argv: readonly string[], stdin?: string) => Promise<CliRun>;
+type Etcdctl = (argv: readonly string[], stdin?: string, editor?: FakeIoOptions['runChild']) => Promise<CliRun>;
 
 interface Past {
   readonly etcdctl: Etcdctl;
@@ -28,6 +30,8 @@ interface Writer {
   /** Runs while the keys still exist. */
   readonly keep?: (past: Past) => Promise<unknown>;
   readonly writeBack: (past: Past) => Promise<unknown>;
+  /** What the command says if it prevents a harm in another way than the other commands. */
+  readonly says?: RegExp;
 }
 
 const save = ({ etcdctl, file }: Past) => etcdctl(['snapshot', 'save', file]);
@@ -36,7 +40,36 @@ const imported = (read: (past: Past) => string[]) => async (past: Past) =>
 const mirror = ({ etcdctl, endpoint }: Past, from: string, to: string) =>
   etcdctl(['make-mirror', '--once', `--prefix=${from}`, `--dest-prefix=${to}`, endpoint]);
 
+const copying = (command: 'cp' | 'mv'): Writer => ({
+  keep: ({ etcdctl, prefix }) => etcdctl(['cp', prefix, `/kept${prefix}`, '--prefix']),
+  writeBack: ({ etcdctl, prefix }) => etcdctl([command, `/kept${prefix}`, prefix, '--prefix']),
+});
+
+/** Opens a key in an editor while it exists, and saves it after it was deleted. */
+function editing(): Writer {
+  let save = (): Promise<unknown> => Promise.resolve();
+  return {
+    keep: async ({ etcdctl, prefix }) => {
+      const [key = ''] = (await etcdctl(['get', prefix, '--prefix', '--keys-only'])).out.split('\n');
+      const [opened, saved] = [new EventTarget(), new EventTarget()];
+      const running = etcdctl(['edit', key], '', async ([, path = '']) => {
+        appendFileSync(path, ' ');
+        opened.dispatchEvent(new Event('done'));
+        await once(saved, 'done');
+        return { code: 0 };
+      });
+      save = () => (saved.dispatchEvent(new Event('done')), running);
+      await Promise.race([once(opened, 'done'), running]);
+    },
+    writeBack: () => save(),
+    says: /while you edited it|is a Kubernetes object/,
+  };
+}
+
 const writers = {
+  cp: copying('cp'),
+  mv: copying('mv'),
+  edit: editing(),
   rollback: {
     writeBack: ({ etcdctl, prefix, revision }) =>
       etcdctl(['rollback', prefix, '--prefix', `--to-rev=${revision}`, '--yes']),
@@ -72,6 +105,8 @@ interface Hazard {
   readonly isHarmed: (kit: Kit, prefix: string) => Promise<boolean>;
   /** What a command that prevents the harm says. */
   readonly says: RegExp;
+  /** What `cp` and `mv` say, if that differs. */
+  readonly copySays?: RegExp;
   /** The commands that do not prevent the harm, each with the reason and with its warning, if it has one. */
   readonly exceptions: Partial<Record<WriterName, { readonly reason: string; readonly warns?: RegExp }>>;
 }
@@ -114,6 +149,8 @@ const hazards: Hazard[] = [
     arrange: leased(() => 'node', true),
     isHarmed: isBack,
     says: /lease is gone/,
+    // The copy has the same lease, so it is gone too.
+    copySays: /no key begins with/,
     exceptions: { 'make-mirror': mirrorWithoutLeases },
   },
   {
@@ -142,6 +179,7 @@ const hazards: Hazard[] = [
     beforeWrite: async (kit, [key = ''], isProbe) => void (isProbe || (await kit.put(key, 'theirs'))),
     isHarmed: async (kit, prefix) => (await kit.value(`${prefix}a`)) !== 'theirs',
     says: /another client modified a key/,
+    copySays: /other clients are writing/,
     exceptions: { 'make-mirror': { reason: "the source's value wins, as in Go's make-mirror" } },
   },
   {
@@ -166,6 +204,7 @@ const hazards: Hazard[] = [
     arrange: object({ metadata: { deletionTimestamp: '2024-01-15T00:00:00Z' } }),
     isHarmed: isBack,
     says: /Kubernetes would delete the restored objects again/,
+    copySays: /would change Kubernetes' objects/,
     exceptions: kubernetesExceptions,
   },
   {
@@ -176,6 +215,7 @@ const hazards: Hazard[] = [
     }),
     isHarmed: isBack,
     says: /Kubernetes could delete the data of volumes/,
+    copySays: /would change Kubernetes' objects/,
     exceptions: kubernetesExceptions,
   },
 ];
@@ -218,9 +258,13 @@ async function tryHazard(scene: Scene, hazard: Hazard, name: WriterName) {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const endpoint = scene.cluster.endpoints.join();
   let said = '';
-  const etcdctl: Etcdctl = async (argv, stdin = '') => {
+  const etcdctl: Etcdctl = async (argv, stdin = '', runChild?) => {
     const open: typeof openClient = async (...args) => watchingWrites(await openClient(...args), prefix, kit, hazard);
-    const run = await runCli([...argv, `--endpoints=${endpoint}`], open, { stdin });
+    const run = await runCli([...argv, `--endpoints=${endpoint}`], open, {
+      stdin,
+      env: { EDITOR: 'editor', TMPDIR: directory },
+      ...(runChild && { runChild }),
+    });
     said += run.err + (argv[0] === 'rollback' ? run.out : '');
     return run;
   };
@@ -235,7 +279,9 @@ async function tryHazard(scene: Scene, hazard: Hazard, name: WriterName) {
   return { isHarmed, said };
 }
 
-function expected({ exceptions, says }: Hazard, name: WriterName) {
+function expected({ exceptions, copySays, ...hazard }: Hazard, name: WriterName) {
+  const writer: Writer = writers[name];
+  const says = writer.says ?? (name === 'cp' || name === 'mv' ? copySays : undefined) ?? hazard.says;
   const exception = exceptions[name];
   return {
     isHarmed: exception !== undefined,

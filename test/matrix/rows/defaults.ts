@@ -8,7 +8,6 @@ const below = (parent: string, names: string): string[] => names.split(' ').map(
 
 export const WITHOUT_ROW = {
   'sends the requests that Go sends, as test/parity shows': [
-    'put',
     'txn',
     ...below('alarm', 'disarm list'),
     ...below('auth', 'disable enable status'),
@@ -20,6 +19,9 @@ export const WITHOUT_ROW = {
     ...below('user', 'add delete get grant-role list passwd revoke-role'),
   ],
   'is interactive and gives no verdict; test/integration/cli/browser has its faults': ['browse'],
+  'writes one key as put with a condition does, but needs an editor; test/slow/cli/edit-judge.test.ts has its faults': [
+    'edit',
+  ],
   'holds a key as lock does, until it is interrupted': ['elect'],
 };
 

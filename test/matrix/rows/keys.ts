@@ -12,6 +12,19 @@ const reading = (goal: Job['goal']): Row => ({
 
 const countOf = (keys: Keys): number => Object.keys(under('/app/', keys)).length;
 
+/** Returns the keys under `/app/a/` and `/app/c/`, all by their names under `/app/a/`. */
+const unmoved = (keys: Keys): string[] =>
+  Object.entries({ ...under('/app/a/', keys), ...under('/app/c/', keys) })
+    .map(([key, value]) => `${key.replace('/app/c/', '/app/a/')}=${value}`)
+    .toSorted();
+
+const writing = (writes: string, job: Job): Row => ({
+  needs: ['quorum', 'endpoints', 'space', 'history'],
+  changes: 'keys',
+  writes,
+  prepare: () => job,
+});
+
 export const keyRows: Rows = {
   'etcdctl get /app/ --prefix -w json': reading(({ out, before }) =>
     expect(keysOf(JSON.parse(out).kvs)).toEqual(under('/app/', before)),
@@ -58,6 +71,23 @@ export const keyRows: Rows = {
           Object.keys(before).filter((key) => after[key] !== before[key] && after[key] !== past.keys[key]),
         ).toEqual([]),
     }),
+  },
+  'etcdctl ls /app/?/*1 --glob': reading(({ out, before }) =>
+    expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(before).filter((key) => /^\/app\/.\/.*1$/.test(key))),
+  ),
+  'etcdctl mv /app/a/ /app/c/ --prefix': writing('/app/', {
+    goal: ({ after }) => expect(under('/app/a/', after)).toEqual({}),
+    safety: ({ before, after }) => expect(unmoved(after)).toEqual(unmoved(before)),
+  }),
+  'etcdctl cp /app/a/ /app/c/ --prefix --if-exists=skip': writing('/app/c/', {
+    goal: ({ before, after }) => expect(unmoved(under('/app/c/', after))).toEqual(unmoved(before)),
+  }),
+  'etcdctl del /app/a/* --glob': writing('/app/a/', {
+    goal: ({ after }) => expect(under('/app/a/', after)).toEqual({}),
+  }),
+  'etcdctl put /app/new v --if-absent': {
+    ...writing('/app/new', { goal: ({ after }) => expect(after['/app/new']).toBe('v') }),
+    needs: ['quorum', 'endpoints', 'space', 'solitude'],
   },
   'etcdctl import --if-exists=replace': {
     needs: ['quorum', 'endpoints', 'space'],

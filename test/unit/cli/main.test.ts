@@ -162,7 +162,7 @@ describe('finding a command', () => {
     ],
     [
       ['l', 'foo'],
-      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tdel\n\tdu\n\tlease\n\tls\n\tlock\n\nRun \'etcdctl --help\' for usage.\n',
+      'unknown command "l" for "etcdctl"\n\nDid you mean this?\n\tcp\n\tdel\n\tdu\n\tlease\n\tls\n\tmv\n\tlock\n\nRun \'etcdctl --help\' for usage.\n',
     ],
     [['lease', 'bogus'], 'unknown command "bogus" for "etcdctl lease"\nRun \'etcdctl lease --help\' for usage.\n'],
     [['--', 'get', 'a'], 'unknown command "get" for "etcdctl"\n  hint: put the command before --\n'],
@@ -264,7 +264,7 @@ describe('help', () => {
 describe('completion', () => {
   it.each([
     [['__complete', 'g'], 'get\tRead a key or a range of keys\n:4\n'],
-    [['__completeNoDesc', 'e'], 'elect\nendpoint\nexport\n:4\n'],
+    [['__completeNoDesc', 'e'], 'edit\nelect\nendpoint\nexport\n:4\n'],
     [['__completeNoDesc', 'lease', 'gr'], 'grant\n:4\n'],
     [['__completeNoDesc', 'help', 'lease', 'g'], 'grant\n:4\n'],
     [['__completeNoDesc', 'get', '--p'], '--prefix\n--print-value-only\n:4\n'],

@@ -86,7 +86,7 @@ export function readingFlags(flags: Readonly<Record<string, unknown>>, given: Re
   );
 }
 
-const orderFlags = ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'];
+export const orderFlags = ['order', 'sortBy', 'minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'];
 
 export const selectsObjects = (given: ReadonlySet<string>): boolean => given.has('namespace') || given.has('kind');
 

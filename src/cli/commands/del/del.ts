@@ -1,11 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyRange } from '../../../base/index.ts';
+import type { Condition } from '../../../operations/edit/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
+import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
+import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
 import { showsRemarks } from '../../io/audience.ts';
 
@@ -66,43 +69,66 @@ interface Options extends DelOptions {
   readonly dryRun: boolean;
   readonly flags: DelFlags;
   readonly invocation: Invocation;
+  readonly condition: Condition | undefined;
+  /** The key argument, with --glob. */
+  readonly pattern: string | undefined;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const { request, dryRun } = options;
+  const { request, dryRun, condition, pattern } = options;
+  const how = { ...options, key: request.key, prevKv: request.prev_kv };
+  if (pattern !== undefined) return (await import('./glob.ts')).deleteMatches(context, pattern, how);
+  if (condition !== undefined) return (await import('./conditional.ts')).deleteIf(context, condition, how);
   const { kv } = await context.client();
   if (dryRun) {
     const { prev_kv, ...range } = request;
     const { header, count, kvs } = await kv.range({ ...range, count_only: !prev_kv }, context.bounds);
     context.print.del({ header, deleted: count, prev_kvs: kvs });
     context.inform('nothing was deleted (--dry-run)');
-    return;
+    return count === 0n ? hintAtMeaning(context, request) : undefined;
   }
   // Scripts for Go's etcdctl also run on terminals, so only a protected context prompts for confirmation.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
   const response = await kv.deleteRange(request, context.freshBounds());
   context.print.del(response);
-  if (response.deleted === 0n && showsRemarks(context.io))
-    (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, request.key);
+  if (response.deleted === 0n) await hintAtMeaning(context, request);
   if (request.range_end.length > 0 && response.deleted > 0n && response.header && showsRemarks(context.io)) {
     const { showUndoHint } = await import('./undo-hint.ts');
     showUndoHint(context, options.flags, options.invocation, response.header.revision);
   }
 }
 
+async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
+  if (!showsRemarks(context.io)) return;
+  await (await import('../../command-parts/argument-hints.ts')).hintAtMissingKey(context, 'del', range);
+}
+
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
-  examples: ['etcdctl del /app/name', 'etcdctl del /app/ --prefix --dry-run', 'etcdctl del /app/ --prefix --prev-kv'],
+  examples: [
+    'etcdctl del /app/name',
+    'etcdctl del /app/ --prefix --dry-run',
+    'etcdctl del /app/ --prefix --prev-kv',
+    "etcdctl del '/jobs/*/tmp' --glob --dry-run --prev-kv",
+    'etcdctl del /app/owner --if-value=host1',
+  ],
   completions: 'keys',
-  flags: { ...delFlags, dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them') },
+  flags: {
+    ...delFlags,
+    ...globFlag,
+    ...conditionFlags,
+    dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
+  },
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['del'],
-  options: (flags, invocation): Options => ({
-    ...delOptions(flags, invocation.args),
-    dryRun: flags.dryRun,
-    flags,
-    invocation,
-  }),
+  options(flags, invocation): Options {
+    const pattern = flags.glob ? patternOf(invocation, ['ifModRev', 'ifValue']) : undefined;
+    const options = delOptions(flags, invocation.args);
+    const condition = conditionOf(flags, invocation.given);
+    if (condition !== undefined && (flags.prefix || flags.fromKey || invocation.args.length > 1))
+      throw badArgs('a condition is about one key, so it cannot be combined with --prefix, --from-key or range_end');
+    return { ...options, dryRun: flags.dryRun, flags, invocation, condition, pattern };
+  },
   run,
 });

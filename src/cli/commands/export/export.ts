@@ -4,6 +4,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, int64, string, stringSlice } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
+import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { allowsStale, consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
@@ -41,6 +42,7 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
     if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
     return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));
   });
+  await hintAtExportArgument(context, options.prefix);
 }
 
 export const command = defineCommand({

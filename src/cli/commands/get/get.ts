@@ -12,10 +12,12 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
 import { printOne, printRange } from './range.ts';
 import { mergeRangeStream } from './stream.ts';
+import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
+  orderFlags,
   objectSelectionOf,
   readingFlags,
   restoreExamples,
@@ -94,7 +96,8 @@ export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions
   return { request, keysOnly, countOnly, valueOnly, stream };
 }
 
-const ASTERISK = 0x2a;
+/** The flags of `get` that only a server can apply, or that select keys in another way than `--glob`. */
+export const globConflicts = [...orderFlags, 'stream', 'namespace', 'kind', 'manifest', 'fieldManagers'];
 
 const positive = (value: bigint): bigint => (value > 0n ? value : 0n);
 
@@ -136,6 +139,8 @@ interface Options extends GetOptions {
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
   readonly typed: TypedRead;
+  /** The key argument, with --glob. */
+  readonly pattern: string | undefined;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
@@ -150,9 +155,15 @@ async function run(context: Context, options: Options): Promise<void> {
           options,
           addingLeases(context, options, await rangePrinter(context, options.values, options)),
         );
-  if (!found && options.request.key?.includes(ASTERISK) && showsRemarks(context.io))
-    (await import('../../command-parts/argument-hints.ts')).hintAtWildcard(context, options.request.key);
+  if ((!found || options.typed.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
   if (options.mustExist && !found) throw noSuchKey();
+}
+
+async function hintAtMeaning(context: Context, { request, typed, pattern, selection }: Options): Promise<void> {
+  if (pattern !== undefined || selection !== undefined) return;
+  const { hintAtMissingKey, hintAtRange } = await import('../../command-parts/argument-hints.ts');
+  if (typed.args.length > 1) hintAtRange(context, typed.args);
+  else await hintAtMissingKey(context, 'get', request);
 }
 
 /** Our own formats show each key's lease, which a keys-only response may lack. Go's formats print the response as it is. */
@@ -174,6 +185,10 @@ function addingLeases(context: Context, { keysOnly, request, values }: Options, 
 }
 
 async function getRange(context: Context, options: Options, print: PrintRange): Promise<boolean> {
+  if (options.pattern !== undefined) {
+    const { getMatches } = await import('./glob.ts');
+    return printOne(await getMatches(context, options.pattern, options.request), options.request, { print });
+  }
   if (options.stream) {
     const { kv } = await context.client();
     const response = await mergeRangeStream(kv.rangeStream(options.request, context.bounds));
@@ -201,13 +216,15 @@ export const command = defineCommand({
   examples: [
     'etcdctl get /app/config',
     'etcdctl get /app/ --prefix --keys-only',
+    "etcdctl get '/services/*/port' --glob",
     'etcdctl get --namespace shop --kind deployments,services --decode',
     ...restoreExamples((flag) => `etcdctl get --namespace shop ${flag} --rev 4711`),
   ],
   mutatesCluster: false,
-  flags: { ...getFlags, ...objectFlags, mustExist },
+  flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },
   prints: ({ values }) => [rangeMethod(values)],
   options: (flags, { args, given }): Options => ({
+    pattern: flags.glob ? patternOf({ args, given }, globConflicts) : undefined,
     ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
     selection: objectSelectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
     typed: { args, flags: readingFlags(flags, given) },

@@ -87,7 +87,7 @@ async function printParts(
 
 const packed = (response: RangeResponse): PackedRange => packedRange.decode(packedRange.encodeResponse(response));
 
-const pageReader =
+export const pageReader =
   <Kvs extends PageOfKeys>(
     context: Context,
     client: Client,

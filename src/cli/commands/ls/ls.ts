@@ -1,6 +1,8 @@
 import { etcdctl } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
-import type { ListRequest } from '../../../operations/source/index.ts';
+import type { ListEntry } from '../../../operations/list/index.ts';
+import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
+import { globFlag, loadGlob, patternOf } from '../../command-parts/glob.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
@@ -14,6 +16,7 @@ import { entriesReport } from './report.ts';
 
 const flags = {
   ...groupFlags,
+  ...globFlag,
   recursive: bool(false, 'list every key', { short: 'r' }),
   tree: bool(false, 'show the levels as a tree, with the number of keys in each'),
   depth: uint(0, 'how many levels --tree shows (0: all)'),
@@ -23,18 +26,31 @@ interface Options extends Omit<ListRequest, 'counts'> {
   readonly tree: boolean;
   readonly revision: bigint;
   readonly allowStale: boolean;
+  /** The argument, with --glob. */
+  readonly pattern: string | undefined;
+}
+
+/** Yields the keys that match a pattern. They are the keys that `get` and `del` would select, so there are no folders. */
+async function* matchesIn(source: KeySource, pattern: string): AsyncGenerator<ListEntry> {
+  const { range, matches } = await loadGlob(pattern);
+  for await (const page of source.scan(range, true)) {
+    for (const { key, modRevision } of page)
+      if (matches(key)) yield { name: Buffer.from(key), isPrefix: false, keys: 1, modRevision };
+  }
 }
 
 function run(context: Context, options: Options & Origin): Promise<void> {
   const { io, settings } = context;
   const { format } = settings;
+  const { pattern } = options;
   const request = { ...options, counts: options.tree || format !== 'simple' };
   if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
   return withKeySource(context, options, async (source) => {
     const list = async (print: Printer): Promise<void> => {
-      const entries = options.tree ? source.tree(request) : source.list(request);
+      const levels = () => (options.tree ? source.tree(request) : source.list(request));
+      const entries = pattern === undefined ? levels() : matchesIn(source, pattern);
       const count = await printInBatches(entries, format, (batch) => print.report(entriesReport(batch)));
-      if (count === 0 && options.path === undefined) hintAtWildcard(context, options.prefix);
+      if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
     };
     // Output from a cluster is spooled, because the revision could be compacted while a slow reader blocks stdout. A
     // file needs no spooling.
@@ -45,18 +61,23 @@ function run(context: Context, options: Options & Origin): Promise<void> {
   });
 }
 
-const levels = `Keys that contain another delimiter after the prefix are grouped
-into one entry, like a folder. --by lists the namespaces or kinds of Kubernetes' objects instead.`;
+const grouping = `Keys that contain another delimiter after the prefix are grouped
+into one entry, like a folder. --by lists the namespaces or kinds of Kubernetes' objects instead. --glob lists the keys that match a pattern.`;
 
 export const { command, snapshotCommand } = defineTwins({
   name: 'ls',
   argument: 'prefix',
   cluster: {
-    long: `List the keys below a prefix, without reading their values. ${levels}`,
-    examples: ['etcdctl ls /registry/', 'etcdctl ls /registry/ --tree --depth=2', 'etcdctl ls --by=namespace -w table'],
+    long: `List the keys below a prefix, without reading their values. ${grouping}`,
+    examples: [
+      'etcdctl ls /registry/',
+      'etcdctl ls /registry/ --tree --depth=2',
+      'etcdctl ls --by=namespace -w table',
+      "etcdctl ls '/registry/*/shop/*' --glob",
+    ],
   },
   snapshot: {
-    long: `List the keys below a prefix in a snapshot or data directory. ${levels}`,
+    long: `List the keys below a prefix in a snapshot or data directory. ${grouping}`,
     examples: ['etcdctl snapshot ls backup.db /registry/', 'etcdctl snapshot ls backup.db /app/ --recursive'],
   },
   flags,
@@ -66,6 +87,7 @@ export const { command, snapshotCommand } = defineTwins({
     if (tree && recursive) throw badArgs('`--tree` and `--recursive` cannot be set at the same time, choose one');
     if (!tree && invocation.given.has('depth')) throw badArgs('--depth needs --tree');
     return {
+      pattern: values.glob ? patternOf(invocation, ['tree', 'by', 'delimiter']) : undefined,
       prefix: keyBytes(prefix),
       by: groupingOf(values.by, invocation, ['recursive', 'tree', 'delimiter']),
       tree,

@@ -1,10 +1,12 @@
 import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
+import type { Condition } from '../../../operations/edit/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, int, string } from '../../flags/index.ts';
 import { decimalIdHint } from '../../command-parts/arguments.ts';
+import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { showsRemarks } from '../../io/audience.ts';
 
@@ -69,6 +71,10 @@ interface Options extends PutOptions {
   readonly encryptionConfig: string;
   /** 0 if the key gets no new lease. */
   readonly ttlSeconds: number;
+  readonly condition: Condition | undefined;
+  /** With a condition, the key keeps its lease unless the command line gives it another lease. */
+  readonly keepsLease: boolean;
+  readonly dryRun: boolean;
 }
 
 function ttlOf({ ttl }: { readonly ttl: number }, given: ReadonlySet<string>): number {
@@ -78,6 +84,13 @@ function ttlOf({ ttl }: { readonly ttl: number }, given: ReadonlySet<string>): n
   return ttl;
 }
 
+function checkedCondition(flags: Parameters<typeof conditionOf>[0] & PutFlags, given: ReadonlySet<string>) {
+  const condition = conditionOf(flags, given);
+  if (condition !== undefined && flags.ignoreLease && given.has('lease'))
+    throw badArgs('--lease cannot be combined with --ignore-lease');
+  return condition;
+}
+
 async function run(context: Context, options: Options): Promise<void> {
   const value = options.value === undefined ? await valueFromStdin(context) : keyBytes(options.value);
   if (options.encryptionConfig !== '' || mayBeKubernetes(options.key, value)) {
@@ -85,9 +98,12 @@ async function run(context: Context, options: Options): Promise<void> {
     await checkObject(context, keyBytes(options.key), value, options.encryptionConfig);
   }
   const request = putRequest(options, value);
-  if (options.ttlSeconds > 0) return (await import('./with-ttl.ts')).putWithTtl(context, request, options.ttlSeconds);
+  if (options.condition !== undefined || options.dryRun)
+    return (await import('./conditional.ts')).putAfterReading(context, request, options);
   const { kv } = await context.client();
-  context.print.put(await kv.put(request, context.bounds));
+  if (options.ttlSeconds === 0) return context.print.put(await kv.put(request, context.bounds));
+  const { putWithTtl } = await import('./with-ttl.ts');
+  await putWithTtl(context, options.ttlSeconds, (lease) => kv.put({ ...request, lease }, context.freshBounds()));
 }
 
 /** A cheap check for Kubernetes keys and values, so that ordinary puts do not load the Kubernetes decoders. */
@@ -110,21 +126,29 @@ export const command = defineCommand({
     'etcdctl put /app/mode fast',
     'etcdctl put /app/config < config.json',
     'etcdctl put /app/maintenance on --ttl=600',
+    'etcdctl put /app/owner host1 --if-absent --ttl=60',
+    'etcdctl put /app/mode slow --if-value=fast',
   ],
   flags: {
     ...putFlags,
     ttl: int(0, 'delete the key after this many seconds, by giving it a new lease'),
+    ifAbsent: bool(false, 'only if the key does not exist; otherwise exit with 8'),
+    ...conditionFlags,
+    dryRun: bool(false, 'check the condition, but write nothing'),
     encryptionConfig: string(
       '',
       'write an encrypted Kubernetes object only if this EncryptionConfiguration decrypts it',
     ),
   },
-  mutatesCluster: true,
+  mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['put'],
   options: (flags, { args, given }): Options => ({
     ...putOptions(flags, args),
     encryptionConfig: flags.encryptionConfig,
     ttlSeconds: ttlOf(flags, given),
+    condition: checkedCondition(flags, given),
+    keepsLease: !given.has('lease'),
+    dryRun: flags.dryRun,
   }),
   run,
 });

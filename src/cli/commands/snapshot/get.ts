@@ -6,7 +6,8 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, type GetOptions, getOptions, mustExist, noSuchKey } from '../get/get.ts';
+import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, noSuchKey } from '../get/get.ts';
+import { globFlag, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
@@ -26,7 +27,7 @@ import { lockFlags } from '../../command-parts/lock-flags.ts';
 import type { SourceOptions } from '../../command-parts/snapshot-source.ts';
 
 const { consistency: _consistency, stream: _stream, ...rangeFlags } = getFlags;
-const flags = { ...rangeFlags, mustExist, ...objectFlags, ...lockFlags } as const;
+const flags = { ...rangeFlags, ...globFlag, mustExist, ...objectFlags, ...lockFlags } as const;
 
 interface Options extends SourceOptions, GetOptions {
   readonly range: KeyRange;
@@ -37,6 +38,8 @@ interface Options extends SourceOptions, GetOptions {
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
   readonly typed: TypedRead;
+  /** The key argument, with --glob. */
+  readonly pattern: string | undefined;
 }
 
 /** Validates the arguments with the same messages as `get`. */
@@ -52,6 +55,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     path,
     timeout: values.timeout,
     range,
+    pattern: values.glob ? patternOf({ args: args.slice(1), given }, globConflicts) : undefined,
     selection: objectSelectionOf(values, given, key === undefined ? undefined : range),
     typed: { args, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,
@@ -115,7 +119,9 @@ async function print(
 ): Promise<void> {
   const { liveKeys } = await import('../../../offline/snapshot/index.ts');
   const header = await headerOf(database);
-  const { range, revision, request } = options;
+  const { revision, request, pattern } = options;
+  const glob = pattern === undefined ? undefined : await loadGlob(pattern);
+  const keys = liveKeys(database, { range: glob?.range ?? options.range, revision, signal });
   let kvs: KeyValue[] = [];
   let held = 0;
   let isFound = false;
@@ -125,7 +131,7 @@ async function print(
     kvs = [];
     held = 0;
   };
-  for await (const key of selectKeys(liveKeys(database, { range, revision, signal }), request, totals)) {
+  for await (const key of selectKeys(glob ? matching(keys, glob) : keys, request, totals)) {
     isFound = true;
     const kv = key.read();
     kvs.push(options.keysOnly ? { ...kv, value: new Uint8Array(0) } : kv);

@@ -105,7 +105,10 @@ describeNewestEtcd('everyday jobs', (release) => {
     const holder = spawn(release.etcdctl, [endpoints(), 'lock', 'job']);
     onTestFinished(async () => void (holder.kill('SIGINT'), await once(holder, 'exit')));
     const held = String((await once(holder.stdout, 'data'))[0]).split('\n')[0];
-    expect(await onTerminal(`lock job ${flag} -- true`, { env: { NO_COLOR: '1' } })).toMatchObject({ code: 75, err });
+    expect(await onTerminal(`lock job ${flag} -- true`, { env: { NO_COLOR: '1' } })).toMatchObject({
+      code: 75,
+      err: `${err}  the key in the way is ${held}, with the lease ${held?.slice(4).padStart(16, '0')}\n`,
+    });
     expect((await go('get', 'job/', '--prefix', '--keys-only')).trim()).toBe(held);
   });
 
@@ -140,29 +143,10 @@ describeNewestEtcd('everyday jobs', (release) => {
       .map((line) => line.replace(/^ *(hint: .*?(: |:$))?/, ''));
   }
 
-  it.each([
-    ['cp', '/cp/new/a\n\n/cp/old/a'],
-    ['mv', '/mv/new/a'],
-  ])('the recipe for %s works', async (word, keys) => {
-    await go('put', `/${word}/old/a`, '1');
-    const lines = await recipe(word, { OLD: `/${word}/old`, NEW: `/${word}/new` });
-    expect(await paste(lines.join(' && '))).toMatchObject({ code: 0 });
-    expect((await go('get', `/${word}/`, '--prefix', '--keys-only')).trim()).toBe(keys);
-  });
-
   it('the recipe for grep finds a key by its value', async () => {
     await go('put', '/grep/a', 'a needle');
     const [line] = await recipe('grep', { PREFIX: '/grep/', TEXT: 'needle' });
     expect((await paste(line!)).out).toContain('/grep/a');
-  });
-
-  it('the recipe for edit changes one field, and does not overwrite a concurrent write', async () => {
-    await go('put', '/edit', '{"a":1,"b":"it\'s \\"x\\""}');
-    const [, ...lines] = await recipe('edit', { KEY: '/edit', FIELD: 'a', VALUE: '2' });
-    expect((await paste(lines.join('\n'))).out).toContain('SUCCESS');
-    expect(await go('get', '/edit', '--print-value-only')).toBe('{"a":2,"b":"it\'s \\"x\\""}\n');
-    expect((await paste(lines.toSpliced(2, 0, 'etcdctl put /edit other').join('\n'))).out).toContain('FAILURE');
-    expect(await go('get', '/edit', '--print-value-only')).toBe('other\n');
   });
 
   it('the recipe for diff compares two clusters', async () => {
@@ -198,11 +182,12 @@ describeNewestEtcd('everyday jobs', (release) => {
   });
 
   it.each(['get', 'del', 'ls', 'du', 'top', 'history'])(
-    '%s says on a terminal that * is no wildcard',
+    '%s names --glob on a terminal if a * matches nothing',
     async (command) => {
       await go('put', '/star/a', '1');
       const [list] = printedCommands((await onTerminal([command, '/star/*'])).err.replaceAll('\r', '\n'));
-      expect((await paste(list!)).out).toBe('/star/a\n\n');
+      expect((await paste(list!)).out).toMatch(/^\/star\/a$/m);
+      expect(await go('get', '/star/a', '--print-value-only')).toBe('1\n');
       expect((await ours([command, '/star/*'])).err).not.toContain('wildcard');
     },
   );

@@ -35,6 +35,8 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   top: '$E top; $E top --by versions',
   export: '$E export >keys.jsonl',
   import: '$E import keys.jsonl --if-exists skip',
+  mv: '$E put m 1; $E mv m n; $E del n --if-value=1',
+  edit: '$E put e 1; EDITOR="sed -i s/1/2/" $E edit e; $E del "e*" --glob',
   del: '$E del a c',
   txn: 'printf "\\nput a 1\\ndel b c\\n\\n\\n" | $E txn',
   history: '$E history a',

@@ -26,7 +26,7 @@ describe('a command that changes something', () => {
     home.use('dev');
     expect(await run(['put', 'a', 'b'], { tty: true })).toEqual({ code: 0, err: 'dev: 127.1.1.1\n', calls: 1 });
     expect(await run(['put', 'a', 'b'])).toEqual({ code: 0, err: '', calls: 1 });
-    expect(await run(['get', 'a'], { tty: true })).toEqual({ code: 0, err: '', calls: 1 });
+    expect(await run(['get', 'a', '--prefix'], { tty: true })).toEqual({ code: 0, err: '', calls: 1 });
     expect(await run(['put', 'a', 'b', '--endpoints=x:1'], { tty: true })).toEqual({ code: 0, err: '', calls: 1 });
   });
 
@@ -110,7 +110,8 @@ describe('a write that does not go to the selected context', () => {
 
 const writes =
   `alarm disarm; alarm resolve; auth disable; auth enable; check datascale; check perf; compaction 1; defrag;
-  defrag --cluster; del a; del a --prefix; downgrade cancel; downgrade enable 3.6; elect a b; import file; 
+  defrag --cluster; del a; del a --prefix; del a --glob; del a --if-value=b; mv a b; put a b --if-absent;
+  downgrade cancel; downgrade enable 3.6; elect a b; import file; 
   lease revoke 1; lock a; make-mirror 127.1.0.1:2379; member add a --peer-urls=http://127.0.0.1:1; member promote 1;
   member remove 1; member replace a --peer-urls=http://127.0.0.1:1;
   member update 1 --peer-urls=http://127.0.0.1:1; move-leader 1; put a b; role add a;
@@ -147,12 +148,17 @@ describe('a protected context', () => {
     expect(await runCli(line.split(' '), undefined, { env: { ...home.env, ...env } })).toMatchObject(refused);
   });
 
-  it.each(['del a --dry-run', 'defrag --cluster --dry-run', 'elect -l a', 'make-mirror 127.1.1.1:2379'])(
-    'a protected context allows %s',
-    async (line) => {
-      expect((await runCli(['--context=prod', ...line.split(' ')], undefined, home)).configs).not.toEqual([]);
-    },
-  );
+  it.each([
+    'del a --dry-run',
+    'put a b --dry-run',
+    'mv a b --dry-run',
+    'edit a --dry-run',
+    'defrag --cluster --dry-run',
+    'elect -l a',
+    'make-mirror 127.1.1.1:2379',
+  ])('a protected context allows %s', async (line) => {
+    expect((await runCli(['--context=prod', ...line.split(' ')], undefined, home)).configs).not.toEqual([]);
+  });
 });
 
 it('a write prompts only once if --context and --endpoints refer to two different protected contexts', async () => {

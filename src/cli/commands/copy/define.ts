@@ -1,0 +1,41 @@
+/** `cp` and `mv` differ only in whether the source is deleted. */
+import { type AnyCommand, defineCommand } from '../../program/command.ts';
+import { keyBytes } from '../../command-parts/ranges.ts';
+import { badArgs } from '../../errors/errors.ts';
+import { bool, string } from '../../flags/index.ts';
+import { type Options, run } from './run.ts';
+
+const policies = ['fail', 'skip', 'replace'] as const;
+
+export function defineCopy({
+  isMove,
+  ...help
+}: Pick<AnyCommand, 'long' | 'examples'> & { isMove: boolean }): AnyCommand {
+  const [name, verb] = isMove ? ['mv', 'move'] : ['cp', 'copy'];
+  return defineCommand({
+    ...help,
+    usage: '[options] <source> <target>',
+    completions: ['keys', 'keys'],
+    flags: {
+      prefix: bool(false, `${verb} all keys that begin with the source, and replace that beginning with the target`),
+      ifExists: string('fail', 'what to do if a target exists: fail, skip or replace', { values: policies }),
+      dryRun: bool(false, 'make the checks and print the numbers of keys, but change nothing'),
+    },
+    mutatesCluster: ({ dryRun }) => !dryRun,
+    prints: () => ['line', 'report'],
+    options: (flags, { args }): Options => {
+      const [source = '', target = ''] = args;
+      if (args.length !== 2) {
+        const hint = args.length > 2 ? [`hint: to ${verb} several keys, give their common beginning and --prefix`] : [];
+        throw badArgs(`${name} needs two arguments, a source and a target`, hint);
+      }
+      if (source === '' || target === '') throw badArgs('the source and the target must not be empty');
+      const ifExists = policies.find((policy) => policy === flags.ifExists);
+      if (ifExists === undefined)
+        throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
+      const { prefix: isPrefix, dryRun } = flags;
+      return { source: keyBytes(source), target: keyBytes(target), isPrefix, isMove, ifExists, dryRun };
+    },
+    run,
+  });
+}

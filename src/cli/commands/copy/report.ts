@@ -1,0 +1,39 @@
+import { keyCount } from '../../command-parts/outcome.ts';
+import { factTable, type Report } from '../../printers/report.ts';
+import { structOf } from '../../printers/shapes/struct.ts';
+
+export interface CopyCounts {
+  readonly added: number;
+  readonly replaced: number;
+  readonly equal: number;
+  readonly skipped: number;
+  readonly leftOut: number;
+}
+
+interface Details {
+  readonly isMove: boolean;
+  /** The revision of each transaction. Undefined for a dry run. */
+  readonly revisions: readonly bigint[] | undefined;
+}
+
+export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, revisions }: Details): Report {
+  const counts = { ...rest, left_out: leftOut };
+  const { added, replaced, equal, skipped } = rest;
+  const keys = keyCount(added + replaced);
+  const steps = (revisions?.length ?? 0) > 1 ? ` in ${revisions?.length} steps` : '';
+  const written = revisions
+    ? `${keys} ${isMove ? 'moved' : 'copied'}${steps}`
+    : `${keys} to ${isMove ? 'move' : 'copy'}`;
+  const others = Object.entries({
+    [revisions ? 'replaced' : 'to replace']: replaced,
+    equal,
+    skipped,
+    'left out': leftOut,
+  });
+  const text = [written, ...others.flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []))].join(', ');
+  return {
+    lines: () => [revisions ? text : `${text}; nothing was changed (--dry-run)`],
+    shape: () => structOf({ ...counts, revisions, dry_run: revisions ? undefined : true }),
+    table: () => factTable({ ...counts, ...(revisions && { steps: revisions.length }) }),
+  };
+}

@@ -1,0 +1,142 @@
+import { etcdctl, printable, quote } from '../../../base/index.ts';
+import { Spool } from '../../../base/spool.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
+import {
+  applyCopy,
+  checkCopy,
+  type CopyOptions,
+  type CopyPlan,
+  type CopyResult,
+  planCopy,
+} from '../../../operations/edit/index.ts';
+import { readWithProgress } from '../../command-parts/key-reading.ts';
+import { keyCount, stopError, tallyLines } from '../../command-parts/outcome.ts';
+import { showUndo } from '../../command-parts/undo-hint.ts';
+import { writingAccess } from '../../command-parts/writing-access.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { canAsk, confirm } from '../../io/confirm.ts';
+import { progressBar } from '../../io/progress.ts';
+import { spoolOptions } from '../../io/spooled-output.ts';
+import type { Context } from '../../program/context.ts';
+import { type CopyCounts, copyReport } from './report.ts';
+
+export interface Options extends CopyOptions {
+  readonly dryRun: boolean;
+}
+
+/** How much of the values is held in memory if the temporary file cannot be written. */
+const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
+const MAX_EXAMPLES = 3;
+const SLASH = 0x2f;
+
+export function run(context: Context, options: Options): Promise<void> {
+  const spool = new Spool({ ...spoolOptions(context.io), maxMemoryBytes: MAX_MEMORY_BYTES });
+  return copyWith(context, spool, options).finally(() => spool.close());
+}
+
+async function copyWith(context: Context, spool: Spool, options: Options): Promise<void> {
+  const { io, print, settings } = context;
+  const { isMove, isPrefix, source, target } = options;
+  const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
+  const warn = (text: string): void => context.note(`Warning: ${text}`);
+  const inspector = createInspector(settings.client);
+  const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan);
+  warningsOf(plan).forEach(warn);
+  if (options.dryRun) {
+    for (const copy of plan.copies.slice(0, MAX_EXAMPLES))
+      context.inform(`${printable(copy.source.key)} becomes ${printable(copy.key)}`);
+    const expected = { added: plan.copies.length - plan.replaced, replaced: plan.replaced };
+    print.report(copyReport(countsOf(plan, expected), { isMove, revisions: undefined }));
+    return requireComplete(plan, { ...expected, remaining: isMove ? plan.existing.count + plan.locks.count : 0 });
+  }
+  if (plan.changesRegistry) await confirmObjects(context);
+  // Until here, a signal may end the process at once, because nothing has been written.
+  const signal = io.interrupts();
+  const bar = progressBar(io, isMove ? 'moving' : 'copying');
+  const result = await applyCopy(checked, { signal, onProgress: (done) => bar.update(done, plan.copies.length) });
+  bar.clear();
+  const { revisions, stop } = result;
+  if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, revisions }));
+  showUndo(context, revisions, { keys: isMove ? [source, target] : [target], isPrefix });
+  if (stop === undefined) return requireComplete(plan, result);
+  const written = result.added + result.replaced;
+  const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
+  throw stopError(stop, { progress, hint: `to continue: ${continuation(options)}`, signal });
+}
+
+const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' | 'replaced'>): CopyCounts => ({
+  added,
+  replaced,
+  equal: plan.equal,
+  skipped: plan.existing.count,
+  leftOut: plan.locks.count,
+});
+
+/** The targets that a copy has written exist, whereas the keys that a move has written are no longer sources. */
+function continuation({ source, target, isPrefix: prefix, isMove, ifExists }: CopyOptions): string {
+  const isDefault = ifExists === 'fail';
+  return isMove
+    ? etcdctl`mv ${source} ${target} ${{ prefix, ifExists: isDefault ? undefined : ifExists }}`
+    : etcdctl`cp ${source} ${target} ${{ prefix, ifExists: isDefault ? 'skip' : ifExists }}`;
+}
+
+function warningsOf({ options, copies, locks, objects, changesRegistry }: CopyPlan): string[] {
+  const warnings: string[] = [];
+  const [first] = copies;
+  const [hadSlash, hasSlash] = [options.source.at(-1) === SLASH, options.target.at(-1) === SLASH];
+  if (first !== undefined && hadSlash !== hasSlash) {
+    const renaming = `${quote(first.source.key)} becomes ${quote(first.key)}`;
+    warnings.push(`only the ${hadSlash ? 'source' : 'target'} ends with "/", so ${renaming}`);
+  }
+  if (locks.count > 0) warnings.push(tallyLines('keys of locks or elections are left alone', locks).join('\n'));
+  if (objects.count > 0) {
+    const facts = 'An object has its name inside its value, and encryption binds it to its key';
+    const effect = changesRegistry
+      ? 'So this does not rename an object: Kubernetes may lose it, or fail to read it and its whole kind'
+      : 'So a copy is of use only if it is written back to the same key';
+    warnings.push(
+      `Kubernetes objects: ${objects.count}, such as ${printable(objects.first[0] ?? '')}. ${facts}. ${effect}`,
+    );
+  }
+  return warnings;
+}
+
+async function confirmObjects({ io, settings }: Context): Promise<void> {
+  if (!settings.yes && !canAsk(io)) {
+    fail("this would change Kubernetes' objects: nothing was changed", [
+      'hint: create the objects under their new names with kubectl, or give --yes to go on',
+    ]);
+  }
+  await confirm(io, settings.yes, { text: "Change the keys of Kubernetes' objects?" });
+}
+
+function fail(message: string, details: readonly string[] = []): never {
+  throw new CliError(ExitCode.Error, message, { details });
+}
+
+type Ending = Pick<CopyResult, 'added' | 'replaced' | 'remaining'> & Partial<Pick<CopyResult, 'contended'>>;
+
+/** Fails if a move has left keys under its source, if a copy has given up a key, or if there was nothing to copy. */
+function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: Ending): void {
+  const { added, replaced, remaining, contended } = ending;
+  const contendedLines = contended
+    ? tallyLines('keys whose source or target other clients are writing', contended)
+    : [];
+  if (remaining > 0) {
+    const newKeys = remaining - existing.count - locks.count - (contended?.count ?? 0);
+    const mayContinue = newKeys > 0 || contendedLines.length > 0;
+    fail(`${keyCount(remaining)} ${remaining === 1 ? 'stays' : 'stay'} at the source ${printable(options.source)}`, [
+      ...tallyLines('targets that exist', existing),
+      ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
+      ...contendedLines,
+      ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),
+      ...(mayContinue ? [`hint: stop the clients that write these keys, and then run: ${continuation(options)}`] : []),
+    ]);
+  }
+  if (!options.isMove && contendedLines.length > 0)
+    fail('some keys were not copied', [...contendedLines, `hint: to continue: ${continuation(options)}`]);
+  if (added + replaced + equal + existing.count > 0) return;
+  const cause = locks.count > 0 ? 'the keys belong to locks or elections' : 'another client has deleted the source';
+  fail(`${cause}: nothing was changed`);
+}

@@ -1,0 +1,75 @@
+import { etcdctl, quote, rawText } from '../../../base/index.ts';
+import { Spool } from '../../../base/spool.ts';
+import { SpooledList } from '../../../base/spooled-list.ts';
+import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operations/edit/index.ts';
+import { parseGlob, readMatches } from '../../../operations/glob/index.ts';
+import { openKeyReader } from '../../../operations/keys/index.ts';
+import type { KeyValue } from '../../../protocol/wire/index.ts';
+import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { readDependencies } from '../../command-parts/key-reading.ts';
+import { keyCount, stopError, tallyLines } from '../../command-parts/outcome.ts';
+import { showUndo } from '../../command-parts/undo-hint.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { confirm } from '../../io/confirm.ts';
+import { spoolOptions } from '../../io/spooled-output.ts';
+import type { Context } from '../../program/context.ts';
+
+interface Options {
+  readonly prevKv: boolean;
+  readonly dryRun: boolean;
+  /** Whether the user confirmed with --range that many keys may be deleted. */
+  readonly isAnnounced: boolean;
+}
+
+/** Deletes the keys that match a pattern at one revision. */
+export function deleteMatches(context: Context, pattern: string, options: Options): Promise<void> {
+  const spool = new Spool(spoolOptions(context.io));
+  return deleteWith(context, spool, pattern, options).finally(() => spool.close());
+}
+
+async function deleteWith(context: Context, spool: Spool, pattern: string, options: Options): Promise<void> {
+  const { io, print, settings } = context;
+  const glob = parseGlob(pattern);
+  const reading = readDependencies(context);
+  const { header, pages } = await readMatches((await openKeyReader(reading, glob.range.key)).range, glob);
+  const matched = new SpooledList(deletionPacking, spool);
+  const pairs = new Map<string, KeyValue>();
+  for await (const { keys, withValues } of pages) {
+    for (const { key, mod_revision: modRevision } of keys) matched.push({ key, modRevision, value: undefined });
+    if (options.prevKv) for (const kv of await withValues()) pairs.set(rawText(kv.key), kv);
+  }
+  if (options.dryRun || matched.length === 0) {
+    print.del({ header, deleted: BigInt(matched.length), prev_kvs: [...pairs.values()] });
+    if (options.dryRun) context.inform('nothing was deleted (--dry-run)');
+    return;
+  }
+  if (settings.context?.isProtected === true && !options.isAnnounced) {
+    const text = `This deletes ${keyCount(matched.length)} matching ${quote(pattern)} on ${settings.context.name}. Go on?`;
+    await confirm(io, settings.yes, { text });
+  }
+  let deleted = 0;
+  const previous: KeyValue[] = [];
+  const onDeleted = (batch: readonly Deletion[]): void => {
+    deleted += batch.length;
+    previous.push(...batch.flatMap(({ key }) => pairs.get(rawText(key)) ?? []));
+  };
+  const writing = { access: clusterAccess(context), onWarning: reading.onWarning };
+  const run = { revision: header?.revision ?? 0n, start: () => io.interrupts(), onDeleted };
+  const { revisions, contended, stop } = await deleteUnchanged(writing, matched.items(), run);
+  const revision = revisions.at(-1) ?? run.revision;
+  print.del({ header: header && { ...header, revision }, deleted: BigInt(deleted), prev_kvs: previous });
+  showUndo(context, revisions, { keys: [glob.prefix], isPrefix: glob.range.range_end.length > 0 });
+  const again = etcdctl`del ${pattern} --glob`;
+  if (stop !== undefined) {
+    const progress = `del stopped after ${deleted} of ${keyCount(matched.length)}`;
+    throw stopError(stop, { progress, hint: `to continue: ${again}`, signal: io.interrupts() });
+  }
+  if (contended.count === 0) return;
+  throw new CliError(ExitCode.Error, 'some keys were not deleted', {
+    details: [
+      ...tallyLines('keys that other clients wrote meanwhile', contended),
+      `hint: to delete them too: ${again}`,
+    ],
+  });
+}

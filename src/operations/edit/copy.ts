@@ -1,0 +1,135 @@
+/** Checks and writes the plan of a copy or a move. */
+import { printable } from '../../base/index.ts';
+import { List } from '../../base/list.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import type { Inspector } from '../cluster/index.ts';
+import {
+  checkComparable,
+  checkManyPuts,
+  checkSpace,
+  checkWritable,
+  type GuardedChange,
+  GuardedRun,
+  isUnmodified,
+  MAX_TXN_OPS,
+  NoSpaceError,
+  readKeys,
+  type RunStore,
+  writesOf,
+} from '../transfer/index.ts';
+import { belongsToLock, type Copy, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
+import { openStore, type Outcome, type StoreDependencies, Tally, writeAll } from './outcome.ts';
+
+/** A plan that has passed the checks. */
+interface CheckedCopy {
+  readonly plan: CopyPlan;
+  readonly store: RunStore;
+  /** The bytes that are left under the quota. */
+  readonly roomBytes: number;
+}
+
+export interface CopyResult extends Outcome {
+  readonly added: number;
+  readonly replaced: number;
+  /** After a move that ran to its end, the number of keys that are still under the source. Otherwise 0. */
+  readonly remaining: number;
+}
+
+/**
+ * Returns how many keys fit in a transaction with etcd's default limit, which applies to comparisons and to operations.
+ * A move has two operations for each key. A copy has two comparisons, unless its targets share one.
+ */
+const keysPerTxn = ({ options, copies }: CopyPlan): number =>
+  !options.isMove && copies.at(0)?.isInEmptyRange ? MAX_TXN_OPS - 1 : MAX_TXN_OPS / 2;
+
+/**
+ * Checks that no target is in the way, that the keys fit under the quota and in a request, and that the user may write
+ * them. Changes no key.
+ * @throws ClientError; OperationError `exists`, `no-space`
+ */
+export async function checkCopy(
+  dependencies: StoreDependencies & { readonly inspector: Inspector },
+  plan: CopyPlan,
+): Promise<CheckedCopy> {
+  const { options, copies, existing } = plan;
+  if (options.ifExists === 'fail' && existing.count > 0) throw existsError(plan);
+  const store = await openStore(dependencies, sourceRange(options).key, plan.revision);
+  // Check the space first, because etcd raises NOSPACE even for a request that would write nothing.
+  const { roomBytes, warnings } = await checkSpace(dependencies, store, recordsOf(plan)).catch((error: unknown) => {
+    if (!(error instanceof NoSpaceError)) throw error;
+    throw new OperationError('no-space', 'the database has no space for the keys: nothing was changed', {
+      details: [...error.details, 'hint: raise --quota-backend-bytes=BYTES, or compact and defragment the database'],
+    });
+  });
+  warnings.forEach((warning) => dependencies.onWarning(warning));
+  await (copies.length > MAX_TXN_OPS ? checkManyPuts(store, copies) : checkWritable(store, copies));
+  await checkComparable(store, copies);
+  return { plan, store, roomBytes };
+}
+
+function existsError({ existing: { count, first } }: CopyPlan): OperationError {
+  const what = `${count === 1 ? 'the target' : `${count} targets, such as`} ${printable(first[0] ?? '')}`;
+  return new OperationError('exists', `${what}${count === 1 ? ' exists' : ', exist'}: nothing was changed`, {
+    details: ['hint: --if-exists=skip leaves existing targets as they are, --if-exists=replace replaces them'],
+  });
+}
+
+/** Returns every write of a plan, because a deletion takes space in the database too. */
+function recordsOf({ copies, options }: CopyPlan): List<GuardedChange> {
+  if (!options.isMove) return copies;
+  const none = { key: new Uint8Array(0), value: undefined, modRevision: 0n };
+  return new List((at) => {
+    const copy = copies.at(at >> 1);
+    return (copy && writesOf([copy])[at & 1]) ?? none;
+  }, 2 * copies.length);
+}
+
+interface ApplyOptions {
+  /** Ends the run between two transactions. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: (writtenKeys: number) => void;
+}
+
+/**
+ * Writes a plan. A source that has changed is read again, and a source that was deleted is dropped. A target that
+ * another client has written meanwhile is never replaced.
+ */
+export async function applyCopy(
+  { plan, store, roomBytes }: CheckedCopy,
+  { signal, onProgress }: ApplyOptions = {},
+): Promise<CopyResult> {
+  const { options } = plan;
+  const counts = { added: 0, replaced: 0 };
+  const onWritten = (batch: readonly Copy[]): void => {
+    for (const { modRevision } of batch) counts[modRevision === 0n ? 'added' : 'replaced']++;
+    onProgress?.(counts.added + counts.replaced);
+  };
+  const limits = { maxItems: keysPerTxn(plan), isAlwaysCompared: true };
+  const run = new GuardedRun(store, { signal, roomBytes, limits, onWritten });
+  const contended = new Tally();
+  const renew = async (batch: readonly Copy[]): Promise<Copy[]> => {
+    const targets = await readKeys(run.store, batch);
+    // The sources are read last, which leaves a busy source the least time to change again.
+    const sources = await readKeys(
+      run.store,
+      batch.map(({ source }) => source),
+    );
+    return batch.flatMap((copy, at) => {
+      const [source, target] = [sources[at], targets[at]];
+      if (source === undefined) return [];
+      const isTargetFree = target === undefined || isUnmodified(copy, target);
+      if (isTargetFree && !belongsToLock(source)) return copyOf(source, target, options);
+      contended.add(source.key);
+      return [];
+    });
+  };
+  const outcome = await writeAll(run, plan.copies, renew, contended);
+  const result = { ...outcome, ...counts, remaining: 0 };
+  if (!options.isMove || outcome.stop !== undefined) return result;
+  try {
+    const { count } = await run.store.client.kv.range({ ...sourceRange(options), count_only: true }, store.bounds());
+    return { ...result, remaining: Number(count) };
+  } catch (error) {
+    return { ...result, stop: { error, isUncertain: false } };
+  }
+}
