@@ -161,7 +161,7 @@ describe('a large YAML file', () => {
     [`a: 1\n${long}\na: 2`, 'the key "a" appears twice'],
     [`${long}\n---\nb: 1`, 'line 3: a second document begins'],
     [`  ${long}\nb: 1`, 'line 2: '],
-    [`{${long}}\nb: 1`, 'line 2: '],
+    [`{\n${long}}\nb: 1`, 'line 3: '],
   ])('import refuses a large YAML file as it refuses a small file (%#)', async (file, cause) => {
     await expect(pairsOf(file)).rejects.toThrow(cause);
   });
