@@ -77,7 +77,7 @@ const FIRST_KEYS = 8;
  * The default page size. `bytes` is only an estimate from the previous page, and the values may suddenly get larger.
  * `keys` therefore also limits the memory in which the server builds a page.
  */
-const usualSize: PageSize = { keys: 8000, bytes: 1024 * 1024 };
+export const usualSize: PageSize = { keys: 8000, bytes: 1024 * 1024 };
 const GROWTH = 8;
 /**
  * The key range requested for a page should contain at least this many keys. A narrower range gains nothing, because

@@ -32,7 +32,7 @@ export interface LiveSource {
   watch(
     prefix: Uint8Array,
     signal: AbortSignal,
-    options?: Pick<WatchSpec, 'startRevision' | 'prevKv'>,
+    options?: Pick<WatchSpec, 'startRevision' | 'prevKv' | 'filters'>,
   ): AsyncIterable<readonly Event[]>;
   /** Whether other clients will not notice a watch that starts at a past revision. */
   isGentleToWatch(prefix: Uint8Array, revision: bigint, signal: AbortSignal): Promise<boolean>;

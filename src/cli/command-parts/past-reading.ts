@@ -62,7 +62,7 @@ export async function withPast<T>(
 }
 
 /** Returns a warning, and lines with the cost and the cause. */
-export function costLines({ revisions, scanBytes, maxScans, obstacle }: CostlyWatch): string[] {
+export function costLines({ revisions, scan, maxScans, obstacle }: CostlyWatch): string[] {
   const times = maxScans === 1 ? '' : `, up to ${maxScans.toLocaleString('en')} times`;
   const reason =
     obstacle.kind === 'denied'
@@ -72,8 +72,8 @@ export function costLines({ revisions, scanBytes, maxScans, obstacle }: CostlyWa
         : `the server refuses it: ${obstacle.message}`;
   return [
     'Warning: reading this history may slow the cluster down',
-    `etcd has to scan about ${formatSize(Math.round(scanBytes))} (${revisions.toLocaleString('en')} revisions)${times}`,
-    'during each scan, writes wait and the member needs up to that much more memory',
+    `etcd has to scan up to ${formatSize(Math.round(scan.bytes))} (${revisions.toLocaleString('en')} revisions)${times}`,
+    'during each scan, writes wait and the member may need several times that much memory',
     `cause: a snapshot would avoid the scans, but ${reason}`,
   ];
 }

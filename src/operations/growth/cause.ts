@@ -1,7 +1,16 @@
 import { allKeys } from '../../base/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
+import { isCompacted } from '../../client/pages.ts';
 import type { RangeResponse } from '../../protocol/wire/index.ts';
-import { type AnsweringMember, type MetricsDependencies, metricValue, withMetrics } from '../cluster/index.ts';
+import {
+  type AnsweringMember,
+  isDenied,
+  type MetricsDependencies,
+  metricValue,
+  requestFailure,
+  withMetrics,
+} from '../cluster/index.ts';
+import { isHarmful, mostIn, mostOf } from '../history/watch-cost.ts';
 import { type Compaction, readCompaction } from './compaction.ts';
 import { readRecentWrites, type RecentWrites, recordSize } from './recent-writes.ts';
 
@@ -21,7 +30,7 @@ export interface Growth {
 }
 
 /** A sample stays small, because the member may be short of memory too. */
-const SAMPLE = { bytes: 4_000_000, minCount: 5, maxCount: 200 };
+const SAMPLE = { bytes: 4_000_000, minCount: 5, maxCount: 200, stepCount: 15, maxSteps: 7 };
 /**
  * Keys or history count as the main cause if they take this share of the space in use. A third is enough, because
  * half-filled pages make a database up to twice as large as its records.
@@ -58,18 +67,44 @@ export async function explainGrowth(
   return { ...facts, holds: kvs.length < keys ? 'keys' : 'freed-pages' };
 }
 
-/** Begins with a few revisions, because the latest revisions may be far larger than the average revision. */
+/**
+ * Begins with a few revisions, because the latest revisions may be far larger than the average revision. In a large
+ * database, the sample then grows in steps, because a burst may lie just before them.
+ */
 async function sampleWrites(
   deps: MetricsDependencies,
   state: AnsweringMember,
   revisions: number,
   inUse: number,
 ): Promise<RecentWrites | undefined> {
-  const few = Math.min(revisions, SAMPLE.minCount);
-  const latest = await readRecentWrites(deps, state, few);
-  if (latest === undefined) return undefined;
-  const count = sampleCount(revisions, Math.max(inUse, revisions * latest.bytesPerRevision));
-  return count > few ? readRecentWrites(deps, state, count) : latest;
+  const isSmall = !isHarmful(mostIn(inUse));
+  let sample: RecentWrites | undefined;
+  let wanted = Math.min(revisions, SAMPLE.minCount);
+  for (let step = 0, count = 0; step < SAMPLE.maxSteps && count < wanted; step++) {
+    count = isSmall ? wanted : Math.min(wanted, count + SAMPLE.stepCount);
+    if (!isSmall && isHarmful(mostOf(SAMPLE.stepCount, await lostKeys(deps, state, count)))) break;
+    sample = await readRecentWrites(deps, state, count);
+    if (sample === undefined) break;
+    wanted = sampleCount(revisions, Math.max(inUse, revisions * sample.bytesPerRevision));
+  }
+  return sample;
+}
+
+/** By how many keys the store has shrunk in its latest revisions, or 0 if that cannot be read. */
+async function lostKeys({ access }: MetricsDependencies, { client, status }: AnsweringMember, revisions: number) {
+  const last = status.header?.revision ?? 0n;
+  const countAt = async (revision: bigint): Promise<number> =>
+    Number(
+      (await client.kv.range({ ...allKeys(), revision, count_only: true, serializable: true }, access.freshBounds()))
+        .count,
+    );
+  try {
+    return (await countAt(last - BigInt(revisions))) - (await countAt(last));
+  } catch (error) {
+    // The watch then fails too.
+    if (isCompacted(error) || isDenied(requestFailure(error))) return 0;
+    throw error;
+  }
 }
 
 /** How many keys or revisions to sample, given that all `count` of them take up to `bytes` together. */

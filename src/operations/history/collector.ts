@@ -162,7 +162,7 @@ export class Collector {
   }
 }
 
-const copyOf = (kv: KeyValue): KeyValue => ({ ...kv, key: Buffer.from(kv.key), value: Buffer.from(kv.value) });
+export const copyOf = (kv: KeyValue): KeyValue => ({ ...kv, key: Buffer.from(kv.key), value: Buffer.from(kv.value) });
 
 const nameOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
 

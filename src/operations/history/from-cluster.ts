@@ -1,14 +1,12 @@
 import { type KeyRange, rawText } from '../../base/index.ts';
 import { memorySpool } from '../../base/spool.ts';
 import { SpooledList } from '../../base/spooled-list.ts';
-import { eachKey, isCompacted } from '../../client/pages.ts';
+import { eachKey } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { OperationError } from '../../base/operation-error.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';
 import { eventPacking } from './event-packing.ts';
 import { type PastDependencies, PastReader } from './past-reader.ts';
-import type { Route } from './route.ts';
 import { connectCurrent } from './store.ts';
 
 interface HistoryDependencies extends PastDependencies {
@@ -17,8 +15,6 @@ interface HistoryDependencies extends PastDependencies {
 }
 
 type Changes = Pick<KeyHistory, 'events' | 'omitted' | 'omitsMore'>;
-
-const MAX_ATTEMPTS = 5;
 
 /**
  * Reads the history of a range up to the current revision. Starts again if it is compacted meanwhile.
@@ -30,20 +26,14 @@ export async function readHistory(
   options: HistoryOptions,
 ): Promise<KeyHistory> {
   const { access, signal } = dependencies;
-  const connect = async () => new PastReader(await connectCurrent(access, range, signal), dependencies);
-  let reader = await connect();
-  // The compacted revision is only learned when a read fails.
-  let compactRevision = 0n;
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    if (compactRevision > reader.store.revision) reader = await connect();
+  const first = new PastReader(await connectCurrent(access, range, signal), dependencies);
+  return first.retryIfCompacted(range, async (reader, compactRevision) => {
     const { header, warnings } = reader.store;
     const changes =
       (await readNewest(reader, range, options, compactRevision)) ??
       (await readAll(dependencies, reader, range, options, compactRevision));
-    if (typeof changes !== 'bigint') return { header, ...changes, compactRevision, warnings };
-    compactRevision = changes;
-  }
-  throw new OperationError('compacted', 'the history is compacted faster than it can be read');
+    return typeof changes === 'bigint' ? changes : { header, ...changes, compactRevision, warnings };
+  });
 }
 
 /**
@@ -58,7 +48,8 @@ async function readNewest(
 ): Promise<Changes | bigint | undefined> {
   if (options.limit === 0) return undefined;
   const start = compacted || startOf(options, reader.store.revision);
-  const question = { range, start, withPrevious: options.withPrevious ? ('all' as const) : undefined };
+  const withPrevious = options.withPrevious ? ('all' as const) : undefined;
+  const question = { range, start, withPrevious, mayStartAtCompaction: true };
   // One more change proves that the limit leaves something out.
   for await (const route of reader.recentRoutes(question, options.limit + 1)) {
     const collector = new Collector(options);
@@ -84,10 +75,10 @@ async function readAll(
   const start = compacted || startOf(options, revision);
   // After a late start, the collector does not get the version before the first event of each key.
   const needsPrevious = options.withPrevious && compacted === 0n && start > 1n;
-  const route = await reader.route({ range, start, withPrevious: needsPrevious ? 'all' : undefined });
+  const withPrevious = needsPrevious ? 'all' : undefined;
+  const route = await reader.route({ range, start, withPrevious, mayStartAtCompaction: true });
   const collector = new Collector(options);
-  const written = compacted > 0n ? await addCompacted(collector, route, range) : new Set<string>();
-  if (written === undefined) return reader.compactionAfter(range, compacted);
+  const written = compacted > 0n ? await addKept(collector, reader, range, compacted) : new Set<string>();
   const isNew = (type: number, kv: KeyValue): boolean =>
     kv.mod_revision > compacted || (type === DELETE && !written.has(rawText(kv.key)));
   const base = compacted || start - 1n;
@@ -111,22 +102,16 @@ function startOf({ fromRevision = 0n }: HistoryOptions, latest: bigint): bigint 
 }
 
 /**
- * Adds the versions that the compaction at the route's start has kept.
- * @returns the keys that were written at that revision, perhaps after a deletion in the same transaction. Undefined if
- * another compaction has happened since.
+ * Adds the versions that a compaction has kept.
+ * @returns the keys that were written at that revision, perhaps after a deletion in the same transaction
  */
-async function addCompacted(collector: Collector, route: Route, range: KeyRange): Promise<Set<string> | undefined> {
+async function addKept(collector: Collector, reader: PastReader, range: KeyRange, compacted: bigint) {
   const written = new Set<string>();
-  try {
-    for await (const kv of eachKey(route.pagesAt(range, route.start))) {
-      collector.add(PUT, kv);
-      if (kv.mod_revision === route.start) written.add(rawText(kv.key));
-    }
-    return written;
-  } catch (error) {
-    if (!isCompacted(error)) throw error;
-    return undefined;
+  for await (const kv of eachKey(reader.pagesAt(range, compacted))) {
+    collector.add(PUT, kv);
+    if (kv.mod_revision === compacted) written.add(rawText(kv.key));
   }
+  return written;
 }
 
 /**

@@ -5,8 +5,9 @@
 export type { HistoryOptions, KeyHistory } from './collector.ts';
 export { extendHistory, readHistory } from './from-cluster.ts';
 export { readSnapshotHistory } from './from-snapshot.ts';
+export { watchRoute } from './watch-route.ts';
 export { type CostlyWatch, type PastDependencies, PastReader, type PastResources } from './past-reader.ts';
-export type { Question } from './route.ts';
+export type { Question, Route } from './route.ts';
 export { connectCurrent, type Store, storeOn } from './store.ts';
 export { gentleFiles } from './temporary-disk.ts';
 export { TemporarySnapshots } from './temporary-snapshots.ts';

@@ -6,7 +6,9 @@
 import type { KeyRange } from '../../base/index.ts';
 import { eachKey, isCompacted, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import type { Store } from './store.ts';
+import { PUT } from './collector.ts';
+import type { Route } from './route.ts';
+import { pageSizeOf, type Store } from './store.ts';
 
 /** Each version takes a round trip, and all versions stay in memory. */
 const MAX_VERSIONS = 1000;
@@ -15,7 +17,7 @@ const MAX_BYTES = 64 * 1024 * 1024;
 const FIRST_WRITE = 2n;
 
 /** A put, with the version that it has replaced. */
-export interface Put {
+interface Put {
   readonly kv: KeyValue;
   readonly previous: KeyValue | undefined;
 }
@@ -39,23 +41,38 @@ export const changesOfKey = (
 /**
  * Returns the changes from `first` on, but only of the keys that the revisions `first` to `last` have changed. It leaves
  * out a key that these revisions have both created and deleted. The changes of each key are in order.
+ * @param pageKeys the size of a page of the range. etcd loads the values of a page even if it sends only the keys.
  */
 export const changesOfWrittenKeys = (
   store: Store,
   range: KeyRange,
   revisions: readonly [first: bigint, last: bigint],
-): Promise<Put[] | undefined> => unlessCompacted(walkWrittenKeys(store, range, revisions));
+  pageKeys: number,
+): Promise<Put[] | undefined> => unlessCompacted(walkWrittenKeys(store, range, revisions, pageKeys));
 
-const unlessCompacted = <Result>(reading: Promise<Result>): Promise<Result | undefined> =>
+export const routeOfPuts = (puts: readonly Put[]): Route => ({
+  isExact: true,
+  async replay(visit) {
+    for (const { kv, previous } of puts) visit(PUT, kv, previous);
+    return undefined;
+  },
+});
+
+export const unlessCompacted = <Result>(reading: Promise<Result>): Promise<Result | undefined> =>
   reading.catch((error: unknown) => (isCompacted(error) ? undefined : Promise.reject(error)));
 
 async function walkWrittenKeys(
   store: Store,
   { key, range_end }: KeyRange,
   [first, last]: readonly [bigint, bigint],
+  pageKeys: number,
 ): Promise<Put[] | undefined> {
   const { count: countBefore } = await store.range({ key, range_end, revision: first - 1n, count_only: true });
-  const { count, pages } = await readPages(store.range, { key, range_end, revision: last, keys_only: true });
+  const { count, pages } = await readPages(
+    store.range,
+    { key, range_end, revision: last, keys_only: true },
+    pageSizeOf(pageKeys),
+  );
   // A deleted key may have been created and deleted again since, which no range request shows.
   if (count < countBefore) return undefined;
   const written: Uint8Array[] = [];

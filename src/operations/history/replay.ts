@@ -6,6 +6,7 @@
  */
 import { allKeys, childController, formatMs, type KeyRange, rangeContains } from '../../base/index.ts';
 import { hasReason, type Client, type WatchUpdate } from '../../client/index.ts';
+import { isCompacted } from '../../client/pages.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -53,6 +54,20 @@ export const replay = (
   signal: AbortSignal | undefined,
   visit: Visit,
 ): Promise<bigint | undefined> => new Replay(store, range, startRevision, visit).run(signal);
+
+/** Returns the revision of the last compaction, or 0. @param range keys that the user may read */
+export async function readCompacted(store: Store, range: KeyRange, signal: AbortSignal | undefined): Promise<bigint> {
+  if (!(await isCompactedAt(store, range, 1n))) return 0n;
+  // Only the cancellation of a watch names the revision. etcd scans nothing for a watch that it cancels.
+  return (await replay(store, range, 1n, signal, () => undefined)) ?? 0n;
+}
+
+/** Whether the keys can no longer be read at a revision. */
+export const isCompactedAt = (store: Store, { key }: KeyRange, revision: bigint): Promise<boolean> =>
+  store.range({ key, revision, count_only: true }).then(
+    () => false,
+    (error: unknown) => isCompacted(error) || Promise.reject(error),
+  );
 
 class Replay {
   readonly #store: Store;

@@ -1,12 +1,16 @@
 /** What a reader of the past asks for, and what it gets. */
 import type { KeyRange } from '../../base/index.ts';
 import type { Visit, Watched } from './replay.ts';
-import type { Store } from './store.ts';
 
 /** Asks for the changes of a range, from `start` to the store's revision. */
 export interface Question {
   readonly range: KeyRange;
   readonly start: bigint;
+  /**
+   * Whether `start` may be the compacted revision. Older releases have then dropped its deletions, and all releases the
+   * versions that it has replaced. By default such a start counts as compacted.
+   */
+  readonly mayStartAtCompaction?: boolean;
   /** The changes that have to come with the version that they have replaced. Default: none. */
   readonly withPrevious?: 'puts' | 'all' | undefined;
   /**
@@ -18,12 +22,8 @@ export interface Question {
 
 /** One way to read the changes. All routes give the same changes. */
 export interface Route {
-  /** The first revision that `replay` visits. */
-  readonly start: bigint;
   /** Whether no change can be missing. A watch does not prove that, because old releases report its end too early. */
   readonly isExact: boolean;
-  /** Yields the keys of a range at `start` or at a later revision. */
-  readonly pagesAt: Store['pagesAt'];
   /**
    * Visits the changes in order. Their bytes are only valid during the call.
    * @returns the compacted revision if some of the changes are compacted
@@ -36,10 +36,12 @@ export const watchedOf = ({ range, withPrevious }: Question): Watched => ({
   withPrevious: withPrevious !== undefined,
 });
 
+/** Whether a compaction has removed changes that a question needs. */
+export const isCut = ({ start, mayStartAtCompaction }: Question, compacted: bigint): boolean =>
+  mayStartAtCompaction ? start < compacted : start <= compacted;
+
 /** The route to changes that are compacted. */
-export const compactedRoute = (store: Store, start: bigint, compacted: bigint): Route => ({
-  start,
+export const compactedRoute = (compacted: bigint): Route => ({
   isExact: false,
-  pagesAt: store.pagesAt,
   replay: async () => compacted,
 });

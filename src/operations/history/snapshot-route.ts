@@ -3,10 +3,11 @@ import { equalBytes, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import { isTransient } from '../cluster/index.ts';
 import { DELETE, PUT } from './collector.ts';
 import { replay } from './replay.ts';
-import { compactedRoute, type Question, type Route, watchedOf } from './route.ts';
+import { compactedRoute, isCut, type Question, type Route, watchedOf } from './route.ts';
 import type { Store } from './store.ts';
 import type { TemporarySnapshots } from './temporary-snapshots.ts';
 
@@ -80,18 +81,12 @@ export async function snapshotRoute(
   database: Database,
   question: Question,
 ): Promise<Route> {
-  const { eachChange, liveKeys, revisionBounds } = await loadReaders();
+  const { eachChange, revisionBounds } = await loadReaders();
   const { revision: last, compacted } = revisionBounds(database, 0n);
   const { range, start, withPrevious } = question;
-  if (compacted > start) return compactedRoute(store, start, compacted);
-  async function* pagesAt(keys: KeyRange, revision: bigint) {
-    if (revision > last) yield* store.pagesAt(keys, revision);
-    else for await (const live of liveKeys(database, { range: keys, revision, signal })) yield [live.read()];
-  }
+  if (isCut(question, compacted)) return compactedRoute(compacted);
   return {
-    start,
     isExact: last >= store.revision,
-    pagesAt,
     async replay(visit) {
       const revisions = { firstRevision: start, lastRevision: store.revision };
       await eachChange(database, { range, ...revisions, withPrevious, signal }, (kv, previous) =>
@@ -101,4 +96,20 @@ export async function snapshotRoute(
       return replay(store, watchedOf(question), last < start ? start : last + 1n, signal, visit);
     },
   };
+}
+
+/** Whether a snapshot has the keys of a revision. */
+export async function hasRevision(database: Database, revision: bigint): Promise<boolean> {
+  const { revision: last, compacted } = (await loadReaders()).revisionBounds(database, 0n);
+  return revision >= compacted && revision <= last;
+}
+
+/** Yields the keys of a range at a revision, as pages of one key. Each call scans the whole file. */
+export async function* snapshotPages(
+  database: Database,
+  options: { readonly range: KeyRange; readonly revision: bigint; readonly signal: AbortSignal | undefined },
+  matches: (key: Uint8Array) => boolean = () => true,
+): AsyncGenerator<readonly KeyValue[], undefined> {
+  for await (const live of (await loadReaders()).liveKeys(database, options))
+    if (matches(live.key)) yield [live.read()];
 }

@@ -1,6 +1,6 @@
 import type { KeyRange } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import { readPages } from '../../client/pages.ts';
+import { type PageSize, readPages, usualSize } from '../../client/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
@@ -25,45 +25,51 @@ export interface Store {
   readonly bounds: () => CallBounds;
   /** Reads from a member that has reached `revision`. */
   readonly range: KeyReader['range'];
-  /** Yields the keys of a range at a revision, in pages. */
-  readonly pagesAt: (range: KeyRange, revision: bigint) => AsyncIterable<readonly KeyValue[]>;
+  /** Yields the keys of a range at a revision, in pages of at most `maxKeys` keys. */
+  readonly pagesAt: (range: KeyRange, revision: bigint, maxKeys?: number) => AsyncIterable<readonly KeyValue[]>;
+  /** Returns the same cluster at its current revision. */
+  readonly latest: () => Promise<Store>;
   /** Picks a member again, and returns its client. */
   readonly reconnect: () => Promise<Client>;
 }
 
 /** @throws ClientError without a quorum, or if the user may not read the range */
-export async function connectCurrent(access: ClusterAccess, { key }: KeyRange, signal?: AbortSignal): Promise<Store> {
+export async function connectCurrent(access: ClusterAccess, range: KeyRange, signal?: AbortSignal): Promise<Store> {
+  const { key } = range;
   const warnings: string[] = [];
   const onWarning = (text: string): void => void (warnings.includes(text) || warnings.push(text));
   const reader = await KeyReader.open({ access, signal, onWarning }, key);
   const { status } = await reader.requireLinearizable(key);
   reader.source.warnings.forEach(onWarning);
-  return storeOf(reader, access, status, warnings);
+  return { ...storeOf(reader, access, status, warnings), latest: () => connectCurrent(access, range, signal) };
 }
 
 /** Like `connectCurrent`, but opens no connection. It is for commands that run for days. */
 export async function storeOn(
   client: Client,
   access: ClusterAccess,
-  { key }: KeyRange,
+  range: KeyRange,
   signal?: AbortSignal,
 ): Promise<Store> {
-  const reader = await KeyReader.on(client, { access, signal, onWarning: () => undefined }, key);
+  const reader = await KeyReader.on(client, { access, signal, onWarning: () => undefined }, range.key);
   const status = await readStatus(client, reader.bounds()).catch((error: unknown) =>
     isDenied(requestFailure(error)) ? undefined : Promise.reject(error),
   );
-  return storeOf(reader, access, status, []);
+  return { ...storeOf(reader, access, status, []), latest: () => storeOn(client, access, range, signal) };
 }
+
+export const pageSizeOf = (maxKeys = Infinity): PageSize => ({ ...usualSize, keys: Math.min(maxKeys, usualSize.keys) });
 
 function storeOf(
   reader: KeyReader,
   access: ClusterAccess,
   status: MemberStatus | undefined,
   warnings: readonly string[],
-): Store {
+): Omit<Store, 'latest'> {
   const { client, header } = reader.source;
-  async function* pagesAt(range: KeyRange, revision: bigint): AsyncGenerator<readonly KeyValue[]> {
-    for await (const page of (await readPages(reader.range, { ...range, revision })).pages) yield [...page];
+  async function* pagesAt(range: KeyRange, revision: bigint, maxKeys?: number): AsyncGenerator<readonly KeyValue[]> {
+    for await (const page of (await readPages(reader.range, { ...range, revision }, pageSizeOf(maxKeys))).pages)
+      yield [...page];
   }
   return {
     client,

@@ -1,6 +1,6 @@
 /** Reads the versions of some keys that are scattered over a large range, such as the objects of one namespace. */
-import { type KeyRange, rawText, utf8Encode } from '../../base/index.ts';
-import { OperationError } from '../../base/operation-error.ts';
+import { compareBytes, type KeyRange, rawText, rawTextBytes } from '../../base/index.ts';
+import { eachKey } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { DELETE } from './collector.ts';
 import type { PastReader } from './past-reader.ts';
@@ -21,8 +21,6 @@ export interface Versions {
 
 export type ReadVersions = (range: KeyRange, matches: (key: string) => boolean) => Promise<Versions>;
 
-const MAX_ATTEMPTS = 3;
-
 function collector(matches: (key: string) => boolean) {
   const byKey = new Map<string, KeyVersion[]>();
   /** Copies the bytes, which are only valid during the call. */
@@ -38,27 +36,20 @@ function collector(matches: (key: string) => boolean) {
 
 /** The function throws ClientError, OperationError, or the signal's reason. */
 export const clusterVersions =
-  (reader: PastReader): ReadVersions =>
-  async (range, matches) => {
-    // The compacted revision is only learned when a read fails.
-    for (let attempt = 0, compacted = 0n; attempt < MAX_ATTEMPTS; attempt++) {
+  (first: PastReader): ReadVersions =>
+  (range, matches) =>
+    first.retryIfCompacted(range, async (reader, compacted) => {
       const { byKey, add } = collector(matches);
-      const route = await reader.route({ range, start: compacted || 1n });
+      const route = await reader.route({ range, start: compacted || 1n, mayStartAtCompaction: true });
       const cutAt = await route.replay((type, kv) => {
         if (kv.mod_revision > compacted) add(kv.key, kv.mod_revision, type === DELETE ? undefined : kv.value);
       });
-      if (cutAt !== undefined) {
-        compacted = cutAt;
-        continue;
-      }
-      for (const [name, versions] of compacted > 0n ? byKey : []) {
-        const { kvs } = await reader.store.range({ key: utf8Encode(name), revision: compacted });
-        for (const { key, mod_revision: revision, value } of kvs) versions.unshift({ key, revision, value });
-      }
+      if (cutAt !== undefined) return cutAt;
+      const changed = compacted > 0n ? Array.from(byKey.keys(), rawTextBytes).sort(compareBytes) : [];
+      for await (const { key, mod_revision: revision, value } of eachKey(reader.keysAt(changed, compacted)))
+        byKey.get(rawText(key))?.unshift({ key, revision, value });
       return { byKey, compacted };
-    }
-    throw new OperationError('compacted', 'the history is compacted faster than it can be read');
-  };
+    });
 
 /** The function throws SnapshotError, BboltError, or the signal's reason. */
 export const snapshotVersions =

@@ -96,8 +96,10 @@ export async function planRollback(
     list.items().filter(({ key, lease }) => !(expired.has(lease) && lackingLease.has(nameOf(key))));
   const { changes, skipped, permanent } = withoutExpired(open(unmodified), expired, dropExpiredLeases);
   const conflicts = Array.from(open(modified), ({ key }): Skipped => ({ key: Buffer.from(key), reason: 'modified' }));
-  const deletions = await checkTerminating(store, target.snapshot ?? clusterPast(reading), changes, options);
-  const { ordered, warnings } = await protectVolumes(store, changes, options);
+  // The store's own revision may be compacted by now, so that only the reader's snapshot has it.
+  const planned: Store = { ...store, pagesAt: (keys, revision) => reader.pagesAt(keys, revision) };
+  const deletions = await checkTerminating(planned, target.snapshot ?? clusterPast(reading), changes, options);
+  const { ordered, warnings } = await protectVolumes(planned, changes, options);
   return {
     store,
     options,

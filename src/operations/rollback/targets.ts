@@ -1,5 +1,5 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
-import { type KeyRange, singleKey } from '../../base/index.ts';
+import type { KeyRange } from '../../base/index.ts';
 import type { Spool } from '../../base/spool.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
@@ -8,7 +8,6 @@ import { clusterVersions, type PastReader, type Question, type ReadVersions } fr
 import { isSame, joinByKey, type Pages, type Version } from './changes.ts';
 import { type Revisions, spanOf } from './revisions.ts';
 import { INITIAL, Traces } from './traces.ts';
-import { pagesOfRanges } from './undone-keys.ts';
 
 /** The version is only valid during the call. */
 type VisitChange = (version: Version, isDeletion: boolean) => void;
@@ -62,14 +61,14 @@ export async function eachDifference(
   target: RollbackTarget,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
-  const { store } = reading.reader;
+  const { reader } = reading;
   const past = target.snapshot ?? clusterPast(reading);
   if (target.kind === 'undo') return eachUndone(reading, past, range, target.revisions, visit);
   // Revision 1 is the empty store, and etcd would read revision 0 as the current revision. A snapshot does its own
   // check.
   if (past.isLive) requireRevision(target.revision, 1n, past);
   let hasKeys = false;
-  const states = [store.pagesAt(range, store.revision), past.pagesAt(range, target.revision)] as const;
+  const states = [reader.pagesAt(range, reader.store.revision), past.pagesAt(range, target.revision)] as const;
   await joinByKey(states, [], (key, current, wanted) => {
     hasKeys = true;
     if (!isSame(current, wanted)) visit({ key, current, wanted, isModified: false, laterRevisions: [] });
@@ -93,7 +92,7 @@ async function eachUndone(
   revisions: Revisions,
   visit: (difference: Difference) => void,
 ): Promise<boolean> {
-  const { store } = reading.reader;
+  const { reader } = reading;
   const [first, last] = spanOf(revisions);
   for (const revision of [first, last]) requireRevision(revision, 2n, past);
   const traces = new Traces(revisions, reading.spool);
@@ -103,12 +102,14 @@ async function eachUndone(
   // A watch sends whole revisions in order. Unless it has reached the last revision to undo, only a comparison of the
   // whole range shows whether it has left out a key.
   const knowsKeys = isExact || traces.lastRevision >= last;
-  // Even without a key to undo, one key is read, because that read fails if the revision is compacted.
-  const ranges = knowsKeys && past.isLive ? (traces.undoneKeys.ranges() ?? [singleKey(range.key)]) : [range];
+  const undoneAt = (revision: bigint): Pages => traces.undoneKeys.pagesAt(reader, revision, range.key);
   const isLaterKnown = past.isLive || (await markLaterWrites(reading, past, range, traces));
   let unconfirmed = 0;
   let hasKeys = false;
-  const states = [pagesOfRanges(store, ranges, store.revision), pagesOfRanges(past, ranges, first - 1n)] as const;
+  const states: readonly [Pages, Pages] =
+    knowsKeys && past.isLive
+      ? [undoneAt(reader.store.revision), reportingCompaction(undoneAt(first - 1n), first - 1n)]
+      : [reader.pagesAt(range, reader.store.revision), past.pagesAt(range, first - 1n)];
   await joinByKey(states, traces, (key, current, initial, trace) => {
     // A key that was created after the start of the revisions to undo, and deleted since, exists neither before them
     // nor now.
@@ -153,24 +154,27 @@ async function markLaterWrites(reading: Reading, snapshot: Past, range: KeyRange
   if (snapshot.revision >= revision || !traces.hasUndoneDeletion) return true;
   const mark = (version: Version): void => traces.add(version, 'after-snapshot');
   const { cutAt } = await readEvents(reading, { range, start: snapshot.revision + 1n }, mark);
-  if (cutAt !== undefined && cutAt < revision) await readEvents(reading, { range, start: cutAt }, mark);
+  if (cutAt !== undefined && cutAt < revision)
+    await readEvents(reading, { range, start: cutAt, mayStartAtCompaction: true }, mark);
   return cutAt === undefined;
 }
 
 const compacted = (revision: bigint): OperationError =>
   new OperationError('compacted', `revision ${revision} has been compacted: nothing was changed`);
 
+async function* reportingCompaction(pages: Pages, revision: bigint): Pages {
+  try {
+    yield* pages;
+  } catch (error) {
+    throw isCompacted(error) ? compacted(revision) : error;
+  }
+}
+
 export const clusterPast = (reading: Reading): Past => ({
   isLive: true,
   revision: reading.reader.store.revision,
   versions: clusterVersions(reading.reader),
-  async *pagesAt(range, revision) {
-    try {
-      yield* reading.reader.store.pagesAt(range, revision);
-    } catch (error) {
-      throw isCompacted(error) ? compacted(revision) : error;
-    }
-  },
+  pagesAt: (range, revision) => reportingCompaction(reading.reader.pagesAt(range, revision), revision),
   async events(range, revisions, visit) {
     const [start, last] = spanOf(revisions);
     // The revisions between two intervals are not undone, so they can hide a change that is.

@@ -1,11 +1,11 @@
 /** The keys that the revisions to undo have written. Only these keys have to be read, however large their range is. */
-import { compareBytes, type KeyRange, singleKey } from '../../base/index.ts';
+import { compareBytes } from '../../base/index.ts';
 import { keyAfter } from '../../client/pages.ts';
-import { nameOf, type Pages, type Version } from './changes.ts';
+import type { PastReader } from '../history/index.ts';
+import { nameOf, type Pages } from './changes.ts';
 
 /** More keys are read in pages, together with the other keys between them. */
 const MAX_SINGLE_KEYS = 1000;
-const PARALLEL_READS = 32;
 
 export class UndoneKeys {
   /** Undefined if there are too many keys. */
@@ -26,30 +26,13 @@ export class UndoneKeys {
     return this.#single?.has(nameOf(key)) ?? true;
   }
 
-  /** Returns ascending ranges that contain the keys, or undefined if there is no key. */
-  ranges(): KeyRange[] | undefined {
-    if (this.#lowest === undefined || this.#highest === undefined) return undefined;
-    if (this.#single === undefined) return [{ key: this.#lowest, range_end: keyAfter(this.#highest) }];
-    return [...this.#single.values()].sort(compareBytes).map(singleKey);
+  /**
+   * Yields these keys at a revision, perhaps with other keys between them.
+   * @param otherKey is read if there is no key, because that read fails if the revision is compacted
+   */
+  pagesAt(reader: PastReader, revision: bigint, otherKey: Uint8Array): Pages {
+    if (this.#lowest === undefined || this.#highest === undefined) return reader.keysAt([otherKey], revision);
+    if (this.#single !== undefined) return reader.keysAt([...this.#single.values()].sort(compareBytes), revision);
+    return reader.pagesAt({ key: this.#lowest, range_end: keyAfter(this.#highest) }, revision);
   }
-}
-
-/** Yields the keys of one range of any size, or of several ranges of a single key each. */
-export async function* pagesOfRanges(
-  source: { pagesAt(range: KeyRange, revision: bigint): Pages },
-  ranges: readonly KeyRange[],
-  revision: bigint,
-): Pages {
-  const [only] = ranges;
-  if (only !== undefined && ranges.length === 1) {
-    yield* source.pagesAt(only, revision);
-    return;
-  }
-  const read = async (range: KeyRange): Promise<Version[]> => {
-    const versions: Version[] = [];
-    for await (const page of source.pagesAt(range, revision)) versions.push(...page);
-    return versions;
-  };
-  for (let at = 0; at < ranges.length; at += PARALLEL_READS)
-    yield (await Promise.all(ranges.slice(at, at + PARALLEL_READS).map(read))).flat();
 }

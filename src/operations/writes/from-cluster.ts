@@ -1,7 +1,15 @@
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { sleep } from '../cluster/index.ts';
-import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
+import {
+  connectCurrent,
+  type PastDependencies,
+  PastReader,
+  type Question,
+  type Route,
+  type Store,
+  watchRoute,
+} from '../history/index.ts';
 import {
   type AddChange,
   afterCompaction,
@@ -17,7 +25,6 @@ interface Dependencies extends PastDependencies {
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
-const MAX_ATTEMPTS = 5;
 /** New writes are read this often, so that a compaction rarely removes them first. */
 const ROUND_MS = 1000;
 
@@ -27,25 +34,20 @@ const ROUND_MS = 1000;
  */
 export async function countPastWrites(dependencies: Dependencies, options: CountOptions): Promise<CountedWrites> {
   const { access, signal, onProgress } = dependencies;
-  const connect = async () => new PastReader(await connectCurrent(access, options.range, signal), dependencies);
-  let reader = await connect();
-  // The compacted revision is only learned when a read fails.
-  let compacted = 0n;
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    if (compacted > reader.store.revision) reader = await connect();
-    const { store } = reader;
-    const { first, missed } = afterCompaction(options.firstRevision, compacted);
+  const { range, firstRevision } = options;
+  const reader = new PastReader(await connectCurrent(access, range, signal), dependencies);
+  return reader.retryIfCompacted(range, async (current, compacted) => {
+    const { revision: last, warnings } = current.store;
+    const { first, missed } = afterCompaction(firstRevision, compacted);
     const { counter, add } = await startCount(options);
-    const total = Number(store.revision - first);
-    const cutAt = await readChanges(reader, first, options, (kv, previous) => {
+    const counted = { counter, revisions: { first, last }, missed, warnings };
+    if (first > last) return counted;
+    const cutAt = await readChanges(await current.route(questionOf(options, first)), (kv, previous) => {
       add(kv, previous);
-      onProgress?.(Number(kv.mod_revision - first), total);
+      onProgress?.(Number(kv.mod_revision - first), Number(last - first));
     });
-    if (cutAt === undefined)
-      return { counter, revisions: { first, last: store.revision }, missed, warnings: store.warnings };
-    compacted = cutAt;
-  }
-  throw new OperationError('compacted', 'the history is compacted faster than it can be read');
+    return cutAt ?? counted;
+  });
 }
 
 /**
@@ -67,17 +69,15 @@ export async function countNewWrites(
   let next = start.revision + 1n;
 
   async function countUpTo(store: Store): Promise<void> {
-    const cutAt = await readChanges(new PastReader(store, dependencies), next, options, (kv, previous) => {
+    if (next > store.revision) return;
+    // A round is as large as the writes of its second, but the versions that they have replaced may have any size.
+    const route = watchRoute({ store, signal, serverSendsPrevious: false }, questionOf(options, next));
+    const cutAt = await readChanges(route, (kv, previous) => {
       add(kv, previous);
       next = kv.mod_revision + 1n;
     });
-    if (cutAt === undefined) {
-      if (next <= store.revision) next = store.revision + 1n;
-      return;
-    }
-    // The watch can still begin at the compacted revision.
-    if (cutAt > next) missed.push({ first: next, last: cutAt - 1n });
-    next = cutAt;
+    if (cutAt !== undefined) missed.push({ first: next < cutAt ? next : cutAt, last: cutAt });
+    next = (cutAt ?? store.revision) + 1n;
     await countUpTo(store);
   }
 
@@ -99,15 +99,9 @@ export async function countNewWrites(
   }
 }
 
-/** Reads the changes from `first` to the store's revision. @returns the compacted revision if some are compacted */
-async function readChanges(
-  reader: PastReader,
-  first: bigint,
-  { range }: CountOptions,
-  add: AddChange,
-): Promise<bigint | undefined> {
-  if (first > reader.store.revision) return undefined;
-  const route = await reader.route({ range, start: first, withPrevious: 'puts' });
+const questionOf = ({ range }: CountOptions, start: bigint): Question => ({ range, start, withPrevious: 'puts' });
+
+/** @returns the compacted revision if some changes are compacted */
+const readChanges = (route: Route, add: AddChange): Promise<bigint | undefined> =>
   // etcd 3.3 also sends a previous version for a key that one transaction has deleted and created again.
-  return route.replay((_type, kv, previous) => add(kv, kv.version === 1n ? undefined : previous));
-}
+  route.replay((_type, kv, previous) => add(kv, kv.version === 1n ? undefined : previous));

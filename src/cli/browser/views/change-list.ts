@@ -89,6 +89,6 @@ function remarksOn(history: KeyHistory): Line[] {
     ...warnings.map((warning) => [span(warning, 'yellow')]),
     ...(events.length === 0 ? [[span('No changes.')]] : []),
     ...(omitted > 0 ? [[span(omittedText(history, 'changes'), 'dim')]] : []),
-    ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
+    ...(compactRevision > 0n ? [[span(`The history up to r${compactRevision} is compacted.`, 'dim')]] : []),
   ];
 }

@@ -1,6 +1,8 @@
-import { etcdctl, printable } from '../../../base/index.ts';
+import { childController, etcdctl, printable } from '../../../base/index.ts';
+import type { WatchSpec } from '../../../client/index.ts';
 import { decoderForAny } from '../../../kubernetes/index.ts';
 import { describeWrite } from '../../../operations/writes/index.ts';
+import { WatchCreateRequest_FilterType as Filter } from '../../../protocol/wire/index.ts';
 import type { Activity, Change } from '../activity.ts';
 import { type Line, span } from '../line.ts';
 import { rankingLines } from '../ranking-lines.ts';
@@ -109,7 +111,7 @@ export class ChangesView extends ChangeListView<Change> {
   }
 
   /**
-   * Starts a new count, and returns when the server has created its watch. The count has a watch of its own, because
+   * Starts a new count, and returns when the server has created its watches. The count has watches of its own, because
    * finding a manager needs the previous value, which would double the traffic of all other screens.
    */
   protected async fetch(signal: AbortSignal): Promise<void> {
@@ -123,21 +125,26 @@ export class ChangesView extends ChangeListView<Change> {
     const log = new WriteLog(this.#prefix, this.host.source.delimiter, first?.atMs ?? Date.now());
     this.#log = log;
     const decode = await decoderForAny(this.host.encryption);
-    const count = async (onUpdate: () => void): Promise<void> => {
-      const options = { startRevision: first?.revision ?? 0n, prevKv: true };
-      for await (const events of this.#cluster.watch(this.#prefix, signal, options)) {
+    const stop = childController(signal);
+    const count = async (spec: Pick<WatchSpec, 'prevKv' | 'filters'>, onUpdate: () => void): Promise<void> => {
+      const options = { startRevision: first?.revision ?? 0n, ...spec };
+      for await (const events of this.#cluster.watch(this.#prefix, stop.signal, options)) {
         for (const { kv, prev_kv } of events) if (kv) log.add(describeWrite(kv, prev_kv, decode), Date.now());
         onUpdate();
       }
     };
-    await new Promise<void>((resolve, reject) => {
-      count(resolve).then(resolve, (error: unknown) => {
-        reject(error);
-        if (signal.aborted) return;
-        // Writes were missed, as after a compaction, so the count has to start again.
-        this.#failure = errorText(error);
-        this.isStale = true;
+    const start = (spec: Parameters<typeof count>[0]) =>
+      new Promise<void>((resolve, reject) => {
+        count(spec, resolve).then(resolve, (error: unknown) => {
+          stop.abort();
+          reject(error);
+          if (signal.aborted) return;
+          // Writes were missed, as after a compaction, so the count has to start again.
+          this.#failure = errorText(error);
+          this.isStale = true;
+        });
       });
-    });
+    // With previous values, a mass deletion would make etcd load all deleted data at once.
+    await Promise.all([start({ prevKv: true, filters: [Filter.NODELETE] }), start({ filters: [Filter.NOPUT] })]);
   }
 }

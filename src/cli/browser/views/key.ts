@@ -228,7 +228,7 @@ export class HistoryView extends KeyView {
       ...(events.length === 0 ? [[span('No changes.')]] : []),
       ...[...events].flatMap(eventLines),
       ...(omitted > 0 ? [[span(omittedText(history, 'versions'), 'dim')]] : []),
-      ...(compactRevision > 0n ? [[span(`The history before r${compactRevision} is compacted.`, 'dim')]] : []),
+      ...(compactRevision > 0n ? [[span(`The history up to r${compactRevision} is compacted.`, 'dim')]] : []),
     ];
   }
 }

@@ -3,41 +3,13 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type Client, openClient } from '../../../../src/client/index.ts';
-import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { startCluster } from '../../../../src/embed/index.ts';
+import type { Client } from '../../../../src/client/index.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { denied, rpcError, unavailable } from '../../../support/key-store.ts';
-import { type Disguise, HUGE, runSpied, snapshotOf } from './spy.ts';
+import { type Disguise, LARGE, snapshotOf } from './spy.ts';
+import { ownStore, REVISIONS, startStore } from './store.ts';
 
-const REVISIONS = 300;
-const large = { dbSize: HUGE };
-
-/** Revisions 2 and 3 write /settings, and revision 5 deletes /app/gone. Later revisions rewrite 50 keys below /app/. */
-async function startStore(value = 'v') {
-  const cluster = await startCluster();
-  const client = await openClient({ ...defaultSettings.client, endpoints: [...cluster.endpoints] });
-  const put = (key: string, text: string | Buffer = value) =>
-    client.kv.put({ key: Buffer.from(key), value: Buffer.from(text) });
-  for (const [key, text] of [
-    ['/settings', 'old'],
-    ['/settings', 'new'],
-    ['/app/gone', 'x'],
-  ] as const)
-    await put(key, text);
-  await client.kv.deleteRange({ key: Buffer.from('/app/gone') });
-  for (let revision = 6; revision <= REVISIONS; revision++) await put(`/app/${revision % 50}`, `${value}${revision}`);
-  const endpoints = `--endpoints=${cluster.endpoints.join()}`;
-  const run = (line: string, ...rest: [Disguise?, Parameters<typeof runSpied>[2]?]) =>
-    runSpied([...line.split(' '), endpoints], ...rest);
-  return { client, put, run, endpoints, stop: () => (client.close(), cluster.stop()) };
-}
-
-async function ownStore(value?: string) {
-  const own = await startStore(value);
-  onTestFinished(own.stop);
-  return own;
-}
+const large = LARGE;
 
 function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'past-'));
@@ -53,7 +25,7 @@ describe('the way to the past', () => {
   it.each([
     ['history /settings', 'revision 2: PUT /settings'],
     ['history /app/7 --limit 2', 'revision 207: PUT /app/7'],
-    ['rollback --undo-rev 3 --dry-run', '~ /settings'],
+    ['rollback / --prefix --undo-rev 3 --dry-run', '~ /settings'],
   ])('%s reads a large store with range requests alone', async (line, text) => {
     const found = await store.run(line, large);
     expect(found).toMatchObject({ code: 0, out: expect.stringContaining(text), snapshots: 0, watchStarts: [] });
@@ -87,15 +59,15 @@ describe('the way to the past', () => {
   });
 
   it('history --limit watches only the newest revisions, and says that its count of the others is a minimum', async () => {
-    const found = await store.run('history /app/ --prefix --limit 5', { dbSize: 60_000_000n }, { tty: true });
+    const found = await store.run('history /app/ --prefix --limit 5', large, { tty: true });
     expect(found.out.match(/^revision \d+/gm)).toEqual([300, 299, 298, 297, 296].map((at) => `revision ${at}`));
-    expect(found).toMatchObject({ snapshots: 0, watchStarts: [285n, 230n] });
-    expect(found.err).toContain('older changes not shown: at least 66 (--limit)');
+    expect(found).toMatchObject({ snapshots: 0, watchStarts: [287n] });
+    expect(found.err).toContain('older changes not shown: at least 9 (--limit)');
   });
 
   it('history --limit watches a few revisions even if each revision may have the largest size', async () => {
     const found = await store.run('history /app/ --prefix --keys-only --limit 1', large);
-    expect(found).toMatchObject({ out: 'revision 300: PUT /app/0 (version 6)\n', snapshots: 0, watchStarts: [292n] });
+    expect(found).toMatchObject({ out: 'revision 300: PUT /app/0 (version 6)\n', snapshots: 0, watchStarts: [291n] });
   });
 
   it('the plan for undoing a recent revision reads only the keys of that revision', async () => {
@@ -133,7 +105,59 @@ describe('the way to the past', () => {
     for (let count = 0; count < 16; count++) await put('/runaway', Buffer.alloc(1_000_000));
     // At the average size, these 100 revisions would have 10 MB.
     const found = await run('top --by=writes --rev=217', { dbSize: 30_000_000n });
-    expect(found).toMatchObject({ code: 0, err: '', snapshots: 1, watchStarts: [301n] });
+    expect(found).toMatchObject({ code: 0, err: '', snapshots: 1, watchStarts: [302n] });
+  });
+
+  it('a burst behind small writes is met in a step that is still gentle', async () => {
+    const { put, run } = await ownStore();
+    for (let count = 0; count < 40; count++) await put('/runaway', Buffer.alloc(1_000_000));
+    for (let count = 0; count < 20; count++) await put('/small');
+    const found = await run('top --by=writes --rev=290', { dbSize: 42_000_000n });
+    expect(found).toMatchObject({ code: 0, err: '', snapshots: 1 });
+    expect(360n - found.watchStarts.at(-1)!).toBeLessThan(20n + 24n);
+  });
+
+  it.each([
+    ['a watch if the older versions explain the size of the database', 0n, 0],
+    ['a snapshot if the older versions leave 40 MB of the database unexplained', 40_000_000n, 1],
+    ['a snapshot if the sampled keys would explain more than the whole database', -40_000_000n, 1],
+  ])('200 revisions of a large store are read with %s', async (_, extra, snapshots) => {
+    // Each of the 50 keys seems to have 20,000 versions more, which take about 70 bytes each.
+    const onClient = (client: Client) => {
+      const { packedRange } = client.kv;
+      client.kv.packedRange = async (request, bounds) => {
+        const response = await packedRange(request, bounds);
+        if (request.limit !== 16n) return response;
+        return { ...response, kvs: [...response.kvs].map((kv) => ({ ...kv, version: kv.version + 20_000n })) as never };
+      };
+    };
+    const found = await store.run('top --by=writes --rev=100', { dbSize: 76_000_000n + extra, onClient });
+    expect(found).toMatchObject({ code: 0, snapshots, watchStarts: snapshots ? [] : [100n] });
+  });
+
+  it.each(['history /app/ --prefix --diff --rev=299', 'top --by=writes --rev=299'])(
+    '%s reads the previous values of a large store itself, and only those of its own keys',
+    async (line) => {
+      const { client, run } = await ownStore();
+      await client.kv.deleteRange({ key: Buffer.from('/settings') });
+      const found = await run(line, large);
+      expect(found).toMatchObject({ out: (await run(line)).out, snapshots: 0, watchesPrevious: false });
+      expect(found.pairs).toBeLessThanOrEqual(3);
+    },
+  );
+
+  it('a range of a large and uneven store is read in small pages', async () => {
+    const limits: bigint[] = [];
+    const onClient = (client: Client) => {
+      const { packedRange } = client.kv;
+      client.kv.packedRange = (request, bounds) => (limits.push(request.limit ?? 0n), packedRange(request, bounds));
+    };
+    const line = 'rollback /app/ --prefix --to-rev=100 --dry-run';
+    expect(await store.run(line, { ...large, onClient })).toMatchObject({
+      out: (await store.run(line)).out,
+      snapshots: 0,
+    });
+    expect(limits.filter((limit) => limit > 16n)).toEqual([]);
   });
 
   it('the search for deleted Kubernetes objects reads a large store from a snapshot', async () => {
@@ -152,6 +176,27 @@ describe('a snapshot of the past', () => {
   const firstIs = (other: Uint8Array | Error): Disguise => ({ ...large, snapshot: (at) => (at ? undefined : other) });
   let expected: string;
   beforeAll(async () => void (expected = (await store.run(line)).out));
+
+  it.each([
+    'rollback --undo-rev 5 --yes',
+    'rollback /app/ --prefix --undo-rev 5-60 --skip-conflicts --dry-run',
+    'history /app/ --prefix --diff',
+    'top --by=writes',
+  ])('%s has the same result if everything is compacted during the download', async (question) => {
+    const [calm, compacted] = [await ownStore(), await ownStore()];
+    const onClient = (client: Client) => {
+      const snapshot = client.maintenance.snapshot.bind(client.maintenance);
+      client.maintenance.snapshot = async function* (bounds) {
+        yield* snapshot(bounds);
+        const { header } = await compacted.put('/later');
+        await compacted.client.kv.compact({ revision: header!.revision, physical: true });
+      };
+    };
+    const planOf = ({ out }: { out: string }) => out.replace(/^rolled back.*/ms, '');
+    const found = await compacted.run(question, { ...large, onClient });
+    expect(found).toMatchObject({ code: 0, snapshots: 1 });
+    expect(planOf(found)).toBe(planOf(await calm.run(question)));
+  });
 
   it('a snapshot of another cluster at the same revision is not used', async () => {
     const other = await snapshotOf((await ownStore('other')).client);
@@ -208,7 +253,7 @@ describe('without a gentle way', () => {
       const { code, out, err } = await store.run(line, noRoot);
       expect([code, out]).toEqual([0, (await store.run(line)).out]);
       expect(err).toMatch(
-        /^Warning: reading this history may slow the cluster down\n {2}etcd has to scan about \d+ MB \(\d+ revisions\)\n.*\n {2}cause: .* role root\n {2}hint: run the command as a user with the role root\n {2}hint: or .*\n$/,
+        /^Warning: reading this history may slow the cluster down\n {2}etcd has to scan up to \d+ MB \(\d+ revisions\)\n.*\n {2}cause: .* role root\n {2}hint: run the command as a user with the role root\n {2}hint: or .*\n$/,
       );
     },
   );
@@ -244,8 +289,18 @@ describe('without a gentle way', () => {
     expect(found).toMatchObject({ code: 0, err: expect.stringContaining('the server refuses it: not supported') });
   });
 
-  it('a watch that only may be large gets no warning', async () => {
-    expect(await store.run('top --by=writes', { ...noRoot, dbSize: 50_000_000n })).toMatchObject({ code: 0, err: '' });
+  it('without a snapshot, a few hundred revisions are measured, and need no warning if they are small', async () => {
+    expect(await store.run('top --by=writes', { snapshot: denied, dbSize: 50_000_000n })).toMatchObject({
+      code: 0,
+      err: '',
+    });
+  });
+
+  it('without a snapshot, a database of 20 MB needs a warning only if many of its keys were deleted', async () => {
+    const small = { snapshot: denied, dbSize: 20_000_000n };
+    expect(await store.run('top --by=writes', small)).toMatchObject({ code: 0, err: '', watchStarts: [1n] });
+    const deleted = await store.run('top --by=writes --rev=100', { ...small, gentleRevisions: 14n });
+    expect(deleted.err).toContain('may slow the cluster down');
   });
 
   it('a user with one prefix gets the newest changes without a warning, and the whole history with a warning', async () => {

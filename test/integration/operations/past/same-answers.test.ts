@@ -11,7 +11,7 @@ import { denied } from '../../../support/key-store.ts';
 import { Random } from '../../../support/random.ts';
 import { until } from '../../../support/until.ts';
 import { connect, members, proxies, type Server } from '../undo/servers.ts';
-import { type Disguise, HUGE, runSpied, snapshotOf } from './spy.ts';
+import { type Disguise, HUGE, LARGE, runSpied, snapshotOf } from './spy.ts';
 
 const SEEDS = seeds(byDepth({ full: 3, soak: 30 }));
 const QUESTIONS = 14;
@@ -146,12 +146,10 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
         const early = await snapshotOf(client);
         for (let step = 0; step < 3; step++) await writer.step();
         const ways: Record<string, Disguise> = {
-          'a large store': { dbSize: HUGE },
-          'a store whose newest 100 revisions are gentle to watch': {
-            dbSize: 230_000n * (writer.revision - compacted),
-          },
-          'a member that is behind': { dbSize: HUGE, snapshot: (download) => (download === 0 ? early : undefined) },
-          'a user who may not take a snapshot': { dbSize: HUGE, snapshot: denied },
+          'a large store': LARGE,
+          'a store whose newest 40 revisions are gentle to watch': { dbSize: HUGE, gentleRevisions: 40n },
+          'a member that is behind': { ...LARGE, snapshot: (download) => (download === 0 ? early : undefined) },
+          'a user who may not take a snapshot': { ...LARGE, snapshot: denied },
         };
         const expected = answerOf(await run(argv));
         for (const [name, disguise] of Object.entries(ways)) {
@@ -166,7 +164,7 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
 
         if (turn % 5 === 4) {
           const next = (compacted || first) + 20n + BigInt(random.below(20));
-          const found = await run(argv, { dbSize: HUGE, meanwhile: () => compact(next) });
+          const found = await run(argv, { ...LARGE, meanwhile: () => compact(next) });
           expect([expected, answerOf(await run(argv))], `a compaction: ${argv.join(' ')}`).toContainEqual(
             answerOf(found),
           );
@@ -176,13 +174,13 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
             const { header } = await client.kv.put({ key, value: Buffer.from('meanwhile') });
             writer.changes.push({ revision: header!.revision, line: `${header!.revision} ${key.toString()}` });
           };
-          const found = await run(argv, { dbSize: HUGE, meanwhile });
+          const found = await run(argv, { ...LARGE, meanwhile });
           expect(answerOf(found), `a concurrent write: ${argv.join(' ')}`).toEqual(expected);
         }
       }
 
       // The watch is not the only judge: the puts in a snapshot's history are those that etcd has acknowledged.
-      const { out } = await run(['history', writer.root, '--prefix'], { dbSize: HUGE });
+      const { out } = await run(['history', writer.root, '--prefix'], LARGE);
       const puts = (JSON.parse(out).Events as { type?: number; kv: { key: string; mod_revision: number } }[])
         .filter(({ type }) => !type)
         .map(({ kv }) => `${kv.mod_revision} ${Buffer.from(kv.key, 'base64').toString()}`);

@@ -2,12 +2,16 @@
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 
-/** With this size, a watch of more than 15 revisions is no longer gentle. */
 export const HUGE = 2n ** 40n;
+/** A store in which a watch of more than 14 revisions is not gentle. */
+export const LARGE: Disguise = { dbSize: HUGE, gentleRevisions: 14n };
+const DELETED_KEYS = 10_000_000n;
 
 export interface Disguise {
   /** The size of the database that the status reports. */
   readonly dbSize?: bigint;
+  /** Counts of all keys pretend that a mass deletion came before this many newest revisions. */
+  readonly gentleRevisions?: bigint;
   /** Takes the place of the member's snapshot. It is called with the number of earlier downloads. */
   readonly snapshot?: (download: number) => Uint8Array | Error | undefined;
   /** Runs before the first request for the past, when the command has already chosen its revision. */
@@ -21,8 +25,9 @@ export async function runSpied(
   disguise: Disguise = {},
   options: Parameters<typeof runCli>[2] = {},
 ) {
-  const seen = { watchStarts: [] as bigint[], snapshots: 0, pastReads: 0, pairs: 0 };
+  const seen = { watchStarts: [] as bigint[], snapshots: 0, pastReads: 0, pairs: 0, watchesPrevious: false };
   let meanwhile: Promise<unknown> | undefined;
+  let firstRevision: bigint | undefined;
   const disturb = () => (meanwhile ??= disguise.meanwhile?.());
   const open: typeof openClient = async (config) => {
     const client = await openClient(config);
@@ -30,7 +35,7 @@ export async function runSpied(
     const snapshot = client.maintenance.snapshot.bind(client.maintenance);
     const { packedRange } = client.kv;
     const watch = client.watch.watch.bind(client.watch);
-    const { dbSize } = disguise;
+    const { dbSize, gentleRevisions } = disguise;
     client.maintenance.status = async (bounds) => ({
       ...(await status(bounds)),
       ...(dbSize && { dbSize, dbSizeInUse: dbSize, dbSizeQuota: 2n * dbSize }),
@@ -47,10 +52,14 @@ export async function runSpied(
       if (request.revision) seen.pastReads++;
       const response = await packedRange(request, bounds);
       seen.pairs += response.kvs.length;
-      return response;
+      const { count_only: isCount, range_end: end, revision } = request;
+      if (!isCount || end?.[0] !== 0 || !revision || gentleRevisions === undefined) return response;
+      const isBeforeDeletion = revision < (firstRevision ??= response.header!.revision) - gentleRevisions;
+      return isBeforeDeletion ? { ...response, count: response.count + DELETED_KEYS } : response;
     };
     client.watch.watch = async function* (spec, bounds) {
       await disturb();
+      seen.watchesPrevious ||= spec.prevKv === true;
       for await (const update of watch(spec, bounds)) {
         // etcd scans nothing for a watch that it cancels.
         if (update.events.length > 0 && !seen.watchStarts.includes(spec.startRevision!))

@@ -19,6 +19,7 @@ interface Database {
   readonly flags?: readonly string[];
   readonly metrics?: string;
   readonly fileBytes?: bigint;
+  readonly usedBytes?: bigint;
 }
 
 function memberWith(database: Database) {
@@ -57,7 +58,8 @@ function memberWith(database: Database) {
       page: async () => ({ status: 200, text: JSON.stringify({ cmdline: ['etcd', ...(database.flags ?? [])] }) }),
     },
   } as unknown as MetricsDependencies;
-  const state = { ...up(1, { dbSize: database.fileBytes ?? 1_000_000n, dbSizeInUse: 1_000_000n }), client };
+  const { usedBytes = 1_000_000n, fileBytes = usedBytes } = database;
+  const state = { ...up(1, { dbSize: fileBytes, dbSizeInUse: usedBytes }), client };
   return { growth: () => explainGrowth(deps, state, samples, new Date()), outlook: () => findOutlook(deps, [state]) };
 }
 
@@ -161,4 +163,14 @@ it('one small write since the last compaction names no busiest key, but one larg
     (await memberWith({ compacted: 499n, write: () => ['x', bytes, 2n] }).growth()).busiest;
   expect(await busiestAfter(1)).toBeUndefined();
   expect(await busiestAfter(500_000)).toEqual(Buffer.from('x'));
+});
+
+it('in a large database, the sample of writes meets a burst behind small writes with at most 15 revisions', async () => {
+  const sampled = new Set<number>();
+  const write: Database['write'] = (revision) => (
+    sampled.add(revision), revision > 470 ? ['a', 1, 2n] : ['burst', 1_000_000, 2n]
+  );
+  const { busiest } = await memberWith({ write, usedBytes: 30_000_000n }).growth();
+  expect(Buffer.from(busiest!).toString()).toBe('burst');
+  expect(Math.min(...sampled)).toBeGreaterThan(470 - 15);
 });

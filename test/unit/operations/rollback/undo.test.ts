@@ -1,13 +1,14 @@
 /** The keys that an undo reads, and an undo whose history comes from a snapshot. */
 import { describe, expect, it } from 'vitest';
+import type { KeyRange } from '../../../../src/base/index.ts';
 import {
   applyRollback,
   formatRevisions,
   parseRevisions,
   type Past,
 } from '../../../../src/operations/rollback/index.ts';
-import { pagesOfRanges, UndoneKeys } from '../../../../src/operations/rollback/undone-keys.ts';
-import { ALL, text } from '../history/fake-store.ts';
+import { UndoneKeys } from '../../../../src/operations/rollback/undone-keys.ts';
+import { text } from '../history/fake-store.ts';
 import { plan } from './plans.ts';
 import { WatchedStore } from './store.ts';
 
@@ -80,42 +81,32 @@ describe('the keys of the revisions to undo', () => {
     for (const name of names) keys.add(Buffer.from(name));
     return keys;
   }
-  const rangesOf = (keys: UndoneKeys) => keys.ranges()?.map(({ key, range_end }) => [text(key), text(range_end)]);
+  /** Returns the keys or the range that the reader is asked for. */
+  function requestOf(keys: UndoneKeys): unknown {
+    const reader = {
+      keysAt: (single: readonly Uint8Array[]) => single.map((key) => text(key)),
+      pagesAt: ({ key, range_end }: KeyRange) => ({ from: text(key), to: text(range_end) }),
+    };
+    return keys.pagesAt(reader as never, 2n, Buffer.from('other'));
+  }
   const among = (keys: UndoneKeys, names: string): string[] =>
     names.split(' ').filter((name) => keys.mayHave(Buffer.from(name)));
   const many = (count: number): string[] => Array.from({ length: count }, (_, at) => `k${1000 + ((at + 500) % count)}`);
 
-  it('without a key, nothing is read', () => {
-    expect([rangesOf(keysOf([])), among(keysOf([]), 'a')]).toEqual([undefined, []]);
+  it('without a key to undo, only one other key is read', () => {
+    expect([requestOf(keysOf([])), among(keysOf([]), 'a')]).toEqual([['other'], []]);
   });
 
   it('up to 1000 keys are read one by one, in order', () => {
     const keys = keysOf(['d', 'b', 'f', 'd']);
-    expect(rangesOf(keys)).toEqual(['b', 'd', 'f'].map((name) => [name, '']));
+    expect(requestOf(keys)).toEqual(['b', 'd', 'f']);
     expect(among(keys, 'a b c d f g')).toEqual(['b', 'd', 'f']);
-    expect(rangesOf(keysOf(many(1000)))).toHaveLength(1000);
+    expect(requestOf(keysOf(many(1000)))).toHaveLength(1000);
   });
 
   it('more keys are read as one range from the lowest to the highest', () => {
     const keys = keysOf(many(1002));
-    expect(rangesOf(keys)).toEqual([['k1000', 'k2001\0']]);
+    expect(requestOf(keys)).toEqual({ from: 'k1000', to: 'k2001\0' });
     expect(among(keys, 'k0999 k1000 k1000x k2001 k2001x')).toEqual(['k1000', 'k1000x', 'k2001']);
-  });
-
-  it.each([
-    [1, [1, 1]],
-    [2, [4]],
-    [32, [64]],
-    [33, [64, 2]],
-  ])('%i ranges are read in pages of %j keys', async (count, lengths) => {
-    const [version] = new WatchedStore().write('a=1').records;
-    const source = {
-      async *pagesAt() {
-        yield* [[version!], [version!]];
-      },
-    };
-    const pages: number[] = [];
-    for await (const page of pagesOfRanges(source, Array(count).fill(ALL), 2n)) pages.push(page.length);
-    expect(pages).toEqual(lengths);
   });
 });

@@ -84,8 +84,8 @@ it('a count of new writes counts each selected write once, and names the revisio
     { ...options, matches: (key) => key.length === 1 },
     { durationMs: 3600_000, stop: stop.signal },
   );
-  expect(count).toMatchObject({ revisions: { first: 3n, last: 8n }, missed: [{ first: 5n, last: 6n }] });
-  expect(count.counter.ranking('writes', 1).total.puts).toBe(3);
+  expect(count).toMatchObject({ revisions: { first: 3n, last: 8n }, missed: [{ first: 5n, last: 7n }] });
+  expect(count.counter.ranking('writes', 1).total.puts).toBe(2);
 });
 
 it('a count of new writes fails if the endpoint now leads to another cluster', async () => {
