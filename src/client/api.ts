@@ -122,6 +122,11 @@ export interface WatchUpdate {
   readonly isFromMember?: true;
   /** Set when `endOnRestore` ended the watch. */
   readonly isRestored?: boolean;
+  /**
+   * Set with `compactRevision` if the watch has ended because it would have gone on at that very revision, whose
+   * deletions the server may have dropped. A new watch from that revision gets all other changes.
+   */
+  readonly lacksDeletions?: boolean;
   /** Set when a failed call ended the watch: the error, with its explanations. */
   readonly error?: ClientError;
 }
@@ -140,6 +145,12 @@ export interface WatchOptions extends CallBounds {
    * client.
    */
   readonly endOnRestore?: boolean;
+  /**
+   * Older releases accept a watch from the compacted revision, although they have dropped its deletions. The client
+   * checks for that whenever a watch resumes, and with this option also when it starts. With `endOnRestore` or
+   * `yieldResumed`, the watch then ends with an update that has `lacksDeletions`. Otherwise the client warns.
+   */
+  readonly checksStart?: boolean;
   /** The header of the read that preceded this watch. It is used to detect a restore between the read and the watch. */
   readonly readAt?: pb.ResponseHeader | undefined;
   /**

@@ -31,6 +31,8 @@ export interface StreamSettings {
   readonly onRenewal?: (lease: bigint) => void;
   /** Receives each warning. The text is one sentence without a newline. */
   readonly warn?: (text: string) => void;
+  /** Takes the place of `warn` for the warning that a watch goes on although it may have missed changes. */
+  readonly warnOfGap?: (text: string) => void;
 }
 
 interface Opener<Stream> {
@@ -86,7 +88,9 @@ export class LastingStreams {
     const source = {
       ...this.#source(this.#watches),
       read,
-      warn: this.#settings.warn,
+      keepsDeletions: async (memberId: bigint) =>
+        (await this.#memberSupports(memberId, 'deletionsAtCompaction')) === true,
+      warn: this.#settings.warnOfGap ?? this.#settings.warn,
       hasUser: this.#caller.hasUser,
       creations: this.#creations,
     };
@@ -120,19 +124,28 @@ export class LastingStreams {
 
   async #isProgressOrdered(memberId: bigint): Promise<boolean> {
     if (!this.#nextVersionRequest.hasPassed) return false;
+    const isOrdered = await this.#memberSupports(memberId, 'orderedProgress');
+    if (isOrdered === false) this.#nextVersionRequest = Deadline.after(VERSION_INTERVAL_MS);
+    return isOrdered === true;
+  }
+
+  /** Returns undefined if it is not known. */
+  async #memberSupports(
+    memberId: bigint,
+    feature: 'orderedProgress' | 'deletionsAtCompaction',
+  ): Promise<boolean | undefined> {
     try {
       const { maintenance } = await import('../protocol/wire/services/maintenance.ts');
       const bounds = { deadline: Deadline.after(VERSION_TIMEOUT_MS) };
       const { header, version } = await this.#caller.unary(maintenance.status, {}, bounds);
-      const isOrdered = supports(version, 'orderedProgress');
-      if (!isOrdered) this.#nextVersionRequest = Deadline.after(VERSION_INTERVAL_MS);
+      if (!supports(version, feature)) return false;
       // Trust the version only if the response has the expected member ID. Behind a load balancer, another member may
       // have answered.
-      return isOrdered && header?.member_id === memberId;
+      return header?.member_id === memberId || undefined;
     } catch (error) {
       // The version is unknown, because the Status call failed. But only recent etcd releases deny Status to users
-      // other than root, and all of those releases send progress responses in order.
-      return error instanceof GrpcError && hasReason(error.details, 'permission-denied');
+      // other than root, and all of those releases have both features.
+      return (error instanceof GrpcError && hasReason(error.details, 'permission-denied')) || undefined;
     }
   }
 

@@ -121,6 +121,7 @@ export function openWatch(
         firstUpdateBy: connection.bounds(options).deadline,
         yieldCreated: true,
         endOnRestore: true,
+        checksStart: true,
         readAt,
         onConnection: (isConnected) => {
           publish({ type: isConnected ? 'watch-connected' : 'watch-disconnected', key: rawText(key) });
@@ -152,7 +153,9 @@ async function* eventsOf(updates: AsyncIterable<WatchUpdate>, known: bigint): Ev
   }
 }
 
-function failureOf({ compactRevision, isRestored, error, cancelReason }: WatchUpdate): unknown {
+function failureOf({ compactRevision, lacksDeletions, isRestored, error, cancelReason }: WatchUpdate): unknown {
+  if (lacksDeletions)
+    return new EtcdError('compacted', `the deletions of revision ${compactRevision} may have been compacted`);
   if (compactRevision > 0n)
     return new EtcdError('compacted', `the history before revision ${compactRevision} has been compacted`);
   if (error !== undefined) return toEtcdError(error);

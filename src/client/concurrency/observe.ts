@@ -67,7 +67,10 @@ async function* follow(
 ): AsyncGenerator<RangeResponse, bigint | 'lost', undefined> {
   const startRevision = (header?.revision ?? 0n) + 1n;
   let shown = kv.mod_revision;
-  for await (const update of client.watch.watch({ key: kv.key, startRevision }, { signal, endOnRestore: true })) {
+  for await (const update of client.watch.watch(
+    { key: kv.key, startRevision },
+    { signal, endOnRestore: true, checksStart: true },
+  )) {
     for (const event of update.events) {
       if (event.type === Event_EventType.DELETE) return shown;
       if (event.kv === undefined) continue;

@@ -115,7 +115,10 @@ export async function waitForDeletion(
   startRevision: bigint,
   signal: AbortSignal,
 ): Promise<void> {
-  for await (const update of client.watch.watch({ key, startRevision }, { signal, yieldResumed: true })) {
+  for await (const update of client.watch.watch(
+    { key, startRevision },
+    { signal, yieldResumed: true, checksStart: true },
+  )) {
     // Return after a compaction or a lost stream, so that the caller reads the key again. The cluster may have been
     // restored while the stream was down.
     if (

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/wire/index.ts';
 import { mayBeLost } from '../retry.ts';
 
-type Read = (request: Init<RangeRequest>) => Promise<RangeResponse>;
+export type Read = (request: Init<RangeRequest>) => Promise<RangeResponse>;
 
 /**
  * Remembers the latest response header and put that a watch has seen, in order to detect that the cluster was restored

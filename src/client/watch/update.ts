@@ -33,6 +33,13 @@ export function isProgress({ header, events, created, canceled, compact_revision
   );
 }
 
+/** Creates the last update of a watch that would go on at the compacted revision. */
+export const endedAtCompaction = (compactRevision: bigint): WatchUpdate => ({
+  ...ended(COMPACTED),
+  compactRevision,
+  lacksDeletions: true,
+});
+
 /** Creates the last update of a watch whose stream failed permanently, or which the server refused to create. */
 export function ended(cancelReason: string, error?: ClientError): WatchUpdate {
   return {

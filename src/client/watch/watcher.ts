@@ -1,14 +1,20 @@
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
-import type { Init, RangeRequest, RangeResponse, WatchRequest, WatchResponse } from '../../protocol/wire/index.ts';
+import {
+  type Init,
+  WatchCreateRequest_FilterType as Filter,
+  type WatchRequest,
+  type WatchResponse,
+} from '../../protocol/wire/index.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { hasReason } from '../reasons.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
+import { isCompactedRevision } from './compacted-start.ts';
 import type { CreationQueue } from './creation-queue.ts';
-import { History } from './history.ts';
+import { History, type Read } from './history.ts';
 import { Position } from './position.ts';
-import { ended, isProgress, updateOf } from './update.ts';
+import { ended, endedAtCompaction, isProgress, updateOf } from './update.ts';
 
 /** Joins the fragments of a watch response, in case a server or proxy sends the response in parts. */
 class Fragments {
@@ -49,8 +55,10 @@ export class UnsentWatchError extends GrpcError {
 export type WatchStream = DuplexStream<Init<WatchRequest>, WatchResponse>;
 
 export interface WatchSource extends StreamSource<WatchStream> {
-  /** Reads keys, using the watch's deadline and signal, in order to detect a restore. @throws GrpcError */
-  readonly read?: (request: Init<RangeRequest>) => Promise<RangeResponse>;
+  /** Reads keys, using the watch's deadline and signal, to detect a restore or a compaction. @throws GrpcError */
+  readonly read?: Read;
+  /** Whether a member is known to keep the deletions of the revision at which it compacts. */
+  readonly keepsDeletions?: (memberId: bigint) => Promise<boolean>;
   readonly warn?: ((text: string) => void) | undefined;
   /** Whether the client can request a new token. */
   readonly hasUser?: boolean;
@@ -125,7 +133,9 @@ export class Watcher {
         if (response === undefined) continue;
         if (response.created) {
           responded?.();
-          const last = response.canceled ? this.#refused(response.cancel_reason) : await this.#checkHistory(response);
+          const last = response.canceled
+            ? this.#refused(response.cancel_reason)
+            : ((await this.#checkHistory(response)) ?? (await this.#checkStart(response)));
           if (last !== undefined) {
             yield last;
             return 'canceled';
@@ -177,14 +187,37 @@ export class Watcher {
   async #checkHistory({ header }: WatchResponse): Promise<WatchUpdate | undefined> {
     const { read, warn } = this.#source;
     if (read === undefined || this.#options.yieldResumed) return undefined;
-    const key = this.#spec.key.length > 0 ? this.#spec.key : Uint8Array.of(0);
-    const difference = await this.#history.difference(header, key, read);
+    const difference = await this.#history.difference(header, this.#readableKey, read);
     if (difference === undefined) return undefined;
     const reason = `the cluster was restored or replaced: ${difference}`;
     if (this.#options.endOnRestore) return { ...ended(reason), isRestored: true };
     warn?.(`${reason}; this watch misses all changes before revision ${this.#position.startRevision}`);
     this.#history = new History();
     return undefined;
+  }
+
+  /**
+   * Checks whether a compaction may have dropped deletions that the stream should begin with. If the watch must
+   * therefore end, returns its final update.
+   * @throws GrpcError
+   */
+  async #checkStart({ header }: WatchResponse): Promise<WatchUpdate | undefined> {
+    const { read, keepsDeletions, warn } = this.#source;
+    const { checksStart, endOnRestore, yieldResumed } = this.#options;
+    const start = this.#position.startRevision;
+    if (read === undefined || !(checksStart || this.#isCreated)) return undefined;
+    // etcd's gRPC proxy makes up some headers, which have no cluster ID.
+    const isPast = start > 1n && (!header?.cluster_id || start <= header.revision);
+    if (!isPast || this.#spec.filters?.includes(Filter.NODELETE)) return undefined;
+    if (!(await isCompactedRevision(start, this.#readableKey, read))) return undefined;
+    if (await keepsDeletions?.(header?.member_id ?? 0n)) return undefined;
+    if (endOnRestore || yieldResumed) return endedAtCompaction(start);
+    warn?.(`the history is compacted at revision ${start}; this watch may miss the deletions of that revision`);
+    return undefined;
+  }
+
+  get #readableKey(): Uint8Array {
+    return this.#spec.key.length > 0 ? this.#spec.key : Uint8Array.of(0);
   }
 
   /**

@@ -12,6 +12,8 @@ const SINCE = {
   progressRequest: ['3.3.14'],
   /** Older servers may answer a watch progress request before they have sent all earlier events. */
   orderedProgress: ['3.4.31', '3.5.13'],
+  /** Older servers drop the deletions of the revision at which they compact, but accept a watch from that revision. */
+  deletionsAtCompaction: ['3.4.34', '3.5.16'],
   /** Older servers add a voting member when they are asked for a learner, and lack MemberPromote. */
   learners: ['3.4.0'],
   /**

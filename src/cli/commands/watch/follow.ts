@@ -4,6 +4,7 @@ import type { Event } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
 import { SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
+import { showsRemarks } from '../../io/audience.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
 import type { WatchOrder } from './request.ts';
 
@@ -20,7 +21,9 @@ export async function follow(
   isLast: (update: WatchUpdate) => boolean = () => false,
   options?: Parameters<WatchApi['watch']>[1],
 ): Promise<void> {
-  for await (const update of watch.watch(needsPrevious ? { ...spec, prevKv: true } : spec, options)) {
+  // A script that starts at the compacted revision gets no line that Go's etcdctl does not print.
+  const checked = { checksStart: showsRemarks(context.io), ...options };
+  for await (const update of watch.watch(needsPrevious ? { ...spec, prevKv: true } : spec, checked)) {
     if (update.canceled) noteCancellation(context, update);
     if (update.isProgressNotify) context.print.outcome(`progress notify: ${update.header?.revision ?? 0n}\n`);
     await print(update);

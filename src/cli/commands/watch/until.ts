@@ -65,7 +65,7 @@ export async function watchUntil(
         }),
       // End the watch if the cluster is restored from a snapshot. The running count of keys would then be wrong, and
       // the cluster may never reach the watched revision.
-      { endOnRestore: true, readAt: header },
+      { endOnRestore: true, checksStart: true, readAt: header },
     );
     if (!isReached()) throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
   };
