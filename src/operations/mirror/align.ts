@@ -31,12 +31,21 @@ export async function applyChange(destination: Side, { key, value }: Change): Pr
   );
 }
 
+/** Yields the changes that make the destination equal to `originals`. */
+export async function* differences(
+  { destination, rename }: Mirror,
+  originals: Keys,
+): AsyncGenerator<Change & { readonly isNew: boolean }, undefined> {
+  for await (const pair of pairs(originals, await destination.read(), rename))
+    if (!isEqual(pair)) yield { key: pair.key, value: pair.original?.value, isNew: pair.copy === undefined };
+}
+
 /** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
-export async function align({ destination, rename, progress }: Mirror, originals: Keys): Promise<void> {
-  await forEachParallel(pairs(originals, await destination.read(), rename), MAX_CONCURRENT_WRITES, async (pair) => {
-    if (isEqual(pair)) return;
-    await applyChange(destination, { key: pair.key, value: pair.original?.value });
-    if (pair.copy === undefined) progress.copied(Number(originals.count));
+export async function align(mirror: Mirror, originals: Keys): Promise<void> {
+  const { destination, progress } = mirror;
+  await forEachParallel(differences(mirror, originals), MAX_CONCURRENT_WRITES, async (change) => {
+    await applyChange(destination, change);
+    if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);
   });
   progress.reached(originals.revision, originals.revision);

@@ -9,9 +9,12 @@ import { SideError } from './side.ts';
 
 export const MAX_ATTEMPTS = 5;
 
+export const RESYNC_HINT =
+  'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync';
+
 const COPY_AGAIN_HINTS = [
   'hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination',
-  'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync',
+  RESYNC_HINT,
 ];
 
 export const isSourceCompacted = (error: unknown): boolean =>
@@ -42,6 +45,10 @@ export const changesCompacted = (message: string): OperationError =>
       ...COPY_AGAIN_HINTS,
     ],
   });
+
+/** The warning of a mirror without a checkpoint that goes on at the compacted revision of an older release. */
+export const deletionsCompacted = (revision: bigint): string =>
+  `the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination\n  ${RESYNC_HINT}`;
 
 /** The error of a first copy that would have to delete keys, but cannot tell a compaction from a restore. */
 export const compactedOrRestored = (missingKey: Uint8Array): OperationError =>

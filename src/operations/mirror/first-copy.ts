@@ -7,8 +7,9 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { applyChange, type Change, MAX_CONCURRENT_WRITES, pairs } from './align.ts';
-import { compactedOrRestored, isSourceCompacted, retryIfCompacted } from './compaction.ts';
-import { observe, type Position, positionOf, setback, sourceRestored, statusOf } from './position.ts';
+import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted } from './compaction.ts';
+import { observe, optionalStatusOf, type Position, positionOf, setback, sourceRestored } from './position.ts';
+import { checkRoom } from './room.ts';
 import { SideError } from './side.ts';
 import type { Mirror } from './types.ts';
 
@@ -54,18 +55,15 @@ export class FirstCopy {
   /** Puts the keys of the source, and returns the revision of the source that the destination then has. */
   async run(): Promise<bigint> {
     const { source, destination, rename, progress } = this.#mirror;
-    // Go's etcdctl copies from a source that gives no status. If the source is at fault, the first read reports it.
-    this.#status = await statusOf(source).catch((error: unknown) => {
-      if (error instanceof SideError) return undefined;
-      throw error;
-    });
-    const originals = this.#originals();
     // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
     // then.
-    async function* changes(): AsyncGenerator<Change, undefined> {
+    async function* renamed(originals: AsyncIterable<KeyValue>): AsyncGenerator<Change, undefined> {
       for await (const { key, value } of originals) yield { key: rename(key), value };
     }
-    await forEachParallel(changes(), MAX_CONCURRENT_WRITES, async (change) => {
+    // If the source is at fault, the first read reports it.
+    this.#status = await optionalStatusOf(source);
+    await checkRoom(this.#mirror, async () => renamed((await source.read()).keys));
+    await forEachParallel(renamed(this.#originals()), MAX_CONCURRENT_WRITES, async (change) => {
       await applyChange(destination, change);
       progress.copied(this.#total);
     });
@@ -85,6 +83,7 @@ export class FirstCopy {
     const isRestoreRuledOut = await this.#checkNotRestored();
     // Puts need no such proof, because `#readChanges` refuses a key that went back to an older version.
     if (missingKey !== undefined && !isRestoreRuledOut) throw compactedOrRestored(missingKey);
+    await checkRoom(this.#mirror, async () => changes.items());
     await forEachParallel(changes.items(), MAX_CONCURRENT_WRITES, async (change) => {
       await applyChange(destination, change);
       progress.applied(1);
@@ -99,6 +98,22 @@ export class FirstCopy {
     if (this.#leasedKey === undefined) return;
     this.#mirror.onWarning(
       `keys with a lease, such as ${quote(this.#leasedKey)}, were copied without it. At the destination, they never expire, and a lock among them is never released. To copy keys with their TTL, use export and import`,
+    );
+  }
+
+  /** Warns if the destination has more keys than were copied, as after an earlier copy of keys that are now deleted. */
+  async warnAboutOtherKeys(): Promise<void> {
+    const { destination, onWarning } = this.#mirror;
+    // The copy is complete, even if its user may not read the destination.
+    const count = await destination
+      .count()
+      .catch((error: unknown) => (error instanceof SideError ? 0n : Promise.reject(error)));
+    const others = Number(count) - this.#copied.length;
+    if (others <= 0) return;
+    const text = `keys at the destination that the source does not have: ${others}. Without a checkpoint, the mirror leaves deleted keys behind`;
+    // Without a prefix, the other keys may be anybody's.
+    onWarning(
+      destination.prefix.length > 0 || this.#mirror.source.prefix.length === 0 ? `${text}\n  ${RESYNC_HINT}` : text,
     );
   }
 

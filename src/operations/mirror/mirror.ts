@@ -3,7 +3,7 @@ import { isCompacted } from '../../client/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { CheckpointFile } from './checkpoint.ts';
-import { changesCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
+import { changesCompacted, deletionsCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
 import { sourceRestored } from './position.ts';
 import { checkedRename } from './rename.ts';
@@ -25,24 +25,34 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
   const copy = new FirstCopy(mirror, dependencies.spool);
   try {
     const revision = await copy.run();
-    if (options.once) copy.warnAboutLeases();
-    else await follow(mirror, revision + 1n, copy);
+    if (!options.once) return await follow(mirror, revision + 1n, { copy });
+    copy.warnAboutLeases();
+    await copy.warnAboutOtherKeys();
   } finally {
     copy.close();
   }
 }
 
-/**
- * Applies the changes of the source from a revision on.
- * @param copy the first copy. It catches up if the changes that were made while it ran are already compacted.
- */
-async function follow(mirror: Mirror, startRevision: bigint, copy?: FirstCopy, attempt = 1): Promise<never> {
+interface Following {
+  /** The first copy. It catches up if the changes that were made while it ran are already compacted. */
+  readonly copy?: FirstCopy;
+  readonly attempt?: number;
+  /** False if the user has been told that the first revision may lack its deletions. */
+  readonly checksStart?: boolean;
+}
+
+/** Applies the changes of the source from a revision on. */
+async function follow(mirror: Mirror, startRevision: bigint, following: Following = {}): Promise<never> {
+  const { copy, attempt = 1, checksStart = true } = following;
   let canCatchUp = attempt < MAX_ATTEMPTS;
-  for await (const update of watchSource(mirror, startRevision, { endOnRestore: true })) {
+  for await (const update of watchSource(mirror, startRevision, { endOnRestore: true, checksStart })) {
     if (update.isRestored) throw sourceRestored(update.cancelReason);
     if (update.compactRevision > 0n) {
-      if (copy === undefined || !canCatchUp) throw changesCompacted(update.error?.message ?? update.cancelReason);
-      return follow(mirror, (await copy.catchUp()) + 1n, copy, attempt + 1);
+      if (copy !== undefined && canCatchUp)
+        return follow(mirror, (await copy.catchUp()) + 1n, { copy, attempt: attempt + 1 });
+      if (!update.lacksDeletions) throw changesCompacted(update.error?.message ?? update.cancelReason);
+      mirror.onWarning(deletionsCompacted(update.compactRevision));
+      return follow(mirror, update.compactRevision, { checksStart: false });
     }
     // The first copy does not know the keys that the watch writes.
     if ((await applyUpdate(mirror, update)) !== undefined) canCatchUp = false;
@@ -120,5 +130,6 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   const destination = await open('destination', options.destPrefix);
   const source = await open('source', options.prefix);
   const rename = await checkedRename(source, destination, hasCheckpoint);
-  return { source, destination, rename, maxTxnOps: options.maxTxnOps, progress, sleep, onWarning };
+  const quota = { access: dependencies.destination, inspector: dependencies.destinationInspector };
+  return { source, destination, quota, isPlain, rename, maxTxnOps: options.maxTxnOps, progress, sleep, onWarning };
 }

@@ -1,6 +1,7 @@
 import { OperationError } from '../../base/operation-error.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
-import type { Side } from './side.ts';
+import { type Side, SideError } from './side.ts';
 
 /** Two numbers that describe a cluster's progress. They never decrease, unless the cluster is restored or wiped. */
 export interface Position {
@@ -39,7 +40,9 @@ export const positionOf = (status: MemberStatus | undefined, revision: bigint): 
 async function raftIndexOf(side: Side, member: bigint | undefined): Promise<bigint | undefined> {
   for (const _ of side.client.endpoints) {
     const status = await statusOf(side);
-    if (status?.header?.member_id === member) return status?.raftIndex;
+    if (status === undefined || status.header?.member_id !== member) continue;
+    // etcd 3.3 reports the applied index, and raises it only after a read can see the revision of that entry.
+    return supports(status.version, 'statusAppliedIndex') ? status.raftIndex : status.raftIndex + 1n;
   }
   return undefined;
 }
@@ -52,6 +55,10 @@ export const statusOf = (side: Side): Promise<MemberStatus | undefined> =>
       throw error;
     }),
   );
+
+/** Returns undefined after any failure, because Go's etcdctl copies from a source that gives no status. */
+export const optionalStatusOf = (side: Side): Promise<MemberStatus | undefined> =>
+  statusOf(side).catch((error: unknown) => (error instanceof SideError ? undefined : Promise.reject(error)));
 
 /**
  * Returns the evidence that the cluster was restored or wiped since the earlier position, or undefined if there is

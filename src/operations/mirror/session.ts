@@ -2,10 +2,11 @@ import { hexOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
-import { align } from './align.ts';
+import { align, differences } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
 import { type Observation, observe, setback } from './position.ts';
+import { checkRoom } from './room.ts';
 import type { SideName } from './side.ts';
 import type { Mirror } from './types.ts';
 import { applyUpdate, watchSource } from './updates.ts';
@@ -92,6 +93,7 @@ export class Session {
   /** Makes the destination equal to the source. */
   async align(): Promise<void> {
     const { source, destination } = this.#mirror;
+    await checkRoom(this.#mirror, async () => differences(this.#mirror, await source.read()));
     const originals = await source.read();
     await this.#checkPositions();
     // Save the checkpoint before copying. It records that copying has begun in case the run is killed, and saving it
@@ -112,6 +114,7 @@ export class Session {
     try {
       for await (const update of watchSource(mirror, this.#copied.revision + 1n, {
         yieldResumed: true,
+        checksStart: true,
         // The client would resume the watch at its last event, however many revisions ago that was.
         onConnection: (isConnected) => (isConnected ? undefined : end()),
         signal: stop.signal,

@@ -1,6 +1,8 @@
 import type { FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/spool.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import type { Inspector } from '../cluster/index.ts';
+import type { SpaceDependencies } from '../transfer/space.ts';
 import type { Rename } from './rename.ts';
 import type { Side } from './side.ts';
 
@@ -30,6 +32,8 @@ export interface MirrorProgress {
 export interface MirrorDependencies {
   readonly source: ClusterAccess;
   readonly destination: ClusterAccess;
+  /** Reads the metrics of the destination, in which older releases report their quota. */
+  readonly destinationInspector: Inspector;
   readonly files: FileSystem;
   /** Locks an existing file exclusively. Returns undefined if another process holds the lock. */
   readonly tryLock: (path: string) => { release(): void } | undefined;
@@ -45,6 +49,9 @@ export interface MirrorDependencies {
 export interface Mirror extends Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
   readonly source: Side;
   readonly destination: Side;
+  readonly quota: SpaceDependencies;
+  /** Whether Go's etcdctl has this kind of mirror too: it has no checkpoint, and does not end. */
+  readonly isPlain: boolean;
   readonly rename: Rename;
   readonly maxTxnOps: number;
 }

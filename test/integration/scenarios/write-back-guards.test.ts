@@ -239,13 +239,7 @@ const fullDatabase: Hazard = {
   },
   isHarmed: isBack,
   says: /the database has no space for the/,
-  exceptions: {
-    'make-mirror': {
-      reason: 'a mirror does not know the size of the keys before it writes them',
-      // etcd may accept all parallel puts before it notices that it is full.
-      warns: /the copy is unfinished|^$/,
-    },
-  },
+  exceptions: {},
 };
 
 let trials = 0;

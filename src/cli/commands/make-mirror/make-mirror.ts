@@ -1,8 +1,8 @@
 import { tryLockFile } from '../../../base/file-lock.ts';
 import { redirectCommands } from '../../../base/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
-import { ClientError, type TlsFiles } from '../../../client/index.ts';
-import { sleep } from '../../../operations/cluster/index.ts';
+import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/index.ts';
+import { createInspector, type Inspector, sleep } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, int64, string, uint } from '../../flags/index.ts';
@@ -10,7 +10,7 @@ import type { Io } from '../../io/io.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
-import { readCredentials } from '../../connection/index.ts';
+import { defaultSettings, readCredentials } from '../../connection/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
@@ -88,6 +88,17 @@ async function destinationConfig(io: Io, endpoint: string, flags: DestinationFla
   };
 }
 
+/** The source's credentials and metrics URLs say nothing about the destination. */
+function destinationInspector(source: ClientConfig, { endpoints = [], tls }: ConfigChanges): Inspector {
+  const { variables } = source;
+  return createInspector({
+    ...defaultSettings.client,
+    endpoints,
+    ...(tls && { tls }),
+    ...(variables && { variables }),
+  });
+}
+
 function tlsFiles({ destCert, destKey, destCacert, destInsecureTransport }: DestinationFlags): TlsFiles | undefined {
   if (destInsecureTransport && destCert === '' && destKey === '' && destCacert === '') return undefined;
   return { certFile: destCert, keyFile: destKey, caFile: destCacert, serverName: '', skipVerify: false };
@@ -117,6 +128,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const dependencies = {
     source: writingAccess(context),
     destination: writingAccess(context, config, reword),
+    destinationInspector: destinationInspector(context.settings.client, config),
     files: callerFiles(context.io),
     tryLock: (path: string) => tryLockFile(path, 'exclusive'),
     spool: spoolOptions(context.io),

@@ -48,7 +48,11 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
   it('make-mirror --once copies the keys, and leaves other keys at the destination alone', async () => {
     for (const key of ['a', 'b', 'c']) await put(`once/${key}`, key);
     await put('once/other', 'kept', target);
-    expect(await mirror(['--prefix=once/', '--once'])).toMatchObject({ code: 0, out: '3\n', err: '' });
+    expect(await mirror(['--prefix=once/', '--once'])).toMatchObject({
+      code: 0,
+      out: '3\n',
+      err: expect.stringContaining('does not have: 1.'),
+    });
     expect(await pairs(target, 'once/')).toEqual(['a=a', 'b=b', 'c=c', 'other=kept']);
   });
 

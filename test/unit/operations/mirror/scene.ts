@@ -1,5 +1,7 @@
 import { vi } from 'vitest';
 import { readText } from '../../../../src/base/index.ts';
+import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type MirrorOptions, runMirror } from '../../../../src/operations/mirror/index.ts';
 import { bytes, KeyStore, memorySpool, refusalOf } from '../../../support/key-store.ts';
 import { MemoryFiles } from '../../../support/memory-files.ts';
@@ -18,6 +20,7 @@ export function scene(from = new KeyStore(original), to = new KeyStore()) {
   const dependencies: Parameters<typeof runMirror>[0] = {
     source: from.access,
     destination: to.access,
+    destinationInspector: createInspector(defaultSettings.client),
     files,
     tryLock: (path) =>
       locks.has(path) || !files.stat(path) ? undefined : locks.add(path) && { release: () => locks.delete(path) },
