@@ -1,21 +1,11 @@
 /** Which way `history`, `rollback` and `top` take to the past, and what they say if there is no gentle way. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { readdirSync, rmSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client } from '../../../../src/client/index.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { denied, rpcError, unavailable } from '../../../support/key-store.ts';
-import { type Disguise, LARGE, snapshotOf } from './spy.ts';
-import { ownStore, REVISIONS, startStore } from './store.ts';
-
-const large = LARGE;
-
-function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'past-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
+import { type Disguise, LARGE as large, snapshotOf } from './spy.ts';
+import { ownStore, REVISIONS, startStore, temporaryDirectory } from './store.ts';
 
 let store: Awaited<ReturnType<typeof startStore>>;
 beforeAll(async () => void (store = await startStore()));

@@ -1,4 +1,7 @@
 /** A small store with a known history, on which commands run through a spy. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
@@ -31,4 +34,10 @@ export async function ownStore(value?: string) {
   const own = await startStore(value);
   onTestFinished(own.stop);
   return own;
+}
+
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'past-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
