@@ -91,8 +91,8 @@ async function prepare(
   await Promise.race([confirm(io, settings.yes, { text }), once(signal, 'abort')]);
   signal.throwIfAborted();
   if (!isFull) return { plan, roomBytes: space.roomBytes };
-  await (await import('./free-space.ts')).freeSpace(context, plan, space.fitsDefragmented ? undefined : saved);
-  return { plan, roomBytes: (await checkRollback(deps, plan)).roomBytes };
+  const { freeSpace } = await import('./free-space.ts');
+  return { plan, roomBytes: (await freeSpace(context, plan, space.fitsDefragmented ? undefined : saved)).roomBytes };
 }
 
 async function makePlan(context: Context, options: Options, spool: Spool, signal: AbortSignal): Promise<RollbackPlan> {
