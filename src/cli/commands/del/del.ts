@@ -6,7 +6,7 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues } from '../../flags/index.ts';
+import { bool, type FlagValues, string } from '../../flags/index.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
@@ -67,6 +67,8 @@ export async function warnOfRange(context: Context, options: DelOptions): Promis
 
 interface Options extends DelOptions {
   readonly dryRun: boolean;
+  /** The file for a snapshot before the deletion; empty for none. */
+  readonly saveFirst: string;
   readonly flags: DelFlags;
   readonly invocation: Invocation;
   readonly condition: Condition | undefined;
@@ -90,7 +92,10 @@ async function run(context: Context, options: Options): Promise<void> {
   // Scripts for Go's etcdctl also run on terminals, so only a protected context prompts for confirmation.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
-  const response = await kv.deleteRange(request, context.freshBounds());
+  const response =
+    options.saveFirst === ''
+      ? await kv.deleteRange(request, context.freshBounds())
+      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options.saveFirst);
   context.print.del(response);
   if (response.deleted === 0n) await hintAtMeaning(context, request);
   if (request.range_end.length > 0 && response.deleted > 0n && response.header && showsRemarks(context.io)) {
@@ -118,6 +123,10 @@ export const command = defineCommand({
     ...delFlags,
     ...globFlag,
     ...conditionFlags,
+    saveFirst: string(
+      '',
+      'first save and verify a snapshot in this file, and delete only if it has the present values',
+    ),
     dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
   },
   mutatesCluster: ({ dryRun }) => !dryRun,
@@ -128,7 +137,12 @@ export const command = defineCommand({
     const condition = conditionOf(flags, invocation.given);
     if (condition !== undefined && (flags.prefix || flags.fromKey || invocation.args.length > 1))
       throw badArgs('a condition is about one key, so it cannot be combined with --prefix, --from-key or range_end');
-    return { ...options, dryRun: flags.dryRun, flags, invocation, condition, pattern };
+    const { dryRun, saveFirst } = flags;
+    if (invocation.given.has('saveFirst') && ['', '-'].includes(saveFirst))
+      throw badArgs('--save-first needs a filename');
+    if (saveFirst !== '' && (pattern ?? condition) !== undefined)
+      throw badArgs('--save-first cannot be combined with --glob or a condition');
+    return { ...options, dryRun, saveFirst, flags, invocation, condition, pattern };
   },
   run,
 });

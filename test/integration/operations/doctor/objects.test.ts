@@ -95,7 +95,7 @@ it.each<[string, string | Buffer]>([
 ])("doctor's objects check reports a damaged value: %s", async (reason, value) => {
   const { codes, text } = await examine({ ...base, [SECRET]: value });
   expect([codes, text]).toEqual([['object-damaged'], expect.stringContaining(`${SECRET} is damaged (${reason})`)]);
-  expect(text).toMatch(/etcdctl snapshot save \S+ --skip-existing && etcdctl del /);
+  expect(text).toMatch(/etcdctl del \S+ --save-first=before-deletion-/);
 });
 
 it('the fix for a damaged PersistentVolumeClaim suggests the backup first, because deleting the claim can erase its volume', async () => {

@@ -112,10 +112,10 @@ const lossesOf = (group: Suspects): string =>
     ...new Set(group.flatMap(({ resource }) => dangersOfDeletion.get(resource) ?? [])),
   ].join('; ');
 
-/** Returns the commands that delete a damaged key. They save a snapshot first, so that the value is not lost. */
+/** Returns the command that deletes a damaged key. It saves a snapshot first, so that the value is not lost. */
 function deletion(suspect: Suspect, now: Date): string {
-  const save = etcdctl`snapshot save before-deletion-${timeInName(now)}.db --skip-existing`;
-  return `save a snapshot and delete the key (${lossesOf([suspect])}): ${save} && ${etcdctl`del ${suspect.key}`}`;
+  const command = etcdctl`del ${suspect.key} --save-first=before-deletion-${timeInName(now)}.db`;
+  return `save a snapshot and delete the key (${lossesOf([suspect])}): ${command}`;
 }
 
 function reasonOf(suspect: Suspect): string {
