@@ -33,6 +33,9 @@ describe('the check of a page', () => {
     'sudo etcdutl defrag --all',
     'etcdctl sandbox -- etcdctl get --prefx a',
     'x=$(etcdctl get --prefx a)',
+    'echo a | etcdctl put b',
+    'true &&\n  etcdctl put a b',
+    'ETCDCTL_USER=me etcdctl get a',
   ])("the checker for the manual's examples rejects %s, even in a code block that it does not run", async (command) => {
     expect(await checkPage(`<!-- not run: a reason -->\n${block('sh', command)}`)).toHaveLength(1);
   });

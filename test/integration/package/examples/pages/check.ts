@@ -37,9 +37,15 @@ function sessionsOf(blocks: readonly Block[]): { readonly flags: string; readonl
   return sessions.filter(({ steps }) => steps.length > 0);
 }
 
+/** Finds the places in code blocks and code spans at which the semicolon of an alias would cut the line. */
+const cutByAlias = (page: string): string[] =>
+  (page.match(/^```(?:sh|console)\n[^]*?^```|`[^`\n]+`/gm) ?? [])
+    .flatMap((code) => code.match(/(?:&&|\||^(?:\$ |`)?[A-Z_]+=\S+(?: [A-Z_]+=\S+)*(?= ))\s+etcdctl [a-z-].*/gm) ?? [])
+    .map((place) => `an alias with a semicolon cuts this line, so put braces around etcdctl: ${place}`);
+
 export async function checkPage(page: string): Promise<string[]> {
   const blocks = blocksOf(page);
-  const problems = (await Promise.all(blocks.map(problemsBeforeRun))).flat();
+  const problems = [...cutByAlias(page), ...(await Promise.all(blocks.map(problemsBeforeRun))).flat()];
   if (problems.length > 0) return problems;
   const directory = mkdtempSync(join(tmpdir(), 'page-'));
   try {

@@ -53,9 +53,9 @@ const HARMLESS = [
 export function outsideSandbox(script: string): string[] {
   const programs = commandLines(parse(script)).flatMap(([program]) => program ?? []);
   const others = script
-    .replaceAll(new RegExp(`(--endpoints[= ]|ENDPOINTS=)?(https?://)?${DEFAULT_ADDRESS}\\b`, 'g'), '')
+    .replaceAll(new RegExp(`(--(only-)?endpoints[= ]|ENDPOINTS=)?(https?://)?${DEFAULT_ADDRESS}\\b`, 'g'), '')
     .match(
-      /\w+:\/\/\S+|[\w.-]*[a-z.][\w.-]*:\d{4,5}\b|--(?:endpoints|kube-\w+|discovery-srv)\S*|ENDPOINTS=\S*|(?<![\w./~-])\/(?:etc|var|usr|tmp|opt|mnt|srv|home|root|backups?)\b\S*/g,
+      /\w+:\/\/\S+|[\w.-]*[a-z.][\w.-]*:\d{4,5}\b|--(?:(?:only-|compare-)?endpoints|kube-\w+|discovery-srv)\S*|ENDPOINTS=\S*|(?<![\w./~-])\/(?:etc|var|usr|tmp|opt|mnt|srv|home|root|backups?)\b\S*/g,
     );
   return [...programs.filter((program) => !HARMLESS.includes(program)), ...(others ?? [])];
 }

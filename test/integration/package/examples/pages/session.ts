@@ -28,7 +28,9 @@ export async function runSession(directory: string, flags: string, steps: readon
     return `failed=; ${onError}; ${evaluate} >${path}.out 2>&1; echo \${failed:-$?} >${path}.code`;
   });
   const first = 'first=${ETCDCTL_ENDPOINTS%%,*}; first=${first#*://}';
-  const script = ['shopt -s expand_aliases', first, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'];
+  // The examples have to work under the semicolon of this common alias.
+  const alias = "shopt -s expand_aliases; alias etcdctl='export ETCDCTL_API=3; etcdctl'";
+  const script = [alias, first, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'];
   writeFileSync(join(own, 'script'), script.join('\n'));
   const { stderr } = await run({
     argv: [subject('etcdctl'), 'sandbox', ...flags.split(' ').filter(Boolean), '--', 'bash', join(own, 'script')],
