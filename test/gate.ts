@@ -23,6 +23,9 @@ export const GATE = [
   ...inFolder('integration/offline/files', 'backup-series', 'database', 'restore', 'supervised', 'wal'),
   ...inFolder('integration/offline/rescue', 'compact', 'rescue'),
   ...inFolder('integration/operations', 'past/choices', 'recovery/recovery', 'releases/etcd-3.3'),
+  ...inFolder('integration/operations/undo', 'save-first', 'space'),
+  ...inFolder('integration/cli', 'aliases/aliases'),
+  ...inFolder('slow/cli', 'edit-judge'),
 
   // The incidents that are marked `isInGate`.
   ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),

@@ -1,5 +1,4 @@
 /** Finds the commands that messages suggest in the source code, and checks them against the command tree. */
-import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { etcdctlAt } from '../../../src/base/index.ts';
@@ -8,28 +7,9 @@ import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName, scanFlags } from '../../../src/cli/flags/index.ts';
 import { findCommand } from '../../../src/cli/program/program.ts';
 import { allCommands } from '../../support/command-tree.ts';
+import { isBuilt, parse, placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
-function* nodesOf(node: ts.Node): Generator<ts.Node> {
-  yield node;
-  const children: ts.Node[] = [];
-  node.forEachChild((child) => void children.push(child));
-  for (const child of children) yield* nodesOf(child);
-}
-
-const parse = (path: string, text: string): ts.Node[] => [
-  ...nodesOf(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)),
-];
-
-const nodes = readdirSync('src', { recursive: true, encoding: 'utf8' })
-  .filter((path) => path.endsWith('.ts'))
-  .map((path) => [`src/${path}`, readFileSync(`src/${path}`, 'utf8')] as const)
-  .filter(([, text]) => /etcd[cu]tl|--[a-z]/.test(text))
-  .flatMap(([path, text]) => parse(path, text));
-
-const placeOf = (node: ts.Node): string => `${node.getSourceFile().fileName}: ${node.getText().slice(0, 120)}`;
-
-const isBuilt = (node: ts.Node): node is ts.TaggedTemplateExpression =>
-  ts.isTaggedTemplateExpression(node) && /^etcd[cu]tl/.test(node.tag.getText());
+const nodes = sourceNodes(/etcd[cu]tl|--[a-z]/);
 
 /** Returns the words of a template. Each interpolated value becomes `1`, and an object becomes its flags. */
 function wordsOf({ template }: ts.TaggedTemplateExpression): string[] {
