@@ -12,7 +12,7 @@ const AGE_UNITS = [
 ] as const;
 
 /** Formats an age as `3d`, `5h` or `12m`. A negative age, after the clock was set back, becomes `0m`. */
-export function ageText(ageMs: number): string {
+export function shortAge(ageMs: number): string {
   const [unit, length] = AGE_UNITS.find(([, each]) => ageMs >= each) ?? ['m', 60_000];
   return `${Math.max(0, Math.floor(ageMs / length))}${unit}`;
 }
@@ -34,7 +34,7 @@ const columnsAt = (nowMs: number, view?: View): Column<CheckedBackup>[] => [
     name: 'ageSeconds',
     title: 'AGE',
     value: ({ savedAtMs }) => (savedAtMs === undefined ? undefined : Math.floor((nowMs - savedAtMs) / 1000)),
-    text: ({ savedAtMs = nowMs }) => ageText(nowMs - savedAtMs),
+    text: ({ savedAtMs = nowMs }) => shortAge(nowMs - savedAtMs),
   },
   {
     name: 'savedAt',
@@ -61,7 +61,7 @@ export function backupCheckReport({ ok, nowMs, backups, newest, ignored, problem
   const sound = backups.filter(({ state }) => state === 'sound').length;
   const summary = [
     `${ok ? 'ok' : 'failed'}: ${sound} of ${backups.length} backups sound`,
-    ...(newest?.savedAtMs === undefined ? [] : [`the newest ${ageText(nowMs - newest.savedAtMs)} old`]),
+    ...(newest?.savedAtMs === undefined ? [] : [`the newest ${shortAge(nowMs - newest.savedAtMs)} old`]),
     ...(ignored.length > 0 ? [`${ignored.length} other ${ignored.length > 1 ? 'files' : 'file'} ignored`] : []),
     ...(newest === undefined ? [] : [`age from the ${sourceText(newest)}`]),
     ...(newest?.nameTime?.mtimeZone === undefined

@@ -9,7 +9,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
-import { ageText, fileText } from './backup-check.ts';
+import { shortAge, fileText } from './backup-check.ts';
 import { runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 
@@ -17,7 +17,7 @@ function backupsReport(list: readonly KeptSnapshot[]): Report {
   const table = {
     head: ['AGE', 'SIZE', 'REVISION', 'STATE', 'FILE'],
     rows: list.map(({ path, ageMs, size, revision, problem }) => [
-      ageText(ageMs),
+      shortAge(ageMs),
       formatSize(size),
       String(revision),
       problem || 'sound',

@@ -11,6 +11,7 @@ import { factTable, type Report } from '../../printers/report.ts';
 import { structOf } from '../../printers/shapes/struct.ts';
 import { hex } from '../../printers/text.ts';
 import type { Target } from './restore-target.ts';
+import { hostOf } from '../../../base/member-urls.ts';
 
 /** The arguments of `snapshot restore` that must be the same on every host of the cluster. */
 export interface Repeated {
@@ -47,7 +48,7 @@ export function nextSteps(
   const bump = restored.revisionNow - restored.revision;
   const others = members.filter((member) => member.name !== name);
   const moved = Object.values(movedAside).map((path) => `the old data is in ${path}`);
-  const hosts = new Set(members.map(({ peerUrls }) => hostOf(peerUrls[0] ?? '')));
+  const hosts = new Set(members.map(({ peerUrls }) => placeOf(peerUrls)));
   return [
     ...moved,
     ...(restored.hasV2Keys ? ['keep the old data: the restored member has none of its v2 keys'] : []),
@@ -58,8 +59,7 @@ export function nextSteps(
       ? [`the same file has to be restored on ${others.map((member) => printable(member.name)).join(' and ')}:`]
       : []),
     ...others.map(
-      (member) =>
-        `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(hostOf(member.peerUrls[0] ?? ''))}`,
+      (member) => `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(placeOf(member.peerUrls))}`,
     ),
     ...(restored.mayHaveFormer
       ? [
@@ -167,7 +167,8 @@ function commandLine(tool: string, name: string, repeated: Repeated, bump: bigin
 }
 
 /** The host of a peer URL; the whole URL if it has none. */
-const hostOf = (url: string): string => /^https?:\/\/(\[[^\]]*\]|[^:/]+)/.exec(url)?.[1] ?? url;
+/** An IPv6 address keeps its brackets. A Unix socket has no host, so its URL stands for the member's place. */
+const placeOf = ([url = '']: readonly string[]): string => hostOf(url).replace(/.*:.*/, '[$&]') || url;
 
 /** @param steps human-readable lines that list the remaining steps */
 export function restoreReport(restored: RestoredMember, steps: readonly string[]): Report {

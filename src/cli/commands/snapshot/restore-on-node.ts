@@ -1,7 +1,7 @@
 /** Fits a restore and its next steps to the member that this node runs. */
 import { dirname, resolve } from 'node:path';
 import { etcdctl, etcdctlAt, ifReadable, nodeFiles, printable, setPrintedLauncher } from '../../../base/index.ts';
-import { accessProblem, STOP_ETCD, SnapshotError } from '../../../offline/snapshot/index.ts';
+import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import { findInstallation, type Installation, type InstalledMember, supervisionOf } from '../../../node/index.ts';
 import { printedConnection, type SettingsSource } from '../../connection/index.ts';
@@ -59,7 +59,7 @@ export class RestoreOnNode {
   /** Replaces the general advice on stopping etcd with the commands of this node's supervisor. */
   withStopCommands(error: unknown): unknown {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;
-    if (!(error instanceof SnapshotError) || !error.hint?.endsWith(STOP_ETCD) || !stop?.length) return error;
+    if (!(error instanceof SnapshotError) || error.reason !== 'etcd-runs' || !stop?.length) return error;
     const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => `  ${command}`)];
     return new CliError(ExitCode.Error, error.message, { details });
   }

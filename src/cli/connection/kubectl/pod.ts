@@ -2,6 +2,7 @@ import type { JsonObject } from '../../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../../../kubernetes/fields.ts';
 import { etcdContainerOf } from '../../../node/pods/container.ts';
 import { routeError } from './errors.ts';
+import { hostOf } from '../../../base/member-urls.ts';
 
 export interface Pod {
   /** The pod as the API server has returned it. */
@@ -66,8 +67,6 @@ const urlsOf = (pod: Pod, flag: string): string[] =>
     .setting(flag)
     .split(',')
     .filter((url) => /^https?:\/\/[^$]+$/.test(url) && URL.canParse(url));
-
-const hostOf = (url: string): string => new URL(url).hostname.replaceAll(/[[\]]/g, '');
 
 /**
  * Returns the URLs at which a pod's member serves /metrics according to its flags, with `host` in place of the listen
