@@ -31,8 +31,11 @@ const UNKNOWN_RECENT_MS = 10 * MINUTE_MS;
 
 const hasFailed = ({ ending }: Run): boolean => ['error', 'panic', 'never-started'].includes(ending.kind);
 
-/** @param nowMs the time up to which the log is known to be complete. The default is the time of its last line. */
-export function assess({ runs }: MemberLog, nowMs?: number): Assessment {
+/**
+ * @param nowMs the time up to which the log is known to be complete. The default is the time of its last line.
+ * @param clockMs the present time
+ */
+export function assess({ runs }: MemberLog, nowMs?: number, clockMs: number = nowMs ?? Date.now()): Assessment {
   const last = runs.at(-1);
   if (last === undefined) throw new Error('a member of a log has no run');
   const goodAt = runs.findLastIndex((run) => (run.wasReady || run.isQuiet) && !hasFailed(run));
@@ -47,7 +50,7 @@ export function assess({ runs }: MemberLog, nowMs?: number): Assessment {
   const isFragment = !run.wasReady && !run.hasStart;
   const matters = (event: LogEvent): boolean =>
     (isFragment && !(ruleOf(event).isEveryday && event.longestMs !== undefined)) || isSevere(event);
-  const problems = [...standingAlarms(runs), ...current.filter(matters)];
+  const problems = [...standingAlarms(runs, clockMs), ...current.filter(matters)];
   return {
     last,
     failed,

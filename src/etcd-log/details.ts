@@ -27,6 +27,7 @@ const PEER_FIELDS = [
   'remote-member-id',
   'removed-remote-peer-id',
   'remote-peer-id-from',
+  'remote-peer-server-name',
 ];
 
 export const peerOf = (entry: Entry): string | undefined =>
@@ -76,6 +77,10 @@ export function isQuorumRead({ fields: { request, response }, text }: Entry): bo
 /** A negative quota means that there is none. */
 export const reachesQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
   quotaBytes > 0 && Number(fields['backend-size-bytes']) >= quotaBytes;
+
+/** A database that has raised the alarm was nearly full, so it has been defragmented or restored since. */
+export const isFarBelowQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
+  Number(fields['backend-size-bytes']) < quotaBytes / 2;
 
 /** What an entry says about the process that wrote it. */
 export interface Identity {

@@ -1,13 +1,34 @@
 /** Weighs the events of a log by the thresholds of their rules, and joins their episodes. */
-import type { LogEvent, Position } from './log.ts';
-import { type Rule, rules } from './rules.ts';
+import type { LogEvent, LogLine, Position } from './log.ts';
+import { type Rule, type RuleName, rules } from './rules.ts';
 
 /** A symptom that is rarer than this does not add up to a problem, however long it goes on. */
 const MAX_MEAN_PAUSE_MS = { caller: 5000, other: 5 * 60_000 };
+export const EPISODE_PAUSE_MS = 10 * 60_000;
 const MAX_INCIDENTS = 16;
 const MIN_REPEATED_REJECTIONS = 3;
 
 export const ruleOf = ({ rule }: Pick<LogEvent, 'rule'>): Rule => rules[rule];
+
+export type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+export const newEvent = (
+  rule: RuleName,
+  line: LogLine,
+  details: LogEvent['details'],
+  isDuringStart: boolean,
+): Mutable<LogEvent> => ({
+  rule,
+  code: rules[rule].code,
+  topic: ruleOf({ rule }).topic,
+  isDuringStart,
+  line,
+  last: { number: line.number, timeMs: line.timeMs, clock: line.clock },
+  count: 1,
+  longestMs: undefined,
+  isOver: false,
+  details,
+});
 
 /** NaN if a time is unknown, so that every comparison is false. */
 export const msBetween = (from: Position, to: Position): number =>
@@ -15,6 +36,7 @@ export const msBetween = (from: Position, to: Position): number =>
 
 export function isSevere(event: LogEvent): boolean {
   const { threshold, per } = ruleOf(event);
+  if (event.isProven) return true;
   if (threshold === undefined || (event.longestMs ?? 0) >= (threshold.ms ?? Number.POSITIVE_INFINITY)) return true;
   if ((event.longestMs ?? Number.NaN) < (threshold.minMs ?? 0)) return false;
   if (isRejectedClient(event)) return true;

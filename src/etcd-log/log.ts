@@ -42,6 +42,10 @@ export interface Run {
   readonly memberId: string | undefined;
   readonly dataDirectory: string | undefined;
   readonly quotaBytes: number | undefined;
+  /** The names and descriptions by which systemd's messages call the run's unit. */
+  readonly units: readonly string[];
+  /** How often the supervisor had restarted etcd by itself when this run began, if the log or its name says so. */
+  readonly restartsBefore: number | undefined;
   /** Whether the member had a quorum and served clients at some time. */
   readonly wasReady: boolean;
   /** Whether the last line reports a read that was answered, and that needed a quorum. */
@@ -55,8 +59,11 @@ export interface Run {
   readonly events: readonly LogEvent[];
   /** The events that are worth telling later, each with all of its episodes. */
   readonly incidents: readonly LogEvent[];
-  /** The problems that a line of this run ends, or may end, even if they began in an earlier run. */
-  readonly endsOfProblems: Readonly<Partial<Record<Problem, 'certain' | 'possible'>>>;
+  /** The problems that a line of this run ends, even if they began in an earlier run. */
+  readonly endedProblems: ReadonlySet<Problem>;
+  /** The last defragmentation or start with a small database, and the last line which shows that the database is full at that moment. */
+  readonly defragmented: Position | undefined;
+  readonly filled: Position | undefined;
   /** The voters that were added while the member served, each with that line, by their IDs. */
   readonly addedPeers: ReadonlyMap<string, LogLine>;
   /** The IDs of the peers that have connected, or were removed. */
@@ -122,7 +129,7 @@ export interface Exit {
 export interface Position {
   /** The line's number in its file, counted from 1. */
   readonly number: number;
-  /** A time without a zone is read as UTC, and a time without a year as being within the last year. */
+  /** A time without a zone is read in this host's zone, and a time without a year as being within the last year. */
   readonly timeMs: number | undefined;
   /** Undefined if the line gives its time in full. */
   readonly clock?: Clock | undefined;
@@ -132,7 +139,7 @@ export interface Position {
 export interface Clock {
   /** A time without a year has no zone either. */
   readonly lacks: 'year' | 'zone' | undefined;
-  /** Corrects `timeMs` for printing, if only a later line has given the year. */
+  /** Turns `timeMs` into the digits that the log has, or that a later line with the year has given. */
   readonly shiftMs: number;
 }
 
@@ -166,7 +173,9 @@ export interface LogEvent {
   readonly largestResponseBytes?: number;
   /** Whether a later line shows that the problem has ended, such as a new connection to a lost peer. */
   readonly isOver: boolean;
-  /** Whether a later line suggests that the problem has ended, although no line proves it. */
+  /** Whether one of the lines proves the problem, so that the rule's threshold does not apply. */
+  readonly isProven?: boolean;
+  /** For an alarm, whether later lines suggest that it was disarmed, although no line proves it. */
   readonly mayBeOver?: boolean;
   readonly details: Details;
 }

@@ -1,5 +1,5 @@
 /** Groups runs by member, so that one member's good start does not hide another member's failure. */
-import { mergedEvents, ruleOf } from './events.ts';
+import { mergedEvents, msBetween, ruleOf } from './events.ts';
 import type { LogEvent, MemberLog, Run } from './log.ts';
 
 interface Group {
@@ -20,10 +20,22 @@ const alarmsOf = ({ events }: Run): LogEvent[] => events.filter(({ topic }) => t
 /** Passes the alarms and the incidents of a run that is dropped on to the next run. */
 function heirOf(dropped: Run, next: Run): Run {
   const stillStands = (event: LogEvent): boolean =>
-    next.endsOfProblems[ruleOf(event).problem ?? 'quota'] !== 'certain' &&
-    !next.events.some(({ code }) => code === event.code);
+    !next.endedProblems.has(ruleOf(event).problem ?? 'quota') && !next.events.some(({ code }) => code === event.code);
   const events = [...alarmsOf(dropped).filter(stillStands), ...next.events];
-  return { ...next, events, incidents: mergedEvents([...dropped.incidents, ...next.incidents]) };
+  const { defragmented = dropped.defragmented, filled = dropped.filled } = next;
+  return { ...next, events, defragmented, filled, incidents: mergedEvents([...dropped.incidents, ...next.incidents]) };
+}
+
+/**
+ * Whether a run with a new name follows the runs of a group as the same member. A unit has one etcd at a time, and the
+ * member ID belongs to the data.
+ */
+function isRenamed({ runs, memberId }: Group, run: Run): boolean {
+  const previous = runs.at(-1);
+  if (previous === undefined || msBetween(previous.last, run.first) < 0) return false;
+  if (previous.units.some((unit) => run.units.includes(unit))) return true;
+  // Hosts with etcd's default peer URL all have one ID, and another host's start must not hide a failure.
+  return previous.ending.kind === 'signal' && memberId !== undefined && memberId === run.memberId;
 }
 
 export class MemberRuns {
@@ -48,7 +60,8 @@ export class MemberRuns {
       runs[runs.length - MAX_DETAILED_RUNS - 1] = { ...old, events: alarmsOf(old), unknownLines: [] };
   }
 
-  #groupOf(stream: string, { name, memberId }: Run): Group | undefined {
+  #groupOf(stream: string, run: Run): Group | undefined {
+    const { name, memberId } = run;
     const ofStream = this.#groups.filter((group) => group.stream === stream);
     const isSame = (group: Group): boolean =>
       name !== undefined && group.name !== undefined
@@ -56,7 +69,8 @@ export class MemberRuns {
         : memberId !== undefined && memberId === group.memberId;
     const mayBeSame = (group: Group): boolean =>
       (name === undefined || group.name === undefined) && (memberId === undefined || group.memberId === undefined);
-    const known = ofStream.find(isSame) ?? ofStream.findLast(mayBeSame);
+    const known =
+      ofStream.find(isSame) ?? ofStream.find((group) => isRenamed(group, run)) ?? ofStream.findLast(mayBeSame);
     if (known !== undefined) return known;
     this.hasTooMany ||= this.#groups.length === MAX_MEMBERS;
     if (this.#groups.length === MAX_MEMBERS) return undefined;

@@ -8,7 +8,7 @@ import { eachLine } from './text-lines.ts';
 
 export interface ReadLogOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Gives the year to times that have none. The default is the current time. */
+  /** Gives the year, and the offset of this host's zone, to times that have none. The default is the current time. */
   readonly nowMs?: number;
   /** The names of the inputs. Files whose names differ in more than a number or a suffix are from different members. */
   readonly names?: readonly string[];
@@ -26,7 +26,7 @@ export async function readLog(
 ): Promise<EtcdLog> {
   // Most runs of doctor read no log, and should not load the code for archives.
   const { contentsOf } = await import('../offline/snapshot/index.ts');
-  const splitter = new RunSplitter();
+  const splitter = new RunSplitter(nowMs);
   let lineCount = 0;
   let gap: EtcdLog['gap'];
   const unpacking = {
@@ -41,7 +41,8 @@ export async function readLog(
   for (const [at, input] of (Symbol.asyncIterator in inputs ? [inputs] : inputs).entries()) {
     for await (const { names, chunks, isDatabase } of contentsOf(limited(input, inputLimits.log), unpacking)) {
       if (isDatabase) continue;
-      splitter.endFile(seriesOf(names.at(-1) ?? inputNames[at] ?? ''));
+      const name = names.at(-1) ?? inputNames[at] ?? '';
+      splitter.endFile(seriesOf(name), restartsBefore(name));
       const reader = new EntryReader(nowMs, (entry) => splitter.add(entry));
       await eachLine(chunks, (line) => reader.add(line));
       reader.flush();
@@ -61,6 +62,12 @@ export async function readLog(
     distribution: others.distribution,
     gap,
   };
+}
+
+/** The kubelet names each log of a container after the number of restarts so far. */
+function restartsBefore(path: string): number | undefined {
+  const number = /(?:^|\/)[^/_]+_[^/_]+_[\da-f-]+\/[^/]+\/(\d{1,9})\.log[^/]*$/.exec(path)?.[1];
+  return number === undefined ? undefined : Number(number);
 }
 
 /** The files of one member differ only in a number or a suffix: `0.log`, `previous.log`, `etcd.log.1.gz`. */

@@ -1,5 +1,5 @@
 /**
- * What the lines of etcd 3.3 to 3.7 mean. This is the only file that knows etcd's wording. `unit-runs.ts` knows systemd's.
+ * What the lines of etcd 3.3 to 3.7 mean. `entry.ts` knows their formats, `details.ts` their fields, and `unit-runs.ts` systemd's lines.
  *
  * A pattern is tried on the message followed by its error, alarm or output, and the first rule that matches wins. Where a pattern has
  * several phrases, they are usually zap's and capnslog's. A space in a pattern is optional, because wrapping loses it.
@@ -15,8 +15,8 @@ export interface Marker {
   readonly step?: number;
   /** The problems that are over when this line appears. If the line names a peer, only that peer's problems are. */
   readonly ends?: readonly Problem[];
-  /** The alarm that may have been disarmed after this line, in a release that does not log the disarming. */
-  readonly mayEnd?: Problem;
+  /** The database has room again, so an alarm may be disarmed after this line. Not every release logs that. */
+  readonly makesRoom?: true;
   /** The line announces a member. Every start does that too, before etcd is ready. */
   readonly addsPeer?: true;
 }
@@ -56,6 +56,8 @@ export interface Rule {
     readonly minSpanMs?: number;
     readonly minMs?: number;
   };
+  /** One line with these words proves the problem at that moment. Other lines of the rule only suggest or repeat it. */
+  readonly proof?: RegExp;
   /** Nearly every log has such lines, so the threshold also applies to a fragment. */
   readonly isEveryday?: true;
   /** The milder rule for which the line counts too. */
@@ -152,7 +154,7 @@ export const rules = {
   resolved: { pattern: /^resolved URL Host|^resolving \S+ to /, marks: 'progress', ends: ['names'] },
   'corruption-disarmed': { pattern: /^alarm disarmed.*CORRUPT/, marks: 'progress', ends: ['corruption'] },
   'quota-disarmed': { pattern: /^alarm disarmed/, marks: 'progress', ends: ['quota'] },
-  defragmented: { pattern: /^finished defragment/, marks: 'progress', mayEnd: 'quota' },
+  defragmented: { pattern: /^finished defragment/, marks: 'progress', makesRoom: true },
   'snapshot-sent': {
     pattern:
       /^sent database snapshot$|^database snapshot .* sent out successfully|^received and saved database snapshot/,
@@ -414,6 +416,7 @@ export const rules = {
     effect: 'fault',
     problem: 'quota',
     needsFullDatabase: true,
+    proof: /^recovered/,
   },
   'quota-exceeded': {
     pattern: /exceeded backend quota|database space exceeded|^(?!.*disarm).*(?:alarm|ALARM).*NOSPACE/,
@@ -421,6 +424,7 @@ export const rules = {
     topic: 'alarm',
     effect: 'fault',
     problem: 'quota',
+    proof: /exceeded backend quota|^alarm (?:\w+ )?raised/,
     isFromWrapper: true,
   },
 
@@ -574,6 +578,7 @@ export const rules = {
     topic: 'absence',
     effect: 'symptom',
     threshold: { count: 3 },
+    proof: /quorum is not active/,
     problem: 'leader',
   },
   'leader-lost': {

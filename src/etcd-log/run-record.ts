@@ -5,20 +5,19 @@ import {
   durationMsOf,
   type Identity,
   identityOf,
+  isFarBelowQuota,
   isQuorumRead,
   peerOf,
   reachesQuota,
   responseBytesOf,
 } from './details.ts';
 import type { Entry } from './entry.ts';
-import { isIncident, mergedEvents, msBetween, ruleOf } from './events.ts';
+import { EPISODE_PAUSE_MS, isIncident, mergedEvents, msBetween, type Mutable, newEvent } from './events.ts';
 import type { Ending, Exit, LogEvent, LogLine, Position, Run, UnknownLine } from './log.ts';
 import type { Match } from './match.ts';
 import { PeerChanges } from './peer-changes.ts';
 import { quoteLine } from './quote.ts';
-import { crash, type Marker, type Rule, type RuleName, rules, temporaryData } from './rules.ts';
-
-type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
+import { crash, type Marker, type Problem, type Rule, type RuleName, rules, temporaryData } from './rules.ts';
 
 interface Episode {
   readonly event: Mutable<LogEvent>;
@@ -27,9 +26,9 @@ interface Episode {
 
 const MAX_EVENTS = 64;
 const MAX_UNKNOWN_LINES = 5;
+const MAX_UNIT_NAMES = 4;
 const MAX_LAST_LINES = 3;
 const MAX_ENDING_LINES = 3;
-const EPISODE_PAUSE_MS = 10 * 60_000;
 const START_MS = 30_000;
 
 export const lineOf = (text: string, position: Position): LogLine => ({ ...position, text: quoteLine(text) });
@@ -49,13 +48,17 @@ export class RunRecord {
   exit: Exit | undefined;
   etcdLineCount = 0;
   isQuiet = false;
+  restartsBefore: number | undefined;
+  readonly #units = new Set<string>();
+  #defragmented: Position | undefined;
+  #filled: Position | undefined;
   #hasInfo = false;
   #first: Position;
   #last: Position;
   readonly #episodes = new Map<string, Episode>();
   /** The incidents among the episodes that have been replaced by later episodes. */
   #incidents: LogEvent[] = [];
-  readonly #endsOfProblems: Mutable<Run['endsOfProblems']> = {};
+  readonly #endedProblems = new Set<Problem>();
   readonly #unknown = new Map<string, UnknownLine>();
   readonly #peers = new PeerChanges();
   #lastEntries: { text: string; position: Position }[] = [];
@@ -97,6 +100,10 @@ export class RunRecord {
     else this.isQuiet = hasWaited;
   }
 
+  noteUnit(name: string): void {
+    if (this.#units.size < MAX_UNIT_NAMES) this.#units.add(quoteLine(name));
+  }
+
   /** A few lines can come before the first line that marks a start. They are not a run. */
   get isEmpty(): boolean {
     return this.startStep === undefined && !this.wasReady && !this.hasEnded && this.#episodes.size === 0;
@@ -112,10 +119,15 @@ export class RunRecord {
   add(entry: Entry, match: Match | undefined, position: Position): void {
     if (entry.writer !== 'other') this.etcdLineCount++;
     this.#remember(entry, match, position);
-    if (entry.level === 'info' && entry.writer === 'etcd') this.isQuiet = false;
-    this.#hasInfo ||= entry.writer !== 'other' && (entry.level ?? 'info') === 'info';
+    // etcd logs its variables before it applies its log level.
+    if (match?.name !== 'variable') {
+      if (entry.level === 'info' && entry.writer === 'etcd') this.isQuiet = false;
+      this.#hasInfo ||= entry.writer !== 'other' && (entry.level ?? 'info') === 'info';
+    }
     this.isTemporary ||= !this.wasReady && match?.marker?.marks === 'noise' && temporaryData.test(entry.text);
     if (match?.rule?.needsStart && this.wasReady) return;
+    if (match?.rule?.needsFullDatabase && isFarBelowQuota(entry, this.identity.quotaBytes))
+      this.#defragmented = position;
     if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
     if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position);
     const event = match?.rule === undefined ? undefined : this.#count(match.name, entry, position, match.isCut);
@@ -175,9 +187,10 @@ export class RunRecord {
     };
   }
 
-  #mark({ marks, step, ends, mayEnd, addsPeer }: Marker, entry: Entry, position: Position): void {
+  #mark({ marks, step, ends, makesRoom, addsPeer }: Marker, entry: Entry, position: Position): void {
     if (marks === 'start') {
-      if (this.startStep === undefined) this.isQuiet = step === rules['first-warning'].step;
+      if (this.startStep === undefined || this.startStep === rules.variable.step)
+        this.isQuiet = step === rules['first-warning'].step;
       this.startStep = step;
     }
     if (['start', 'identity', 'closing', 'closed'].includes(marks)) this.#identify(entry);
@@ -186,9 +199,7 @@ export class RunRecord {
     if (marks === 'signal' || marks === 'closing' || marks === 'closed') this.#shutDown(marks, entry, position);
     if (ends !== undefined) this.#endProblems(ends, peerOf(entry), position);
     if (addsPeer) this.#addPeer(entry, position);
-    if (mayEnd === undefined) return;
-    this.#endsOfProblems[mayEnd] ??= 'possible';
-    for (const { rule, event } of this.#episodes.values()) if (rule.problem === mayEnd) event.mayBeOver = true;
+    if (makesRoom) this.#defragmented = position;
   }
 
   #addPeer(entry: Entry, position: Position): void {
@@ -227,7 +238,7 @@ export class RunRecord {
   }
 
   #endProblems(problems: NonNullable<Marker['ends']>, peer: string | undefined, position: Position): void {
-    for (const problem of problems) this.#endsOfProblems[problem] = 'certain';
+    for (const problem of problems) this.#endedProblems.add(problem);
     for (const { rule, event } of this.#episodes.values()) {
       if (rule.problem === undefined || !problems.includes(rule.problem)) continue;
       if (rule.problem !== 'peer' || (event.details.peer ?? peer) === peer) event.isOver = true;
@@ -254,7 +265,10 @@ export class RunRecord {
     } else {
       event.count++;
       event.last = position;
-      event.mayBeOver = false;
+    }
+    if (rule.proof?.test(entry.text)) {
+      event.isProven = true;
+      if (rule.problem === 'quota') this.#filled = position;
     }
     if (name === 'slow-request')
       event.largestResponseBytes = Math.max(event.largestResponseBytes ?? 0, responseBytesOf(entry));
@@ -296,6 +310,8 @@ export class RunRecord {
       memberId,
       dataDirectory,
       quotaBytes,
+      units: [...this.#units],
+      restartsBefore: this.restartsBefore,
       wasReady: this.wasReady,
       endsWithAnswer: this.#endsWithAnswer,
       ending,
@@ -303,7 +319,9 @@ export class RunRecord {
       isLastOfBoot: this.isLastOfBoot,
       events,
       incidents: mergedEvents([...this.#incidents, ...events.filter((event) => event !== reason && isIncident(event))]),
-      endsOfProblems: this.#endsOfProblems,
+      endedProblems: this.#endedProblems,
+      defragmented: this.#defragmented,
+      filled: this.#filled,
       addedPeers: this.#peers.added,
       settledPeers: this.#peers.settled,
       unknownLines: [...this.#unknown.values()],
@@ -329,21 +347,3 @@ export class RunRecord {
     return { kind: this.hasExited ? 'silent' : 'open' };
   }
 }
-
-const newEvent = (
-  rule: RuleName,
-  line: LogLine,
-  details: LogEvent['details'],
-  isDuringStart: boolean,
-): Mutable<LogEvent> => ({
-  rule,
-  code: rules[rule].code,
-  topic: ruleOf({ rule }).topic,
-  isDuringStart,
-  line,
-  last: { number: line.number, timeMs: line.timeMs, clock: line.clock },
-  count: 1,
-  longestMs: undefined,
-  isOver: false,
-  details,
-});

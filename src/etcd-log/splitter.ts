@@ -11,8 +11,8 @@ import { quoteLine } from './quote.ts';
 import { complaint, crash } from './rules.ts';
 import { lineOf, RunRecord } from './run-record.ts';
 import { FULL_TIME } from './times.ts';
-import { BOOT, isEtcdProgram, messageAboutEtcd, type OtherExit, otherExitOf } from './supervisor-lines.ts';
-import { UnitRuns } from './unit-runs.ts';
+import { BOOT, isEtcdProgram, messageAboutEtcd, type OtherExit, otherExitOf, unitNamedIn } from './supervisor-lines.ts';
+import { kindOfMessage, restartCountIn, UnitRuns } from './unit-runs.ts';
 
 /** The lines of one container, pod, host or file. */
 interface Stream {
@@ -23,6 +23,8 @@ interface Stream {
   unit: string | undefined;
   bootId: string | undefined;
   unitRuns: UnitRuns<LogLine>;
+  /** The count of systemd's latest message about a restart, until the next run begins. */
+  scheduledRestart?: number | undefined;
   current: RunRecord | undefined;
   /** Runs of other members, whose lines are mixed into the stream without a prefix. */
   readonly others: RunRecord[];
@@ -40,15 +42,25 @@ export class RunSplitter {
   readonly #streams = new Map<string, Stream>();
   #lastStream: Stream | undefined;
   #file = '';
-  readonly #times = new LineTimes();
+  #restartsBeforeFile: number | undefined;
+  readonly #times: LineTimes;
 
-  /** Ends all runs. @param next the name of the file that follows, if it may be another member's */
-  endFile(next: string = ''): void {
+  constructor(nowMs: number) {
+    this.#times = new LineTimes(nowMs);
+  }
+
+  /**
+   * Ends all runs.
+   * @param next the name of the file that follows, if it may be another member's
+   * @param restarts the supervisor's count of restarts before that file, if its name tells the count
+   */
+  endFile(next: string = '', restarts?: number): void {
     for (const stream of this.#streams.values())
       for (const run of [...stream.others, stream.current]) this.#close(stream, run);
     this.#streams.clear();
     this.#lastStream = undefined;
     this.#file = next;
+    this.#restartsBeforeFile = restarts;
   }
 
   add(placed: PlacedEntry): void {
@@ -150,6 +162,7 @@ export class RunSplitter {
 
   #close(stream: Stream, run: RunRecord | undefined, isFollowed: boolean = false): void {
     if (run === undefined || (isFollowed && run.isEmpty)) return;
+    run.restartsBefore ??= this.#restartsBeforeFile;
     // A temporary etcd that fails has a copy of the member's data, and keeps the member from starting.
     if (!run.isTemporary || run.hasFailed) this.members.add(stream.label, run.toRun());
   }
@@ -172,8 +185,12 @@ export class RunSplitter {
     const exit = otherExitOf(entry.text);
     if (exit !== undefined) return this.#addOtherExit(exit, known, lineOf(entry.text, position));
     const stream = messageAboutEtcd(entry.text, wrapper, known) ? this.#streamOf(placed) : undefined;
-    if (stream !== undefined) this.#addUnitMessage(stream, entry.text, lineOf(entry.text, position));
-    return stream !== undefined;
+    if (stream === undefined) return false;
+    stream.scheduledRestart = restartCountIn(entry.text) ?? stream.scheduledRestart;
+    this.#addUnitMessage(stream, entry.text, lineOf(entry.text, position));
+    const unit = unitNamedIn(entry.text, wrapper);
+    if (unit !== undefined && kindOfMessage(entry.text) !== undefined) stream.current?.noteUnit(unit);
+    return true;
   }
 
   #addOtherExit({ end, container, pid }: OtherExit, known: Stream | undefined, line: LogLine): boolean {
@@ -200,6 +217,7 @@ export class RunSplitter {
       this.#close(stream, current, true);
       run = new RunRecord(line);
       run.isLaunched = unitRun.start !== undefined;
+      if (run.isLaunched) [run.restartsBefore, stream.scheduledRestart] = [stream.scheduledRestart, undefined];
       stream.current = run;
     }
     if (kind === 'started') run.addStartReport(unitRun.start !== line);

@@ -1,6 +1,6 @@
 /** Recognises the lines about etcd's process that supervisors and the kernel write into a log. */
 import type { SupervisedEnd } from './log.ts';
-import { kindOfMessage } from './unit-runs.ts';
+import { kindOfMessage, restartCountIn } from './unit-runs.ts';
 import type { Unwrapped } from './wrappers.ts';
 
 /** What journalctl prints between two boots. */
@@ -24,7 +24,7 @@ export function messageAboutEtcd(
   { program, unit }: Unwrapped,
   stream: { readonly unit: string | undefined } | undefined,
 ): boolean {
-  if (kindOfMessage(text) === undefined) return false;
+  if (kindOfMessage(text) === undefined && restartCountIn(text) === undefined) return false;
   const [, spawned, started] = PROGRAM_NAME.exec(text) ?? [];
   const named = UNIT_NAME.exec(text)?.[1] ?? spawned ?? started;
   // Only systemd itself names a unit by its description, as in "Starting Etcd Server...".
@@ -35,6 +35,10 @@ export function messageAboutEtcd(
   // k3s and k0s also end for reasons that have nothing to do with etcd, and may have no etcd at all.
   return /etcd/i.test(name) || (stream !== undefined && HOST.test(name));
 }
+
+/** Returns the name of the unit that a message of systemd is about. Older releases give only its description. */
+export const unitNamedIn = (text: string, { unit }: Unwrapped): string | undefined =>
+  unit ?? UNIT_NAME.exec(text)?.[1] ?? /^(?:Start|Stopp)(?:ing|ed) (.{1,200}?)\.{0,3}$/.exec(text)?.[1];
 
 export interface OtherExit {
   readonly end: SupervisedEnd;

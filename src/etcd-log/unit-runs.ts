@@ -52,6 +52,10 @@ const SETUP_STATUSES = { min: 200, max: 245 };
 export const kindOfMessage = (message: string): MessageKind | undefined =>
   KINDS.find((kind) => MESSAGES[kind].test(message));
 
+/** Returns systemd's count of the restarts that it has made by itself, if the message gives that count. */
+export const restartCountIn = (message: string): number | undefined =>
+  Number(/: Scheduled restart job, restart counter is at (\d{1,9})/.exec(message)?.[1]) || undefined;
+
 /** NaN if a time is unknown. */
 const msSince = (earlier: Timed | undefined, { timeMs }: Timed): number =>
   (timeMs ?? Number.NaN) - (earlier?.timeMs ?? Number.NaN);

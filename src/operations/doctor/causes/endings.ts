@@ -3,6 +3,15 @@ import { formatSize } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
 import { isLoopback, urlOf } from '../../../base/member-urls.ts';
 import { endFix, endText, thenStart } from '../advice/endings.ts';
+import {
+  atEnd,
+  describePossibleLoop,
+  lastEndText,
+  mayBeOver,
+  readLog,
+  reasonText,
+  stateText,
+} from '../advice/restart-loop.ts';
 import { type Detections, failure, forEach } from '../cause.ts';
 import {
   type History,
@@ -12,7 +21,6 @@ import {
   neededBytes,
   otherMemoryKillsOf,
 } from '../evidence/histories.ts';
-import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';
 import { mismatchOf, type ProbeMismatch } from '../evidence/probe-target.ts';
 import {
   type Probe,
@@ -21,24 +29,24 @@ import {
   type StopReason,
   unitStartProblem,
 } from '../../../node/facts/index.ts';
-import { isLastEndRemoved, isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
-import { atTime } from '../times.ts';
+import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 
 const HOUR_MS = 3600_000;
 const GIB = 2 ** 30;
 
-const at = (run: PastRun | undefined): string => atTime(run && endTimeOf(run));
-
 export const restartLoop = failure('restart-loop', {
   summary:
-    'etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count. It is a warning if the records leave a doubt, for example because the kubelet has removed the log of the last run that ended.',
+    "etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count. It is a warning if the records leave a doubt, for example because they do not show when the restarts in the supervisor's counter happened.",
   explains: ['member-stopped', 'frequent-elections'],
-  log: forEach(histories, (history, { now }) => history.loop && describeLoop(history, history.loop, now.getTime())),
+  log: forEach(histories, (history, { now }) => [
+    history.loop && describeLoop(history, history.loop, now.getTime()),
+    history.possibleLoop && describePossibleLoop(history, history.possibleLoop, now.getTime()),
+  ]),
 });
 
 function describeLoop(history: History, loop: RestartLoop, clockMs: number): Detections {
   const { count, periodMs, spanMs, overAfterMs, last } = loop;
-  const { current, condition, records } = history;
+  const { current, condition } = history;
   const span = spanMs === undefined ? '' : ` within ${roughDuration(spanMs)}`;
   const period = periodMs === undefined ? '' : `, about every ${roughDuration(periodMs)}`;
   const isExplained =
@@ -46,39 +54,30 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
   const fix = isExplained ? undefined : loopFix(history, last.end);
   const over =
     current === undefined ? '' : `. The loop counts as over once etcd has run for ${roughDuration(overAfterMs)}`;
-  // A healthy etcd logs nothing, so a log shows a short uptime only if its last start is recent by our own clock.
-  const sinceStartMs = clockMs - (current?.run?.startMs ?? Number.NaN);
-  const mayBeOver = records.isGiven && current?.mayHaveServed && !(Math.abs(sinceStartMs) <= overAfterMs);
+  const isPast = mayBeOver(history, loop, clockMs);
   // Without the supervisor's records, the signals may have come from an operator.
   const mayBePlanned = last.end.kind === 'signal' && !last.isSupervised && condition !== 'down';
-  const ends = `etcd has ended ${count} times${span}${period}, most recently${at(last) || ' at an unknown time'}.`;
-  const state = mayBeOver
+  const ends = `etcd has ended ${count} times${span}${period}, most recently${lastEndText(loop)}.`;
+  const state = isPast
     ? ' It has started again, and the loop may be over: a healthy etcd logs nothing, so the log does not show its uptime.'
     : stateText(history);
-  const mayBeCured = isLastEndRemoved(history);
   return {
-    level: mayBeOver || mayBePlanned || mayBeCured ? 'warn' : 'fail',
-    text: `${mayBeOver ? 'was' : mayBeCured ? 'may be' : 'is'} in a restart loop: ${ends}${state} The last run that ended ${endText(last.end)}`,
+    level: isPast || mayBePlanned ? 'warn' : 'fail',
+    text: `${isPast ? 'was' : 'is'} in a restart loop: ${ends}${state} ${reasonText(history, loop)}`,
     fix: fix && `${thenStart(history, fix)}${over}`,
     values: { count, reason: last.end.kind, ...(periodMs !== undefined && { period_ms: Math.round(periodMs) }) },
   };
 }
 
-function stateText({ current, condition }: History): string {
-  if (current === undefined) return ` etcd is ${condition === 'stopping' ? 'shutting down' : 'down'}.`;
-  return current.uptimeMs === undefined ? '' : ` The latest run has lasted ${roughDuration(current.uptimeMs)}.`;
-}
-
 function loopFix(history: History, end: RestartLoop['last']['end']): string | undefined {
   if (recentStop(history)?.kind === 'sandbox')
     return "the kubelet has replaced the pod's sandbox, as it does if its cgroup driver differs from the container runtime's: compare cgroupDriver in the kubelet's configuration with SystemdCgroup in containerd's";
-  if (isLastEndRemoved(history))
-    return "the kubelet no longer has that run's log, so run doctor again if etcd ends once more";
-  const { logCommand } = history.records;
+  const { supervisor, loop } = history;
+  if (supervisor?.removesRuns && end.kind === 'unknown' && loop?.last.logged === undefined)
+    return `${supervisor.title} no longer has the last run's log, so run doctor again if etcd ends once more`;
   const isLogSilent = end.kind === 'unknown' || (end.kind === 'error' && end.line === undefined);
   const isOwnError = history.current !== undefined && (end.kind === 'error' || end.kind === 'panic');
-  const read = logCommand === undefined ? 'read the end of its earlier runs' : `read its log with \`${logCommand}\``;
-  return endFix(history, end) ?? (isLogSilent || isOwnError ? read : undefined);
+  return endFix(history, end) ?? (isLogSilent || isOwnError ? readLog(history) : undefined);
 }
 
 export const memoryLimit = failure('memory-limit', {
@@ -95,7 +94,7 @@ function describeMemoryKills(history: History): Detections {
   const { databaseBytes, stopped, loop, supervisor, nowMs = 0 } = history;
   const isRepeated = !limit.mayHaveChanged && kills.filter(({ endMs = 0 }) => nowMs - endMs < HOUR_MS).length > 1;
   const isAcute = isRepeated || loop !== undefined || (stopped !== undefined && kills.includes(stopped));
-  const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(kills.at(-1))}`;
+  const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${atEnd(kills.at(-1))}`;
   const killed = isCertain ? `was killed for lack of memory${when}` : `was killed${when}, probably at its memory limit`;
   const database = databaseBytes === undefined ? '' : `, and its database has ${formatSize(databaseBytes)}`;
   const suggestedGib = Math.ceil(Math.max(2 * limit.bytes, 2 * neededBytes(databaseBytes)) / GIB);
@@ -123,7 +122,7 @@ export const memberKilled = failure('member-killed', {
     const { end } = stopped;
     if (!['killed', 'silent', 'out-of-memory', 'start-timeout'].includes(end.kind)) return undefined;
     const fix = thenStart(history, endFix(history, end));
-    return { text: `etcd is down: its last run ended${at(stopped)}, and ${endText(end)}`, fix };
+    return { text: `etcd is down: its last run ended${atEnd(stopped)}, and ${endText(end)}`, fix };
   }),
 });
 
@@ -132,7 +131,7 @@ function describeRecentKills(history: History): Detections {
   const last = all.at(-1);
   if (last === undefined) return undefined;
   const kills = all.filter(({ end }) => endText(end) === endText(last.end));
-  const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${at(last)}`;
+  const when = `${kills.length > 1 ? ` ${kills.length} times, most recently` : ''}${atEnd(last)}`;
   return {
     level: 'warn',
     text: `etcd ${endText(last.end)}${when}`,

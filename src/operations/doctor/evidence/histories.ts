@@ -4,7 +4,7 @@ import type { MemberLog } from '../../../etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
 import { endedWithoutRecord, type PastRun, pastRuns } from './past-runs.ts';
-import type { MemberRecords, MemoryLimit } from '../../../node/facts/index.ts';
+import type { MemberRecords, MemoryLimit, RestartCounter } from '../../../node/facts/index.ts';
 import { type EndedRun, isUnderPresentSettings, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
 import type { Subject } from './subject.ts';
 
@@ -25,6 +25,8 @@ export interface History extends Runs {
   /** Set if etcd is down or shutting down, and its last run is on record. */
   readonly stopped: EndedRun | undefined;
   readonly loop: RestartLoop | undefined;
+  /** Set instead of `loop` if the supervisor has counted enough restarts, and no record says when they happened. */
+  readonly possibleLoop: RestartLoop | undefined;
   readonly databaseBytes: number | undefined;
   readonly version: string | undefined;
 }
@@ -68,7 +70,12 @@ async function historyOf(
     isServing: answer !== undefined && followsLeader(answer),
     nowMs,
   };
-  const runs = { ...splitAtPresent(all, present, records), supervisor };
+  const runs = {
+    ...splitAtPresent(all, present, records),
+    supervisor,
+    counter: supervisor?.restarts ?? counterIn(member),
+  };
+  const loop = restartLoopOf(runs);
   const onDisk = situation?.node.data?.volumes().find(({ databaseBytes }) => databaseBytes > 0)?.databaseBytes;
   return {
     ...runs,
@@ -78,10 +85,16 @@ async function historyOf(
     situation,
     nowMs,
     stopped: runs.current === undefined ? runs.ended.at(-1) : undefined,
-    loop: restartLoopOf(runs),
+    loop: loop?.isDated ? loop : undefined,
+    possibleLoop: loop?.isDated ? undefined : loop,
     databaseBytes: onDisk ?? (state?.status && Number(state.status.dbSize)),
     version: state?.status?.version ?? member?.runs.at(-1)?.version,
   };
+}
+
+function counterIn(member: MemberLog | undefined): RestartCounter | undefined {
+  const count = member?.runs.at(-1)?.restartsBefore;
+  return count === undefined ? undefined : { count, sinceMs: undefined, isBackingOff: false };
 }
 
 const hasEnded = (run: PastRun): run is EndedRun => run.end !== undefined;

@@ -64,7 +64,7 @@ export const loggedMembers = derived(async (facts): Promise<LoggedMember[]> => {
   return all.flatMap((history) => {
     const { member, records, subject } = history;
     if (member === undefined) return [];
-    if (records.isGiven) return { ...history, ...assess(member), state: undefined };
+    if (records.isGiven) return { ...history, ...assess(member, undefined, facts.now.getTime()), state: undefined };
     const assessment = assess(member, facts.now.getTime());
     const state = states.find((each) => isSameSubject(each.member, subject));
     const isPast = assessment.failed !== undefined && isHistory(assessment.failed, history, state);

@@ -19,6 +19,8 @@ export interface PastRun {
   readonly startMs: number | undefined;
   /** If the end is not on record, the last time at which the run is known to have existed. */
   readonly endMs: number | undefined;
+  /** If the time of the end is not on record, the start of the next run. A supervisor starts it soon after the end. */
+  readonly endedByMs?: number | undefined;
   /** Undefined if the run may still go on. */
   readonly end: End | undefined;
   /** Whether the run has begun to end, and no record shows that its process is gone. */
@@ -27,6 +29,8 @@ export interface PastRun {
   readonly isSupervised: boolean;
   readonly logged: Run | undefined;
 }
+
+type CombinedRun = PastRun & { readonly hasEndTime: boolean };
 
 /** A supervisor may note a start a moment after the process has written its first line. */
 const START_DELAY_MS = 50;
@@ -41,7 +45,11 @@ export function pastRuns(logged: readonly Run[], supervisor: SupervisorRecords |
     ...within(-1).map((run) => combined(run, undefined)),
     ...supervised.flatMap((run, at) => runsWithin(run, within(at))),
   ];
-  return runs.map((run, at) => (at < runs.length - 1 || run.logged?.isLastOfBoot ? endedWithoutRecord(run) : run));
+  return runs.map(({ hasEndTime, ...run }, at) => {
+    const next = runs[at + 1];
+    if (next === undefined) return run.logged?.isLastOfBoot ? endedWithoutRecord(run) : run;
+    return { ...endedWithoutRecord(run), endedByMs: hasEndTime ? undefined : next.startMs };
+  });
 }
 
 /** Returns the index of the supervisor's run during which a run of the log began, or -1 if it began earlier. */
@@ -56,7 +64,7 @@ const isMember = ({ ending, isQuiet, wasReady, memberId }: Run): boolean =>
   ending.kind !== 'silent' || isQuiet || wasReady || memberId !== undefined;
 
 /** A program such as k0s restarts etcd inside one run of its unit. The unit's end is then the end of the last etcd. */
-function runsWithin(supervised: SupervisedRun, logged: readonly Run[]): PastRun[] {
+function runsWithin(supervised: SupervisedRun, logged: readonly Run[]): CombinedRun[] {
   const own = logged.filter(({ etcdLineCount }) => etcdLineCount > 0);
   const inner = own
     .slice(0, -1)
@@ -78,7 +86,7 @@ export function endedWithoutRecord(run: PastRun): PastRun {
   return { ...run, end: run.end ?? { kind }, mayBeStopping: false };
 }
 
-function combined(logged: Run | undefined, supervised: SupervisedRun | undefined): PastRun {
+function combined(logged: Run | undefined, supervised: SupervisedRun | undefined): CombinedRun {
   const { exit, ending } = logged ?? {};
   const hasExited = supervised?.endMs !== undefined || exit?.isPending === false;
   const end = endOf(logged, supervised?.end ?? exit?.end, hasExited);
@@ -86,6 +94,7 @@ function combined(logged: Run | undefined, supervised: SupervisedRun | undefined
   return {
     startMs: supervised?.startMs ?? logged?.first.timeMs,
     endMs: supervised?.endMs ?? exit?.line.timeMs ?? logged?.last.timeMs ?? supervised?.startMs,
+    hasEndTime: hasExited || (end !== undefined && end.kind !== 'silent'),
     end,
     mayBeStopping: (end?.kind === 'signal' || end?.kind === 'planned') && !hasExited && !isComplete,
     isSupervised: supervised !== undefined || exit !== undefined,
@@ -114,6 +123,7 @@ function endOf(logged: Run | undefined, supervised: SupervisedEnd | undefined, h
       ? { kind: 'signal' }
       : { kind: 'error', line: undefined, status };
   }
-  if (hasExited) return { kind: 'unknown' };
-  return ending?.kind === 'silent' && logged?.hasInfo && !logged.isLastOfBoot ? { kind: 'silent' } : undefined;
+  if (ending?.kind === 'silent' && logged?.hasInfo && !logged.isLastOfBoot && logged.exit === undefined)
+    return { kind: 'silent' };
+  return hasExited ? { kind: 'unknown' } : undefined;
 }

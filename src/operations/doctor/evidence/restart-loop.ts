@@ -1,6 +1,9 @@
-/** Decides whether a member's latest runs form a restart loop, and whether that loop is over. */
+/**
+ * Decides whether a member's latest runs form a restart loop, and whether that loop is over. A log may be missing or cut,
+ * so the supervisor's counter says how often etcd has ended, and the log only says when and why.
+ */
 import { type Run, ruleOf } from '../../../etcd-log/index.ts';
-import type { SupervisorRecords } from '../../../node/facts/index.ts';
+import type { RestartCounter, SupervisorRecords } from '../../../node/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
@@ -20,11 +23,15 @@ export interface Runs {
   /** Undefined if etcd is down or shutting down. */
   readonly current: CurrentRun | undefined;
   readonly supervisor: SupervisorRecords | undefined;
+  /** The supervisor's counter, or else the count that the log has copied from it. */
+  readonly counter: RestartCounter | undefined;
 }
 
 export interface RestartLoop {
   /** How often etcd has ended. */
   readonly count: number;
+  /** False if the records do not show whether the counted ends were recent. The loop is then only a suspicion. */
+  readonly isDated: boolean;
   /** The usual time from one end to the next. Undefined if the records do not show it. */
   readonly periodMs: number | undefined;
   /** The time from the first end to the last end. */
@@ -36,8 +43,8 @@ export interface RestartLoop {
 }
 
 /** Ends that are further apart are separate incidents. The kubelet waits at most five minutes between two runs. */
-const MAX_PERIOD_MS = 30 * 60_000;
-const MIN_FAILURES = 3;
+export const MAX_PERIOD_MS = 30 * 60_000;
+export const MIN_FAILURES = 3;
 /** People also restart etcd with a signal, and several times in a row during maintenance. */
 const MIN_SIGNALS = 5;
 /** A loop is over when etcd has run for this many of its longest recent periods, and for at least a minute. */
@@ -50,8 +57,9 @@ const minCount = ({ end }: EndedRun): number => (end.kind === 'signal' ? MIN_SIG
 const overAfterMs = (periodsMs: readonly number[]): number =>
   Math.max(OVER_AFTER.minMs, ...periodsMs.slice(-OVER_AFTER.recent).map((each) => OVER_AFTER.periods * each));
 
-/** NaN if a time is unknown. */
-const durationMsOf = ({ startMs = Number.NaN, endMs = Number.NaN }: PastRun): number => endMs - startMs;
+/** NaN if the time is unknown. */
+const endMsOf = (run: PastRun | undefined): number => run?.endedByMs ?? run?.endMs ?? Number.NaN;
+const durationMsOf = (run: PastRun): number => endMsOf(run) - (run.startMs ?? Number.NaN);
 
 /** Whether the run ended since the node's boot, and under the present manifest, unit and settings. */
 export function isUnderPresentSettings(
@@ -79,14 +87,21 @@ function failedToStart(run: EndedRun): boolean {
   return (end.kind === 'error' || end.kind === 'panic') && !(durationMsOf(run) > START_MS);
 }
 
-/** A start that succeeds ends a series of failed starts, as when the network or the peers were not up yet. */
-const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
-  series.slice(0, series.findLastIndex((run) => !failedToStart(run) && run.end.kind !== 'unknown') + 1);
+const mayHaveServed = (run: EndedRun): boolean =>
+  !failedToStart(run) && (run.end.kind !== 'unknown' || run.logged !== undefined);
 
-function endsSeries(run: EndedRun, supervisor: SupervisorRecords | undefined): boolean {
+/**
+ * A start that succeeds ends a series of failed starts, as when the network or the peers were not up yet. The runs
+ * without a record are taken for failed starts only if a failed start follows them.
+ */
+const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
+  series.slice(-1).every(failedToStart) ? series.slice(0, series.findLastIndex(mayHaveServed) + 1) : [...series];
+
+/** @param isCounted whether the supervisor has started etcd again by itself after this run */
+function endsSeries(run: EndedRun, supervisor: SupervisorRecords | undefined, isCounted: boolean): boolean {
   const isOfEarlierBoot = run.logged?.isLastOfBoot || (run.startMs ?? Number.NaN) < (supervisor?.sinceMs ?? 0);
   // In a log without the level `info`, a planned stop may leave no line.
-  const mayBePlanned = run.end.kind === 'unknown' && run.logged?.isQuiet && !failedToStart(run);
+  const mayBePlanned = !isCounted && run.end.kind === 'unknown' && run.logged?.isQuiet && !failedToStart(run);
   return (
     mayBePlanned ||
     ['planned', 'reboot'].includes(run.end.kind) ||
@@ -95,32 +110,23 @@ function endsSeries(run: EndedRun, supervisor: SupervisorRecords | undefined): b
   );
 }
 
-/**
- * Whether etcd serves after a short run of which the kubelet has kept only the start. The kubelet's garbage collection
- * removes the previous container and its log if it runs while the next container is being started. Nothing then tells
- * a crash from a failed start that is cured.
- */
-export function isLastEndRemoved({ ended, current, supervisor }: Runs): boolean {
-  const last = ended.at(-1);
-  if (!supervisor?.removesRuns || last?.end.kind !== 'unknown' || last.logged !== undefined) return false;
-  const lastedMs = (current?.run?.startMs ?? Number.NaN) - (last.startMs ?? Number.NaN);
-  return current?.mayHaveServed === true && lastedMs <= MAX_PERIOD_MS;
-}
+/** Returns how many of the latest ends the counter covers. No restart has followed the end of an etcd that is down. */
+const countedEnds = ({ counter, current }: Runs): number =>
+  counter === undefined ? 0 : counter.count + (current === undefined ? 1 : 0);
 
 /** Returns the latest runs that ended in quick succession, that nobody had asked to end, and that were not cured. */
 function lastSeries(runs: Runs): EndedRun[] {
   const { ended, current, supervisor } = runs;
   let series: EndedRun[] = [];
-  for (const run of ended) {
-    const isApart = (run.endMs ?? Number.NaN) - (series.at(-1)?.endMs ?? Number.NaN) > MAX_PERIOD_MS;
+  for (const [at, run] of ended.entries()) {
+    const isApart = endMsOf(run) - endMsOf(series.at(-1)) > MAX_PERIOD_MS;
     const lastedMs = durationMsOf(run);
     const hasOutlasted = lastedMs > OVER_AFTER.minMs && lastedMs > (loopOfSeries(series)?.overAfterMs ?? Number.NaN);
     if (isApart || hasOutlasted) series = [];
-    else if (!failedToStart(run) && run.end.kind !== 'unknown' && series.slice(-1).every(failedToStart))
-      series = afterGoodStart(series);
-    series = endsSeries(run, supervisor) ? [] : [...series, run];
+    else if (mayHaveServed(run)) series = afterGoodStart(series);
+    series = endsSeries(run, supervisor, ended.length - at <= countedEnds(runs)) ? [] : [...series, run];
   }
-  return current?.mayHaveServed && !isLastEndRemoved(runs) ? afterGoodStart(series) : series;
+  return current?.mayHaveServed ? afterGoodStart(series) : series;
 }
 
 function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
@@ -131,36 +137,62 @@ function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
     end.kind === 'unknown' || (end.kind === 'signal') === (last.end.kind === 'signal');
   const runs = series.filter(isAlike);
   if (runs.length < minCount(last)) return undefined;
-  const endsMs = runs.flatMap(({ endMs }) => endMs ?? []);
+  const endsMs = runs.map(endMsOf).filter((endMs) => !Number.isNaN(endMs));
   const periodsMs = endsMs.slice(1).map((endMs, at) => endMs - (endsMs[at] ?? endMs));
   const periodMs = periodsMs.toSorted((a, b) => a - b)[Math.floor(periodsMs.length / 2)];
   const spanMs = periodMs === undefined ? undefined : periodsMs.reduce((sum, each) => sum + each);
-  return { count: runs.length, periodMs, spanMs, overAfterMs: overAfterMs(periodsMs), runs, last };
+  return { count: runs.length, isDated: true, periodMs, spanMs, overAfterMs: overAfterMs(periodsMs), runs, last };
 }
 
-/** A count of restarts also includes incidents of long ago, so the count alone does not show a loop. */
-function loopOfCount({ restarts, runs }: SupervisorRecords, last: EndedRun, isUp: boolean): RestartLoop | undefined {
-  if (restarts === undefined) return undefined;
-  const { count: restartCount, sinceMs: countedSinceMs = 0, isBackingOff } = restarts;
-  const count = restartCount + (isUp ? 0 : 1);
-  const { startMs = 0, endMs = Number.POSITIVE_INFINITY } = last;
-  if (runs.length > restartCount || endMs - startMs > MAX_PERIOD_MS) return undefined;
-  const spanMs = endMs - countedSinceMs;
-  const periodMs = spanMs / count;
-  const found = { count, runs: [last], last };
-  if (count >= minCount(last) && periodMs <= MAX_PERIOD_MS)
-    return { ...found, spanMs, periodMs, overAfterMs: overAfterMs([periodMs, endMs - startMs]) };
-  if (count < MIN_FAILURES || !isBackingOff) return undefined;
-  return { ...found, spanMs: undefined, periodMs: undefined, overAfterMs: overAfterMs([endMs - startMs]) };
-}
-
-export function restartLoopOf(runs: Runs): RestartLoop | undefined {
-  const { current, supervisor } = runs;
-  const series = lastSeries(runs);
+/**
+ * Judges the ends that the counter has and the records lack. A count also includes incidents of long ago, so it shows a
+ * loop only together with the time in which it was reached, or with the supervisor's delay.
+ */
+function loopOfCount(runs: Runs, series: readonly EndedRun[]): RestartLoop | undefined {
+  const { counter, ended, current } = runs;
+  const count = countedEnds(runs);
   const last = series.at(-1);
-  if (last === undefined) return undefined;
-  const counted = supervisor && loopOfCount(supervisor, last, current !== undefined);
-  const listed = loopOfSeries(series);
-  const loop = listed !== undefined && listed.count >= (counted?.count ?? 0) ? listed : counted;
-  return loop !== undefined && (current?.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;
+  if (counter === undefined || last === undefined || ended.length >= count) return undefined;
+  // The records show where the series began, so the ends before them do not belong to it.
+  if (series.length < ended.length || series.some((run) => durationMsOf(run) > MAX_PERIOD_MS)) return undefined;
+  const durationsMs = series.map(durationMsOf).filter((each) => each > 0);
+  const spanMs = endMsOf(last) - (counter.sinceMs ?? 0);
+  const periodMs = spanMs / count;
+  const found = { count, runs: series, last, isDated: true, spanMs: undefined, periodMs: undefined };
+  if (count >= minCount(last) && periodMs <= MAX_PERIOD_MS)
+    return { ...found, spanMs, periodMs, overAfterMs: overAfterMs([periodMs, ...durationsMs]) };
+  if (count >= MIN_FAILURES && counter.isBackingOff) return { ...found, overAfterMs: overAfterMs(durationsMs) };
+  if (count < minCount(last) || current === undefined) return undefined;
+  return { ...found, isDated: false, overAfterMs: durationsMs.length > 0 ? overAfterMs(durationsMs) : MAX_PERIOD_MS };
+}
+
+/** If nothing but the counter remains of the earlier runs, the last of them has ended just before the present run. */
+function withCountedEnd(runs: Runs): Runs {
+  const endMs = runs.current?.run?.startMs;
+  if (runs.ended.length > 0 || endMs === undefined || countedEnds(runs) === 0) return runs;
+  const times = { startMs: undefined, endMs, endedByMs: endMs };
+  const run = {
+    ...times,
+    end: { kind: 'unknown' },
+    mayBeStopping: false,
+    isSupervised: true,
+    logged: undefined,
+  } as const;
+  return { ...runs, ended: [run] };
+}
+
+export function restartLoopOf(recorded: Runs): RestartLoop | undefined {
+  const runs = withCountedEnd(recorded);
+  const series = lastSeries(runs);
+  const [listed, counted] = [loopOfSeries(series), loopOfCount(runs, series)];
+  // Ends that are on record give the true period. The counter gives only an average since it began.
+  const loop =
+    listed === undefined
+      ? counted
+      : {
+          ...listed,
+          count: counted?.isDated ? counted.count : listed.count,
+          spanMs: counted?.isDated ? counted.spanMs : listed.spanMs,
+        };
+  return loop !== undefined && (runs.current?.uptimeMs ?? 0) > loop.overAfterMs ? undefined : loop;
 }

@@ -57,13 +57,33 @@ describeCause('restart-loop', {
     'an old pod whose starts the kubelet has begun to delay': under(
       pod(runsOf([KILLED]), counted(12, ago(1000 * HOUR), true)),
     ),
-    "a pod whose previous container the kubelet's garbage collection has removed, as a guess": [
+    "a pod whose previous container the kubelet's garbage collection has removed": [
       under(pod(startsOnly(100, 90, 70, 45, 3))),
       {
-        level: 'warn',
-        text: matching(/^may be in a restart loop: etcd has ended 4 times.*has left no record of its end$/),
-        fix: matching(/^the kubelet no longer has that run's log.*over once etcd has run for 75 seconds$/),
+        level: 'fail',
+        text: matching(/ended 4 times.*most recently before its start at.*from the kubelet, and the log holds none/),
+        fix: matching(/^the kubelet no longer has the last run's log.*over once etcd has run for 2 minutes$/),
       },
+    ],
+    'three restarts that only the counter has': [
+      under(unit(startsOnly(5), counted(3, ago(65)))),
+      { level: 'fail', text: matching(/3 times within .*from systemd, and the log holds none of these runs$/) },
+    ],
+    'counted restarts whose last end has a time but no reason': [
+      under(pod([...startsOnly(60, 40), { startMs: ago(20), endMs: ago(6) }, ...startsOnly(5)])),
+      { level: 'fail', values: { count: 3 } },
+    ],
+    'a run of days and two short runs that have left only their starts': [
+      under(pod(startsOnly(90 * HOUR, 40, 20, 5))),
+      { level: 'fail', text: matching(/3 times within 35 seconds/) },
+    ],
+    'a high count whose times no record has, as a guess': [
+      under(unit(startsOnly(600), counted(9, ago(1000 * HOUR)))),
+      { level: 'warn', text: matching(/^may be in a restart loop: etcd has ended 9 times.*no record shows whether/) },
+    ],
+    'an old pod with many restarts whose last run was short, as a guess': [
+      under(pod(runsOf([KILLED]), counted(12, ago(1000 * HOUR)))),
+      { level: 'warn' },
     ],
     'a pod whose sandbox is replaced again and again': [
       under(pod(runsOf(times(5, SIGNAL)), { stopReason: { kind: 'sandbox', timeMs: ago(5), message: '' } })),
@@ -115,8 +135,25 @@ describeCause('restart-loop', {
     'kills before a planned restart': under(unit(runsOf([...times(5, KILLED), { kind: 'planned' }]))),
     'kills before the settings were changed': under(unit(runsOf(times(5, KILLED)), { changedMs: ago(1) })),
     "kills before the node's boot": under(pod(runsOf(times(5, KILLED)), { sinceMs: ago(10) })),
-    'an old pod with many restarts and one recent kill': under(pod(runsOf([KILLED]), counted(12, ago(1000 * HOUR)))),
-    "a pod's lifetime count after a reboot": under(pod(runsOf([KILLED]), { ...counted(12), sinceMs: ago(60) })),
+    'an old pod with many restarts, and one kill after a long run': under(
+      pod(runsOf([KILLED], { period: 5 * HOUR }), counted(12, ago(1000 * HOUR))),
+    ),
+    "a pod's lifetime count, and a run from before the reboot": under(
+      pod(runsOf([KILLED]), { ...counted(12), sinceMs: ago(10) }),
+    ),
+    'two restarts that only the counter has': under(unit(startsOnly(5), counted(2, ago(60)))),
+    'restarts that only the counter has, once etcd has run for long': under(
+      unit(startsOnly(HOUR), counted(9, ago(1000 * HOUR))),
+    ),
+    'restarts that only the counter has, from before an edit': under(
+      unit(startsOnly(5), { ...counted(3, ago(60)), changedMs: ago(2) }),
+    ),
+    'counted restarts whose records begin with failed starts that were cured': under(
+      unit(
+        [...runsOf([{ kind: 'exited', status: 1 }], { period: 2, since: 30, isUp: false }), ...runsOf([KILLED])],
+        counted(5, ago(90)),
+      ),
+    ),
     'a container that a reboot has ended': under(pod(runsOf([{ kind: 'reboot' }]), counted(12, ago(HOUR)))),
     'failed starts without a log, after which the member answers': under(
       unit(runsOf(times(4, { kind: 'exited', status: 1 }), { period: 2 })),
