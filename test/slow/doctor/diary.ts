@@ -1,5 +1,5 @@
 /** Keeps etcd's lines and its supervisor's actions, and writes them in the forms in which users and nodes have them. */
-import type { Wrapper } from '../../support/doctor-judge/truth.ts';
+import { type Setup, type Wrapper, ZONES } from '../../support/doctor-judge/truth.ts';
 
 export interface Line {
   readonly timeMs: number;
@@ -62,13 +62,21 @@ export class Diary {
   }
 }
 
+/** Gives the times without a zone as the host's clock shows them. */
+function inZone(text: string, zone: Setup['zone']): string {
+  const hasZone = new RegExp(`${TIME.source}(Z|[+-]\\d\\d)`).test(text.slice(0, 70));
+  return hasZone ? text : withEarlierTime(text, -ZONES[zone] * 3600_000);
+}
+
 const isoOf = ({ timeMs }: Line): string => new Date(timeMs).toISOString();
-const logrusTimeOf = (line: Line): string => isoOf(line).slice(0, 19).replace('T', ' ');
+const logrusTimeOf = (line: Line, zone: Setup['zone']): string =>
+  inZone(isoOf(line).slice(0, 19).replace('T', ' '), zone);
 const K0S_FIELDS = 'component=etcd stream=stderr';
 
-const FORMS: Record<Wrapper, (line: Line) => string> = {
+const FORMS: Record<Wrapper, (line: Line, zone: Setup['zone']) => string> = {
   plain: ({ text }) => text,
   cri: (line) => `${isoOf(line)} stderr F ${line.text}`,
+  docker: (line) => JSON.stringify({ log: `${line.text}\n`, stream: 'stderr', time: isoOf(line) }),
   systemd: ({ timeMs, text, run, isSystemd }) =>
     JSON.stringify({
       __REALTIME_TIMESTAMP: `${timeMs}000`,
@@ -80,13 +88,13 @@ const FORMS: Record<Wrapper, (line: Line) => string> = {
       MESSAGE: text,
     }),
   // k0s restarts etcd inside one run of its unit, so the journal has one process ID for all runs.
-  'k0s-journal': (line) =>
-    `${isoOf(line).slice(0, 19)}+0000 node-1 k0s[700]: time="${logrusTimeOf(line)}" level=info msg=${JSON.stringify(line.text)} ${K0S_FIELDS}`,
-  'k0s-terminal': (line) => `INFO[${logrusTimeOf(line)}] ${line.text}  ${K0S_FIELDS}`,
+  'k0s-journal': (line, zone) =>
+    `${isoOf(line).slice(0, 19)}+0000 node-1 k0s[700]: time="${logrusTimeOf(line, zone)}" level=info msg=${JSON.stringify(line.text)} ${K0S_FIELDS}`,
+  'k0s-terminal': (line, zone) => `INFO[${logrusTimeOf(line, zone)}] ${line.text}  ${K0S_FIELDS}`,
 };
 
-export const written = (lines: readonly Line[], wrapper: Wrapper): string =>
+export const written = (lines: readonly Line[], wrapper: Wrapper, zone: Setup['zone']): string =>
   lines
     .filter(({ isSystemd }) => wrapper === 'systemd' || !isSystemd)
-    .map((line) => `${FORMS[wrapper](line)}\n`)
+    .map((line) => `${FORMS[wrapper]({ ...line, text: inZone(line.text, zone) }, zone)}\n`)
     .join('');

@@ -1,38 +1,34 @@
-/** The planned work, the faults and the cures from which a seed picks its sequence. */
+/** The faults and the cures of a sequence, and how a seed picks its steps. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { delaySyncs, metricOf, whyNoStrace, withClient } from '../../integration/operations/doctor/incidents/load.ts';
-import { endpointsOf, initialCluster } from '../../integration/operations/doctor/incidents/scene.ts';
-import type { Fault } from '../../support/doctor-judge/truth.ts';
+import { delaySyncs, metricOf, whyNoStrace } from '../../integration/operations/doctor/incidents/load.ts';
+import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
+import { type FAULTS, type Fault, MIN_LOOP, type Setup } from '../../support/doctor-judge/truth.ts';
 import type { Random } from '../../support/random.ts';
 import { eventually } from '../../support/until.ts';
+import { planned } from './planned.ts';
+import { has, isHealthy, isThree, rotate, serves, type Step, write } from './step.ts';
 import type { World } from './world.ts';
 
-interface Step {
-  /** How often the step is picked, compared with the other steps that are possible. */
-  readonly weight: number;
-  isPossible(world: World): boolean;
-  run(world: World, random: Random): Promise<void>;
-}
-
-const HOUR_MS = 3600_000;
 const MISSPELT = 'snapshot-cuont';
-const canStall = whyNoStrace() === undefined;
-
-const isHealthy = (world: World): boolean => world.isHealthy;
-/** The member serves, although it may refuse writes. */
-const serves = ({ standing }: World): boolean => [...standing].every((fault) => fault === 'quota');
-const has = (fault: Fault) => (world: World) => world.standing.has(fault);
-const isThree = (world: World): boolean => world.isHealthy && world.peers.length === 2;
+export const canStall = whyNoStrace() === undefined;
 
 /** Waits until the current run has logged a message, unless the member's log level hides it. */
-async function logs({ member, setup }: World, message: RegExp, level: 'info' | 'warn'): Promise<void> {
+async function logs(
+  { member, setup }: World,
+  message: RegExp,
+  level: 'info' | 'warn',
+  { since = 0, timeoutMs = 60_000 } = {},
+): Promise<void> {
   if (level === 'info' && setup.isQuiet) return;
-  await eventually(() => {
-    member.collect();
-    return member.diary.lines.some(({ run, text }) => run === member.diary.run && message.test(text));
-  });
+  await eventually(
+    () => {
+      member.collect();
+      return member.diary.lines.slice(since).some(({ run, text }) => run === member.diary.run && message.test(text));
+    },
+    { timeoutMs },
+  );
 }
 
 async function failStarts(world: World, random: Random, fault: Fault, fail: () => Promise<void> | void): Promise<void> {
@@ -40,114 +36,20 @@ async function failStarts(world: World, random: Random, fault: Fault, fail: () =
   for (let turn = 0; turn < count; turn++) {
     if (turn > 0) world.member.scheduleRestart();
     await fail();
+    world.ledger.noteFailedStart(fault);
   }
-  world.cause(fault);
-  world.happened.add('loop');
 }
 
 async function kill(world: World): Promise<void> {
   await world.member.kill();
-  world.process = 'down';
-  if (++world.recentCrashes > 1) world.happened.add('loop');
-  world.cause('kill');
+  world.ledger.noteKill();
 }
 
-/** Writes through the client library, because a process for each write would take too long. */
-const write = (world: World, turn: Parameters<typeof withClient>[1]) => withClient(world.host, turn);
-
-const planned: Record<string, Step> = {
-  restart: {
-    weight: 4,
-    isPossible: serves,
-    async run(world) {
-      await world.stop();
-      await world.start();
-    },
-  },
-  'restart four times': {
-    weight: 2,
-    isPossible: (world) => serves(world) && world.peers.length === 0,
-    async run(world) {
-      for (let turn = 0; turn < 4; turn++) {
-        await world.stop();
-        await world.start();
-      }
-    },
-  },
-  defragment: { weight: 1, isPossible: serves, run: async ({ host }) => void (await host.go('defrag')) },
-  'back up': { weight: 1, isPossible: serves, run: async ({ host }) => void (await host.go('snapshot', 'save', 'b')) },
-  'rotate the log': {
-    weight: 2,
-    isPossible: serves,
-    async run({ member, logged }) {
-      member.collect();
-      member.diary.rotate();
-      logged.clear();
-    },
-  },
-  'wait two hours': {
-    weight: 3,
-    isPossible: serves,
-    async run(world) {
-      world.member.moveBack(2 * HOUR_MS);
-      world.recentCrashes = 0;
-    },
-  },
-  // etcd keeps the files of its log until its next snapshot, and tries to remove the oldest file at each start.
-  'fill a file of the write-ahead log, and restart': {
-    weight: 0.3,
-    isPossible: (world) => world.isHealthy && world.peers.length === 0,
-    async run(world) {
-      await write(world, async ({ kv }) => {
-        for (let turn = 0; turn < 48; turn++) await kv.deleteRange({ key: Buffer.alloc(1_400_000, 'k') });
-      });
-      await world.stop();
-      await world.start();
-    },
-  },
-  'remove a member': {
-    weight: 4,
-    isPossible: isThree,
-    async run(world) {
-      const { host, peers } = world;
-      const leaving = world.scene.host(3);
-      const [id = ''] = /^\w+(?=, started, m3)/m.exec(await host.go('member', 'list')) ?? [];
-      // The answer is lost if the leader is removed, so the list decides.
-      await eventually(
-        async () => {
-          await world.ask(host, 'member', 'remove', id);
-          return !(await host.go('member', 'list')).includes(id);
-        },
-        { intervalMs: 1000 },
-      );
-      world.peers = peers.filter((peer) => peer !== leaving);
-      await leaving.stop();
-      // Its supervisor starts it once more, and it learns of its removal.
-      leaving.start();
-      await eventually(() => !leaving.process.alive);
-      await leaving.wipe();
-      world.happened.add('peer');
-    },
-  },
-  'add a member': {
-    weight: 6,
-    isPossible: (world) => world.isHealthy && world.peers.length === 1,
-    async run(world) {
-      const joining = world.scene.host(3);
-      await eventually(
-        async () => {
-          await world.ask(world.host, 'member', 'add', joining.name, `--peer-urls=${joining.peerUrl}`);
-          return (await world.host.go('member', 'list')).includes(joining.peerUrl);
-        },
-        { intervalMs: 1000 },
-      );
-      for (const peer of world.peers) await peer.go('get', 'probe');
-      world.peers.push(joining);
-      joining.start({ 'initial-cluster': initialCluster(world.hosts), 'initial-cluster-state': 'existing' });
-      await joining.serves();
-    },
-  },
-};
+async function killAndStart(world: World): Promise<void> {
+  await kill(world);
+  world.member.scheduleRestart();
+  await world.start();
+}
 
 const faults: Record<string, Step> = {
   stop: {
@@ -155,7 +57,7 @@ const faults: Record<string, Step> = {
     isPossible: serves,
     async run(world) {
       await world.stop();
-      world.cause('stop');
+      world.ledger.cause('stop');
     },
   },
   'begin a stop that a watch delays': {
@@ -168,19 +70,24 @@ const faults: Record<string, Step> = {
       await eventually(async () => (await metricOf(host, 'etcd_debugging_mvcc_watcher_total')) > 0);
       world.member.beginStop();
       await logs(world, /shutting down/, 'info');
-      world.process = 'stopping';
-      world.cause('stop');
+      world.ledger.noteStop('stopping');
+      world.ledger.cause('stop');
     },
   },
   kill: { weight: 2, isPossible: serves, run: kill },
   'kill and start again': {
-    weight: 3,
+    weight: 2,
+    isPossible: serves,
+    run: killAndStart,
+  },
+  'kill and start again three times': {
+    weight: 2,
     isPossible: serves,
     async run(world, random) {
-      for (let count = random.pick([1, 3]); count > 0; count--) {
-        await kill(world);
-        world.member.scheduleRestart();
-        await world.start();
+      const rotatesAt = random.below(6);
+      for (let turn = 0; turn < MIN_LOOP; turn++) {
+        await killAndStart(world);
+        if (turn === rotatesAt) rotate(world);
       }
     },
   },
@@ -223,7 +130,7 @@ const faults: Record<string, Step> = {
         }).catch(() => undefined);
         return (await world.host.go('alarm', 'list')).includes('NOSPACE');
       });
-      world.cause('quota');
+      world.ledger.cause('quota');
     },
   },
   'stall the disk': {
@@ -234,8 +141,8 @@ const faults: Record<string, Step> = {
         await world.host.go('put', 'a', 'b');
         await logs(world, /slow fdatasync|sync duration/, 'warn');
       });
-      world.cause('stall');
-      world.standing.delete('stall');
+      world.ledger.cause('stall');
+      world.ledger.cure('stall');
     },
   },
   'cut a peer off': {
@@ -243,36 +150,47 @@ const faults: Record<string, Step> = {
     isPossible: isThree,
     async run(world, random) {
       const peer = world.scene.host(3).process;
+      world.member.collect();
+      const since = world.member.diary.lines.length;
       if (random.below(2) === 0) peer.pause();
       else await peer.kill();
-      world.cause('peer');
+      // A follower need not log that another follower hangs, and the judge looks at the lines that there are.
+      await logs(world, /became inactive/, 'info', { since, timeoutMs: 8000 }).catch(() => undefined);
+      world.ledger.cause('peer');
     },
   },
   'kill both peers': {
     weight: 3,
     isPossible: isThree,
     async run(world) {
+      world.member.collect();
+      const since = world.member.diary.lines.length;
       for (const peer of world.peers) await peer.stop();
-      world.cause('peer', 'quorum');
+      await logs(world, /quorum is not active|is starting a new election/, 'info', { since });
+      world.ledger.cause('peer', 'quorum');
     },
   },
 };
 
 const cures: Record<string, Step> = {
-  'finish the stop': { weight: 1, isPossible: ({ process }) => process === 'stopping', run: (world) => world.stop() },
+  'finish the stop': {
+    weight: 1,
+    isPossible: ({ ledger }) => ledger.process === 'stopping',
+    run: (world) => world.stop(),
+  },
   'remove the cause and start': {
     weight: 1,
-    isPossible: ({ process }) => process === 'down',
+    isPossible: ({ ledger }) => ledger.process === 'down',
     async run(world) {
       world.squatter?.close();
-      if (world.standing.has('flag')) world.member.edit({ [MISSPELT]: undefined });
+      if (world.ledger.standing.has('flag')) world.member.edit({ [MISSPELT]: undefined });
       await world.start();
     },
   },
   'make room and disarm': {
     weight: 8,
     isPossible: (world) => has('quota')(world) && serves(world),
-    async run(world) {
+    async run(world, random) {
       const { host } = world;
       await host.go('del', 'big');
       const [, revision = ''] = /"revision":(\d+)/.exec(await host.go('get', 'big', '-w=json')) ?? [];
@@ -283,8 +201,10 @@ const cures: Record<string, Step> = {
           return Number(/"dbSize":(\d+)/.exec(await each.go('endpoint', 'status', '-w=json'))?.[1]) < 1_000_000;
         });
       }
+      // Clients keep writing while the operator works.
+      if (random.below(2) === 0) await world.ask(host, 'put', 'refused', 'x');
       await host.go('alarm', 'disarm');
-      world.standing.delete('quota');
+      world.ledger.cure('quota');
     },
   },
   'bring the peers back': {
@@ -296,17 +216,36 @@ const cures: Record<string, Step> = {
         else peer.start();
       }
       for (const peer of world.peers) await peer.serves();
-      world.standing.delete('peer');
-      world.standing.delete('quorum');
+      world.ledger.cure('peer', 'quorum');
     },
   },
 };
 
-/** Picks one of the steps that are possible now, and runs it. */
-export async function takeStep(world: World, random: Random, onPicked: (name: string) => void): Promise<void> {
+/** The step that causes each fault in a healthy cluster, and what it needs. */
+export const GOALS: Record<(typeof FAULTS)[number], Partial<Setup> & { readonly step: string }> = {
+  stop: { step: 'stop' },
+  kill: { step: 'kill' },
+  port: { step: 'take the port' },
+  flag: { step: 'misspell a flag' },
+  'pre-start': { step: 'fail ExecStartPre', wrapper: 'systemd' },
+  quota: { step: 'fill the quota' },
+  peer: { step: 'cut a peer off', size: 3 },
+  quorum: { step: 'kill both peers', size: 3 },
+  stall: { step: 'stall the disk', size: 1 },
+  loop: { step: 'kill and start again three times' },
+};
+
+/** Picks one of the steps that are possible now, and runs it. @param wanted the step to pick if it is possible */
+export async function takeStep(
+  world: World,
+  random: Random,
+  onPicked: (name: string) => void,
+  wanted?: string,
+): Promise<void> {
   const possible = Object.entries({ ...planned, ...faults, ...cures }).filter(([, step]) => step.isPossible(world));
   let left = random.next() * possible.reduce((sum, [, { weight }]) => sum + weight, 0);
-  const [name, step] = possible.find(([, { weight }]) => (left -= weight) < 0) ?? [];
+  const [name, step] =
+    possible.find(([each]) => each === wanted) ?? possible.find(([, { weight }]) => (left -= weight) < 0) ?? [];
   if (name === undefined || step === undefined) throw new Error('no step is possible');
   onPicked(name);
   await step.run(world, random);

@@ -3,7 +3,8 @@ import type { ChildProcess } from 'node:child_process';
 import type { Server } from 'node:net';
 import { type Host, initialCluster, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
 import type { EtcdRelease } from '../../support/binaries.ts';
-import type { Fault, Setup, Truth } from '../../support/doctor-judge/truth.ts';
+import { Ledger } from '../../support/doctor-judge/ledger.ts';
+import type { Setup, Truth } from '../../support/doctor-judge/truth.ts';
 import { eventually } from '../../support/until.ts';
 import { Supervised } from './supervised.ts';
 
@@ -15,11 +16,7 @@ export class World {
   readonly member: Supervised;
   /** The other members of the member list. */
   peers: Host[];
-  process: Truth['process'] = 'down';
-  readonly standing = new Set<Fault>();
-  readonly happened = new Set<Fault>();
-  readonly logged = new Set<Fault>();
-  recentCrashes = 0;
+  readonly ledger: Ledger;
   /** The program that has taken the member's peer port. */
   squatter: Server | undefined;
   /** The client whose watch delays a shutdown. */
@@ -28,7 +25,8 @@ export class World {
   constructor(setup: Setup, release: EtcdRelease) {
     this.setup = setup;
     this.scene = new Scene(release);
-    this.member = new Supervised(this.scene, setup.wrapper);
+    this.member = new Supervised(this.scene, setup);
+    this.ledger = new Ledger(setup);
     this.peers = setup.size === 1 ? [] : [this.scene.host(2), this.scene.host(3)];
   }
 
@@ -41,7 +39,7 @@ export class World {
   }
 
   get isHealthy(): boolean {
-    return this.standing.size === 0;
+    return this.ledger.isHealthy;
   }
 
   async begin(): Promise<void> {
@@ -60,26 +58,19 @@ export class World {
     await this.start();
   }
 
-  cause(...faults: Fault[]): void {
-    for (const set of [this.standing, this.happened, this.logged]) for (const fault of faults) set.add(fault);
-  }
-
   async start(): Promise<void> {
+    const startMs = Date.now();
     this.member.start();
     await this.host.serves();
     this.member.reportReady();
-    this.process = 'running';
-    for (const fault of ['stop', 'kill', 'port', 'flag', 'pre-start'] as const) this.standing.delete(fault);
+    this.ledger.noteStart(startMs);
   }
 
   async stop(): Promise<void> {
-    if (this.process === 'running') this.member.beginStop();
+    if (this.ledger.process === 'running') this.member.beginStop();
     this.watcher?.kill('SIGKILL');
     await this.member.finishStop();
-    this.process = 'down';
-    // A log without systemd's lines does not tell a planned stop from the signal of a failed probe.
-    if (this.setup.wrapper === 'systemd') this.recentCrashes = 0;
-    else this.happened.add('loop');
+    this.ledger.noteStop('down');
   }
 
   /** Runs Go's etcdctl once at a member. Returns undefined if it fails. */
@@ -87,24 +78,32 @@ export class World {
     return this.scene.go(`--endpoints=${host.clientUrl}`, ...args).catch(() => undefined);
   }
 
-  /** Whether an election or the end of a shutdown has happened since `epoch` was called. */
-  async hasChanged(epoch: string): Promise<boolean> {
-    return (this.process === 'stopping' && !this.host.process.alive) || (await this.epoch()) !== epoch;
+  /** Adds what has happened by itself since `settle` returned `truth` and `epoch` was called. */
+  async truthAfter(truth: Truth, epoch: string): Promise<Truth> {
+    const { standing } = this.ledger.books;
+    const hasEnded = truth.process === 'stopping' && !this.host.process.alive;
+    const election = (await this.epoch()) === epoch ? [] : ['election' as const];
+    return {
+      ...truth,
+      process: hasEnded ? 'down' : truth.process,
+      standing: [...standing, ...election],
+      happened: [...truth.happened, ...election],
+    };
   }
 
   /** The raft term, if the member can lose an election. */
   async epoch(): Promise<string> {
-    const isAsked = this.process === 'running' && this.peers.length > 0 && !this.standing.has('quorum');
+    const isAsked = this.ledger.process === 'running' && this.peers.length > 0 && !this.ledger.standing.has('quorum');
     const status = isAsked ? await this.ask(this.host, 'endpoint', 'status', '-w=json') : '';
     return /"raftTerm":\d+/.exec(status ?? '')?.[0] ?? '';
   }
 
   /** Waits until Go's etcdctl sees the state that the steps have aimed at, and returns what it has seen. */
   settle(): Promise<Truth> {
-    const shouldServe = this.process === 'running' && !this.standing.has('quorum');
+    const shouldServe = this.ledger.process === 'running' && !this.ledger.standing.has('quorum');
     return eventually(async () => {
       const truth = await this.#observe(shouldServe);
-      const hasAlarm = shouldServe && this.standing.has('quota');
+      const hasAlarm = shouldServe && this.ledger.standing.has('quota');
       const isSettled =
         truth.serves === shouldServe && truth.hasAlarm === hasAlarm && truth.writes === (shouldServe && !hasAlarm);
       if (!isSettled) throw new Error(`the cluster has not settled: ${JSON.stringify(truth)}`);
@@ -119,19 +118,8 @@ export class World {
     const hasAlarm = serves && !writes && /NOSPACE/.test((await this.ask(this.host, 'alarm', 'list')) ?? '');
     // A kubelet or a load balancer asks this all the time.
     if (serves) await fetch(`${this.host.metricsUrl}/health`).then((answer) => answer.text());
-    if (serves && !this.standing.has('peer')) for (const peer of this.peers) await peer.go('get', 'probe');
-    const { process, standing, happened, logged } = this;
-    return {
-      process,
-      serves,
-      writes,
-      hasAlarm,
-      standing: [...standing],
-      happened: [...happened],
-      logged: [...logged],
-      recentCrashes: this.recentCrashes,
-      endsOfPod: this.member.endsOfPod,
-    };
+    if (serves && !this.ledger.standing.has('peer')) for (const peer of this.peers) await peer.go('get', 'probe');
+    return { ...this.ledger.books, serves, writes, hasAlarm, ...this.member.counts };
   }
 
   async end(): Promise<void> {

@@ -1,18 +1,24 @@
 /** What is true after a step of a sequence, according to Go's etcdctl and the processes that the test has started. */
 
-/** A fault that a step has caused. */
-export type Fault =
-  | 'stop'
-  | 'kill'
-  | 'port'
-  | 'flag'
-  | 'pre-start'
-  | 'quota'
-  | 'peer'
-  | 'quorum'
-  | 'stall'
-  /** Several unplanned ends, or several stops whose sender the log does not show. */
-  | 'loop';
+/** The faults that steps cause. `loop` is a series of at least `MIN_LOOP` ends that nobody has planned. */
+export const FAULTS = [
+  'stop',
+  'kill',
+  'port',
+  'flag',
+  'pre-start',
+  'quota',
+  'peer',
+  'quorum',
+  'stall',
+  'loop',
+] as const;
+
+/** No step causes an election, but a busy machine does. */
+export type Fault = (typeof FAULTS)[number] | 'election';
+
+/** The manual's threshold for a restart loop. */
+export const MIN_LOOP = 3;
 
 export interface Truth {
   readonly process: 'running' | 'stopping' | 'down';
@@ -25,17 +31,26 @@ export interface Truth {
   readonly standing: readonly Fault[];
   /** All faults of the sequence so far. */
   readonly happened: readonly Fault[];
-  /** The faults since the log was last rotated. */
+  /** The faults of which the log has all lines, because it has not been rotated since they began. */
   readonly logged: readonly Fault[];
+  /** The faults since the last wait. */
+  readonly recent: readonly Fault[];
   /** The kills since the last wait, or since the last stop that systemd has recorded as planned. */
   readonly recentCrashes: number;
-  /** How often the present pod's container has ended. */
-  readonly endsOfPod: number;
+  /** The planned stops of which the log does not say who has asked for them. */
+  readonly anonymousStops: number;
+  /** The ends that the supervisor has counted since it was last asked to start etcd. */
+  readonly countedEnds: number;
+  /** Whether the node lacks the time or the reason of a counted end that could belong to a loop. */
+  readonly lacksRecords: boolean;
 }
 
-/** How a log reaches the user. Under `systemd`, the node has a unit. Under the other wrappers, it has a static pod. */
-export const WRAPPERS = ['plain', 'cri', 'systemd', 'k0s-journal', 'k0s-terminal'] as const;
+/** How a log reaches the user. */
+export const WRAPPERS = ['plain', 'cri', 'docker', 'systemd', 'k0s-journal', 'k0s-terminal'] as const;
 export type Wrapper = (typeof WRAPPERS)[number];
+
+/** The zones of the host, with their offsets from UTC in hours. */
+export const ZONES = { UTC: 0, 'Asia/Tokyo': 9, 'Pacific/Honolulu': -10 } as const;
 
 export interface Setup {
   readonly seed: number;
@@ -44,6 +59,11 @@ export interface Setup {
   /** The log has only warnings and errors. */
   readonly isQuiet: boolean;
   readonly wrapper: Wrapper;
+  /** `docker-local` is Docker with the logging driver `local`, whose files only `docker logs` can read. */
+  readonly supervisor: 'systemd' | 'kubelet' | 'docker' | 'docker-local';
+  /** False if the test plays the supervisor. */
+  readonly isSupervisorReal: boolean;
+  readonly zone: keyof typeof ZONES;
 }
 
 /** The state after one step. It has all that is needed to judge `doctor --log` again later. */

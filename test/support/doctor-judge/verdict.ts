@@ -1,5 +1,6 @@
-/** Compares a report of `doctor` with the truth. It uses nothing of doctor's own code, and none of its thresholds. */
-import type { Checkpoint, Fault } from './truth.ts';
+/** Compares a report of `doctor` with the truth. It uses nothing of doctor's own code. */
+import type { Excuse } from './excuses.ts';
+import { type Checkpoint, type Fault, MIN_LOOP, type Truth } from './truth.ts';
 
 export interface Report {
   readonly exitCode: number;
@@ -9,40 +10,17 @@ export interface Report {
 
 export interface Judgement {
   readonly faults: readonly string[];
-  /** The keys of `EXCUSES` that were needed. */
-  readonly excuses: readonly string[];
+  readonly excuses: readonly Excuse[];
 }
 
 /** `log` is the whole log, and a number stands for so many last lines of it. */
 export type View = 'endpoints' | 'local' | 'log' | number;
 
-/** The states in which a verdict may differ from the truth, each with the reason. */
-export const EXCUSES = {
-  'no sign of service':
-    'A tail, a rotated log or a log without the level info need not show that etcd serves. The result may be "?".',
-  'kill without a line': 'A kill leaves no line unless systemd reports it, so the log may pass.',
-  'stop without a line': 'Without the level info, some releases do not log a shutdown.',
-  'alarm without a line': 'The lines that were given do not name the alarm.',
-  'disarmed without a line':
-    'From 3.6 on, etcd does not log that an alarm was disarmed. Unless the lines show a defragmentation, they may fail.',
-  'reason cut off':
-    "The tail has only etcd's help text or systemd's report of the exit, and not the error before them.",
-  'ends without a record':
-    'The kubelet has removed the logs of failed starts, so a kill just after their cure looks like part of a loop.',
-  'recent loop': 'etcd serves, but has just ended several times. Only time can show that the loop is over.',
-  'fault of a peer': "A member's own log shows a lost peer or quorum only after some time, and may pass until then.",
-  'state changed': 'An election or the end of a shutdown happened while doctor ran, so the truth is not known.',
-} as const;
-type Excuse = keyof typeof EXCUSES;
-
-/** Fewer unplanned ends than this are never a loop. */
-const MIN_LOOP = 3;
-
 const ABSENCE = ['member-down', 'member-unreachable', 'endpoint-unreachable', 'no-leader', 'member-without-leader'];
 const DOWN = [...ABSENCE, 'member-stopped', 'no-answer', 'read-failed'];
 const LOST_PEER = [...ABSENCE, 'peer-url-unreachable', 'read-failed', 'slow-requests', 'frequent-elections'];
 
-/** The codes that may describe a fault. For a fault in `NAMED`, the first code has to be reported. */
+/** The codes that may describe a fault. */
 const CODES: Record<Fault, readonly string[]> = {
   stop: [...DOWN, 'member-stopping', 'member-not-serving'],
   kill: [...DOWN, 'member-killed'],
@@ -54,8 +32,33 @@ const CODES: Record<Fault, readonly string[]> = {
   quorum: [...LOST_PEER, 'member-not-serving', 'peers-unreachable'],
   stall: ['disk-stalls'],
   loop: ['restart-loop'],
+  election: [...LOST_PEER, 'leaders-differ', 'terms-differ', 'member-cut-off'],
 };
-const NAMED: readonly Fault[] = ['port', 'flag', 'pre-start', 'quota'];
+
+/** The codes of which one has to fail while a fault stands, on the node and in the whole log. */
+const NAMES: Partial<Record<Fault, readonly string[]>> = {
+  stop: ['member-stopped', 'member-stopping'],
+  kill: ['member-killed', 'member-stopped', 'restart-loop'],
+  port: ['port-in-use'],
+  flag: ['setting-refused'],
+  'pre-start': ['never-started'],
+  quota: ['alarm-nospace'],
+  peer: ['member-down', 'member-unreachable'],
+  quorum: ['no-leader'],
+  loop: ['restart-loop'],
+};
+/** Endpoints show that the member is gone, but not why. */
+const ENDS: readonly Fault[] = ['stop', 'kill', 'port', 'flag', 'pre-start', 'loop'];
+
+/** The lines with which etcd names a lost peer and a lost quorum, and the lines that end them. */
+const PEER_LINES = { lost: /became inactive/, back: /became active/ };
+const QUORUM_LINES = {
+  lost: /quorum is not active|(?:is starting a new election[^]*){3}/,
+  back: /(?:elected|changed) leader/,
+};
+const ALARM_LINE = /NOSPACE|no space|quota;|space exceeded/;
+/** The manual's threshold for a loop of shutdowns by a signal. */
+const MIN_SIGNALS = 5;
 
 /** The machine is busy, and the set-up is not a production cluster. These warnings are true in any sequence. */
 const AMBIENT = ['slow-requests', 'disk-stalls', 'frequent-elections', 'release-data-fault', 'even-voters'];
@@ -108,33 +111,52 @@ class Case {
   /** Returns why a failure is excused, although its cause does not stand. */
   #excuseOf(code: string): Excuse | undefined {
     const { setup, truth } = this.#at;
-    const sinceAlarm = this.#lines.split(/NOSPACE|no space|quota;/);
-    if (code === 'alarm-nospace' && this.#isLog && setup.release >= '3.6' && sinceAlarm.length > 1)
-      return sinceAlarm.at(-1)?.includes('defragment') ? undefined : 'disarmed without a line';
+    if (code === 'alarm-nospace' && this.#isLog && setup.release >= '3.6' && ALARM_LINE.test(this.#lines)) {
+      const [, ...sinceDefrag] = this.#lines.split('finished defragment');
+      const isJustRefused = truth.recent.includes('quota') && ALARM_LINE.test(sinceDefrag.at(-1) ?? '');
+      return sinceDefrag.length === 0 || isJustRefused ? 'disarmed without a line' : undefined;
+    }
     const hasFailed = truth.standing.includes('flag') || truth.standing.includes('port');
     if (code === 'log-not-understood' && hasFailed && typeof this.#view === 'number')
       return /not defined|already in use/.test(this.#lines) ? undefined : 'reason cut off';
-    if (code !== 'restart-loop') return undefined;
+    if (code !== 'restart-loop' || this.#view === 'endpoints') return undefined;
     if (truth.recentCrashes >= MIN_LOOP) return 'recent loop';
-    const isPod = this.#view === 'local' && setup.wrapper !== 'systemd';
-    return isPod && truth.recentCrashes > 0 && truth.endsOfPod >= MIN_LOOP ? 'ends without a record' : undefined;
+    // The member is down, so this failure hides nothing.
+    if (truth.process !== 'running' && this.#mayBeSignalLoop) return 'stops without a sender';
+    return this.#view === 'local' && truth.countedEnds >= MIN_LOOP && truth.lacksRecords
+      ? 'ends without a record'
+      : undefined;
+  }
+
+  /** systemd copies its count into the journal, so a part of the journal has the count without the times. */
+  get #mayBeCountedLoop(): boolean {
+    const { countedEnds, lacksRecords } = this.#at.truth;
+    const isCut = typeof this.#view === 'number' && this.#lines.includes('restart counter');
+    return countedEnds >= MIN_LOOP && this.#view !== 'endpoints' && (lacksRecords || isCut);
+  }
+
+  get #mayBeSignalLoop(): boolean {
+    return this.#isLog && this.#at.truth.anonymousStops >= MIN_SIGNALS;
   }
 
   /** A failure needs a fault that stands, and a warning needs a fault that has happened. */
   checkCauses(): void {
     const { standing, happened, process } = this.#at.truth;
     const allowed = (faults: readonly Fault[]): string[] => faults.flatMap((fault) => CODES[fault]);
-    // A member that is down may be down because of a stall or a loop before.
-    const reasons = process === 'running' ? [] : happened.filter((fault) => fault === 'stall' || fault === 'loop');
+    // A member that is down may be down because of a stall before.
+    const reasons = process === 'running' ? [] : happened.filter((fault) => fault === 'stall');
     for (const code of this.#codes('fail')) {
       if (allowed([...standing, ...reasons]).includes(code)) continue;
       const excuse = this.#excuseOf(code);
       if (excuse === undefined) this.faults.push(`fails with ${code}, which is not true`);
       else this.excuses.push(excuse);
     }
-    for (const code of this.#codes('warn'))
-      if (![...allowed(happened), ...AMBIENT].includes(code))
-        this.faults.push(`warns of ${code}, which never happened`);
+    for (const code of this.#codes('warn')) {
+      if ([...allowed(happened), ...AMBIENT].includes(code)) continue;
+      if (code === 'restart-loop' && this.#mayBeSignalLoop) this.excuses.push('stops without a sender');
+      else if (code === 'restart-loop' && this.#mayBeCountedLoop) this.excuses.push('ends without a record');
+      else this.faults.push(`warns of ${code}, which never happened`);
+    }
   }
 
   /** `checkCauses` judges the failures, so this is about results that are unknown. */
@@ -152,29 +174,60 @@ class Case {
     else this.faults.push(`exits with ${exitCode} for a healthy cluster`);
   }
 
-  /** Returns why the lines cannot show a fault, or undefined if they show it. */
+  #names({ lost, back }: typeof PEER_LINES): boolean {
+    return lost.test(this.#lines.split(back).at(-1) ?? '');
+  }
+
+  /** Returns why the evidence cannot show a loop, or undefined if it shows the loop. */
+  #hiddenLoop(): Excuse | undefined {
+    const { setup, truth } = this.#at;
+    if (this.#view === 'endpoints') return 'loop without records';
+    const isLogged = truth.logged.includes('loop');
+    // Only the real systemd can be asked for its counter.
+    if (this.#view === 'local')
+      return isLogged || setup.supervisor !== 'systemd' || setup.isSupervisorReal ? undefined : 'loop cut off';
+    const isOfKills = truth.process === 'running' || truth.standing.includes('kill');
+    const hidesKills = setup.wrapper !== 'systemd' && (setup.isQuiet || truth.standing.includes('kill'));
+    return this.#view === 'log' && isLogged && !(isOfKills && hidesKills) ? undefined : 'loop cut off';
+  }
+
+  /** Returns why the evidence cannot show a fault, or undefined if it shows the fault. */
   #hidden(fault: Fault): Excuse | undefined {
     const { wrapper, isQuiet } = this.#at.setup;
+    if (fault === 'loop') return this.#hiddenLoop();
     if (!this.#isLog) return undefined;
     if (fault === 'kill' && wrapper !== 'systemd') return 'kill without a line';
     if (fault === 'stop' && wrapper !== 'systemd' && isQuiet && !this.#lines.includes('grpc server due'))
       return 'stop without a line';
-    if (fault === 'quota' && !/NOSPACE|quota;|space exceeded/.test(this.#lines)) return 'alarm without a line';
-    return fault === 'peer' || fault === 'quorum' ? 'fault of a peer' : undefined;
+    if (fault === 'quota' && !ALARM_LINE.test(this.#lines)) return 'alarm without a line';
+    if (fault === 'quorum') return this.#names(QUORUM_LINES) ? undefined : 'peer without a line';
+    if (fault !== 'peer') return undefined;
+    if (!this.#names(PEER_LINES)) return 'peer without a line';
+    return this.#findings.some(({ code }) => NAMES.peer?.includes(code)) ? 'peer just lost' : undefined;
   }
 
+  /** Each fault that the evidence shows needs a failure with its own code, and an exit code other than 0. */
   checkBroken(faults: readonly Fault[]): void {
-    const shown = faults.filter((fault) => this.#hidden(fault) === undefined);
-    if (this.#report.exitCode === 0) {
-      if (shown.length > 0) this.faults.push(`exits with 0 in spite of: ${shown.join(', ')}`);
-      else this.excuses.push(...faults.flatMap((fault) => this.#hidden(fault) ?? []));
-    }
-    if (this.#view !== 'log' && this.#view !== 'local') return;
-    const codes = this.#findings.map(({ code }) => code);
+    const passes = this.#report.exitCode === 0;
     // A member that does not serve cannot be asked for its alarms.
-    const named = shown.filter((fault) => NAMED.includes(fault) && (fault !== 'quota' || this.#at.truth.serves));
-    for (const fault of named)
-      if (!codes.includes(CODES[fault][0] ?? '')) this.faults.push(`does not name the fault: ${fault}`);
+    const shown = faults.filter((fault) => !this.#hidden(fault) && (fault !== 'quota' || this.#at.truth.serves));
+    if (passes && shown.length === 0) this.excuses.push(...faults.flatMap((fault) => this.#hidden(fault) ?? []));
+    for (const fault of shown) {
+      if (passes) this.faults.push(`exits with 0 in spite of: ${fault}`);
+      else this.#checkNamed(fault);
+    }
+  }
+
+  #checkNamed(fault: Fault): void {
+    const isTail = typeof this.#view === 'number';
+    const failures = this.#codes('fail');
+    const names = this.#view === 'endpoints' && ENDS.includes(fault) ? DOWN : NAMES[fault];
+    if (names === undefined || failures.some((code) => isTail || names.includes(code))) return;
+    // A lost quorum is the worse news, and a member without a quorum may not know which peers it misses.
+    if (fault === 'peer' && failures.includes('no-leader')) return;
+    const mayDoubt = isTail || (this.#isLog && this.#at.setup.isQuiet && ['peer', 'quorum'].includes(fault));
+    if (mayDoubt && this.#codes('unknown').length > 0) this.excuses.push('doubt about a fault');
+    else this.faults.push(`has no failure that names the fault: ${fault}`);
   }
 
   checkStopping(): void {
@@ -209,9 +262,17 @@ export function judge(at: Checkpoint, view: View, report: Report): Judgement {
   return { faults, excuses: judged.excuses };
 }
 
+/** For a state that has changed while doctor ran. A report is wrong only in what is wrong for both states. */
+export function judgeBetween(at: Checkpoint, after: Truth, view: View, report: Report): Judgement {
+  const { faults, excuses } = judge(at, view, report);
+  const later = judge({ ...at, truth: after }, view, report).faults;
+  const both = faults.filter((fault) => later.includes(fault));
+  return { faults: both, excuses: both.length < faults.length ? [...excuses, 'state changed'] : excuses };
+}
+
 /** Describes a checkpoint, so that a failure can be understood and repeated. */
 export const titleOf = ({ setup, steps }: Pick<Checkpoint, 'setup' | 'steps'>): string =>
-  `seed ${setup.seed} (etcd ${setup.release}, ${setup.size} of them, ${setup.wrapper}${setup.isQuiet ? ', quiet' : ''}): ${steps.join(', ')}`;
+  `seed ${setup.seed} (etcd ${setup.release}, ${setup.size} of them, ${setup.wrapper}, ${setup.supervisor}, ${setup.zone}${setup.isQuiet ? ', quiet' : ''}): ${steps.join(', ')}`;
 
 /** Returns one text with the steps, the faults and the findings, or no text if there is no fault. */
 export function describeFaults(at: Checkpoint, output: string, { faults }: Judgement): string[] {
