@@ -2,6 +2,7 @@ import { groupBy, printable } from '../../base/index.ts';
 import { counted, listSome } from '../../operations/doctor/lists.ts';
 import {
   type CheckResult,
+  type ClientNeeds,
   type DoctorReport,
   type Finding,
   hasPassed,
@@ -11,7 +12,13 @@ import type { Paint } from '../printers/options.ts';
 import type { Report, View } from '../printers/report.ts';
 import { type Shape, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
-import { overviewLines, type Paragraph, paragraphLines, withConclusionInView } from './doctor-terminal.ts';
+import {
+  clientNeedsText,
+  overviewLines,
+  type Paragraph,
+  paragraphLines,
+  withConclusionInView,
+} from './doctor-terminal.ts';
 
 /** These options change only the text on a terminal. */
 export interface TerminalOptions {
@@ -21,6 +28,7 @@ export interface TerminalOptions {
   readonly showsAll?: boolean;
   /** The number of lines that the command prints after the report. */
   readonly linesAfter?: number;
+  readonly clientNeeds?: ClientNeeds | undefined;
 }
 
 export const doctorReport = (report: DoctorReport, options: TerminalOptions = {}): Report => ({
@@ -85,9 +93,17 @@ function summarised(groups: readonly FindingGroup[]): FindingGroup[] {
 
 const membersOf = ({ members }: FindingGroup): string => listSome(members);
 
-/** A check with advice has passed too, but a reader would take its two entries for a contradiction. */
+/**
+ * A check with advice, or with a part that was skipped, has passed too. But a reader would take its two entries for a
+ * contradiction.
+ */
 export const passedChecks = ({ results }: DoctorReport): string[] =>
-  results.filter((result) => hasPassed(result) && result.findings.length === 0).map(({ check }) => check);
+  results
+    .filter(
+      (result) =>
+        hasPassed(result) && result.findings.length === 0 && result.skipped.every(({ code }) => code === 'end-of-log'),
+    )
+    .map(({ check }) => check);
 
 /** A line that is neither a finding nor a skip. */
 interface Note {
@@ -165,7 +181,7 @@ function* pipeLines(report: DoctorReport, view: View): Generator<string> {
 
 function* terminalLines(report: DoctorReport, view: View, options: TerminalOptions): Generator<string> {
   const { columns = 0 } = view;
-  const { hasOnlyEndpoints, showsAll, linesAfter = 0 } = options;
+  const { hasOnlyEndpoints, showsAll, clientNeeds, linesAfter = 0 } = options;
   const findings = report.findings.filter(({ causeIndex }) => showsAll || causeIndex === undefined);
   const groups = joinUnknown(findingGroups({ ...report, findings }));
   const consequences = showsAll ? undefined : consequencesOf(report);
@@ -181,6 +197,7 @@ function* terminalLines(report: DoctorReport, view: View, options: TerminalOptio
     ...notes.map((note) => ({ mark: markOf(note.level, view), text: `${note.check}: ${noteText(note)}` })),
     ...(good.length === 0 ? [] : [{ mark: markOf('ok', view), text: good.join(', ') }]),
     ...(hasOnlyEndpoints ? [NOT_EXAMINED] : []),
+    ...(clientNeeds === undefined ? [] : [{ mark: 'note', text: clientNeedsText(clientNeeds) }]),
   ];
   if (report.overview !== undefined) yield* overviewLines(report.overview);
   const first = groups.findIndex(({ level, fix, isRoutine }) => fix !== undefined && level !== 'skipped' && !isRoutine);
@@ -287,8 +304,17 @@ function entriesOf(result: CheckResult): Shape[] {
     ...findings,
     ...skipped.map((skip) => ({ ...skip, level: 'skipped' as const })),
   ];
-  const remarks = all.map(({ member, level, code, text, fix, values }) =>
-    structOf({ check, member, level, code, text, fix, values: values && structOf(values) }),
+  const remarks = all.map(({ member, level, code, text, fix, edits, values }) =>
+    structOf({
+      check,
+      member,
+      level,
+      code,
+      text,
+      fix,
+      edits: edits?.map((edit) => structOf({ ...edit })),
+      values: values && structOf(values),
+    }),
   );
   if (!hasPassed(result)) return remarks;
   const each = measured.map(({ member, values }) => structOf({ member, values: structOf(values) }));

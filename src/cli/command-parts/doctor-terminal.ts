@@ -2,7 +2,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { formatSize, printable } from '../../base/index.ts';
 import { roughDuration } from '../../base/rough-duration.ts';
-import type { Overview } from '../../operations/doctor/report.ts';
+import { partsOfFix } from '../../operations/doctor/edit-list.ts';
+import type { ClientNeeds, Overview } from '../../operations/doctor/report.ts';
 import { alignColumns } from '../printers/report.ts';
 import { displayWidth } from '../printers/table/width.ts';
 import { wrapAdvice, wrapWords } from '../printers/wrap-advice.ts';
@@ -39,6 +40,33 @@ export function* overviewLines({ time, clusterId, members }: Overview): Generato
   yield '';
 }
 
+/** Says what a client needs to connect. It fits into two lines of a usual terminal. */
+export function clientNeedsText({
+  urls,
+  isLoopbackOnly,
+  hasTls,
+  certificate,
+  hasLogin,
+  hasGateway,
+  hasV2,
+}: ClientNeeds): string {
+  const more = urls.length > 1 ? ` and ${urls.length - 1} more` : '';
+  const where = `${printable(urls[0] ?? '')}${more}${isLoopbackOnly ? ' (loopback)' : ''}`;
+  const needs = [
+    ...(hasTls ? ['TLS'] : []),
+    ...{ required: ['a client certificate'], shown: ['perhaps a client certificate'], none: [] }[certificate],
+    ...(hasLogin ? ['a password'] : []),
+  ];
+  const known = [
+    ['gRPC', true],
+    ['JSON at /v3', hasGateway],
+    ['v2', hasV2],
+  ] as const;
+  const named = (isServed: boolean): string => known.flatMap(([api, has]) => (has === isServed ? api : [])).join(', ');
+  const access = needs.length === 0 ? 'without TLS or a password' : `with ${needs.join(', ')}`;
+  return `clients connect to ${where} ${access}. APIs: ${named(true)}${named(false) && `; not ${named(false)}`}`;
+}
+
 /**
  * Prints each fix only once, below the first finding to which it applies.
  * @param printedFixes the fixes that are printed elsewhere
@@ -59,7 +87,15 @@ export function* paragraphLines(
     if (consequences !== undefined) yield* labelled('so:  ', consequences);
     if (fix === undefined || printed.has(fix)) continue;
     printed.add(fix);
-    yield* labelled('fix: ', fix);
+    const [first = '', ...rest] = partsOfFix(fix);
+    yield* labelled('fix: ', first);
+    for (const part of rest) {
+      const [line = '', ...more] = labelled('     ', part);
+      // A long setting stays beside the number of its edit.
+      yield* more.length === 1 && !/\S /.test(more[0] ?? '') && part.startsWith('(')
+        ? [`${line} ${more[0]?.trim()}`]
+        : [line, ...more];
+    }
   }
 }
 

@@ -21,6 +21,7 @@ import {
   type Overview,
   type Skip,
 } from './report.ts';
+import { trialOf } from './trial.ts';
 
 export interface DoctorOptions {
   /**
@@ -65,11 +66,35 @@ export async function diagnoseLog(deps: DoctorDependencies, options: DoctorOptio
   return report;
 }
 
+/** Without the member's answer, other findings would take a running member for stopped. */
+const isCertain = ({ code }: Found): boolean => code === 'client-port-local' || code === 'api-server-without-etcd';
+
+/**
+ * Like `reportWithoutEvidence`, with what is wrong on a node that has no member, or a member that cannot be reached. It
+ * contacts no cluster.
+ */
+export async function diagnoseNode(deps: DoctorDependencies, error: unknown, options: DoctorOptions, startMs: number) {
+  const facts = factsWithoutCluster(deps);
+  const runs = (['members', 'node'] as const)
+    .filter((check) => !options.skip?.includes(check))
+    .map((check) => run(facts, check));
+  const found = (await Promise.all(runs)).flatMap((each) => each.found.filter(isCertain));
+  return reportWithoutEvidence(error, options, startMs, found);
+}
+
 /** The report of a run that failed before it had the settings for a connection, so that there is no evidence at all. */
-export function reportWithoutEvidence(error: unknown, options: DoctorOptions, startMs: number): DoctorReport {
+export function reportWithoutEvidence(
+  error: unknown,
+  options: DoctorOptions,
+  startMs: number,
+  found: readonly Found[] = [],
+): DoctorReport {
   const skip: readonly CheckName[] = options.skip ?? [];
-  const runs = selectChecks(options).map((check) =>
-    skip.includes(check) ? leftOut(check) : { check, observations: [withoutMemberList(error, check)], found: [] },
+  const checks = new Set([...selectChecks(options), ...found.map(({ check }) => check)]);
+  const runs = [...checks].map((check) =>
+    skip.includes(check)
+      ? leftOut(check)
+      : { check, observations: [withoutMemberList(error, check)], found: found.filter((each) => each.check === check) },
   );
   const overview = { time: new Date().toISOString(), members: [] };
   return { ...combine(runs), isOk: false, overview, tookMs: performance.now() - startMs };
@@ -105,7 +130,8 @@ const leftOut = (check: CheckName): CheckRun => ({
 });
 
 /** If a detector throws, its check is `unknown`, and the other detectors are not affected. */
-async function run(facts: Facts, check: CheckName): Promise<CheckRun> {
+async function run(given: Facts, check: CheckName): Promise<CheckRun> {
+  const { facts, ...trial } = await trialOf(given);
   const errors: Observation[] = [];
   const orError = <Item>(get: () => Promise<readonly Item[]>): Promise<readonly Item[]> =>
     get().catch((error: unknown) => {
@@ -117,8 +143,10 @@ async function run(facts: Facts, check: CheckName): Promise<CheckRun> {
       .flat()
       .map((detect) =>
         orError(async () =>
-          listed(await detect(facts)).map(
-            (each): Found => ({ ...each, check, cause, code: cause.code, level: each.level ?? cause.level }),
+          Promise.all(
+            listed(await detect(facts)).map((each) =>
+              trial.tried({ ...each, check, cause, code: cause.code, level: each.level ?? cause.level }),
+            ),
           ),
         ),
       ),
@@ -159,12 +187,13 @@ function combine(runs: readonly CheckRun[]): Examination {
 
 const named = (subject: Subject | undefined): { member?: string } => (subject ? { member: memberName(subject) } : {});
 
-const findingOf = ({ level, code, subject, text, fix, values, cause }: Found): Finding => ({
+const findingOf = ({ level, code, subject, text, fix, edits, values, cause }: Found): Finding => ({
   level,
   code,
   ...named(subject),
   text,
   ...(fix !== undefined && { fix }),
+  ...(edits && { edits }),
   ...(values && { values }),
   ...(cause?.isAdvice && { isAdvice: true }),
 });

@@ -4,10 +4,13 @@ export {
   connectionFailure,
   diagnose,
   diagnoseLog,
+  diagnoseNode,
   type DoctorOptions,
   reportWithoutEvidence,
   runDoctor,
 } from './engine.ts';
+export { editList } from './edit-list.ts';
+export { readClientNeeds } from './evidence/client-needs.ts';
 export { type DoctorDependencies, type Facts, gatherFacts } from './evidence/facts.ts';
 export { loadEncryptionConfig } from './load-encryption-config.ts';
 export { checkNames, type DoctorReport, type OptionalCheckName, optionalChecks, requiredChecks } from './report.ts';

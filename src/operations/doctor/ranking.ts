@@ -4,12 +4,13 @@ import { ancestryOf } from './catalogue.ts';
 import type { Cause, Detection } from './cause.ts';
 import type { FindingCode } from './codes.ts';
 import { isSameSubject, overlaps } from './evidence/subject.ts';
-import type { CheckName, Level } from './report.ts';
+import type { CheckName, Edit, Level } from './report.ts';
 
 export interface Found extends Detection {
   readonly check: CheckName;
   readonly code: FindingCode;
   readonly level: Level;
+  readonly edits?: readonly Edit[];
   /** Undefined if the finding only says that something could not be checked. */
   readonly cause?: Cause;
 }

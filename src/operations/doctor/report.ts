@@ -46,6 +46,14 @@ export type Level = 'fail' | 'warn' | 'unknown';
 /** Figures for programs: sizes in bytes, durations in milliseconds, IDs in hexadecimal. */
 export type Values = Readonly<Record<string, string | number>>;
 
+/** One change of the member's definition. It has been tried on a copy of the settings. */
+export interface Edit {
+  /** The name of etcd's flag without dashes, also if the definition has a variable or a key for it. */
+  readonly flag: string;
+  /** Absent if the setting is to be removed. Words in capitals, such as `FILE`, are for the user to fill in. */
+  readonly value?: string;
+}
+
 /** Something that needs attention, found by one check. */
 export interface Finding {
   readonly level: Level;
@@ -55,6 +63,8 @@ export interface Finding {
   readonly text: string;
   /** The command or the action that fixes the problem. */
   readonly fix?: string;
+  /** The edits that the fix includes. */
+  readonly edits?: readonly Edit[];
   readonly values?: Values;
   /** Whether a healthy cluster can get this finding too. Advice never fails a run, even with `--strict`. */
   readonly isAdvice?: boolean;
@@ -120,6 +130,21 @@ export interface Overview {
   /** The cluster ID, in hexadecimal. Absent if no endpoint has returned the member list. */
   readonly clusterId?: string;
   readonly members: readonly MemberSummary[];
+}
+
+/** What a client needs to use the cluster. None of it is a fault, but it explains why some clients fail. */
+export interface ClientNeeds {
+  /** The client URLs of the member list. */
+  readonly urls: readonly string[];
+  readonly isLoopbackOnly: boolean;
+  readonly hasTls: boolean;
+  /** `shown` means that doctor has connected with a certificate, and does not know whether that was necessary. */
+  readonly certificate: 'required' | 'shown' | 'none';
+  /** Whether a client without a certificate of a user has to log in. */
+  readonly hasLogin: boolean;
+  /** Undefined if the member's HTTP pages cannot be read. */
+  readonly hasGateway: boolean | undefined;
+  readonly hasV2: boolean | undefined;
 }
 
 export interface DoctorReport {

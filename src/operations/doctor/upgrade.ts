@@ -2,7 +2,7 @@
  * Reads the facts that an upgrade depends on from a running cluster. It never requests /health, which can write to the
  * log.
  */
-import { attempt, type JsonValue, messageOf, parseJson } from '../../base/index.ts';
+import { type JsonValue, messageOf } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { objectsAt, valueAt } from '../../kubernetes/fields.ts';
 import { DowngradeRequest_DowngradeAction } from '../../protocol/wire/index.ts';
@@ -22,6 +22,7 @@ import { type AnsweringMember, isAnswering, requestFailure } from '../cluster/in
 import { examine } from './engine.ts';
 import type { DoctorDependencies, Facts } from './evidence/facts.ts';
 import type { MemberMetrics } from './evidence/metrics.ts';
+import { type Page, readPage } from './evidence/pages.ts';
 import { memberName } from './evidence/subject.ts';
 import type { DoctorReport } from './report.ts';
 
@@ -97,29 +98,6 @@ async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obst
     ...(fix !== undefined && { fix }),
   };
   return [first, ...obstacles];
-}
-
-interface Page {
-  readonly url: string;
-  readonly status: number;
-  readonly json: JsonValue | undefined;
-}
-
-/**
- * Fetches an HTTP page from a member's client URL. If `--listen-client-http-urls` has moved HTTP away from the client
- * URL, tries the metrics URL. Returns undefined if neither URL answers.
- */
-async function readPage(cluster: Cluster, { state, metrics }: MemberMetrics, path: string): Promise<Page | undefined> {
-  const { inspector, access } = cluster;
-  const get = (url: string, at: string) => inspector.page(url, at, access.requestTimeoutMs).catch(() => undefined);
-  for (const url of new Set([state.endpoint, ...(metrics.error === undefined ? [metrics.url] : [])])) {
-    // Check /version first. A metrics-only port answers 404 to every other path, which would look like a disabled API.
-    const version = await get(url, '/version');
-    if (version?.status !== 200) continue;
-    const page = path === '/version' ? version : await get(url, path);
-    return page && { url, status: page.status, json: attempt(() => parseJson(page.text)) };
-  }
-  return undefined;
 }
 
 const isText = (json: JsonValue | undefined): json is string => typeof json === 'string';

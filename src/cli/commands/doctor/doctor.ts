@@ -13,6 +13,7 @@ import {
   gatherFacts,
   type OptionalCheckName,
   optionalChecks,
+  readClientNeeds,
   reportWithoutEvidence,
   requiredChecks,
   upgradeWithoutAnswer,
@@ -123,6 +124,7 @@ async function run(context: Context, options: Options): Promise<number> {
     access,
     inspector: createInspector(client),
     node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
+    apiServer: local && (await import('./without-member.ts')).apiServerTargets(local.root),
     records: await withGivenLog(context, options),
     encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
   };
@@ -135,13 +137,26 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure) throw reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
-  const own = withObjectCounts(
-    doctorReport(report, terminalOptions(context, options, options.objects ? 2 : 0)),
-    report,
-  );
+  const clientNeeds = showsClientNeeds(context, options, report)
+    ? await readClientNeeds(deps, facts, client.user !== undefined || client.jwt !== undefined).catch(() => undefined)
+    : undefined;
+  const terminal = { ...terminalOptions(context, options, options.objects ? 2 : 0), clientNeeds };
+  const own = withObjectCounts(doctorReport(report, terminal), report);
   context.print.report(upgrade ? withUpgrade(own, upgrade) : own);
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
+
+/** If etcd has no failure, the reason for a client's failure is often a mismatch between the two. */
+const showsClientNeeds = (
+  { io, settings }: Context,
+  { checks, target }: Options,
+  { findings }: DoctorReport,
+): boolean =>
+  io.stdout.isTty &&
+  settings.format === 'simple' &&
+  checks === undefined &&
+  target === undefined &&
+  findings.every(({ level }) => level !== 'fail');
 
 /** Prints the report of a cluster in which no endpoint serves clients, and returns the error to end with. */
 function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): Error {
@@ -169,7 +184,12 @@ function connectionError({ findings }: DoctorReport, failure: Error, followsRepo
   const ifStopped = failure.obstacle === 'connection' ? [`hint: if etcd has stopped: ${findOutWhyDown()}`] : [];
   const unnamed = [...failure.lines(), ...ifStopped];
   const details = isNamed ? (followsReport ? [] : explanationLines(causes)) : unnamed;
-  return new CliError(ExitCode.BadConnection, failure.message, { details, cause: failure });
+  // gRPC's message alone, such as "context deadline exceeded", would read as if doctor itself had failed.
+  const meaning = isNamed
+    ? 'the report above says why no endpoint answers'
+    : 'no endpoint has returned the member list';
+  const message = details.length > 0 ? failure.message : `${failure.message}; ${meaning}`;
+  return new CliError(ExitCode.BadConnection, message, { details, cause: failure });
 }
 
 /** A shell pattern after `--log` gives several words. All but the first arrive as arguments. */
@@ -231,6 +251,11 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     showsAll: verbose,
     target: upgradeTarget(upgradeTo, invocation.given.has('upgradeTo')),
   }),
+  async examinesNode(context, options, search) {
+    const report = await (await import('./without-member.ts')).examineWithoutMember(context, options, search);
+    if (report !== undefined) context.print.report(failureReport(report, options));
+    return report !== undefined;
+  },
   printsFailure: async (print, options, error, startMs) =>
     print.report(failureReport(reportWithoutEvidence(error, options, startMs), options)),
   run,

@@ -4,7 +4,8 @@ import { systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { localNode } from '../../../node/examine/index.ts';
-import type { LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
+import type { Edits, LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
+import { editList } from '../../../operations/doctor/index.ts';
 import type { DefinitionAdvice } from '../../../upgrade/index.ts';
 import {
   type Command,
@@ -28,9 +29,6 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
     ...(recordOf(local.distribution).controls ?? controls(local, definition)),
     installation: { distribution: local.distribution, dataDir: valueOf(definition, 'data-dir') },
     change(flags) {
-      const edits = Object.entries(flags).map(([flag, value]) =>
-        value === undefined ? advice.setFlag(flag, undefined) : advice.setFlagOnce(flag, value),
-      );
       // If a tool such as kubeadm generates the member's settings, a permanent change must also be made in that tool,
       // so the advice names it. This is not needed for `--initial-cluster*`, which matters only at the first start, or
       // for a removed flag, whose advice from `setFlag` already names the tool.
@@ -39,12 +37,32 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
       );
       const origin =
         lasts && settings?.regenerated === 'at-upgrades' ? advice.origin(settingKindOf(definition)) : undefined;
-      return `${edits.join(', and ')}${origin === undefined ? '' : ` (${origin})`}`;
+      return instructionsFor(flags, advice, origin === undefined ? '' : ` (${origin})`);
     },
     rejoin: managesMembers
       ? `${title} manages the members itself: follow its procedure to remove this node and to join it anew, and keep a copy of the data directory`
       : undefined,
   };
+}
+
+/** Several edits are a list, which names their place once. */
+function instructionsFor(edits: Edits, advice: DefinitionAdvice, remark: string): string {
+  const entries = Object.entries(edits);
+  const whole = entries.map(([flag, value]) =>
+    value === undefined ? advice.setFlag(flag, undefined) : advice.setFlagOnce(flag, value),
+  );
+  if (whole.length < 2) return `${whole.join('')}${remark}`;
+  const parts = entries.flatMap(([flag, value]) =>
+    value === undefined ? [] : (advice.listedEdit?.(flag, value) ?? []),
+  );
+  const [{ place } = { place: '' }] = parts;
+  const haveOnePlace = parts.length === whole.length && parts.every((each) => each.place === place);
+  return haveOnePlace
+    ? editList(
+        place + remark,
+        parts.map(({ text }) => text),
+      )
+    : editList(remark.trimStart(), whole);
 }
 
 const quoted = (command: Command): string => `\`${systemCommand(...command)}\``;

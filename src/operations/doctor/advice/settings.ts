@@ -1,10 +1,14 @@
 /** Describes the settings that make every release of etcd exit at its start, and how to correct them. */
+import { isIP } from 'node:net';
 import { systemCommand } from '../../../base/index.ts';
+import { addressOf, isWildcard } from '../../../base/member-urls.ts';
+import { LISTEN_FLAGS } from '../evidence/node/addresses.ts';
 import type { Setting } from '../../../upgrade/index.ts';
 import {
   isComplete,
   isOn,
   isSet,
+  listOf,
   type LocalNode,
   type SettingMistake,
   settingOf,
@@ -70,6 +74,31 @@ export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refus
 export const refusedCombinations = (node: LocalNode): Refusal[] =>
   // If some of the member's settings could not be read, a setting could wrongly be reported as missing.
   isComplete(node.settings) ? [...timing(node), ...missingPair(node, 'client'), ...missingPair(node, 'peer')] : [];
+
+/** Finds the URLs at which etcd cannot listen on any node. */
+export function refusedListeners({ settings }: LocalNode): Refusal[] {
+  const listeners = LISTEN_FLAGS.flatMap((flag) =>
+    listOf(settings, flag).flatMap((url) => {
+      const address = addressOf(url);
+      return address === undefined ? [] : { ...address, flag };
+    }),
+  );
+  const named = listeners.filter(({ host }) => host !== '' && host !== 'localhost' && isIP(host) === 0);
+  const overlapping = listeners.filter(
+    ({ host, port }) => !isWildcard(host) && listeners.some((each) => isWildcard(each.host) && each.port === port),
+  );
+  const sharesPorts = isOn(settings, 'socket-reuse-port') || !isComplete(settings);
+  return [
+    ...named.map(({ flag, host }) => ({
+      text: `its --${flag} has the name ${host}, but etcd listens only at IP addresses`,
+      fix: `replace ${host} with its IP address in --${flag}`,
+    })),
+    ...(sharesPorts ? [] : overlapping).map(({ flag, host, port }) => ({
+      text: `it listens at port ${port} of all addresses and of ${host} too, so it fails with "address already in use"`,
+      fix: `remove the URL with ${host} from --${flag}`,
+    })),
+  ];
+}
 
 const MAX_ELECTION_MS = 50_000;
 const MIN_HEARTBEATS = 5;

@@ -1,32 +1,38 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
-import { etcdctl, flagWord, systemCommand } from '../../../base/index.ts';
-import { hostOf, isLoopback, isWildcard, urlOf } from '../../../base/member-urls.ts';
+import { etcdctl, systemCommand } from '../../../base/index.ts';
+import { hostOf, isLoopback, isWildcard } from '../../../base/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
-import { type Detection, failure, forEach, warning, when } from '../cause.ts';
-import { answeringStates, type Facts } from '../evidence/facts.ts';
+import { SAME_LIST } from '../advice/own-entry.ts';
+import { type Detection, failure, warning, when } from '../cause.ts';
+import { type Facts } from '../evidence/facts.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { areAllVotersWell, voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { listOf } from '../../../node/facts/index.ts';
+import { initialCluster, listOf } from '../../../node/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
-import { idOf } from '../evidence/subject.ts';
-import { addressOf, isLocalhost } from '../evidence/urls.ts';
+import { addressOf, isLocalhost, withHost } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
-function moveFix({ node: { settings, advice }, isRunning }: Situation, { host, candidates }: Move): string {
+function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates }: Move): string {
   const [only] = candidates.length === 1 ? candidates : [];
   const written = only === undefined ? 'ADDRESS' : only.includes(':') ? `[${only}]` : only;
   const moved = (url: string): string =>
     hostOf(url) === host ? url.replace(/\/\/.*(:\d+\/?)$/, `//${written}$1`) : url;
   const changes = URL_FLAGS.filter((flag) => hostsOf(settings, [flag]).includes(host)).map(
-    (flag) => [flag, listOf(settings, flag).map(moved).join(',')] as const,
+    (flag) => [flag, [...new Set(listOf(settings, flag).map(moved))].join(',')] as const,
   );
+  // A member without data starts only if --initial-cluster has its peer URL.
+  const entries = stored?.kind === 'member' ? [] : initialCluster(settings);
+  const isListed = entries.some(({ url }) => hostOf(url) === host);
+  const list = isListed && { 'initial-cluster': entries.map(({ name, url }) => `${name}=${moved(url)}`).join(',') };
+  const edits = advice.change({ ...Object.fromEntries(changes), ...list });
+  const same = isListed && entries.length > 1 ? `; ${SAME_LIST}` : '';
   const choice = candidates.length > 1 ? `with one of ${candidates.join(', ')} as ADDRESS, ` : '';
-  return `give the node its address ${host} back, or else: ${choice}${advice.change(Object.fromEntries(changes))}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
+  return `give the node its address ${host} back, or else: ${choice}${edits}${same}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
 }
 
 const isForOtherHosts = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
@@ -40,17 +46,20 @@ export const addressNotOnNode = failure('address-not-on-node', {
       fix: moveFix(fault, fault),
       values: { host: fault.host },
     })),
-    when(addressFaults, 'advertised-dead', (fault) => {
+    when(addressFaults, 'advertised-dead', async (fault) => {
       const { node, settings, flag, listenFlag, url, move } = fault;
       const { advice } = node;
       const listened = listOf(settings, listenFlag).join(',');
       const reachable = listOf(settings, listenFlag).filter(isForOtherHosts).join(',');
+      // etcd listens only at IP addresses.
+      const [address] = isLocalhost(url) ? [] : ((await node.network?.resolve(hostOf(url))) ?? []);
+      const bindable = address === undefined ? url : withHost(url, address);
       // Do not suggest listening at an advertised localhost address, because that would not help clients on other
       // hosts.
       const agree =
         flag === 'advertise-client-urls' && isLoopback(hostOf(url)) && reachable !== ''
           ? `${advice.change({ [flag]: reachable })}; then ${advice.restart}`
-          : `make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${url}` })}`;
+          : `make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${bindable}` })}; then ${advice.restart}`;
       const text = `its --${flag} has ${url}, where nothing answers; the member listens at ${listened}`;
       return { level: 'warn', text, fix: move ? moveFix(fault, move) : agree, values: { host: hostOf(url) } };
     }),
@@ -64,23 +73,6 @@ export const portInUse = failure('port-in-use', {
     text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
     fix: `stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
   })),
-});
-
-/** Patroni and other clients replace their endpoints with the client URLs from the member list. */
-export const clientUrlLocal = warning('client-url-local', {
-  summary: 'A member advertises only `localhost`, `0.0.0.0` or `[::]` to clients on other hosts.',
-  members: forEach(answeringStates, ({ member, endpoint }) => {
-    const { clientURLs } = member;
-    const reached = addressOf(endpoint);
-    if (!reached || isLocalhost(endpoint) || !hasStarted(member) || !clientURLs.every(isLocalhost)) return false;
-    const scheme = reached.scheme ?? addressOf(clientURLs[0] ?? '')?.scheme ?? 'http';
-    const url = urlOf(scheme, reached.host, reached.port);
-    return {
-      text: `answers at ${endpoint}, but advertises only ${clientURLs.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
-      fix: `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', url)}`,
-      values: idOf(member),
-    };
-  }),
 });
 
 export const wrongMember = failure('wrong-member', {

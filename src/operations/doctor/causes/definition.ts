@@ -3,7 +3,7 @@ import { systemCommand } from '../../../base/index.ts';
 import { differenceText, isOn, isSet, type SettingMistake, settingOf } from '../../../node/facts/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { andStart, inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
-import { type Refusal, refusalOf, refusedCombinations, renameFix } from '../advice/settings.ts';
+import { type Refusal, refusalOf, refusedCombinations, refusedListeners, renameFix } from '../advice/settings.ts';
 import { advisory, type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { loggedProblems } from '../evidence/logged.ts';
@@ -46,7 +46,7 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
 
 export const settingRefused = failure('setting-refused', {
   summary:
-    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, and a missing `WorkingDirectory`.",
+    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, a listener at a host name or at a port that another listener covers, and a missing `WorkingDirectory`.",
   explains: ['member-stopped'],
   node: forEach(situations, (situation) => {
     const { node, isRunning } = situation;
@@ -57,6 +57,7 @@ export const settingRefused = failure('setting-refused', {
     const certain = node.refusedSettings.filter((each) => series !== undefined && stepsAhead(each, series) <= 0);
     return [
       refusals(situation, [...mistakes, ...refusedCombinations(node)]),
+      refusals(situation, refusedListeners(node)),
       refusals(situation, certain, `. Its data needs etcd ${series} or later`),
     ];
   }),

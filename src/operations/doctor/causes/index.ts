@@ -4,6 +4,7 @@ export * from './alarms.ts';
 export * from './certificates/dates.ts';
 export * from './certificates/files.ts';
 export * from './certificates/refusals.ts';
+export * from './clients.ts';
 export * from './data-directory.ts';
 export * from './data-outside-volumes.ts';
 export * from './database-size.ts';

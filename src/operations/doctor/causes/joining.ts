@@ -3,12 +3,13 @@ import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
+import { ownEntryRepair } from '../advice/own-entry.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
-import { initialCluster, listOf, type StoredMember, valueOf } from '../../../node/facts/index.ts';
+import { type StoredMember, valueOf } from '../../../node/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
@@ -147,14 +148,8 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
       return { text, fix: startJoining(fault, fault.other, fault.entry) };
     }),
     when(membershipFaults, 'own-entry-differs', ({ node: { settings, advice }, name, ownUrls }) => {
-      const advertised = listOf(settings, 'initial-advertise-peer-urls');
-      const others = initialCluster(settings).filter((each) => each.name !== name && !advertised.includes(each.url));
-      const wanted = [...others, ...advertised.map((url) => ({ name, url }))].map((each) => `${each.name}=${each.url}`);
-      const text =
-        ownUrls.length === 0
-          ? `its --initial-cluster lacks its name ${name}`
-          : `its --initial-cluster has ${ownUrls.join(',')} for this member, but its --initial-advertise-peer-urls is ${advertised.join(',')}`;
-      return { text, fix: inTurn(advice.change({ 'initial-cluster': wanted.join(',') }), advice.start) };
+      const { text, edits, elsewhere } = ownEntryRepair(settings, name, ownUrls);
+      return { text, fix: inTurn(advice.change(edits), elsewhere, advice.start) };
     }),
   ],
   members: when(silentConditions, 'never-formed', neverFormed),

@@ -3,20 +3,23 @@ import { etcdctl, etcdctlAt } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import type { ClusterList } from '../../../node/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { memberName } from '../../cluster/index.ts';
+import { followsLeader, memberName } from '../../cluster/index.ts';
+import { quoted } from '../advice/logged.ts';
 import { awaitQuorum, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
 import { inTurn } from '../advice/restart.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
-import { type Detection, type Detections, failure, when } from '../cause.ts';
+import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { endpointsIn, wronglyListed } from '../evidence/list-change.ts';
+import { type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
+import { listSome } from '../lists.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -67,6 +70,19 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   };
 }
 
+/**
+ * A member that has a quorum of its own is still called by the members of another cluster, so that cluster counts it as
+ * a member. One caller beside a cluster of several members is more often a forgotten member without a quorum.
+ */
+function calledByOtherCluster({ event, member: { state }, parties }: LoggedProblem, facts: Facts): Detections {
+  if (event.rule !== 'cluster-id-mismatch' || state === undefined || !followsLeader(state)) return false;
+  if (parties.length < 2 && facts.members.length > 1) return false;
+  return {
+    text: `it serves clients, but ${listSome(parties) || 'a peer'} of another cluster keep${parties.length > 1 ? '' : 's'} calling it as one of that cluster's members. The two clusters share no writes, and the other probably accepts writes too. Its log says: ${quoted([event.line])}`,
+    fix: `stop the clients of one side, and change no data before you have compared the sides: ${etcdctlAt({ onlyEndpoints: 'URL_OF_EACH_MEMBER' })`doctor`}`,
+  };
+}
+
 export const separateClusters = failure('separate-clusters', {
   summary: 'Hosts that should form one cluster run as separate clusters, which share no writes.',
   explains: ['wrong-cluster', 'endpoint-not-a-member'],
@@ -85,6 +101,7 @@ export const separateClusters = failure('separate-clusters', {
     // addresses since this member first started.
     return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
   }),
+  log: forEach(loggedProblems, calledByOtherCluster),
 });
 
 /**

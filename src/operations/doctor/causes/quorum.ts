@@ -14,7 +14,7 @@ import { ALONE_FIX, PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../
 import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
-import { areAllVotersWell, isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
+import { areAllVotersWell, doesMajorityRun, isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
 import { failureOf } from '../evidence/peers.ts';
 import { isRouteIndirect } from '../evidence/reach.ts';
 import { type Attendance, silentConditions } from '../evidence/silent-cluster.ts';
@@ -25,6 +25,10 @@ import { hostOf } from '../../../base/member-urls.ts';
 
 /** Some elections are normal, because starting the cluster and restarting members cause them. */
 const MAX_NORMAL_ELECTIONS = 10;
+
+/** Members that run cannot be started, and need no recovery. */
+const unlessRunning = async (facts: Facts, fix: string): Promise<string> =>
+  (await doesMajorityRun(facts)) ? `enough members run for a quorum, so ${PEERS_FIX}` : fix;
 
 /** Reports a missing leader only if a member has said so itself. */
 async function fromStatuses(facts: Facts): Promise<Detections> {
@@ -42,16 +46,21 @@ async function fromStatuses(facts: Facts): Promise<Detections> {
   const failures = (await voterConditions(facts)).map(({ failure }) => failure);
   return {
     text,
-    fix: answering < needed ? startOthersFix(failures) : voters.length === 1 ? ALONE_FIX : PEERS_FIX,
+    fix:
+      answering < needed
+        ? await unlessRunning(facts, startOthersFix(failures))
+        : voters.length === 1
+          ? ALONE_FIX
+          : PEERS_FIX,
     values,
   };
 }
 
-const fromPeerPorts = forEach(silentConditions, (found) => {
+const fromPeerPorts = forEach(silentConditions, async (found, facts) => {
   if (found.kind === 'metrics-show-no-leader') {
     const text =
       'runs, but its metrics show no leader: it serves no clients until it is connected to a quorum of the members';
-    return { text, fix: startOthersFix(), values: { id: found.subject.name } };
+    return { text, fix: await unlessRunning(facts, startOthersFix()), values: { id: found.subject.name } };
   }
   if (found.kind !== 'no-quorum') return false;
   const { cluster, running, voters, silent } = found;
@@ -81,7 +90,9 @@ async function fromLogin(facts: Facts): Promise<Detections> {
   if (!(listError instanceof ClientError && hasNoLeader(listError))) return false;
   const found = listed(await fromPeerPorts(facts));
   const fix = `start the other members, or name them in --endpoints; if none has a leader and their disks are gone: ${etcdctl`help recovery`}`;
-  return found.length > 0 ? found : { text: `there is no leader at the endpoints: ${listError.summary()}`, fix };
+  return found.length > 0
+    ? found
+    : { text: `there is no leader at the endpoints: ${listError.summary()}`, fix: await unlessRunning(facts, fix) };
 }
 
 export const noLeader = failure('no-leader', {

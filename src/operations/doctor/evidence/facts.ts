@@ -44,11 +44,19 @@ import { type KnownMember, withConnections, withDefragmentations } from './reach
  */
 const PEER_TIMEOUT_MS = 1000;
 
+/** Where the API server of the node looks for etcd. */
+export interface ApiServerTargets {
+  readonly servers: readonly string[];
+  acceptsConnections(url: string): Promise<boolean>;
+}
+
 export interface DoctorDependencies {
   readonly access: ClusterAccess;
   readonly inspector: Inspector;
   /** The node that doctor runs on. Set only with `--local`. */
   readonly node?: LocalNode | undefined;
+  /** Set only with `--local`, also on a node without a member. */
+  readonly apiServer?: ApiServerTargets | undefined;
   /** Reads the logs, and what the supervisors have recorded. Set with `--local` and `--kube-pod`. */
   readonly records?: (() => Promise<readonly MemberRecords[]>) | undefined;
   /** The API server's encryption keys, for the `objects` check. */
@@ -65,6 +73,7 @@ export type Answer<Value> = { readonly member: Member } & (
 export interface Facts {
   readonly now: Date;
   readonly node?: LocalNode | undefined;
+  readonly apiServer?: ApiServerTargets | undefined;
   /** Whether doctor has a way to get logs. */
   readonly hasRecords?: boolean;
   records(): Promise<readonly MemberRecords[]>;
@@ -204,6 +213,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
   return {
     now: new Date(),
     node: deps.node,
+    apiServer: deps.apiServer,
     hasRecords: deps.records !== undefined,
     records: memoize(async () => deps.records?.() ?? []),
     endpoints: access.endpoints,

@@ -1,12 +1,13 @@
 /** Decides why a member of the member list does not work, from its answers and from the answer at its peer URL. */
 import type { ClientError } from '../../../client/index.ts';
 import type { ConnectFailure, PeerCluster } from '../../../client/inspect/index.ts';
-import { followsLeader } from '../../cluster/index.ts';
+import { followsLeader, majorityOf } from '../../cluster/index.ts';
 import type { Values } from '../report.ts';
 import { classified, type Facts, learnerStates, type MemberItem, voterStates } from './facts.ts';
 import { type ListAccess, listAccess } from './list-change.ts';
 import { type AnswerAt, askMember, failureOf, showsRunningMember } from './peers.ts';
 import { isUnanswered } from './metrics.ts';
+import { situations } from './node/situation.ts';
 import { isOutOfReach, isRouteIndirect, type KnownMember } from './reach.ts';
 import { idOf } from './subject.ts';
 
@@ -50,6 +51,24 @@ export const areAllVotersWell = async (facts: Facts): Promise<boolean> =>
 
 export const voterConditions = classified(voterStates, diagnose);
 export const learnerConditions = classified(learnerStates, diagnose);
+
+/** Whether a majority of the voters has a process. A peer port shows that even if it refuses this client's certificate. */
+export async function doesMajorityRun(facts: Facts): Promise<boolean> {
+  const [voters, conditions, [situation]] = await Promise.all([
+    voterStates(facts),
+    voterConditions(facts),
+    situations(facts),
+  ]);
+  if (voters.length > 0) {
+    const waiting = conditions.filter(({ peer, kind }) => showsRunningMember(peer) && kind !== 'in-other-cluster');
+    const answering = voters.filter((state) => state.problem === undefined || isLeaderless(state));
+    return answering.length + waiting.length >= majorityOf(voters.length);
+  }
+  if (situation === undefined || situation.asked.length === 0) return false;
+  const { asked, failures, other, isRunning } = situation;
+  const running = asked.filter((url) => failures.get(url) === 'locked' || other?.urls.includes(url));
+  return running.length + Number(isRunning) >= majorityOf(asked.length + 1);
+}
 
 async function diagnose(state: KnownMember, facts: Facts): Promise<(Symptoms & Outcome)[]> {
   const { member, endpoint, error } = state;

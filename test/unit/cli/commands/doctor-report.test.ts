@@ -40,6 +40,13 @@ describe.each(['3.3.15', '3.7.1'])('a fresh healthy cluster of etcd %s', (versio
   });
 });
 
+it('a check that was skipped for one member is not also listed as ok in text', () => {
+  const skipped = [{ code: 'too-little-evidence', member: 'm2', text: 'too few syncs' }] as const;
+  const results = [{ check: 'disk', findings: [], skipped, measured: [{ member: 'm1', values: {} }] }] as const;
+  const lines = linesOf({ isOk: true, results, findings: [], tookMs: 0 });
+  expect(lines.filter((line) => line.includes('disk'))).toEqual([expect.stringMatching(/^skip /)]);
+});
+
 it('a check with advice is not also listed as ok in text, but keeps its ok entry in JSON', async () => {
   const report = await freshCluster('3.3.15');
   expect(linesOf(report).filter((line) => line.includes('versions'))).toEqual([

@@ -67,7 +67,7 @@ const hostsIn = (urls: readonly string[], namedBy: Role['hosts'][number]['namedB
   tlsHosts(urls).map((host) => ({ host, namedBy }));
 
 /** The URLs among the API server's `--etcd-servers` that lead to this member. */
-export function ownServers({ servers }: ApiServer, settings: MemberSettings): string[] {
+export function ownServers({ servers }: Pick<ApiServer, 'servers'>, settings: MemberSettings): string[] {
   const own = ['listen-client-urls', 'advertise-client-urls'].flatMap((flag) => listOf(settings, flag).map(addressOf));
   return servers.filter((url) => {
     const address = addressOf(url);

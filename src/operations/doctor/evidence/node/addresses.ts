@@ -8,7 +8,12 @@ import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
 import { isSet, listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 
-const LISTEN_FLAGS = ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
+export const LISTEN_FLAGS = [
+  'listen-peer-urls',
+  'listen-client-urls',
+  'listen-client-http-urls',
+  'listen-metrics-urls',
+];
 const ADVERTISE_FLAGS = [
   { flag: 'initial-advertise-peer-urls', listenFlag: 'listen-peer-urls' },
   { flag: 'advertise-client-urls', listenFlag: 'listen-client-urls' },
@@ -89,6 +94,8 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
     (isSet(settings, flag) ? listOf(settings, flag) : []).map(async (url): Promise<Fault[]> => {
       // After the first start, only the member list decides where the peers connect.
       if (flag !== 'advertise-client-urls' && !listed?.includes(url)) return [];
+      // Listening at such a URL would not help any client. The member list shows that fault.
+      if (flag === 'advertise-client-urls' && addressOf(url) && isWildcard(hostOf(url))) return [];
       if ((await leadsHere(url, listOf(settings, listenFlag), network)) !== false) return [];
       if (await network.acceptsConnections(url)) return [];
       const host = hostOf(url);

@@ -56,6 +56,7 @@ const COMPARED_LETTERS = 20;
 
 /** If the start of the cause and the end of its fix are on the screen, everything between them is too. */
 function expectOnScreen(screen: string, { check, code, member = '', text = '', fix = '' }: Entry): void {
+  expect(screen.trimEnd()).not.toMatch(/context deadline exceeded$/);
   // Each run measures the pauses anew, so this run may only suspect the CPU. Both fixes end with the same advice.
   if (code === 'cpu-starved')
     return expect(lettersOf(screen), screen).toMatch(new RegExp(`WARNload.*${lettersOf(fix)}`));

@@ -166,6 +166,19 @@ describeIncidents('on its node, the state after a restore', [
     cure: async (scene) => apiServerSince(scene, scene.host(1), Date.now()),
   },
   {
+    cause: 'an API server that calls an etcd that is gone',
+    code: 'api-server-without-etcd',
+    build: async (scene) => {
+      const args = onNode(scene, await scene.one());
+      apiServerSince(scene, scene.host(9), Date.now());
+      return args;
+    },
+    cure: async (scene, fix) => {
+      expect(fix).toContain(`to ${scene.host(1).clientUrl}`);
+      apiServerSince(scene, scene.host(1), Date.now());
+    },
+  },
+  {
     cause: 'a leftover --force-new-cluster',
     isInGate: true,
     code: 'force-new-cluster',

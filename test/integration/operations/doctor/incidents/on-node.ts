@@ -62,9 +62,10 @@ export async function failsToStart(host: Host, flags: Flags, message: RegExp): P
   expect(readFileSync(host.process.logPath, 'utf8')).toMatch(message);
 }
 
-const editsIn = (fix: string): Flags =>
+/** Reads a single edit, or a numbered list of edits, as an operator would. */
+export const editsIn = (fix: string): Flags =>
   Object.fromEntries([
-    ...[...fix.matchAll(/(?:to|add) --([\w-]+)=(\S+) in /g)].map(([, flag, value]) => [flag, value]),
+    ...[...fix.matchAll(/(?:to|add|\(\d\) set) --([\w-]+)=([^\s;]+)/g)].map(([, flag, value]) => [flag, value]),
     ...[...fix.matchAll(/remove --([\w-]+) in /g)].map(([, flag]) => [flag, undefined]),
   ]);
 

@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { denied } from '../../cluster/simulated-cluster.ts';
 import { factsOf, statusOf, up } from '../facts.ts';
@@ -55,12 +56,27 @@ describeCause('port-in-use', {
 
 const advertises = (clientURLs: string[], endpoint = clientUrl(1)) =>
   cluster([{ ...up(1, {}, { clientURLs }), endpoint }]);
+const WILDCARD = 'https://0.0.0.0:2379';
 const LOCAL = 'https://localhost:2379';
 
 describeCause('client-url-local', {
   reports: {
     'a remote member that advertises only localhost': [advertises([LOCAL]), warns('m1', { id: '1' })],
     "a remote member that advertises only IPv6's wildcard": [advertises(['https://[::]:2379']), warns('m1')],
+    "a member that advertises 0.0.0.0, seen from the member's own host": [
+      advertises([WILDCARD], WILDCARD),
+      { level: 'warn', fix: expect.stringContaining('https://ADDRESS:2379') },
+    ],
+    'a member that advertises 0.0.0.0 beside its address': [
+      advertises([WILDCARD, clientUrl(1)]),
+      { fix: expect.stringContaining(`=${clientUrl(1)}`) },
+    ],
+    'a member that advertises localhost, and that was called at its address from its own host': [
+      cluster([{ ...up(1, {}, { clientURLs: [LOCAL] }), endpoint: LOCAL }], {
+        unlisted: async () => [{ endpoint: clientUrl(1), answer: statusOf(1) }],
+      }),
+      { fix: expect.stringContaining(`=${clientUrl(1)}`) },
+    ],
   },
   ignores: {
     'a member that also advertises its address': advertises([LOCAL, clientUrl(1)]),

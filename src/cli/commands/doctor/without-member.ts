@@ -1,0 +1,69 @@
+/** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
+import { attempt, etcdctlAt } from '../../../base/index.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { acceptsConnections } from '../../../client/inspect/index.ts';
+import { findApiServer, isInNodeNetwork } from '../../../node/examine/index.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
+import {
+  type DoctorDependencies,
+  type DoctorOptions,
+  type DoctorReport,
+  diagnoseNode,
+} from '../../../operations/doctor/index.ts';
+import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { localMemberOf, rootOf } from '../../connection/local/member.ts';
+import type { Context } from '../../program/context.ts';
+import { advisedNode } from './node-advice.ts';
+
+const CONNECT_TIMEOUT_MS = 1500;
+
+/** Returns undefined if the node has no API server, or if this process is in another network than the API server. */
+export function apiServerTargets(root: string): DoctorDependencies['apiServer'] {
+  const servers = attempt(() => (isInNodeNetwork(root) ? findApiServer(root)?.servers : undefined));
+  return servers && { servers, acceptsConnections: (url) => acceptsConnections(url, CONNECT_TIMEOUT_MS) };
+}
+
+/** Returns undefined if nothing on the node explains why no member can be reached. */
+export async function examineWithoutMember(
+  context: Context,
+  options: DoctorOptions,
+  { localRoot, localMember }: { readonly localRoot: string; readonly localMember: string },
+): Promise<DoctorReport | undefined> {
+  const startMs = performance.now();
+  const root = attempt(() => rootOf(localRoot));
+  if (root === undefined) return undefined;
+  const search = { root, member: localMember };
+  const error = failureOf(() => localMemberOf(context.io, search, {}));
+  if (error === undefined) return undefined;
+  const { client } = context.settings;
+  // With endpoints of its own, the search accepts a member that has no address outside its container.
+  const local = attempt(() => localMemberOf(context.io, search, { endpoints: [] }));
+  const node = local?.isIsolated ? advisedNode(local, client, CONNECT_TIMEOUT_MS) : undefined;
+  const apiServer =
+    error instanceof OperationError && error.reason === 'no-member' ? apiServerTargets(root) : undefined;
+  const deps = { access: clusterAccess(context), inspector: createInspector(client), apiServer };
+  const report = await diagnoseNode(
+    { ...deps, node: node && { ...node, askPeer: async () => undefined } },
+    error,
+    options,
+    startMs,
+  );
+  if (report.findings.some(({ fix }) => fix !== undefined)) return report;
+  if (apiServer !== undefined && apiServer.servers.length > 0) context.note(`hint: ${apiServerHint(root)}`);
+  return undefined;
+}
+
+function failureOf(search: () => unknown): unknown {
+  try {
+    search();
+    return undefined;
+  } catch (error) {
+    return error;
+  }
+}
+
+function apiServerHint(root: string): string {
+  const { servers = [], caFile, pair } = findApiServer(root) ?? {};
+  const flags = { onlyEndpoints: servers.join(','), cacert: caFile, cert: pair?.cert, key: pair?.key };
+  return `to examine the etcd that this node's API server uses: ${etcdctlAt(flags)`doctor`}`;
+}

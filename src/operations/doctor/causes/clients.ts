@@ -1,0 +1,114 @@
+/** Clients on other hosts fail, although etcd works from its own host, where every address leads to it. */
+import { etcdctlAt, flagWord } from '../../../base/index.ts';
+import { addressOf, hostOf, isLoopback, isWildcard, urlOf, withoutScheme } from '../../../base/member-urls.ts';
+import { ClientError } from '../../../client/index.ts';
+import { isSet, listOf } from '../../../node/facts/index.ts';
+import { inTurn } from '../advice/restart.ts';
+import { type Detections, failure, forEach, warning } from '../cause.ts';
+import { ownServers } from '../evidence/certificates/roles.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
+import { situations } from '../evidence/node/situation.ts';
+import { idOf, isSameSubject } from '../evidence/subject.ts';
+import { isLocalhost, withHost } from '../evidence/urls.ts';
+import { filterAsync } from '../lists.ts';
+
+const isUnspecified = (url: string): boolean => addressOf(url) !== undefined && isWildcard(hostOf(url));
+
+/** Patroni and other clients replace their endpoints with the client URLs from the member list. */
+export const clientUrlLocal = warning('client-url-local', {
+  summary:
+    'A member advertises `0.0.0.0` or `[::]`, or it advertises only `localhost` although it was called at an address for other hosts.',
+  members: forEach(answeringStates, async ({ member, endpoint }, facts) => {
+    const { clientURLs, ID } = member;
+    const given = (await facts.unlisted()).flatMap(({ endpoint: each, answer }) =>
+      !(answer instanceof ClientError) && answer.header?.member_id === ID ? each : [],
+    );
+    // On the member's own host, its advertised URL answers too, so the endpoints that the user has given count as well.
+    const outside = [endpoint, ...given].find((url) => addressOf(url) !== undefined && !isLocalhost(url));
+    const isOnlyLocal = clientURLs.length > 0 && clientURLs.every(isLocalhost);
+    const wrong = isOnlyLocal && outside !== undefined ? clientURLs : clientURLs.filter(isUnspecified);
+    const [first] = wrong;
+    if (first === undefined || facts.isBehindProxy) return false;
+    const [situation] = (await situations(facts)).filter(({ subject }) => isSameSubject(subject, member));
+    const [only, ...more] = situation?.node.network?.addresses().filter((each) => !each.includes(':')) ?? [];
+    const { scheme = addressOf(first)?.scheme ?? 'http', ...place } = addressOf(outside ?? '') ?? {};
+    const suggested =
+      'host' in place
+        ? urlOf(scheme, place.host, place.port)
+        : withHost(first, (more.length === 0 && only) || 'ADDRESS');
+    const kept = clientURLs.filter((url) => !isLocalhost(url));
+    const value = kept.length > 0 ? kept.join(',') : suggested;
+    const { advice } = situation?.node ?? {};
+    return {
+      text: `${outside === undefined ? '' : `answers at ${outside}, but `}advertises ${isOnlyLocal ? 'only ' : ''}${wrong.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
+      fix: advice
+        ? `advertise an address that its clients can reach: ${inTurn(advice.change({ 'advertise-client-urls': value }), advice.restart)}`
+        : `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', value)}`,
+      values: idOf(member),
+    };
+  }),
+});
+
+export const clientPortLocal = failure('client-port-local', {
+  summary:
+    'etcd listens for clients only at the loopback address of its container, although that port is published. It is a warning if the port is only advertised to others.',
+  explains: ['member-not-serving', 'member-unreachable', 'member-down', 'no-answer'],
+  node: forEach(situations, ({ node, settings, own }) => {
+    const urls = listOf(settings, 'listen-client-urls');
+    const listeners = urls.flatMap((url) => addressOf(url) ?? []);
+    if (!node.isIsolated || listeners.length === 0 || !listeners.every(({ host }) => isLoopback(host))) return false;
+    const published = listeners.find(({ port }) => node.isPublished?.(port));
+    const advertised = listOf(settings, 'advertise-client-urls').find(
+      (url) => addressOf(url) && !isLoopback(hostOf(url)),
+    );
+    // Without either, its only clients may be in the same pod or container.
+    if (published === undefined && (advertised === undefined || own !== undefined)) return false;
+    const way = published === undefined ? `its advertised URL ${advertised}` : `its published port ${published.port}`;
+    const opened = [...new Set(urls.map((url) => withHost(url, '0.0.0.0')))].join(',');
+    // etcd refuses --listen-client-urls without --advertise-client-urls.
+    const present = listOf(node.settings, 'advertise-client-urls').join(',');
+    const edits = {
+      'listen-client-urls': opened,
+      ...(!isSet(node.settings, 'advertise-client-urls') && { 'advertise-client-urls': present }),
+    };
+    return {
+      // A proxy in the same pod may pass connections on.
+      level: published === undefined ? 'warn' : 'fail',
+      text: `it listens for clients only at ${urls.join(',')} inside its own network, so no connection to ${way} reaches it`,
+      fix: `if everybody who can reach that port may use etcd: ${node.advice.change(edits)}`,
+    };
+  }),
+});
+
+export const apiServerWithoutEtcd = failure('api-server-without-etcd', {
+  summary:
+    "No URL in `--etcd-servers` of the node's API server accepts connections. It is a warning if only some of the URLs do not, and no member advertises them.",
+  explains: ['no-answer'],
+  members: unansweredServers,
+});
+
+async function unansweredServers(facts: Facts): Promise<Detections> {
+  const { apiServer } = facts;
+  if (apiServer === undefined) return false;
+  const [situation] = await situations(facts);
+  const servers = apiServer.servers.filter((url) => addressOf(url) !== undefined);
+  // A member that does not serve has its own findings.
+  const isExplained =
+    situation !== undefined && situation.own === undefined && ownServers({ servers }, situation.settings).length > 0;
+  if (isExplained) return false;
+  const dead = await filterAsync(servers, async (url) => !(await apiServer.acceptsConnections(url)));
+  const listed = facts.members.flatMap(({ clientURLs }) => clientURLs);
+  const isCutOff = dead.length === servers.length;
+  const named = isCutOff ? dead : dead.filter((url) => !listed.map(withoutScheme).includes(withoutScheme(url)));
+  if (named.length === 0) return false;
+  const where = `--etcd-servers in the API server's manifest or unit`;
+  return {
+    level: isCutOff ? 'fail' : 'warn',
+    text: `the API server of this node looks for etcd at ${named.join(', ')}, where nothing accepts connections${isCutOff ? ', so it cannot work' : ''}`,
+    fix:
+      listed.length > 0
+        ? `if it should use this cluster, set ${where} to ${listed.join(',')}. Otherwise start etcd at that address`
+        : `start etcd there: on that host, \`${etcdctlAt({})`doctor --local`}\` tells why it is down. If etcd has moved, correct ${where}`,
+    values: { servers: named.join(',') },
+  };
+}

@@ -1,0 +1,59 @@
+/**
+ * Finds out what a client needs to connect. It tries no connection and no login that must fail, because etcd would log
+ * the attempt, and a later run of doctor would report it.
+ */
+import { isLoopback, hostOf } from '../../../base/member-urls.ts';
+import { ClientError } from '../../../client/index.ts';
+import { isOn, isSet } from '../../../node/facts/index.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
+import { type AnsweringMember, isDenied, requestFailure } from '../../cluster/index.ts';
+import type { ClientNeeds } from '../report.ts';
+import type { DoctorDependencies, Facts } from './facts.ts';
+import { situations } from './node/situation.ts';
+import { readPage } from './pages.ts';
+
+/**
+ * Returns undefined if no member answers, or if a proxy hides the members.
+ * @param hasLoggedIn whether doctor itself was given a user or a token
+ */
+export async function readClientNeeds(
+  deps: DoctorDependencies,
+  facts: Facts,
+  hasLoggedIn: boolean,
+): Promise<ClientNeeds | undefined> {
+  const [member] = await facts.metrics();
+  const urls = [...new Set(facts.members.flatMap(({ isLearner, clientURLs }) => (isLearner ? [] : clientURLs)))];
+  if (member === undefined || urls.length === 0 || facts.isBehindProxy) return undefined;
+  const serves = async (path: string): Promise<boolean | undefined> => {
+    const page = await readPage(deps, member, path);
+    return page && page.status !== 404;
+  };
+  const gateway = member.state.status.version.startsWith('3.3.') ? '/v3beta' : '/v3';
+  const hasTls = urls.some((url) => /^(https|unixs):/.test(url));
+  const [hasGateway, hasV2, hasAuth, certificate] = await Promise.all([
+    serves(`${gateway}/maintenance/status`),
+    serves('/v2/machines'),
+    isAuthEnabled(deps, member.state),
+    hasTls ? certificateNeed(facts) : ('none' as const),
+  ]);
+  const isRefused = (await facts.reads()).some(({ value, error }) => value === undefined && error === undefined);
+  const hasLogin = hasAuth ?? (hasLoggedIn || isRefused);
+  const isLoopbackOnly = urls.every((url) => isLoopback(hostOf(url)));
+  return { urls, isLoopbackOnly, hasTls, certificate, hasLogin, hasGateway, hasV2 };
+}
+
+/** Returns undefined for a release that cannot be asked. */
+async function isAuthEnabled({ access }: DoctorDependencies, { client, status }: AnsweringMember) {
+  if (!supports(status.version, 'authStatus')) return undefined;
+  const { auth } = await import('../../../protocol/wire/services/auth.ts');
+  const answer = await client.unary(auth.authStatus, {}, access.freshBounds()).catch(requestFailure);
+  return answer instanceof ClientError ? isDenied(answer) || undefined : answer.enabled;
+}
+
+async function certificateNeed(facts: Facts): Promise<ClientNeeds['certificate']> {
+  const [situation] = await situations(facts);
+  // With a trusted authority, etcd demands a certificate even without --client-cert-auth.
+  if (situation && (isOn(situation.settings, 'client-cert-auth') || isSet(situation.settings, 'trusted-ca-file')))
+    return 'required';
+  return (await facts.files()).some(({ flag }) => flag === '--cert') ? 'shown' : 'none';
+}

@@ -1,0 +1,95 @@
+/** A fix that edits the definition is printed only if the edited copy passes the checks of a definition. */
+import { describe, expect, it } from 'vitest';
+import type { Edits } from '../../../../src/node/facts/index.ts';
+import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
+import { editList, partsOfFix } from '../../../../src/operations/doctor/edit-list.ts';
+import { examine } from '../../../../src/operations/doctor/engine.ts';
+import { trialOf } from '../../../../src/operations/doctor/trial.ts';
+import { emptyData, noPeerAnswers, peerUrl, stoppedNode } from './causes/scenes.ts';
+import { type Flags, settingsOf } from './node-facts.ts';
+
+const newMember = (flags: Flags) => stoppedNode({ settings: settingsOf(flags), data: emptyData, ...noPeerAnswers })();
+const listOf = (...names: string[]): string => names.map((name, at) => `${name}=${peerUrl(at + 1)}`).join(',');
+const CLONED = { name: 'db', 'initial-cluster': listOf('db', 'db', 'db') };
+
+/** Returns the fix that is printed if a cause proposes these edits. */
+async function proposing(flags: Flags, code: FindingCode, edits: Edits): Promise<string | undefined> {
+  const trial = await trialOf(newMember(flags));
+  const fix = trial.facts.node?.advice.change(edits);
+  return (await trial.tried({ check: 'node', level: 'fail', code, text: '', fix })).fix;
+}
+
+describe('the trial of a fix', () => {
+  it.each([
+    ['keeps only its own URL of three with one name', CLONED, { 'initial-cluster': listOf('db') }, /would split/],
+    [
+      'takes the place of another member',
+      {},
+      { 'initial-cluster': `m1=${peerUrl(1)},m2=${peerUrl(2)},m3=${peerUrl(4)}` },
+      /lacks m3=/,
+    ],
+    [
+      'changes the peer URL, but not its entry',
+      {},
+      { 'initial-advertise-peer-urls': peerUrl(7) },
+      /for this member, but/,
+    ],
+    ['listens at an address of another host', {}, { 'listen-peer-urls': peerUrl(2) }, /not an address of this node/],
+    ['listens at a name', {}, { 'listen-peer-urls': 'https://m1.example:2380' }, /only at IP addresses/],
+    ['listens twice at one port', {}, { 'listen-metrics-urls': 'http://0.0.0.0:2379' }, /already in use/],
+    ['makes the election timeout too short', {}, { 'heartbeat-interval': '500' }, /election timeout/],
+    ['leaves its own cause as it is', { 'election-timeout': '10' }, { 'snapshot-count': '5' }, /election timeout/],
+  ] as const)('doctor withholds an edit that %s', async (_, flags, edits, objection) => {
+    const fix = await proposing(flags, 'setting-refused', edits);
+    expect(fix).toMatch(/^correct --[\w-]+ in etcd.yaml by hand/);
+    expect(fix).toMatch(objection);
+  });
+
+  it.each([
+    [
+      'cures its cause, although the definition has another fault',
+      { 'election-timeout': '10', name: 'x' },
+      { 'election-timeout': '1000' },
+    ],
+    ['has a placeholder', {}, { 'initial-advertise-peer-urls': 'https://ADDRESS:2380' }],
+  ] as const)('doctor prints an edit that %s', async (_, flags, edits) => {
+    expect(await proposing(flags, 'setting-refused', edits)).toMatch(/^set --/);
+  });
+});
+
+describe("the fixes of a new member's own entry", () => {
+  const firstFinding = async (flags: Flags) => (await examine(newMember(flags), ['node'])).findings[0];
+
+  it.each([
+    [
+      'members with one name get distinct names',
+      CLONED,
+      { name: 'db-1', 'initial-cluster': listOf('db-1', 'db-2', 'db-3') },
+    ],
+    ["a member with another member's name gets the name of its own entry", { name: 'm2' }, { name: 'm1' }],
+    [
+      'a name that the list lacks takes the place of the name at its URL',
+      { name: 'x' },
+      { 'initial-cluster': `m2=${peerUrl(2)},m3=${peerUrl(3)},x=${peerUrl(1)}` },
+    ],
+  ])('%s', async (_, flags, edits) => {
+    const expected = Object.entries(edits).map(([flag, value]) => ({ flag, value }));
+    expect(await firstFinding(flags)).toMatchObject({ code: 'initial-cluster-differs', edits: expected });
+  });
+
+  it('doctor suggests no edit if it cannot tell which of three entries with one name is its own', async () => {
+    const found = await firstFinding({ ...CLONED, 'initial-advertise-peer-urls': peerUrl(7) });
+    expect([found?.edits, found?.fix]).toEqual([undefined, expect.stringContaining('would split the cluster')]);
+  });
+});
+
+it('a list of edits is split from the steps around it, and any other fix stays whole', () => {
+  const list = editList('in etcd.yaml', ['set --a=1', 'set --b=2']);
+  expect(partsOfFix(`or else: ${list}; then start; then look`)).toEqual([
+    'or else: make these edits in etcd.yaml:',
+    '(1) set --a=1',
+    '(2) set --b=2',
+    'then start; then look',
+  ]);
+  expect(partsOfFix('start m2 (1) again; then look')).toEqual(['start m2 (1) again; then look']);
+});
