@@ -47,6 +47,7 @@ export function clientNeedsText({
   hasTls,
   certificate,
   hasLogin,
+  gatewayPath,
   hasGateway,
   hasV2,
 }: ClientNeeds): string {
@@ -59,7 +60,7 @@ export function clientNeedsText({
   ];
   const known = [
     ['gRPC', true],
-    ['JSON at /v3', hasGateway],
+    [`JSON at ${gatewayPath}`, hasGateway],
     ['v2', hasV2],
   ] as const;
   const named = (isServed: boolean): string => known.flatMap(([api, has]) => (has === isServed ? api : [])).join(', ');

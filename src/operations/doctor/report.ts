@@ -142,6 +142,8 @@ export interface ClientNeeds {
   readonly certificate: 'required' | 'shown' | 'none';
   /** Whether a client without a certificate of a user has to log in. */
   readonly hasLogin: boolean;
+  /** Where this release has its JSON gateway. */
+  readonly gatewayPath: string;
   /** Undefined if the member's HTTP pages cannot be read. */
   readonly hasGateway: boolean | undefined;
   readonly hasV2: boolean | undefined;

@@ -8,7 +8,7 @@ interface Terms {
 
 export const EXCUSES = {
   'no sign of service': {
-    ceiling: 12,
+    ceiling: 8,
     reason: 'A tail, a rotated log or a log without the level info need not show that etcd serves. The result is "?".',
   },
   'doubt about a fault': {
@@ -16,14 +16,14 @@ export const EXCUSES = {
     reason: 'A tail or a log without the level info need not show whether a fault still stands. The result is "?".',
   },
   'kill without a line': {
-    ceiling: 3,
+    ceiling: 4,
     reason: 'A kill leaves no line unless systemd reports it, so the log may pass.',
   },
   'stop without a line': {
     ceiling: 1,
     reason: 'Without the level info, some releases do not log a shutdown.',
   },
-  'alarm without a line': { ceiling: 4, reason: 'The lines that were given do not name the alarm.' },
+  'alarm without a line': { ceiling: 3, reason: 'The lines that were given do not name the alarm.' },
   'disarmed without a line': {
     ceiling: 1,
     reason:
@@ -34,11 +34,11 @@ export const EXCUSES = {
     reason: "The tail has only etcd's help text or systemd's report of the exit, and not the error before them.",
   },
   'loop without records': {
-    ceiling: 3,
+    ceiling: 2,
     reason: 'An endpoint tells only when etcd was last started, so a loop passes while etcd serves.',
   },
   'loop cut off': {
-    ceiling: 5,
+    ceiling: 4,
     reason:
       'The lines that were given do not hold three ends: they are a tail, were rotated, or lack the level info and so do not tell a kill from a stop.',
   },
@@ -47,12 +47,12 @@ export const EXCUSES = {
     reason: 'The supervisor has counted three ends, and the lines that would show that they are old or cured are gone.',
   },
   'recent loop': {
-    ceiling: 2,
+    ceiling: 1,
     reason:
       'etcd has served for a minute or was restarted after several kills. Only time can show that the loop is over.',
   },
   'stops without a sender': {
-    ceiling: 3,
+    ceiling: 1,
     reason: "A log without systemd's lines does not tell planned restarts from those of a failing probe. It may warn.",
   },
   'peer without a line': {
@@ -60,7 +60,7 @@ export const EXCUSES = {
     reason: 'The lines that were given do not name a lost peer, or do not name the lost quorum.',
   },
   'peer just lost': {
-    ceiling: 2,
+    ceiling: 3,
     reason: 'A peer that has only just gone may be restarting, so the log has to warn, and need not fail.',
   },
   'state changed': {

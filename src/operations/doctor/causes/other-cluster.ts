@@ -79,7 +79,7 @@ function calledByOtherCluster({ event, member: { state }, parties }: LoggedProbl
   if (parties.length < 2 && facts.members.length > 1) return false;
   return {
     text: `it serves clients, but ${listSome(parties) || 'a peer'} of another cluster keep${parties.length > 1 ? '' : 's'} calling it as one of that cluster's members. The two clusters share no writes, and the other probably accepts writes too. Its log says: ${quoted([event.line])}`,
-    fix: `stop the clients of one side, and change no data before you have compared the sides: ${etcdctlAt({ onlyEndpoints: 'URL_OF_EACH_MEMBER' })`doctor`}`,
+    fix: `stop the clients of one side, and change no data before you have compared the sides: ${etcdctl`doctor --only-endpoints=${'URL_OF_EACH_MEMBER'}`}`,
   };
 }
 

@@ -28,10 +28,10 @@ export async function readClientNeeds(
     const page = await readPage(deps, member, path);
     return page && page.status !== 404;
   };
-  const gateway = member.state.status.version.startsWith('3.3.') ? '/v3beta' : '/v3';
+  const gatewayPath = member.state.status.version.startsWith('3.3.') ? '/v3beta' : '/v3';
   const hasTls = urls.some((url) => /^(https|unixs):/.test(url));
   const [hasGateway, hasV2, hasAuth, certificate] = await Promise.all([
-    serves(`${gateway}/maintenance/status`),
+    serves(`${gatewayPath}/maintenance/status`),
     serves('/v2/machines'),
     isAuthEnabled(deps, member.state),
     hasTls ? certificateNeed(facts) : ('none' as const),
@@ -39,7 +39,7 @@ export async function readClientNeeds(
   const isRefused = (await facts.reads()).some(({ value, error }) => value === undefined && error === undefined);
   const hasLogin = hasAuth ?? (hasLoggedIn || isRefused);
   const isLoopbackOnly = urls.every((url) => isLoopback(hostOf(url)));
-  return { urls, isLoopbackOnly, hasTls, certificate, hasLogin, hasGateway, hasV2 };
+  return { urls, isLoopbackOnly, hasTls, certificate, hasLogin, gatewayPath, hasGateway, hasV2 };
 }
 
 /** Returns undefined for a release that cannot be asked. */

@@ -23,8 +23,9 @@ describeReleases(findReleases(process.env, SERIES), 'etcd', (release) => {
     const scene = sceneOf(release);
     const host = await scene.one();
     const hasV2 = (await fetch(`${host.clientUrl}/v2/keys`)).ok;
-    const apis = `APIs: gRPC, JSON at /v3${hasV2 ? ', v2' : '; not v2'}`;
-    expect((await fetch(`${host.clientUrl}/v3/maintenance/status`, { method: 'POST', body: '{}' })).ok).toBe(true);
+    const gateway = release.series === '3.3' ? '/v3beta' : '/v3';
+    const apis = `APIs: gRPC, JSON at ${gateway}${hasV2 ? ', v2' : '; not v2'}`;
+    expect((await fetch(`${host.clientUrl}${gateway}/maintenance/status`, { method: 'POST', body: '{}' })).ok).toBe(true);
     expect(await noteOf(scene, host)).toBe(
       `clients connect to ${host.clientUrl} (loopback) without TLS or a password. ${apis}`,
     );

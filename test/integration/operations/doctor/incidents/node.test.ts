@@ -184,7 +184,8 @@ describeIncidents('on its node, the state after a restore', [
     code: 'force-new-cluster',
     build: async (scene) => {
       const host = await scene.one();
-      await host.stop();
+      // After a kill, this flag discards the last writes, whose commit etcd has not recorded yet.
+      await host.process.stop();
       host.start({ 'force-new-cluster': 'true' });
       await host.serves();
       return onNode(scene, host);
