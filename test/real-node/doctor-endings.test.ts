@@ -288,7 +288,7 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     expect(fix).toContain('find out what kills etcd, and stop it');
     // The kubelet's garbage collection sometimes leaves only the log of the running container.
     await node.must('ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log | tail -n +2 | xargs rm');
-    expect(await verdict(node)).toEqual({ code: 0, log: [expect.stringContaining('may be in a restart loop')] });
+    expect(await verdict(node)).toEqual({ code: 1, log: [expect.stringContaining('count comes from the kubelet')] });
     await hasRunFor(node, overAfter);
     expect(await verdict(node)).toEqual(HEALTHY);
   });

@@ -25,7 +25,9 @@ describeReleases(findReleases(process.env, SERIES), 'etcd', (release) => {
     const hasV2 = (await fetch(`${host.clientUrl}/v2/keys`)).ok;
     const gateway = release.series === '3.3' ? '/v3beta' : '/v3';
     const apis = `APIs: gRPC, JSON at ${gateway}${hasV2 ? ', v2' : '; not v2'}`;
-    expect((await fetch(`${host.clientUrl}${gateway}/maintenance/status`, { method: 'POST', body: '{}' })).ok).toBe(true);
+    expect((await fetch(`${host.clientUrl}${gateway}/maintenance/status`, { method: 'POST', body: '{}' })).ok).toBe(
+      true,
+    );
     expect(await noteOf(scene, host)).toBe(
       `clients connect to ${host.clientUrl} (loopback) without TLS or a password. ${apis}`,
     );
