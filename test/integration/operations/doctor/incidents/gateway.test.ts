@@ -27,10 +27,10 @@ async function restartWith(scene: Scene, host: Host, settings: object) {
   putProcess(scene, 100, ['etcd', '--config-file=/etc/etcd.yaml']);
   await host.serves();
   const gateway = new Gateway(new URL(host.clientUrl).host);
-  const hasGateway = await eventually(() =>
+  const { hasGateway } = await eventually<{ hasGateway: boolean }>(() =>
     gateway.call('maintenance/status').then(
-      () => true,
-      (error: Error) => (error.message.includes('HTTP 404') ? false : Promise.reject(error)),
+      () => ({ hasGateway: true }),
+      (error: Error) => (error.message.includes('HTTP 404') ? { hasGateway: false } : Promise.reject(error)),
     ),
   ).finally(() => gateway.close());
   const args = ['--local', `--local-root=${scene.directory}`, '--only=node', '--strict'];

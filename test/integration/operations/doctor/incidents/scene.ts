@@ -4,14 +4,13 @@ import { randomInt } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdRelease } from '../../../../support/binaries.ts';
 import { EtcdMember } from '../../../../support/etcd-member.ts';
 import { runPrinted } from '../../../../support/printed-commands.ts';
 import { run, type RunOptions, shellQuote } from '../../../../support/run.ts';
 import { finalScreen } from '../../../../support/screen.ts';
 import { subject } from '../../../../support/subject.ts';
-import { until } from '../../../../support/until.ts';
+import { eventually, until } from '../../../../support/until.ts';
 
 /** etcd's flags without their dashes. Undefined removes a flag. */
 export type Flags = Readonly<Record<string, string | undefined>>;
@@ -46,16 +45,7 @@ const WAIT_MS = 60_000;
 const NETWORK_BLOCK = 100 + 10 * (Number(process.env['VITEST_POOL_ID'] ?? 0) % 15) + randomInt(10);
 let lastNetwork = randomInt(256);
 
-/** Repeats an attempt until it no longer throws, and throws its last error after a minute. */
-export async function eventually<Value>(attempt: () => Value | Promise<Value>): Promise<Value> {
-  for (const endMs = Date.now() + WAIT_MS; ; await sleep(250)) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (Date.now() > endMs) throw error;
-    }
-  }
-}
+export { eventually };
 
 /** A simulated machine with its own loopback address. Its port numbers end in the same digits as etcd's usual ports. */
 export class Host {
