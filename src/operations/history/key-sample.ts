@@ -10,7 +10,7 @@ import type { Store } from './store.ts';
 
 /** A page is gentle whatever its values are. */
 const PAGE_KEYS = 16n;
-const PAGES = 3;
+export const SAMPLE_PAGES = 3;
 /** The sample ends at values of this size, because they make few revisions gentle anyway. */
 const MAX_AVERAGE_BYTES = 64 * 1024;
 
@@ -29,7 +29,7 @@ export interface KeySample {
 export async function sampleKeys(store: Store, revision: bigint, compacted: bigint): Promise<KeySample | undefined> {
   let { key } = allKeys();
   let [allCount, count, bytes, stored] = [0, 0, 0, 0];
-  for (let page = 0; page < PAGES; page++) {
+  for (let page = 0; page < SAMPLE_PAGES; page++) {
     const response = await store.range({ ...allKeys(), key, revision, limit: PAGE_KEYS });
     const last = response.kvs.at(-1);
     if (last === undefined) break;

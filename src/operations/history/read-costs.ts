@@ -10,7 +10,7 @@
 import { allKeys, hexOf, type KeyRange } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { isDenied } from '../cluster/index.ts';
-import { type KeySample, sampleKeys } from './key-sample.ts';
+import { type KeySample, SAMPLE_PAGES, sampleKeys } from './key-sample.ts';
 import { unlessCompacted } from './key-walk.ts';
 import { readCompacted, replay } from './replay.ts';
 import type { Store } from './store.ts';
@@ -36,10 +36,12 @@ const MIN_STEPS = 8;
 const MAX_STEPS = 64;
 /** Each step leaves room for this many deletions. */
 const USUAL_DELETIONS = 5000;
-/** The heap that the unexplained part of a large database may cost, as a share of the database. */
-const UNEXPLAINED_HEAP_SHARE = 0.2;
+/** The heap that a large database is assumed to have to spare, as a share of the database. */
+const SPARE_HEAP_SHARE = 0.2;
 /** The keys are counted at this many revisions of a watch, to find imports and deletions that cancel each other. */
 const COUNTED_REVISIONS = 4n;
+/** To count the keys of a range, or to send its first page, older releases list all of them. That garbage adds up. */
+const LISTING_BYTES_PER_KEY = 80;
 /** The size of other users' revisions that is assumed if the user may not read the size of the database either. */
 const USUAL_REVISION_BYTES = 4096;
 /** Two pages with this many keys are gentle whatever their values are. */
@@ -50,6 +52,8 @@ interface Measured {
   /** All keys, or the keys of a question if the user may not read all keys. */
   readonly range: KeyRange;
   readonly hasAllKeys: boolean;
+  /** How many more requests may list all keys of the range. */
+  listingsLeft: number;
   /** The number of keys in the range, by revision. */
   readonly counts: Map<bigint, number>;
   /** The records from `start` on. */
@@ -130,7 +134,8 @@ export class ReadCosts {
   async #measure(measured: Measured, start: bigint, steps: number): Promise<Records | undefined> {
     const others = measured.hasAllKeys ? NO_RECORDS : await this.#ofOtherUsers(measured.range, start);
     // A watch of some keys takes up to half a second to show that it has ended.
-    for (let left = Math.min(steps, measured.hasAllKeys ? MAX_STEPS : MIN_STEPS); ; left--) {
+    const maxSteps = Math.min(steps, measured.hasAllKeys ? MAX_STEPS : MIN_STEPS);
+    for (let left = Math.max(0, Math.min(maxSteps, measured.listingsLeft - 1)); ; left--) {
       const known = sum(measured.records, others);
       const stride = Math.floor(
         (GENTLE_HEAP_BYTES - heapOf(sum(known, mostOf(0, USUAL_DELETIONS)))) / heapOf(mostOf(1, 0)),
@@ -158,6 +163,7 @@ export class ReadCosts {
 
   /** Returns the records from `start` on, if they are gentle and the database has no room for much more. */
   async #explain(measured: Measured, start: bigint): Promise<Records | undefined> {
+    if (measured.listingsLeft < SAMPLE_PAGES + Number(COUNTED_REVISIONS)) return undefined;
     const sample = await this.#explainingSample(measured, start - 1n);
     if (sample === undefined) return undefined;
     const bytes = this.#revisionsFrom(start) * sample.averageBytes;
@@ -179,16 +185,21 @@ export class ReadCosts {
   }
 
   /** A sample that explains more than the whole database is not typical either. */
-  async #explainingSample({ hasAllKeys, range }: Measured, revision: bigint): Promise<KeySample | undefined> {
+  async #explainingSample(measured: Measured, revision: bigint): Promise<KeySample | undefined> {
+    const { hasAllKeys, range } = measured;
     const { usedBytes } = this.#store;
     if (!hasAllKeys || usedBytes === undefined || revision < 1n) return undefined;
     const compacted = await this.compacted(range);
+    if (!this.#samples.has(revision)) {
+      if (measured.listingsLeft < SAMPLE_PAGES) return undefined;
+      measured.listingsLeft -= SAMPLE_PAGES;
+    }
     const sampling = this.#samples.get(revision) ?? sampleKeys(this.#store, revision, compacted);
     this.#samples.set(revision, sampling);
     const sample = await sampling;
     if (sample === undefined) return undefined;
     const unexplained = heapOf({ count: 0, bytes: Math.abs(usedBytes - sample.explainedBytes) });
-    return unexplained <= Math.max(GENTLE_HEAP_BYTES, UNEXPLAINED_HEAP_SHARE * usedBytes) ? sample : undefined;
+    return unexplained <= this.#spareHeapBytes ? sample : undefined;
   }
 
   /** etcd scans the keys that the user may not read too, but does not keep them. So their average size will do. */
@@ -204,36 +215,43 @@ export class ReadCosts {
     const ofAll = await (this.#measuredOfAll ??= this.#ifAllReadable());
     if (ofAll !== undefined) return ofAll;
     const name = `${hexOf(range.key)}-${hexOf(range.range_end)}`;
-    const measured = this.#measuredOfRanges.get(name) ?? this.#nothingMeasured(range, false);
+    const measured = this.#measuredOfRanges.get(name) ?? (await this.#startMeasuring(range, false));
     this.#measuredOfRanges.set(name, measured);
     return measured;
   }
 
-  async #ifAllReadable(): Promise<Measured | undefined> {
-    const measured = this.#nothingMeasured(allKeys(), true);
-    try {
-      const { count, header } = await this.#store.range({ ...measured.range, count_only: true });
-      measured.counts.set(header?.revision ?? 0n, Number(count));
-      return measured;
-    } catch (error) {
-      if (error instanceof ClientError && isDenied(error)) return undefined;
-      throw error;
-    }
+  #ifAllReadable(): Promise<Measured | undefined> {
+    return this.#startMeasuring(allKeys(), true).catch((error: unknown) =>
+      error instanceof ClientError && isDenied(error) ? undefined : Promise.reject(error),
+    );
   }
 
-  #nothingMeasured({ key, range_end }: KeyRange, hasAllKeys: boolean): Measured {
-    const start = this.#store.revision + 1n;
-    return { range: { key, range_end }, hasAllKeys, counts: new Map(), start, records: NO_RECORDS };
+  async #startMeasuring({ key, range_end }: KeyRange, hasAllKeys: boolean): Promise<Measured> {
+    const range = { key, range_end };
+    const { count, header } = await this.#store.range({ ...range, count_only: true });
+    return {
+      range,
+      hasAllKeys,
+      listingsLeft: Math.floor(this.#spareHeapBytes / (LISTING_BYTES_PER_KEY * Number(count))) - 1,
+      counts: new Map([[header?.revision ?? 0n, Number(count)]]),
+      start: this.#store.revision + 1n,
+      records: NO_RECORDS,
+    };
   }
 
   /** A count reads only etcd's index. */
-  async #count({ range, counts }: Measured, revision: bigint): Promise<number> {
+  async #count(measured: Measured, revision: bigint): Promise<number> {
     // etcd would read revision 0 as the current revision.
-    if (revision < 1n) return 0;
-    const count =
-      counts.get(revision) ?? Number((await this.#store.range({ ...range, revision, count_only: true })).count);
-    counts.set(revision, count);
+    const known = revision < 1n ? 0 : measured.counts.get(revision);
+    if (known !== undefined) return known;
+    measured.listingsLeft--;
+    const count = Number((await this.#store.range({ ...measured.range, revision, count_only: true })).count);
+    measured.counts.set(revision, count);
     return count;
+  }
+
+  get #spareHeapBytes(): number {
+    return Math.max(GENTLE_HEAP_BYTES, SPARE_HEAP_SHARE * (this.#store.usedBytes ?? 0));
   }
 
   #revisionsFrom(start: bigint): number {

@@ -9,6 +9,8 @@ import { attempt, type File, FileError, type FileSystem, nodeFiles } from '../..
  * hundreds of megabytes at once, and etcd's next sync of its log waits for all of them.
  */
 const SYNC_BYTES = 4 * 1024 * 1024;
+/** A file is freed in parts of this size. While the file system frees gigabytes at once, etcd's syncs wait. */
+const RELEASE_BYTES = 16 * 1024 * 1024;
 /** etcd stops when its disk is full. It allocates its log in files of 64 MB, and always one file ahead. */
 const RESERVE_BYTES = 256 * 1024 * 1024;
 /** On a small file system, only this share is reserved. */
@@ -32,13 +34,19 @@ export const roomIn = (directory: string): Room | undefined =>
     return { bytes: Math.max(0, isMemory ? Math.min(bytes, freemem() / 2) : bytes), isMemory };
   });
 
-/** The real file system, with files as `gentleFile` returns them. */
+/** The real file system for temporary files. The files that it creates are as `gentleFile` returns them. */
 export const gentleFiles: FileSystem = {
   ...nodeFiles,
-  open: (path, mode) => gentleFile(nodeFiles.open(path, mode), roomIn),
+  open: (path, mode) => {
+    const file = nodeFiles.open(path, mode);
+    return mode === 'create' ? gentleFile(file, roomIn) : file;
+  },
 };
 
-/** Returns a file that is synced while it grows, and whose writes fail with ENOSPC before the disk is full. */
+/**
+ * Returns a file that is synced while it grows, and whose writes fail with ENOSPC before the disk is full. Closing it
+ * discards its data.
+ */
 export function gentleFile(file: File, room: typeof roomIn): File {
   let unsyncedBytes = 0;
   /** Counts a write that is about to be made. Returns whether the file has to be synced first. */
@@ -67,6 +75,14 @@ export function gentleFile(file: File, room: typeof roomIn): File {
     fsync: () => file.fsync(),
     fdatasync: () => file.fdatasync(),
     fdatasyncAsync: () => file.fdatasyncAsync(),
-    close: () => file.close(),
+    close() {
+      attempt(() => {
+        for (let size = file.size() - RELEASE_BYTES; size > 0; size -= RELEASE_BYTES) {
+          file.truncate(size);
+          file.fdatasync();
+        }
+      });
+      file.close();
+    },
   };
 }

@@ -40,6 +40,14 @@ describe.each(['writeAt', 'writeAtAsync'] as const)('with %s', (method) => {
   });
 });
 
+it('a large temporary file is freed in parts of 16 MiB when it is closed', () => {
+  const inner = new MemoryFiles().open('/file', 'create');
+  inner.truncate(40 * MIB.length);
+  const truncate = vi.spyOn(inner, 'truncate');
+  gentleFile(inner, () => undefined).close();
+  expect(truncate.mock.calls.map(([size]) => size / MIB.length)).toEqual([24, 8]);
+});
+
 it('a directory that cannot be written has no room', () => {
   expect(roomIn(`${tmpdir()}/no/such/directory`)).toBeUndefined();
   expect(roomIn(tmpdir())?.bytes).toBeGreaterThan(0);
