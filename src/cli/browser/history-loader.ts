@@ -57,11 +57,12 @@ export class HistoryLoader {
     return this.#status?.flatMap((line) => [...wrapLine(line, width)]);
   }
 
-  /** Returns true if the key has allowed one costly watch. The view then has to load again. */
-  takesConsent(key: string): boolean {
+  /** Handles the key that allows one costly watch, and then loads the view again. Returns false for other keys. */
+  takesConsent(key: string, view: { load(): void }): boolean {
     if (key !== 'Y' || this.#consent !== 'asked') return false;
     this.#consent = 'given';
     this.#show(undefined);
+    view.load();
     return true;
   }
 

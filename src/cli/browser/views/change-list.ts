@@ -64,9 +64,7 @@ export class PrefixHistoryView extends ChangeListView<PastChange> {
   }
 
   override onKey(key: string): boolean {
-    if (!this.#loader.takesConsent(key)) return super.onKey(key);
-    this.load();
-    return true;
+    return this.#loader.takesConsent(key, this) || super.onKey(key);
   }
 
   override reload(): void {

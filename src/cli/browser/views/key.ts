@@ -184,9 +184,7 @@ export class HistoryView extends KeyView {
   }
 
   override onKey(key: string): boolean {
-    if (!this.#loader.takesConsent(key)) return super.onKey(key);
-    this.load();
-    return true;
+    return this.#loader.takesConsent(key, this) || super.onKey(key);
   }
 
   override reload(): void {
