@@ -7,21 +7,24 @@ import { readForeignPem } from '../foreign-pem.ts';
 import { readTlsFile } from '../tls-file.ts';
 import type { Situation } from './situation.ts';
 
-const EXPIRED = 'it has expired on';
+interface Problem {
+  readonly text: string;
+  readonly hasExpired?: boolean;
+}
 
 /**
  * Checks a client certificate for faults that would make a server reject it. Returns undefined if none is found. The
  * server's TLS alert is too vague: Go servers say "expired" for a certificate that is not valid yet, and "bad" for a
  * certificate without clientAuth.
  */
-export function certificateProblem(file: string, now: Date = new Date()): string | undefined {
+export function certificateProblem(file: string, now: Date = new Date()): Problem | undefined {
   const certificate = read(file);
   if (certificate === undefined) return undefined;
   const { validFrom, validTo } = certificate;
-  if (new Date(validFrom) > now) return `it is not valid yet: its validity begins on ${day(validFrom)}`;
-  if (new Date(validTo) < now) return `${EXPIRED} ${day(validTo)}`;
+  if (new Date(validFrom) > now) return { text: `it is not valid yet: its validity begins on ${day(validFrom)}` };
+  if (new Date(validTo) < now) return { text: `it has expired on ${day(validTo)}`, hasExpired: true };
   if (allows(certificate, 'clientAuth')) return undefined;
-  return 'it is not meant for clients (its extended key usage lacks clientAuth)';
+  return { text: 'it is not meant for clients (its extended key usage lacks clientAuth)' };
 }
 
 const day = (date: string): string => new Date(date).toISOString().replace('.000Z', 'Z');
@@ -171,7 +174,7 @@ function explainRequired({ tls }: Situation): Explanation {
   }
   const problem = certificateProblem(tls.certFile);
   return {
-    cause: `TLS: the server rejected the client certificate ${tls.certFile}${problem === undefined ? '' : `: ${problem}`}`,
+    cause: `TLS: the server rejected the client certificate ${tls.certFile}${problem === undefined ? '' : `: ${problem.text}`}`,
     hint: rejectionHint(problem),
   };
 }
@@ -181,13 +184,13 @@ function explainRejected(code: string, situation: Situation): Explanation {
   const { certFile } = situation.tls;
   const problem = certificateProblem(certFile);
   return {
-    cause: `TLS: the server rejected the client certificate ${certFile}: ${problem ?? reasonOf(code)}`,
+    cause: `TLS: the server rejected the client certificate ${certFile}: ${problem?.text ?? reasonOf(code)}`,
     hint: rejectionHint(problem),
   };
 }
 
-const rejectionHint = (problem: string | undefined): string =>
-  `${problem?.startsWith(EXPIRED) ? 'renew the client certificate, or ' : ''}check ${CLIENT_PAIR}`;
+const rejectionHint = (problem: Problem | undefined): string =>
+  `${problem?.hasExpired ? 'renew the client certificate, or ' : ''}check ${CLIENT_PAIR}`;
 
 function reasonOf(alert: string): string {
   if (alert.includes('UNKNOWN_CA')) {

@@ -30,7 +30,7 @@ it.each<[string, Partial<CertificateRequest>, RegExp | undefined]>([
     // Windows tools write files with a byte order mark, and the problem must be found in such files too.
     for (const text of [cert, `\ufeff${cert}`]) {
       await writeFile(path, text);
-      const flaw = certificateProblem(path);
+      const flaw = certificateProblem(path)?.text;
       if (expected === undefined) expect(flaw).toBeUndefined();
       else expect(flaw).toMatch(expected);
     }
