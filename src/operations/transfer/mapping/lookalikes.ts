@@ -10,7 +10,6 @@ const ETCDCTL = 'the output of another command of etcdctl';
 const ETCD = "a response of etcd's HTTP API";
 const KUBECTL = 'the output of kubectl';
 const ERROR = 'the error message of a command';
-const VERSION = 'the version of a program';
 
 /** A mapping that has all the names of a row is such output. `a.b` is the name `b` anywhere below `a`. */
 const SIGNATURES: readonly Signature[] = [
@@ -39,10 +38,6 @@ const SIGNATURES: readonly Signature[] = [
   [KUBECTL, 'clientVersion.gitVersion'],
   ['a key of Consul with its metadata', 'Key', 'Flags', 'ModifyIndex'],
   ['a response of Vault', 'request_id', 'lease_duration', 'data'],
-  [VERSION, 'etcdctl version'],
-  [VERSION, 'etcdutl version'],
-  [VERSION, 'etcd Version'],
-  [VERSION, 'Client Version'],
   [ERROR, 'Error'],
   [ERROR, 'level', 'ts', 'msg'],
 ];
@@ -65,6 +60,8 @@ const WHOLE_SIGNATURES: readonly Signature[] = [
 const KUBECTL_MESSAGE =
   /^(?:Error from server|Unable to connect to the server|Defaulted container "|Defaulting container name|OCI runtime exec failed)/;
 
+const VERSION_LINE = /^(?:etcd[cu]tl version|etcd Version|Client Version)$/;
+
 const KNOWN_NAMES: ReadonlySet<string> = new Set(
   [...SIGNATURES, ...WHOLE_SIGNATURES].flatMap(([, ...names]) =>
     names.flatMap((name) => [name, ...name.split('.', 1)]),
@@ -86,6 +83,7 @@ export class Lookalikes {
     const { name = '' } = part;
     if (this.#depth === 1) {
       if (KUBECTL_MESSAGE.test(name)) throw refusal(['a message of kubectl', name]);
+      if (VERSION_LINE.test(name)) throw refusal(['the version of a program', name]);
       this.#members++;
       this.#parent = KNOWN_NAMES.has(name) ? name : undefined;
       this.#add(name);
