@@ -10,7 +10,7 @@
 import { allKeys, hexOf, type KeyRange } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { isDenied } from '../cluster/index.ts';
-import { type KeySample, SAMPLE_PAGES, sampleKeys } from './key-sample.ts';
+import { type KeySample, sampleKeys } from './key-sample.ts';
 import { unlessCompacted } from './key-walk.ts';
 import { readCompacted, replay } from './replay.ts';
 import type { Store } from './store.ts';
@@ -38,14 +38,17 @@ const MAX_STEPS = 64;
 const USUAL_DELETIONS = 5000;
 /** The heap that a large database is assumed to have to spare, as a share of the database. */
 const SPARE_HEAP_SHARE = 0.2;
-/** The keys are counted at this many revisions of a watch, to find imports and deletions that cancel each other. */
-const COUNTED_REVISIONS = 4n;
+/** The keys are counted after each part of a long watch, to find imports and deletions that cancel each other. */
+const MIN_PART_REVISIONS = 400;
+const MAX_PARTS = 4;
 /** To count the keys of a range, or to send its first page, older releases list all of them. That garbage adds up. */
 const LISTING_BYTES_PER_KEY = 80;
 /** The size of other users' revisions that is assumed if the user may not read the size of the database either. */
 const USUAL_REVISION_BYTES = 4096;
 /** Two pages with this many keys are gentle whatever their values are. */
 export const CAREFUL_PAGE_KEYS = 12;
+
+const partsOf = (revisions: number): number => Math.min(MAX_PARTS, Math.ceil(revisions / MIN_PART_REVISIONS));
 
 /** The newest revisions, as far as the user may read them. */
 interface Measured {
@@ -163,7 +166,7 @@ export class ReadCosts {
 
   /** Returns the records from `start` on, if they are gentle and the database has no room for much more. */
   async #explain(measured: Measured, start: bigint): Promise<Records | undefined> {
-    if (measured.listingsLeft < SAMPLE_PAGES + Number(COUNTED_REVISIONS)) return undefined;
+    if (measured.listingsLeft < partsOf(this.#revisionsFrom(start))) return undefined;
     const sample = await this.#explainingSample(measured, start - 1n);
     if (sample === undefined) return undefined;
     const bytes = this.#revisionsFrom(start) * sample.averageBytes;
@@ -176,8 +179,9 @@ export class ReadCosts {
     const revisions = this.#revisionsFrom(start);
     let count = revisions;
     let before = await this.#count(measured, start - 1n);
-    for (let part = 1n; part <= COUNTED_REVISIONS; part++) {
-      const after = await this.#count(measured, start - 1n + (BigInt(revisions) * part) / COUNTED_REVISIONS);
+    const parts = BigInt(partsOf(revisions));
+    for (let part = 1n; part <= parts; part++) {
+      const after = await this.#count(measured, start - 1n + (BigInt(revisions) * part) / parts);
       count += Math.abs(after - before);
       before = after;
     }
@@ -190,14 +194,12 @@ export class ReadCosts {
     const { usedBytes } = this.#store;
     if (!hasAllKeys || usedBytes === undefined || revision < 1n) return undefined;
     const compacted = await this.compacted(range);
-    if (!this.#samples.has(revision)) {
-      if (measured.listingsLeft < SAMPLE_PAGES) return undefined;
-      measured.listingsLeft -= SAMPLE_PAGES;
-    }
+    if (!this.#samples.has(revision) && measured.listingsLeft-- < 1) return undefined;
     const sampling = this.#samples.get(revision) ?? sampleKeys(this.#store, revision, compacted);
     this.#samples.set(revision, sampling);
     const sample = await sampling;
     if (sample === undefined) return undefined;
+    measured.counts.set(revision, sample.keys);
     const unexplained = heapOf({ count: 0, bytes: Math.abs(usedBytes - sample.explainedBytes) });
     return unexplained <= this.#spareHeapBytes ? sample : undefined;
   }
@@ -228,13 +230,14 @@ export class ReadCosts {
 
   async #startMeasuring({ key, range_end }: KeyRange, hasAllKeys: boolean): Promise<Measured> {
     const range = { key, range_end };
-    const { count, header } = await this.#store.range({ ...range, count_only: true });
+    const { revision } = this.#store;
+    const { count } = await this.#store.range({ ...range, revision, count_only: true });
     return {
       range,
       hasAllKeys,
       listingsLeft: Math.floor(this.#spareHeapBytes / (LISTING_BYTES_PER_KEY * Number(count))) - 1,
-      counts: new Map([[header?.revision ?? 0n, Number(count)]]),
-      start: this.#store.revision + 1n,
+      counts: new Map([[revision, Number(count)]]),
+      start: revision + 1n,
       records: NO_RECORDS,
     };
   }
