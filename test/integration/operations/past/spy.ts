@@ -5,6 +5,7 @@ import { runCli } from '../../../support/cli.ts';
 export const HUGE = 2n ** 40n;
 /** A store in which a watch of more than 14 revisions is not gentle. */
 export const LARGE: Disguise = { dbSize: HUGE, gentleRevisions: 14n };
+const SAMPLE_PAGE_KEYS = 16n;
 const DELETED_KEYS = 10_000_000n;
 
 export interface Disguise {
@@ -52,7 +53,8 @@ export async function runSpied(
       if (request.revision) seen.pastReads++;
       const response = await packedRange(request, bounds);
       seen.pairs += response.kvs.length;
-      const { count_only: isCount, range_end: end, revision } = request;
+      const { key, range_end: end, revision } = request;
+      const isCount = request.count_only || (request.limit === SAMPLE_PAGE_KEYS && key?.[0] === 0);
       if (!isCount || end?.[0] !== 0 || !revision || gentleRevisions === undefined) return response;
       const isBeforeDeletion = revision < (firstRevision ??= response.header!.revision) - gentleRevisions;
       return isBeforeDeletion ? { ...response, count: response.count + DELETED_KEYS } : response;
