@@ -38,7 +38,9 @@ export async function sampleKeys(store: Store, revision: bigint, compacted: bigi
     allCount ||= Number(response.count);
     const end = keyAfter(last.key);
     const oldest =
-      compacted > 0n ? (await store.range({ ...range, range_end: end, revision: compacted, limit: PAGE_KEYS })).kvs : [];
+      compacted > 0n
+        ? (await store.range({ ...range, range_end: end, revision: compacted, limit: PAGE_KEYS })).kvs
+        : [];
     const oldestByKey = new Map(Array.from(oldest, (kv) => [rawText(kv.key), kv]));
     for (const kv of response.kvs) {
       count++;
@@ -50,7 +52,9 @@ export async function sampleKeys(store: Store, revision: bigint, compacted: bigi
     // etcd walks its index to the end of the range, while writes wait. So only the first page asks for all keys.
     range = { key: end, range_end: endOfNeighbours(response.kvs.at(1)?.key ?? last.key, last.key) };
   }
-  return count === 0 ? undefined : { keys: allCount, averageBytes: bytes / count, explainedBytes: (stored / count) * allCount };
+  return count === 0
+    ? undefined
+    : { keys: allCount, averageBytes: bytes / count, explainedBytes: (stored / count) * allCount };
 }
 
 /** Returns the end of the keys that share a prefix with both keys. That prefix is shortened, so that more keys have it. */
