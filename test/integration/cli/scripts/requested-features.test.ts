@@ -10,6 +10,7 @@ import { embeddedBackend } from '../../scenarios/harness/embedded.ts';
 import { realBackend } from '../../scenarios/harness/real.ts';
 import { Place, type Said } from './place.ts';
 import { startSecure } from './secure.ts';
+import { asTyped } from '../../../support/run.ts';
 
 const real = findReleases().find(({ series }) => series === '3.5');
 const servers = [
@@ -169,7 +170,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     expect(await ok('etcdctl snapshot save - | gzip | gunzip | etcdutl snapshot verify -')).toMatch(
       /^sound: digest matches/,
     );
-    expect((await typed('etcdctl snapshot save thirteen.db')).out).toMatch(/100% of \d+ kB/);
+    expect((await typed(asTyped('etcdctl snapshot save thirteen.db'))).out).toMatch(/100% of \d+ kB/);
   });
 
   it('14. du shows which keys fill the database', async () => {
@@ -201,7 +202,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   });
 
   it('18. tables fit the width of the terminal', async () => {
-    const { out } = await typed('stty cols 80; etcdctl endpoint status --cluster -w table');
+    const { out } = await typed('stty cols 80 rows 24; etcdctl endpoint status --cluster -w table');
     const lines = out.split('\r\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
     expect(out).toContain('APPLIED');
@@ -256,7 +257,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
 
   describe('23. smaller usability fixes', () => {
     it('put without a value says on a terminal that it is reading the value', async () => {
-      const said = await typed('etcdctl put read', { waitFor: 'Ctrl-D' }, { send: 'typed\n\x04' });
+      const said = await typed(asTyped('etcdctl put read'), { waitFor: 'Ctrl-D' }, { send: 'typed\n\x04' });
       expect(said).toMatchObject({ code: 0, out: expect.stringContaining('reading the value from the terminal') });
       expect(await ok('etcdctl get read --print-value-only')).toBe('typed\n\n');
     });

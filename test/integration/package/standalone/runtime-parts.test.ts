@@ -7,7 +7,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { OwnEtcd } from '../../../support/own-etcd.ts';
 import { lastingPorts } from '../../../support/ports.ts';
-import { run, type RunOptions } from '../../../support/run.ts';
+import { asTyped, run, type RunOptions } from '../../../support/run.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 
 /** The executable contains no locale data for German. */
@@ -60,7 +60,8 @@ describe.each([
 
   it('the standalone executable can format numbers', async () => {
     const line = `make-mirror --once --prefix=from/ --dest-prefix=to/ ${endpoint}`;
-    expect(await etcdctl(line, { terminal: true })).toContain('100% of 1');
+    const argv = ['sh', '-c', asTyped(`${join(tools, 'etcdctl')} --endpoints=${endpoint} ${line}`)] as const;
+    expect(await etcdctl(line, { argv, terminal: true })).toContain('100% of 1');
   });
 
   it('the standalone executable can start worker threads', async () => {

@@ -40,7 +40,9 @@ function sessionsOf(blocks: readonly Block[]): { readonly flags: string; readonl
 /** Finds the places in code blocks and code spans at which the semicolon of an alias would cut the line. */
 const cutByAlias = (page: string): string[] =>
   (page.match(/^```(?:sh|console)\n[^]*?^```|`[^`\n]+`/gm) ?? [])
-    .flatMap((code) => code.match(/(?:&&|\||^(?:\$ |`)?[A-Z_]+=\S+(?: [A-Z_]+=\S+)*(?= ))\s+etcdctl [a-z-].*/gm) ?? [])
+    .flatMap(
+      (code) => code.match(/(?:&&|\||^(?:\$ |`)?[A-Z_]+=\S+(?: [A-Z_]+=\S+)*(?= ))[\s\\]+etcdctl [a-z-].*/gm) ?? [],
+    )
     .map((place) => `an alias with a semicolon cuts this line, so put braces around etcdctl: ${place}`);
 
 export async function checkPage(page: string): Promise<string[]> {
