@@ -11,7 +11,7 @@ import { formats } from './formats.ts';
 import { mended } from './mended.ts';
 import { besideNewest } from './newest.ts';
 import { SAME_AS_33 } from './release-33.ts';
-import { colour, progress } from './terminal.ts';
+import { progress } from './terminal.ts';
 
 export type { DeliberateDifference } from './difference.ts';
 
@@ -20,7 +20,6 @@ export const differences: readonly DeliberateDifference[] = [
   ...mended,
   ...failures,
   ...environment,
-  ...colour,
   ...progress,
   ...besideNewest,
 ];

@@ -1,17 +1,6 @@
 /** What is drawn for people. */
 import type { DeliberateDifference } from './difference.ts';
 
-export const colour: readonly DeliberateDifference[] = [
-  {
-    id: 'colour-on-a-terminal',
-    row: 'a terminal',
-    reason: 'on a terminal the word Error is red, unless NO_COLOR is set',
-    cases: ['watch -i on a terminal', 'user add told two passwords', 'user add told no password'],
-    aspects: ['stdout'],
-    ours: { stdout: new RegExp(`${String.fromCharCode(27)}\\[\\d+(?:;\\d+)*mError:`) },
-  },
-];
-
 const CHECKS = ['check perf with its flags', 'check datascale with its flags', 'runbook: check perf'];
 
 export const progress: readonly DeliberateDifference[] = [
