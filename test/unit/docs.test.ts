@@ -82,7 +82,7 @@ it('docs/internals/architecture.md lists each module with the modules that it ma
           }`,
         ];
   });
-  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `([\w/]+)` \| .* \| ([\w, ]+) \|$/gm)];
+  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `([\w/-]+)` \| .* \| ([\w, -]+) \|$/gm)];
   expect(rows.map(([, folder = '', others]) => `${basename(folder)}: ${others}`).sort()).toEqual(rules.sort());
   const folders = rows.map(([, folder = '']) => folder);
   const modules = readdirSync('src').flatMap((name) =>
