@@ -16,7 +16,8 @@ import { kindOfMessage, restartCountIn, UnitRuns } from './unit-runs.ts';
 
 /** The lines of one container, pod, host or file. */
 interface Stream {
-  readonly label: string;
+  label: string;
+  hasOnlyCutLines: boolean;
   /** The program that writes etcd's lines into the journal. */
   program: string | undefined;
   /** The unit that etcd's lines belong to, if the journal says it. */
@@ -112,7 +113,7 @@ export class RunSplitter {
     // Stacks and wrapped lines often lack the prefix of the lines around them, and a cut record has lost its host.
     if (label === '' && (entry.level === undefined || entry.isCut) && this.#lastStream !== undefined)
       return this.#lastStream;
-    let stream = this.#streams.get(label);
+    let stream = this.#streams.get(label) ?? this.#takeCutStream(label);
     if (stream === undefined) {
       this.hasTooManyStreams ||= this.#streams.size === MAX_STREAMS;
       if (this.#streams.size === MAX_STREAMS) return undefined;
@@ -126,12 +127,25 @@ export class RunSplitter {
         unitRuns: new UnitRuns(),
         current: undefined,
         others: [],
+        hasOnlyCutLines: true,
       };
       this.#streams.set(label, stream);
     }
+    if (stream.hasOnlyCutLines) stream.bootId ??= wrapper.bootId;
     if (wrapper.bootId !== undefined && wrapper.bootId !== stream.bootId) this.#endBoot(stream);
     stream.bootId = wrapper.bootId;
+    stream.hasOnlyCutLines &&= entry.isCut;
     this.#lastStream = stream;
+    return stream;
+  }
+
+  /** If a log begins with records that were cut, they belong to the first host that it names. */
+  #takeCutStream(label: string): Stream | undefined {
+    const stream = this.#streams.get('');
+    if (this.#streams.size !== 1 || stream?.hasOnlyCutLines !== true) return undefined;
+    stream.label = quoteLine(`${this.#file} ${label}`, 100);
+    this.#streams.delete('');
+    this.#streams.set(label, stream);
     return stream;
   }
 

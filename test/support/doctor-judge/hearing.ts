@@ -45,5 +45,6 @@ export async function hear(at: Checkpoint, court: Court, tally: Tally): Promise<
   // A fault may depend on the timing of this run, so the log is kept.
   const path = join(mkdtempSync(join(tmpdir(), 'judge-')), 'etcd.log');
   writeFileSync(path, at.log);
+  writeFileSync(`${path}.faults`, faults.join('\n\n'));
   return faults.map((fault) => `${fault}\n  the log is in ${path}`);
 }

@@ -218,10 +218,26 @@ class Case {
     }
   }
 
+  /** Whether the node has a record of a shutdown that has only begun. */
+  get #showsShutdown(): boolean {
+    const { isQuiet, supervisor } = this.#at.setup;
+    return supervisor === 'systemd' || (!isQuiet && supervisor !== 'docker-local');
+  }
+
+  #namesOf(fault: Fault): readonly string[] | undefined {
+    const isStopping = fault === 'stop' && this.#at.truth.process === 'stopping';
+    if (isStopping && !this.#isLog && (this.#view === 'endpoints' || !this.#showsShutdown)) return CODES.stop;
+    if (this.#view === 'endpoints' && ENDS.includes(fault)) return DOWN;
+    // `checkCauses` counts the excuse for this loop, whose finding says that etcd is down.
+    return fault === 'stop' && this.#mayBeSignalLoop
+      ? ['restart-loop', 'member-stopped', 'member-stopping']
+      : NAMES[fault];
+  }
+
   #checkNamed(fault: Fault): void {
     const isTail = typeof this.#view === 'number';
     const failures = this.#codes('fail');
-    const names = this.#view === 'endpoints' && ENDS.includes(fault) ? DOWN : NAMES[fault];
+    const names = this.#namesOf(fault);
     if (names === undefined || failures.some((code) => isTail || names.includes(code))) return;
     // A lost quorum is the worse news, and a member without a quorum may not know which peers it misses.
     if (fault === 'peer' && failures.includes('no-leader')) return;
@@ -231,9 +247,7 @@ class Case {
   }
 
   checkStopping(): void {
-    const { setup, truth } = this.#at;
-    const isShown = !setup.isQuiet || setup.wrapper === 'systemd';
-    if (truth.process !== 'stopping' || this.#view !== 'local' || !isShown) return;
+    if (this.#at.truth.process !== 'stopping' || this.#view !== 'local' || !this.#showsShutdown) return;
     if (!/shutting down/.test(this.#report.output)) this.faults.push('does not say that etcd is shutting down');
     if (/correct --endpoints|check the connection flags/.test(this.#report.output))
       this.faults.push("blames the user's settings for a shutdown");

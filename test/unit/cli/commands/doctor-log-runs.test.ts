@@ -170,6 +170,13 @@ describe('an alarm in a release that does not log the disarming', () => {
   });
 });
 
+it("a journal that begins with a record too long to be read whole is still one member's log", async () => {
+  const records = (log: string): string =>
+    eachLine(log, (MESSAGE) => JSON.stringify({ _HOSTNAME: 'node-1', SYSLOG_IDENTIFIER: 'etcd', MESSAGE }));
+  const long = zap(0, 'warn', 'apply request took too long', { took: '200ms', request: 'k'.repeat(1_400_000) });
+  expect(await verdictOf(records(long + zap(1, 'info', SIGNAL) + goodStart(2)))).toBe('0');
+});
+
 it('a leader that has stepped down for lack of a quorum fails at once, until a leader is elected', async () => {
   const lost = goodStart() + zap(5, 'warn', 'a1 stepped down to follower since quorum is not active');
   const elected = zap(7, 'info', 'raft.node: a1 elected leader b2 at term 3');
