@@ -46,6 +46,10 @@ export const EXCUSES = {
     ceiling: 1,
     reason: 'The supervisor has counted three ends, and the lines that would show that they are old or cured are gone.',
   },
+  'count without times': {
+    ceiling: 1,
+    reason: "Docker does not date the restarts of an old container, so without the container's log a loop has to warn.",
+  },
   'recent loop': {
     ceiling: 1,
     reason:

@@ -183,6 +183,9 @@ class Case {
     const { setup, truth } = this.#at;
     if (this.#view === 'endpoints') return 'loop without records';
     const isLogged = truth.logged.includes('loop');
+    const isOldContainer = setup.supervisor.startsWith('docker') && this.#at.steps.includes('wait two hours');
+    const isUndated = this.#view === 'local' && isOldContainer && truth.lacksRecords;
+    if (isUndated && this.#codes('warn').includes('restart-loop')) return 'count without times';
     // Only the real systemd can be asked for its counter.
     if (this.#view === 'local')
       return isLogged || setup.supervisor !== 'systemd' || setup.isSupervisorReal ? undefined : 'loop cut off';

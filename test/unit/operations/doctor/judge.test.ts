@@ -62,6 +62,8 @@ const isCalm = ({ truth }: Checkpoint): boolean => truth.standing.length === 0 &
 const isLoopOnly = ({ truth, setup }: Checkpoint): boolean =>
   truth.standing.join() === 'loop' && (setup.supervisor !== 'systemd' || setup.isSupervisorReal);
 
+const isDatedLoop = (at: Checkpoint): boolean => isLoopOnly(at) && !at.truth.lacksRecords;
+
 describe('wrong reports', () => {
   it.each([
     ['"ok" for a cluster that refuses writes', OK, isBroken, ['local', 'endpoints']],
@@ -70,7 +72,7 @@ describe('wrong reports', () => {
     ['"?" for a healthy cluster', UNKNOWN, isCalm, ['local', 'endpoints']],
     ['"restart loop" for a cluster that has had no loop', LOOP, isCalm, ['local', 'endpoints', 'log', 10]],
     ['"ok" for a member that serves between the kills of a loop', OK, isLoopOnly, ['local']],
-    ['a mere warning about a loop that stands', reportOf(0, 'warn', 'restart-loop'), isLoopOnly, ['local']],
+    ['a mere warning about a loop that stands', reportOf(0, 'warn', 'restart-loop'), isDatedLoop, ['local']],
   ] as const)('the judge rejects %s in every recorded state', (_, report, isMeant, views) => {
     const states = recorded.filter(isMeant);
     expect(states.length).toBeGreaterThanOrEqual(4);
