@@ -14,8 +14,11 @@ const TESTS = [
   'test/unit/offline/snapshot/{access,bootstrap*,failing-disk,hash-kv,locked-database,membership,restore*,status,verify}.test.ts',
   'test/unit/offline/rescue/decide-*.test.ts',
   'test/unit/cli/connection/contexts/*.test.ts',
+  'test/unit/operations/doctor/causes/{endings,restart-loop}.test.ts',
+  'test/unit/etcd-log/*.test.ts',
   // Much of the code is tested through its commands. These tests are slower, so they come last.
   'test/unit/cli/commands/edits/*.test.ts',
+  'test/unit/cli/commands/doctor-{log-excerpts,log-runs,verdict}.test.ts',
   'test/unit/cli/commands/snapshot/*.test.ts',
   'test/unit/cli/commands/offline/{*backup*,restore*,verify}.test.ts',
   'test/unit/cli/commands/{deleted-objects,export-import,make-mirror-sides,rollback*}.test.ts',
