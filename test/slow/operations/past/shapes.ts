@@ -4,11 +4,17 @@ import type { Client } from '../../../../src/client/index.ts';
 import { forEachParallel } from '../../../../src/operations/keys/index.ts';
 import type { Init, PutRequest } from '../../../../src/protocol/wire/index.ts';
 import type { Random } from '../../../support/random.ts';
+import { eventually } from '../../../support/until.ts';
 
 const MB = 1_000_000;
 const TXN_OPS = 128;
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
+
+/** On a busy machine, etcd applies a large request for longer than it lets the client wait. */
+function ignoreTimeout(error: Error): void {
+  if (!error.message.includes('request timed out')) throw error;
+}
 
 /** The revisions of one episode, with the changes that etcd has acknowledged. */
 export interface Episode {
@@ -101,9 +107,12 @@ export class Shape {
 
   #delete(prefix: string): Promise<void> {
     return this.#episode('their deletion', async () => {
-      const { header, deleted } = await this.#client.kv.deleteRange(prefixRange(Buffer.from(prefix)));
-      this.#deletes += Number(deleted);
-      this.revision = header!.revision;
+      const range = prefixRange(Buffer.from(prefix));
+      const count = () => this.#client.kv.range({ ...range, count_only: true, serializable: true });
+      this.#deletes += Number((await count()).count);
+      await this.#client.kv.deleteRange(range).catch(ignoreTimeout);
+      await eventually(async () => (await count()).count === 0n);
+      this.revision++;
     });
   }
 
@@ -115,7 +124,8 @@ export class Shape {
 
   #compact(): Promise<void> {
     return this.#episode('a compaction', async () => {
-      if (this.compacted < this.revision) await this.#client.kv.compact({ revision: this.revision, physical: true });
+      if (this.compacted < this.revision)
+        await this.#client.kv.compact({ revision: this.revision, physical: true }).catch(ignoreTimeout);
       this.compacted = this.revision;
     });
   }
