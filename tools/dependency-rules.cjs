@@ -146,8 +146,8 @@ const otherEntries = [
   '^src/server/member/offline\\.ts$',
   // `doctor` compares a member's settings with the table of etcd's flags, without loading the server.
   '^src/server/process/flags/(check-value|table)\\.ts$',
-  // The printers name members as doctor's findings do, without loading its causes.
-  '^src/operations/doctor/lists\\.ts$',
+  // The printers name members and split edits as doctor's findings do, without loading its causes.
+  '^src/operations/doctor/(lists|edit-list)\\.ts$',
   // Imported directly, because the library's published declarations include every file that they import.
   '^src/operations/doctor/report\\.ts$',
   '^src/base/(log-event|operation-error)\\.ts$',

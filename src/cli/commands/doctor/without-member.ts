@@ -11,7 +11,7 @@ import {
   diagnoseNode,
 } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
-import { localMemberOf, rootOf } from '../../connection/local/member.ts';
+import { localMemberOf, rootOf } from '../../connection/local/index.ts';
 import type { Context } from '../../program/context.ts';
 import { advisedNode } from './node-advice.ts';
 

@@ -126,7 +126,7 @@ export const PASTES: readonly Paste[] = [
     async run(desk) {
       const revision = await put(desk.second, '/color', 'blue');
       const before = await put(desk.main, '/color', 'red');
-      await desk.type('events context add staging');
+      await desk.type('events context add staging --yes');
       const rolledBack = await desk.type(`plain rollback --undo-rev ${revision} --context=staging`);
       const typed = await desk.type(commandIn(rolledBack, /rollback/));
       const isMainChanged = (await put(desk.main, '/probe', '')) !== before + 1;
@@ -137,7 +137,7 @@ export const PASTES: readonly Paste[] = [
     title: 'the command that adds a context',
     expected: 'works',
     async run(desk) {
-      await desk.type('etcdctl context rm staging');
+      await desk.type('etcdctl context rm staging --yes');
       const hint = commandIn(await desk.type('etcdctl context use staging'), /context add/);
       const typed = await desk.type(hint.replace('URL', desk.secondUrl));
       const { text } = await desk.type('plain context show staging');
