@@ -136,6 +136,7 @@ total in revisions 1 to 23: puts 4, deletes 3, 765 B
     const puts = Object.fromEntries(JSON.parse(out).map((row: { key: string; puts: number }) => [row.key, row.puts]));
     const [, first, last = first] = /because of a compaction: revisions? (\d+)(?: to (\d+))?/.exec(err) ?? [];
     const missed = first === undefined ? 0 : Number(last) - Number(first) + 1;
-    expect({ code, puts }).toEqual({ code: 130, puts: { '/new/early': 5 - missed, '/new/late': 3 } });
+    // A key has no row if the compaction took all its writes.
+    expect({ code, '/new/early': 0, ...puts }).toEqual({ code: 130, '/new/early': 5 - missed, '/new/late': 3 });
   });
 });
