@@ -52,7 +52,8 @@ export function parityOnTerminals(): void {
     const recording = new Recording(name);
     const succeeds = (one: Case): boolean => {
       const { exitCode, messages } = recording.get(one).view;
-      return exitCode === 0 && !messages.some((line) => line.startsWith('Error'));
+      // The warning before a range is deleted appears on every terminal. Its text depends on whether stdin is one too.
+      return exitCode === 0 && !messages.some((line) => /^(Error|Warning: Keys between)/.test(line));
     };
     const all: readonly Case[] = suites[name].flat();
     const cases = all.filter((one) => !one.terminal && !one.closedStdin && succeeds(one));
