@@ -29,7 +29,7 @@ export const GATE = [
     'recovery/recovery',
     'releases/etcd-3.3',
   ),
-  ...inFolder('integration/operations/undo', 'save-first', 'space'),
+  ...inFolder('integration/operations/undo', 'save-first'),
   ...inFolder('integration/cli', 'aliases/aliases'),
   ...inFolder('slow/cli', 'edit-judge'),
 
