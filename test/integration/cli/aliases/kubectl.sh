@@ -10,8 +10,9 @@ if [[ $1 == exec ]]; then
   cd "$POD" || exit
   export PATH=$POD_PATH
   [[ -c /dev/stdin ]] || exec "$@"
-  # Nobody types, and the input never ends.
-  exec 3<> <(:)
+  # Nobody types, and the input never ends. `script` must have no other child, or it may return that child's exit code.
+  keyboard=$HOME/keyboard-$$
+  mkfifo "$keyboard" && exec 3<>"$keyboard" && rm "$keyboard"
   SHELL=/bin/bash exec script --quiet --return --flush --command "exec $(printf '%q ' "$@")" /dev/null <&3
 fi
 case " $* " in
