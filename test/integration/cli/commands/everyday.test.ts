@@ -152,11 +152,10 @@ describeNewestEtcd('everyday jobs', (release) => {
   it('the recipe for diff compares two clusters', async () => {
     const other = await startCluster({ release });
     onTestFinished(() => other.stop());
-    const compare = async (second: EtcdCluster) =>
-      paste((await recipe('diff', { FIRST: cluster.endpoints[0]!, SECOND: second.endpoints[0]! }))[0]!);
+    const compare = async (second: EtcdCluster) => paste((await recipe('diff', { URLS: second.endpoints[0]! }))[0]!);
     await go('put', '/only/here', '1');
-    expect(await compare(cluster)).toMatchObject({ code: 0, out: '' });
-    expect(await compare(other)).toMatchObject({ code: 1, out: expect.stringContaining('< {"key":"/only/here"') });
+    expect(await compare(cluster)).toMatchObject({ code: 1, err: expect.stringContaining('the same cluster') });
+    expect(await compare(other)).toMatchObject({ code: 1, out: expect.stringContaining('- /only/here\n') });
   });
 
   it('snapshot diff with one file, and a snapshot as a prefix, print the command that does the job', async () => {
