@@ -289,7 +289,9 @@ describeOnNode('doctor under the kubelet', { kind: 'kubeadm' }, (node) => {
     // The kubelet's garbage collection sometimes leaves only the log of the running container.
     await node.must('ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log | tail -n +2 | xargs rm');
     expect(await verdict(node)).toEqual({ code: 1, log: [expect.stringContaining('count comes from the kubelet')] });
-    await hasRunFor(node, overAfter);
+    // Without a log, an end is dated by the next start. The kubelet's growing delay then lengthens the periods.
+    const periodMs = Number((await diagnosis(node, 'restart-loop')).values?.['period_ms']);
+    await hasRunFor(node, Math.max(overAfter, Math.ceil((3 * periodMs) / 1000) + 3));
     expect(await verdict(node)).toEqual(HEALTHY);
   });
 });
