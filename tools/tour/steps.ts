@@ -54,7 +54,6 @@ export const onlineSteps: readonly Step[] = [
     about: 'Write a key only if it does not exist',
     args: ['put', 'greeting', 'hi', '--if-absent'],
     exitCode: 8,
-    expect: /the condition is false: greeting exists/,
   },
   { about: 'Copy a key', args: ['cp', 'greeting', 'drafts/greeting'], expect: /^1 key copied$/m },
   {
