@@ -10,6 +10,7 @@ import {
   loadResolver,
   readEnvironment,
   type Settings,
+  UNSUPPORTED_FORMAT,
   variableName,
 } from './connection/index.ts';
 import { CliError } from './errors/errors.ts';
@@ -18,10 +19,10 @@ import { FlagError, type FlagSpecs, type FlagValues, UnknownCommandError } from 
 import type { Io } from './io/io.ts';
 import { LiveContext, type OpenClient, openRealClient } from './program/live-context.ts';
 import { Notices } from './io/notices.ts';
-import { formats, type PrinterMethod } from './printers/printer.ts';
+import { formats, METRICS_FORMAT, type Printer, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand } from './program/program.ts';
 import { reportError } from './program/report-error.ts';
-import { isGoCommandLine } from './program/go-commands.ts';
+import { flagsInGo, isGoCommandLine } from './program/go-commands.ts';
 import { withChosenEndpoints } from './program/chosen-endpoints.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
@@ -47,6 +48,8 @@ interface Run {
   readonly io: Io;
   readonly notices: Notices;
   readonly openClient: OpenClient | undefined;
+  /** With `-w prometheus`, takes the place of the printer that the settings would select. */
+  readonly metricsPrinter?: Printer;
 }
 
 /**
@@ -114,6 +117,31 @@ async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Prom
 async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyCommand, parsed: Parsed): Promise<number> {
   const { io } = run;
   const { values, invocation } = parsed;
+  const isVariable = !invocation.given.has('writeOut') && path[0]?.readsVariables === true;
+  const format = isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
+  if (format !== METRICS_FORMAT) return runCommand(run, path, command, parsed);
+  if (command.metrics === undefined) {
+    // Go's commands treat the format like any other unknown format.
+    const isOwn = flagsInGo(`${path[0]?.name} ${nameOf(path)}`) === undefined;
+    return runCommand(run, path, command, parsed).catch((error: unknown) => {
+      if (!(isOwn && error instanceof CliError && error.message === UNSUPPORTED_FORMAT)) throw error;
+      const details = ['hint: only doctor and snapshot verify have -w prometheus'];
+      throw new CliError(error.exitCode, error.message, { details });
+    });
+  }
+  const spec = command.metrics({ env: io.env, typed: given(values, invocation), args: invocation.args });
+  const { runForMetrics } = await import('./program/metrics-run.ts');
+  return runForMetrics(io, spec, (metricsPrinter) => runCommand({ ...run, metricsPrinter }, path, command, parsed));
+}
+
+async function runCommand(
+  run: Run,
+  path: readonly CommandNode[],
+  command: AnyCommand,
+  parsed: Parsed,
+): Promise<number> {
+  const { io } = run;
+  const { values, invocation } = parsed;
   if (!command.offline) return runOnline(run, path, command, values, invocation);
   const options = await command.options(values, invocation);
   const responses = command.prints?.(options) ?? [];
@@ -125,11 +153,11 @@ async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyComma
     ...(invocation.given.has('dialTimeout') && {
       client: { ...defaultSettings.client, dialTimeoutMs: Number(values['dialTimeout']) },
     }),
-    ...(responses.length > 0 && outputSettings(run, path, parsed, responses)),
+    ...(responses.length > 0 && outputSettings(run, path, parsed, responses, command.metrics !== undefined)),
   };
   const settings = { ...defaultSettings, ...own };
   const { createPrinter } = await import('./printers/index.ts');
-  const print = await createPrinter(io, settings, responses, true);
+  const print = run.metricsPrinter ?? (await createPrinter(io, settings, responses, true));
   const context = new LiveContext(io, settings, print, run.openClient, false, run.notices);
   return (await command.run(context, options)) ?? ExitCode.Success;
 }
@@ -140,6 +168,7 @@ function outputSettings(
   path: readonly CommandNode[],
   { values, invocation }: Parsed,
   responses: readonly PrinterMethod[],
+  hasMetrics: boolean,
 ): Partial<Settings> {
   const variables = Object.entries(io.env).filter(([name]) => outputVariables.includes(name));
   const env = path[0]?.readsVariables === true ? Object.fromEntries(variables) : {};
@@ -148,7 +177,7 @@ function outputSettings(
   const { writeOut, hex } = { ...values, ...Object.fromEntries(reading.values) };
   // Commands such as `version` ignore a format that does not exist, as in Go's etcdctl.
   const isIgnored = responses.every((method) => method === 'outcome') && !formats.some((known) => known === writeOut);
-  return { ...(!isIgnored && { format: formatOf(String(writeOut)) }), hex: hex === true };
+  return { ...(!isIgnored && { format: formatOf(String(writeOut), hasMetrics) }), hex: hex === true };
 }
 
 /** The flags on the command line, with their values. */
@@ -158,7 +187,7 @@ const given = (values: FlagValues<FlagSpecs>, invocation: Invocation): ReadonlyM
 const outputVariables = ['writeOut', 'hex'].map(variableName);
 
 async function runOnline(
-  { io, notices, openClient }: Run,
+  { io, notices, openClient, metricsPrinter }: Run,
   path: readonly CommandNode[],
   command: AnyCommand,
   values: FlagValues<FlagSpecs>,
@@ -177,28 +206,30 @@ async function runOnline(
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;
   const { createPrinter } = await import('./printers/index.ts');
+  const printerFor = async (settings: Settings, isOwn?: boolean): Promise<Printer> =>
+    metricsPrinter ?? createPrinter(io, settings, command.prints?.(options) ?? [], isOwn);
+  const hasMetrics = command.metrics !== undefined;
   if (command.needsNoCluster?.(options)) {
-    const own = { ...defaultSettings, format: formatOf(flags.writeOut), hex: flags.hex };
-    const printer = await createPrinter(io, own, command.prints?.(options) ?? []);
-    return (
-      (await command.run(new LiveContext(io, own, printer, openClient, false, notices), options)) ?? ExitCode.Success
-    );
+    const own = { ...defaultSettings, format: formatOf(flags.writeOut, hasMetrics), hex: flags.hex };
+    const context = new LiveContext(io, own, await printerFor(own), openClient, false, notices);
+    return (await command.run(context, options)) ?? ExitCode.Success;
   }
   const startMs = performance.now();
   const { endpointLists } = invocation;
-  const source = { flags, set, endpointLists: endpointLists?.lists, examinesStoppedPod: command.examinesStoppedPod };
+  const { examinesStoppedPod } = command;
+  const source = { flags, set, endpointLists: endpointLists?.lists, examinesStoppedPod, hasMetrics };
   const settings = await resolveSettings(io, notices, source, typed).catch(async (error: unknown) => {
     const examines =
       flags.local || flags.localRoot !== '' || flags.localMember !== '' ? command.examinesNode : undefined;
     const prints = isDocument(flags.writeOut) ? command.printsFailure : undefined;
     if (examines === undefined && prints === undefined) throw error;
-    const own = { ...defaultSettings, format: formatOf(flags.writeOut) };
-    const printer = await createPrinter(io, own, command.prints?.(options) ?? []);
+    const own = { ...defaultSettings, format: formatOf(flags.writeOut, hasMetrics) };
+    const printer = await printerFor(own);
     if (!(await examines?.(new LiveContext(io, own, printer, openClient, false, notices), options, flags)))
       await prints?.(printer, options, error, startMs);
     throw error;
   });
-  const print = await createPrinter(io, settings, command.prints?.(options) ?? [], values['dryRun'] === true);
+  const print = await printerFor(settings, values['dryRun'] === true);
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   const open = (await settings.route?.clientsFor(nameOf(path), openClient ?? openRealClient)) ?? openClient;
   const checked =

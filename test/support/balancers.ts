@@ -126,7 +126,8 @@ function forwardStream(inbound: http2.ServerHttp2Stream, outbound: http2.ClientH
 
 const START_ATTEMPTS = 600;
 
-async function startProgram(commandLine: (address: string, directory: string) => string[]): Promise<Balancer> {
+/** Starts a program on a free loopback port, and waits until it listens. */
+export async function startProgram(commandLine: (address: string, directory: string) => string[]): Promise<Balancer> {
   const address = `127.0.0.1:${(await lastingPorts(1))[0]}`;
   const directory = mkdtempSync(join(tmpdir(), 'balancer-'));
   const argv = commandLine(address, directory);

@@ -12,6 +12,7 @@ import type { Paint } from '../printers/options.ts';
 import type { Report, View } from '../printers/report.ts';
 import { type Shape, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
+import { doctorMetrics } from './doctor-metrics.ts';
 import {
   clientNeedsText,
   overviewLines,
@@ -35,6 +36,7 @@ export const doctorReport = (report: DoctorReport, options: TerminalOptions = {}
   lines: (view) => (view.columns === undefined ? pipeLines(report, view) : terminalLines(report, view, options)),
   shape: () => doctorShape(report),
   table: () => doctorTable(report),
+  metrics: () => doctorMetrics(report),
 });
 
 /** A finding or skipped check, with all members to which it applies. */

@@ -3,7 +3,7 @@
  * contexts, the member on this node and kubectl. Every command loads this file, so it exports only what is cheap to load.
  * Each subfolder has an index.ts of its own for the rest.
  */
-export { type BypassedContext, bypassedContext, configFolder } from './contexts/choose.ts';
+export { type BypassedContext, bypassedContext, chooseContext, configFolder } from './contexts/choose.ts';
 export {
   accessFlags,
   type Connection,
@@ -23,7 +23,14 @@ export { apiTwo, expandHome, homeDirectory, readEnvironment, variableName } from
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 export { hostsOf, includesEndpoint } from './hosts.ts';
 export { printedConnection } from './printed-connection.ts';
-export { defaultSettings, formatOf, isDocument, type Settings, type SettingsSource } from './settings.ts';
+export {
+  defaultSettings,
+  formatOf,
+  isDocument,
+  type Settings,
+  type SettingsSource,
+  UNSUPPORTED_FORMAT,
+} from './settings.ts';
 
 /** Loads the code that merges the sources into `Settings`. Offline commands do not need it. */
 export const loadResolver = (): Promise<typeof import('./resolve-settings.ts')> => import('./resolve-settings.ts');

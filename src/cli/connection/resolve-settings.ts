@@ -25,7 +25,7 @@ export async function resolveSettings(
   if (usesLocal(io, notices, source, typed)) {
     const { applyLocal, withLocal } = await import('./local/apply.ts');
     const applied = applyLocal(io, notices, source, typed);
-    return withLocal(await settingsOf(io, notices, applied), applied);
+    return withLocal(await settingsOf(io, notices, { ...applied, hasMetrics: source.hasMetrics }), applied);
   }
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
   const isPlugin = io.isKubectlPlugin === true;
@@ -123,7 +123,7 @@ export async function settingsOf(
     ...(flags.authJwtToken !== '' && { jwt: flags.authJwtToken }),
   };
   return {
-    format: formatOf(flags.writeOut),
+    format: formatOf(flags.writeOut, source.hasMetrics),
     hex: flags.hex,
     debug: flags.debug,
     commandTimeoutMs: flags.commandTimeout,

@@ -5,7 +5,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import type { GlobalValues } from './globals.ts';
 import type { LocalMember } from '../../node/index.ts';
 import type { Route } from './kubectl/route.ts';
-import { type Format, formats } from '../printers/printer.ts';
+import { type Format, formats, METRICS_FORMAT } from '../printers/printer.ts';
 
 /** The input for the settings: the global flags merged with the environment, and the names of those that were set. */
 export interface SettingsSource {
@@ -15,6 +15,8 @@ export interface SettingsSource {
   readonly endpointLists?: readonly (readonly string[])[] | undefined;
   /** Whether the command goes on if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean | undefined;
+  /** Whether the command has `-w prometheus`. */
+  readonly hasMetrics?: boolean | undefined;
 }
 
 /** The validated settings from flags, environment and defaults. */
@@ -56,6 +58,8 @@ export const defaultSettings: Settings = {
   },
 };
 
+export const UNSUPPORTED_FORMAT = 'unsupported output format';
+
 const FORMAT_SYNONYMS = new Map<string, Format>([
   ['yml', 'yaml'],
   ['wide', 'table'],
@@ -65,16 +69,18 @@ const FORMAT_SYNONYMS = new Map<string, Format>([
 
 /**
  * Converts the value of `--write-out` to a format.
+ * @param hasMetrics whether the command has `-w prometheus`
  * @throws {CliError} exit code 4 if the format is not supported
  */
-export function formatOf(text: string): Format {
-  const format = formats.find((known) => known === text);
+export function formatOf(text: string, hasMetrics = false): Format {
+  const all: readonly Format[] = hasMetrics ? [...formats, METRICS_FORMAT] : formats;
+  const format = all.find((known) => known === text);
   if (format !== undefined) return format;
   const lower = text.toLowerCase();
-  const meant = FORMAT_SYNONYMS.get(lower) ?? formats.find((known) => lower !== '' && known.startsWith(lower));
-  const hint = meant === undefined ? `hint: the formats are ${formats.join(', ')}` : `did you mean -w ${meant}?`;
-  throw new CliError(ExitCode.BadFeature, 'unsupported output format', { details: [hint] });
+  const meant = FORMAT_SYNONYMS.get(lower) ?? all.find((known) => lower !== '' && known.startsWith(lower));
+  const hint = meant === undefined ? `hint: the formats are ${all.join(', ')}` : `did you mean -w ${meant}?`;
+  throw new CliError(ExitCode.BadFeature, UNSUPPORTED_FORMAT, { details: [hint] });
 }
 
 /** Whether a format prints a single machine-readable document. */
-export const isDocument = (format: string): boolean => format === 'json' || format === 'yaml';
+export const isDocument = (format: string): boolean => ['json', 'yaml', METRICS_FORMAT].includes(format);

@@ -133,7 +133,11 @@ export type PrinterMethod = keyof Printer | 'fields' | 'colours';
 
 /** The values of `--write-out`. All except yaml are also etcdctl's. */
 export const formats = ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'] as const;
-export type Format = (typeof formats)[number];
+
+/** Only the commands that define `metrics` have this format, so the messages and the help of Go's commands omit it. */
+export const METRICS_FORMAT = 'prometheus';
+
+export type Format = (typeof formats)[number] | typeof METRICS_FORMAT;
 
 /** The export of each format's module. Returns the methods that the format supports. */
 export type PrinterFactory = (options: PrinterOptions) => Partial<Printer>;

@@ -1,4 +1,5 @@
 /** Reports: the output of commands that Go's tools lack. Most reports are built from a list of columns. */
+import type { Family } from '../../base/exposition.ts';
 import type { Page } from './fields/page.ts';
 import type { PrinterOptions } from './options.ts';
 import { given, type Shape, Struct } from './shapes/struct.ts';
@@ -23,6 +24,23 @@ export interface Report {
   table(view: View): Listing | Listing[];
   /** Writes the `fields` format. The command must list `fields` in its `prints`. */
   fields?(page: Page): void;
+  /** The data for `-w prometheus`. The command must define `metrics`. */
+  metrics?(): ReportMetrics;
+}
+
+export type Gauge = Omit<Family, 'type'>;
+
+export interface MetricFinding {
+  readonly level: string;
+  readonly code: string;
+  readonly member?: string | undefined;
+}
+
+export interface ReportMetrics {
+  /** Equal findings are counted in one series. */
+  readonly findings: readonly MetricFinding[];
+  /** The samples of a gauge must differ in their labels. */
+  readonly gauges: readonly Gauge[];
 }
 
 /** One column of a report, defined for all output formats. */

@@ -17,6 +17,21 @@ export interface Invocation {
     | undefined;
 }
 
+/** The command line of a run with `-w prometheus`. It has been parsed, but not validated. */
+export interface MetricsRequest {
+  readonly env: Context['io']['env'];
+  /** The flags on the command line, with their values. */
+  readonly typed: ReadonlyMap<string, unknown>;
+  readonly args: readonly string[];
+}
+
+export interface MetricsSpec {
+  /** The start of the names of the metrics for the verdict, the time and the findings. */
+  readonly prefix: string;
+  /** A label for what is checked. It must be the same whether the check passes or fails, and must hold no secret. */
+  readonly target: string;
+}
+
 /** The names that shell completion reads from the cluster. */
 export type ClusterNames = 'keys' | 'leases' | 'members' | 'roles' | 'users';
 
@@ -41,8 +56,10 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];
+  /** Gives the command `-w prometheus`. Its reports must define `metrics`, and it must print nothing else to stdout. */
+  readonly metrics?: (request: MetricsRequest) => MetricsSpec;
   /**
-   * With `-w json` and `yaml`, prints a document if the connection cannot be set up, as when kubectl fails.
+   * With `-w json`, `yaml` and `prometheus`, prints a document if the connection cannot be set up, as when kubectl fails.
    * @param startMs when the set-up began, by `performance.now`
    */
   readonly printsFailure?: (print: Printer, options: Options, error: unknown, startMs: number) => Promise<void>;

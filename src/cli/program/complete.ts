@@ -3,6 +3,7 @@ import type { CompletionSource } from './command.ts';
 import type { Candidate, CommandLine } from './complete-names.ts';
 import { type FlagSpec, type FlagSpecs, flagName, scanFlags } from '../flags/index.ts';
 import { globalFlags } from '../connection/index.ts';
+import { METRICS_FORMAT } from '../printers/printer.ts';
 import type { Io } from '../io/io.ts';
 import type { OpenClient } from './live-context.ts';
 import { findCommand, helpFlag, shownInheritedFlags } from './program.ts';
@@ -65,9 +66,10 @@ async function completionOf(
     // In a list such as `pods,dep`, only the last item is completed.
     const earlier = flag.join === undefined ? '' : value.slice(0, value.lastIndexOf(',') + 1);
     const source = flag === globalFlags.context ? 'contexts' : flag.completes;
+    const ownFormats = flag === known['writeOut'] && leaf?.metrics !== undefined ? [METRICS_FORMAT] : [];
     const values =
       source === undefined
-        ? (flag.values ?? []).map((word) => ({ word }))
+        ? [...(flag.values ?? []), ...ownFormats].map((word) => ({ word }))
         : await lookUp(source, isJoined ? found.words : found.words.slice(0, -1), value.slice(earlier.length));
     const candidates = values.map(({ word }) => ({ word: earlier + word }));
     return { candidates, directive: flag.completes === undefined ? 'Default' : 'NoFileComp' };

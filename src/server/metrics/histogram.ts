@@ -1,4 +1,4 @@
-import type { Sample } from './exposition.ts';
+import type { Sample } from '../../base/exposition.ts';
 
 /** A Prometheus histogram. Each bucket counts the observations that are less than or equal to its upper bound. */
 export class Histogram {

@@ -4,6 +4,6 @@
  * module updates the metrics for its own operations, so it does not depend on other modules or on the code that serves
  * /metrics. Values that can be read from the member at any time are not stored here.
  */
-export { EXPOSITION_CONTENT_TYPE, type Family, formatFamilies, type Sample } from './exposition.ts';
+export { EXPOSITION_CONTENT_TYPE, type Family, formatFamilies, type Sample } from '../../base/exposition.ts';
 export { Metrics } from './metrics.ts';
 export { Histogram } from './histogram.ts';

@@ -1,5 +1,5 @@
 import { CATALOGUE, type Described, type Kind } from './catalogue.ts';
-import type { Family } from './exposition.ts';
+import type { Family } from '../../base/exposition.ts';
 import { Histogram } from './histogram.ts';
 
 type Catalogue = typeof CATALOGUE;

@@ -27,11 +27,8 @@ async function validate([program, ...argv]: readonly string[]): Promise<string> 
     if (values['version'] === true && command === undefined) return;
     if (command === undefined) throw new Error(`no such command: ${argv.join(' ')}`);
     const options = await command.options(values, invocation);
-    await createPrinter(
-      fakeIo(),
-      { format: formatOf(String(values['writeOut'])), hex: false },
-      command.prints?.(options) ?? [],
-    );
+    const format = formatOf(String(values['writeOut']), command.metrics !== undefined);
+    if (format !== 'prometheus') await createPrinter(fakeIo(), { format, hex: false }, command.prints?.(options) ?? []);
   });
   await root.parseAsync(argv, { from: 'user' });
   return root.selected.path.map(({ name }) => name).join(' ');

@@ -2,6 +2,7 @@ import { assert, printable } from '../../../base/index.ts';
 import type { Obstacle, UpgradeReport } from '../../../upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
 import { type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
+import { metricFinding } from '../doctor-metrics.ts';
 import type { Listing } from '../../printers/table/draw.ts';
 
 const MARKS = { fail: 'FAIL', warn: 'WARN', unknown: '?   ', skipped: 'skip' } as const;
@@ -18,6 +19,10 @@ export const withUpgrade = (own: Report, upgrade: UpgradeReport): Report => ({
     const document = own.shape();
     assert(document instanceof Struct, 'a report is an object');
     return new Struct([...document.fields, ['upgrade', upgradeShape(upgrade)]]);
+  },
+  metrics() {
+    const { findings = [], gauges = [] } = own.metrics?.() ?? {};
+    return { findings: [...findings, ...upgrade.obstacles.map(metricFinding)], gauges };
   },
 });
 

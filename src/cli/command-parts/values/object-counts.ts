@@ -19,6 +19,7 @@ export function withObjectCounts(own: Report, { results }: DoctorReport): Report
   );
   const rows = secrets.map(({ provider, key = '', count }) => [printable(provider), printable(key), String(count)]);
   return {
+    ...own,
     lines: (view) => [
       ...own.lines(view),
       `Kubernetes objects: ${values['objects']}. Secrets: ${parts.join(', ') || 'none'}`,

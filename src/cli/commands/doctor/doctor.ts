@@ -31,6 +31,7 @@ import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
 import { doctorReport, type TerminalOptions } from '../../command-parts/doctor-report.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
+import { doctorTarget } from './metrics-target.ts';
 import { pipeline } from '../../../base/index.ts';
 
 const flags = {
@@ -225,6 +226,7 @@ export const command = defineCommand<typeof flags, Options>({
     'etcdctl doctor --objects --encryption-config=/etc/kubernetes/encryption.yaml',
     'etcdctl doctor --metrics-urls=http://127.0.0.1:2381 --skip=disk',
     'etcdctl doctor --only=certificates -w json',
+    'etcdctl doctor -w prometheus',
     'etcdctl doctor --upgrade-to=3.6',
   ],
   mutatesCluster: false,
@@ -236,10 +238,12 @@ With --local, the check "node" compares this node's process, definition and data
 With --local or --kube-pod, the check "log" reads etcd's log, and tells how its last runs ended.
 With --log, explain a log of etcd in any common form. Without --local, nothing else is checked.
 With --upgrade-to, also check the next step of the upgrade; --local adds this node's definition and data directory.
+With -w prometheus, print metrics for node_exporter's textfile collector, also if the run fails.
 
 Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be reached.`,
   flags,
   prints: () => ['report', 'colours'],
+  metrics: (request) => ({ prefix: 'etcdctl_doctor', target: doctorTarget(request) }),
   options: ({ hash, objects, encryptionConfig, strict, only, skip, log, verbose, upgradeTo }, invocation) => ({
     ...logOptions(log, invocation),
     checks: only.length > 0 ? only.map((text) => checkOf(text, checkNames)) : undefined,

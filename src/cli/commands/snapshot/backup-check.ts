@@ -4,6 +4,7 @@ import { formatSize, printable, rawTextBytes } from '../../../base/index.ts';
 import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
 import { type Column, linesOf, type Report, rowShape, tableOf, type View, writeFields } from '../../printers/report.ts';
 import { structOf } from '../../printers/shapes/struct.ts';
+import { backupCheckMetrics } from './verify-metrics.ts';
 
 const AGE_UNITS = [
   ['d', 86_400_000],
@@ -56,7 +57,8 @@ const columnsAt = (nowMs: number, view?: View): Column<CheckedBackup>[] => [
   { name: 'copyOf', title: null, value: ({ copyOf }) => copyOf },
 ];
 
-export function backupCheckReport({ ok, nowMs, backups, newest, ignored, problems, warnings }: BackupCheck): Report {
+export function backupCheckReport(check: BackupCheck): Report {
+  const { ok, nowMs, backups, newest, ignored, problems, warnings } = check;
   const columns = columnsAt(nowMs);
   const sound = backups.filter(({ state }) => state === 'sound').length;
   const summary = [
@@ -81,6 +83,7 @@ export function backupCheckReport({ ok, nowMs, backups, newest, ignored, problem
         ignored: ignored.map(({ path, detail }) => structOf({ path, detail })),
       }),
     table: (view) => tableOf(columnsAt(nowMs, view), backups, view),
+    metrics: () => backupCheckMetrics(check),
     fields(page) {
       page.field('Ok', ok);
       for (const { message } of problems) page.quoted('Problem', message);

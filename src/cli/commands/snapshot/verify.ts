@@ -1,5 +1,6 @@
-import { etcdutl, formatSize, nodeFiles, printable } from '../../../base/index.ts';
+import { etcdutl, type FileSystem, formatSize, nodeFiles, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
+import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';
 import { structOf } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -13,6 +14,10 @@ import { backupCheckReport } from './backup-check.ts';
 import { type BackupCheckOptions, isBackupFolder, runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { hintsFor, isStored, type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
+import { type BackupFigures, verificationMetrics, verifyMetricsSpec } from './verify-metrics.ts';
+
+/** `figures` is set only for the metrics of a sound database. */
+type Verified = Verification & { readonly figures?: BackupFigures | undefined };
 
 async function run(context: Context, options: BackupCheckOptions): Promise<void> {
   const { paths, maxAgeMs, acceptEncrypted, strict, timeout } = options;
@@ -21,7 +26,10 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
   // Only the check of backups reads checksum files and gives warnings, but it cannot read a stream.
   const result = isAlone && !(strict && isStored(path)) ? await verifyAlone(context, { path, timeout }) : undefined;
   if (path === undefined || result === undefined) return verifyBackups(context, options);
-  context.print.report(verificationReport(result));
+  // Only the check of backups can tell when a file was saved: the mtime of a copy would look recent.
+  const check = result.figures && isStored(path) ? await runBackupCheck(context, options) : undefined;
+  const metrics = () => verificationMetrics(result, check?.newest ?? result.figures);
+  context.print.report({ ...verificationReport(result), metrics });
   if (nodeFiles.stat(path)?.kind === 'directory') {
     context.note(
       `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
@@ -38,24 +46,35 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
  * Verifies a single database. Returns undefined if the path is a folder of backups, or an archive with several
  * databases.
  */
-async function verifyAlone(context: Context, options: SourceOptions): Promise<Verification | undefined> {
+async function verifyAlone(context: Context, options: SourceOptions): Promise<Verified | undefined> {
   if (await isBackupFolder(options.path)) return undefined;
   const { verifySnapshot } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context.io, 'verifying', formatSize);
   try {
-    return await withSource(context, options, (path, signal, files) =>
-      verifySnapshot(path, {
+    return await withSource(context, options, async (path, signal, files) => {
+      const verification = await verifySnapshot(path, {
         files,
         signal,
         onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
-      }),
-    );
+      });
+      const needsFigures = verification.isSound && context.settings.format === METRICS_FORMAT;
+      return needsFigures ? { ...verification, figures: await databaseFigures(files, path) } : verification;
+    });
   } catch (error) {
     if (error instanceof Error && Reflect.get(error, 'fault') === 'choice' && isStored(options.path)) return undefined;
     throw error;
   } finally {
     bar.clear();
   }
+}
+
+async function databaseFigures(files: FileSystem, path: string): Promise<BackupFigures> {
+  const { identityOf, withDatabase } = await import('../../../offline/snapshot/index.ts');
+  return withDatabase(files, path, (database) => ({
+    savedAtMs: undefined,
+    size: database.file.size(),
+    revision: identityOf(database).revision,
+  }));
 }
 
 async function verifyBackups(context: Context, options: BackupCheckOptions): Promise<void> {
@@ -146,7 +165,9 @@ or with - a snapshot from stdin. It does not read the write-ahead log: etcdutl i
 With several paths, a directory or --max-age, it finds and checks all backups in them, whatever their names.
 Each path, and each cluster in it, is judged on its own. The exit code is then also 1 if a path has no backup, or if the
 newest backup cannot be checked, is too old, is empty after backups with keys, or has another history and has lost most
-keys. A copy of an old snapshot is as old as that snapshot.`,
+keys. A copy of an old snapshot is as old as that snapshot.
+
+With -w prometheus, it prints metrics for node_exporter's textfile collector, also if the check fails.`,
   examples: ['etcdutl snapshot verify backup.db', 'etcdutl snapshot verify /var/backups/etcd --max-age=26h -w json'],
   flags: {
     maxAge: durationWithDays('fail if the newest sound backup is older than this, such as 26h or 7d'),
@@ -156,6 +177,7 @@ keys. A copy of an old snapshot is as old as that snapshot.`,
   },
   offline: true,
   prints: () => ['report', 'fields'],
+  metrics: verifyMetricsSpec,
   options({ maxAge, acceptEncrypted, strict, timeout }, { args, given }) {
     if (args.length === 0) throw badArgs('snapshot verify requires a file or directory');
     if (given.has('maxAge') && maxAge <= 0) throw badArgs('invalid --max-age: must be more than 0');
