@@ -1,5 +1,8 @@
-/** Makes docs/reference.md from the command trees, and the lists of doctor's codes: `npm run generate:reference`. */
-import { writeFileSync } from 'node:fs';
+/**
+ * Makes docs/reference.md from the command trees, the lists of doctor's codes, and the tables of docs/json.md:
+ * `npm run generate:reference`.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
@@ -8,6 +11,7 @@ import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
 import { aliasOf, type CommandNode, groups } from '../../src/cli/program/command-node.ts';
 import { root } from '../project.ts';
 import { doctorFiles } from './doctor-codes.ts';
+import { withJsonTables } from './json-reference.ts';
 import { flagsInGo } from '../../src/cli/program/go-commands.ts';
 
 const HEAD = `# Commands and flags
@@ -86,4 +90,6 @@ const code = (text: string): string => `\`${text}\``;
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   writeFileSync(join(root, 'docs', 'reference.md'), await referenceText());
   for (const [path, text] of doctorFiles()) writeFileSync(join(root, path), text);
+  const jsonPage = join(root, 'docs', 'json.md');
+  writeFileSync(jsonPage, withJsonTables(readFileSync(jsonPage, 'utf8')));
 }

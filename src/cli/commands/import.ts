@@ -11,7 +11,7 @@ import {
   readInput,
 } from '../../operations/transfer/index.ts';
 import { factTable, type Report } from '../printers/report.ts';
-import { structOf } from '../printers/shapes/struct.ts';
+import { jsonObject } from '../printers/shapes/struct.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -22,6 +22,7 @@ import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
+import type { ImportJson } from '../printers/documents/keys.ts';
 
 /** How much of an export is held in memory if the temporary file cannot be written. */
 const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
@@ -105,7 +106,15 @@ function importReport({ added, replaced, equal, skipped }: ImportReport, leftOut
     : `${added} added, ${replaced} replaced, ${equal} equal${more}`;
   return {
     lines: ({ columns }) => [columns === undefined ? `+ ${added} ~ ${replaced} = ${equal}${more}` : words],
-    shape: () => structOf({ ...counts, dry_run: isDryRun || undefined }),
+    shape: () =>
+      jsonObject<ImportJson>({
+        added,
+        replaced,
+        equal,
+        skipped,
+        left_out: leftOut || undefined,
+        dry_run: isDryRun || undefined,
+      }),
     table: () => factTable(counts),
   };
 }

@@ -44,21 +44,26 @@ export interface ReportMetrics {
 }
 
 /** One column of a report, defined for all output formats. */
-export interface Column<Row> {
+export interface Column<Row, Name extends string = string, Value = Shape> {
   /** The key in json and yaml. */
-  readonly name: string;
+  readonly name: Name;
   /** The title in a table; null leaves the column out. Default: `HISTORY BYTES` for `historyBytes`. */
   readonly title?: string | null;
   /** The name in `fields`; null leaves it out. Default: `HistoryBytes` for `historyBytes`. */
   readonly field?: string | null;
   /** Returns the row's value, or undefined to omit it. If no row has a value, the whole column is omitted. */
-  value(row: Row): Shape | undefined;
+  value(row: Row): Value | undefined;
   /**
    * The human-readable text, called only for rows that have a value. It must pass user data through `printable`.
    * Default: `String`.
    */
   text?(row: Row, view: View): string;
 }
+
+/** A column that prints a field of a type in `./documents`. */
+export type JsonColumn<Row, Json> = {
+  [Name in keyof Json & string]: Column<Row, Name, Exclude<Json[Name], undefined>>;
+}[keyof Json & string];
 
 export const rowShape = <Row>(columns: readonly Column<Row>[], row: Row): Struct =>
   new Struct(columns.flatMap((column) => given(column.name, column.value(row))));

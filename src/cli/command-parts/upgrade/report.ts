@@ -1,9 +1,10 @@
 import { assert, printable } from '../../../base/index.ts';
 import type { Obstacle, UpgradeReport } from '../../../upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
-import { type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
 import { metricFinding } from '../doctor-metrics.ts';
+import { Struct, jsonObject } from '../../printers/shapes/struct.ts';
 import type { Listing } from '../../printers/table/draw.ts';
+import type { ObstacleJson, UpgradeJson } from '../../printers/documents/doctor.ts';
 
 const MARKS = { fail: 'FAIL', warn: 'WARN', unknown: '?   ', skipped: 'skip' } as const;
 const ORDER = Object.keys(MARKS);
@@ -80,15 +81,17 @@ function verdictLine({ verdict, from, to, obstacles, steps: [next, following] }:
   }[verdict];
 }
 
-const obstacleShape = ({ level, code, member, text, fix, source }: Obstacle, before?: string): Shape =>
-  structOf({ before, level, code, member, text, fix, source });
+const obstacleShape = ({ level, code, member, text, fix, source }: Obstacle, before?: string): Struct<ObstacleJson> =>
+  jsonObject({ before, level, code, member, text, fix, source });
 
-const upgradeShape = ({ from, to, verdict, steps, obstacles, later }: UpgradeReport): Shape =>
-  new Struct([
-    ['from', from ?? null],
-    ['to', to],
-    ['verdict', verdict],
-    ['steps', steps.map((step) => structOf({ ...step, advised: step.advised ?? null }))],
-    ['obstacles', obstacles.map((obstacle) => obstacleShape(obstacle))],
-    ['later', later.map((obstacle) => obstacleShape(obstacle, obstacle.before))],
-  ]);
+const upgradeShape = ({ from, to, verdict, steps, obstacles, later }: UpgradeReport): Struct<UpgradeJson> =>
+  jsonObject({
+    from: from ?? null,
+    to,
+    verdict,
+    steps: steps.map((step) =>
+      jsonObject({ from: step.from, to: step.to, advised: step.advised ?? null, guide: step.guide }),
+    ),
+    obstacles: obstacles.map((obstacle) => obstacleShape(obstacle)),
+    later: later.map((obstacle) => obstacleShape(obstacle, obstacle.before)),
+  });

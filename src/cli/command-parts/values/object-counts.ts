@@ -1,7 +1,8 @@
 import { assert, printable } from '../../../base/index.ts';
 import type { DoctorReport } from '../../../operations/doctor/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { Struct, structOf } from '../../printers/shapes/struct.ts';
+import { Struct, jsonObject } from '../../printers/shapes/struct.ts';
+import type { ObjectCounts } from '../../printers/documents/doctor.ts';
 
 /**
  * Adds the object counts of `doctor --objects` to the report. The counts are most useful when some objects are
@@ -28,7 +29,10 @@ export function withObjectCounts(own: Report, { results }: DoctorReport): Report
     shape() {
       const document = own.shape();
       assert(document instanceof Struct, 'a report is an object');
-      const objects = structOf({ count: values['objects'], secrets: secrets.map((each) => structOf(each)) });
+      const objects = jsonObject<ObjectCounts>({
+        count: Number(values['objects']),
+        secrets: secrets.map(({ provider, key, count }) => jsonObject({ provider, key, count: Number(count) })),
+      });
       return new Struct([...document.fields, ['objects', objects]]);
     },
   };

@@ -4,7 +4,7 @@ import { alarmNames, type AlarmResolution, usagePercent, usageText } from '../..
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { alarmTypeName, hex } from '../../printers/text.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -14,10 +14,11 @@ import { bool, uint64 } from '../../flags/index.ts';
 import { exactly } from '../../command-parts/arguments.ts';
 import { percentFlag } from '../defrag/flags.ts';
 import { defragDependencies, explainFailure } from '../defrag/output.ts';
-import { defragReport } from '../defrag/report.ts';
+import { defragReport, defragShape } from '../defrag/report.ts';
 import { usageName } from '../du/report.ts';
 import { clusterMembers } from '../../command-parts/endpoint-targets.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
+import type { ResolveJson } from '../../printers/documents/maintenance.ts';
 
 const flags = {
   dryRun: bool(false, 'print what would be done'),
@@ -91,13 +92,13 @@ function resolutionReport(resolution: AlarmResolution): Report {
   return {
     lines: () => [],
     shape: () =>
-      structOf({
-        alarms: alarms.map(({ member, id, alarm }) => structOf({ member, id: hex(id), alarm: alarmTypeName(alarm) })),
+      jsonObject<ResolveJson>({
+        alarms: alarms.map(({ member, id, alarm }) => jsonObject({ member, id: hex(id), alarm: alarmTypeName(alarm) })),
         compacted_revision: compactedRevision,
-        defrag: defrag && defragReport(defrag).shape(),
+        defrag: defrag && defragShape(defrag),
         disarmed: disarmed?.map(hex),
-        usage: usage?.map(({ name, size, quota }) => structOf({ name, size, quota })),
-        cause: outlook && structOf({ ...outlook }),
+        usage: usage?.map(({ name, size, quota }) => jsonObject({ name, size, quota })),
+        cause: outlook && jsonObject({ code: outlook.code, text: outlook.text, fix: outlook.fix }),
         ok,
       }),
     table: (view) => [

@@ -3,7 +3,8 @@ import { connectionFlags } from '../../connection/index.ts';
 import type { ContextEntry } from '../../connection/contexts/index.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { type Field, type Shape, Struct, structOf } from '../../printers/shapes/struct.ts';
+import { type Field, type Shape, Struct, jsonObject } from '../../printers/shapes/struct.ts';
+import type { ContextJson, ContextListJson } from '../../printers/documents/contexts.ts';
 
 /** Returns the endpoints of a context, or the reason why the context cannot be used. */
 const targetOf = ({ connection, problem }: ContextEntry): string =>
@@ -19,7 +20,7 @@ export const contextListReport = (list: readonly ContextEntry[]): Report => ({
       return `${entry.isCurrent ? '*' : ' '} ${entry.name.padEnd(width)}  ${printable(targetOf(entry))}${note}`;
     });
   },
-  shape: () => structOf({ contexts: list.map(contextShape) }),
+  shape: () => jsonObject<ContextListJson>({ contexts: list.map(contextShape) }),
   table: () => ({
     head: ['CURRENT', 'NAME', 'ENDPOINTS', 'PROTECTED'],
     rows: list.map((entry) => [entry.isCurrent ? '*' : '', entry.name, targetOf(entry), String(entry.isProtected)]),
@@ -48,7 +49,7 @@ function contextFields({ name, isCurrent, isProtected, connection }: ContextEntr
   ];
 }
 
-function contextShape(entry: ContextEntry): Shape {
+function contextShape(entry: ContextEntry): Struct<ContextJson> {
   const fields = contextFields(entry).map(([name, value]): Field => [name.replaceAll('-', '_'), shapeOf(value)]);
   return new Struct(entry.problem === '' ? fields : [...fields, ['problem', entry.problem]]);
 }

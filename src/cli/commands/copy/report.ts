@@ -1,6 +1,7 @@
 import { keyCount } from '../../command-parts/outcome.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
+import type { CopyJson } from '../../printers/documents/keys.ts';
 
 export interface CopyCounts {
   readonly added: number;
@@ -33,7 +34,16 @@ export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, revisions
   const text = [written, ...others.flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []))].join(', ');
   return {
     lines: () => [revisions ? text : `${text}; nothing was changed (--dry-run)`],
-    shape: () => structOf({ ...counts, revisions, dry_run: revisions ? undefined : true }),
+    shape: () =>
+      jsonObject<CopyJson>({
+        added,
+        replaced,
+        equal,
+        skipped,
+        left_out: leftOut,
+        revisions,
+        dry_run: revisions ? undefined : true,
+      }),
     table: () => factTable({ ...counts, ...(revisions && { steps: revisions.length }) }),
   };
 }

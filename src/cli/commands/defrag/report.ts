@@ -1,20 +1,14 @@
 import { formatSize, printable } from '../../../base/index.ts';
 import { type DefragMember, type DefragReport, freeText } from '../../../operations/defrag/report.ts';
 import type { Report } from '../../printers/report.ts';
-import { type Shape, structOf } from '../../printers/shapes/struct.ts';
+import { type Struct, jsonObject } from '../../printers/shapes/struct.ts';
 import { hex } from '../../printers/text.ts';
+import type { DefragEntry, DefragJson } from '../../printers/documents/maintenance.ts';
 
 /** In the text formats each step was already printed as it ran, so this report only adds the plan of `--dry-run`. */
 export const defragReport = (report: DefragReport): Report => ({
   lines: () => (report.isDryRun && report.ok ? planLines(report) : []),
-  shape: () =>
-    structOf({
-      members: report.members.map(memberShape),
-      leader_moved:
-        report.leaderMoved && structOf({ from: hex(report.leaderMoved.from), to: hex(report.leaderMoved.to) }),
-      dry_run: report.isDryRun || undefined,
-      ok: report.ok,
-    }),
+  shape: () => defragShape(report),
   table: () => ({
     head: ['ENDPOINT', 'NAME', 'RESULT', 'TOOK', 'SIZE BEFORE', 'SIZE AFTER', 'TO GIVE BACK', 'REASON'],
     rows: report.members.map(memberRow),
@@ -22,8 +16,16 @@ export const defragReport = (report: DefragReport): Report => ({
   }),
 });
 
-const memberShape = (member: DefragMember): Shape =>
-  structOf({
+export const defragShape = ({ members, leaderMoved, isDryRun, ok }: DefragReport): Struct<DefragJson> =>
+  jsonObject({
+    members: members.map(memberShape),
+    leader_moved: leaderMoved && jsonObject({ from: hex(leaderMoved.from), to: hex(leaderMoved.to) }),
+    dry_run: isDryRun || undefined,
+    ok,
+  });
+
+const memberShape = (member: DefragMember): Struct<DefragEntry> =>
+  jsonObject({
     id: member.id === 0n ? undefined : hex(member.id),
     name: member.name || undefined,
     endpoint: member.endpoint,

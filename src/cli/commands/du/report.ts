@@ -4,6 +4,7 @@ import type { GroupRow, Usage, UsageRow } from '../../../operations/usage/index.
 import {
   cellOf,
   type Column,
+  type JsonColumn,
   type Line,
   type Report,
   rowShape,
@@ -16,8 +17,11 @@ import {
 } from '../../printers/report.ts';
 import { type Field, Struct } from '../../printers/shapes/struct.ts';
 import { keyLine, keyText } from '../../printers/stored.ts';
+import type { UsageJson } from '../../printers/documents/keys.ts';
 
-const size: Column<UsageRow> = {
+type Measure = JsonColumn<UsageRow, UsageJson>;
+
+const size: Measure = {
   name: 'bytes',
   title: 'SIZE',
   field: 'Size',
@@ -25,7 +29,7 @@ const size: Column<UsageRow> = {
   text: ({ bytes = 0 }) => formatSize(bytes),
 };
 
-const history: Column<UsageRow> = {
+const history: Measure = {
   name: 'history_bytes',
   title: 'HISTORY',
   field: 'HistorySize',
@@ -33,11 +37,11 @@ const history: Column<UsageRow> = {
   text: ({ historyBytes = 0 }) => formatSize(historyBytes),
 };
 
-const keyCount: Column<UsageRow> = { name: 'keys', value: ({ keys }) => keys };
-const versions: Column<UsageRow> = { name: 'version', value: ({ version }) => version };
+const keyCount: Measure = { name: 'keys', value: ({ keys }) => keys };
+const versions: Measure = { name: 'version', value: ({ version }) => version };
 
 /** The columns after the name. */
-const measures: readonly Column<UsageRow>[] = [keyCount, size, history, versions];
+const measures: readonly Measure[] = [keyCount, size, history, versions];
 /**
  * No column may be added here: scripts split the line at commas, and rely on the position of the name, which may
  * contain commas.

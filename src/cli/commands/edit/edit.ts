@@ -14,12 +14,13 @@ import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool } from '../../flags/index.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { Draft } from './draft.ts';
 import { editorsOf, runEditor } from './editor.ts';
 import { editedValue, isEmptied, isJson, isText, jsonProblem } from './text.ts';
+import type { EditJson } from '../../printers/documents/keys.ts';
 
 interface Options {
   readonly key: Uint8Array;
@@ -138,12 +139,12 @@ function withDraft(error: unknown, draft: Draft): CliError {
   });
 }
 
-function editReport(facts: { changed: boolean; revision?: bigint; dry_run?: true }): Report {
+function editReport(facts: EditJson): Report {
   const text = facts.dry_run ? 'the value would change; nothing was written (--dry-run)' : 'OK';
   return {
     lines: () => [facts.changed ? text : 'the value is unchanged: nothing was written'],
-    shape: () => structOf(facts),
-    table: () => factTable(facts),
+    shape: () => jsonObject<EditJson>(facts),
+    table: () => factTable({ ...facts }),
   };
 }
 

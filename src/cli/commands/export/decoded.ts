@@ -1,7 +1,8 @@
 import { formatJson } from '../../../base/index.ts';
 import { decoderFor } from '../../../kubernetes/index.ts';
 import { type DecodedLines, escapeNonAscii } from '../../../operations/transfer/index.ts';
-import { entryOf } from '../../printers/decoded/entry.ts';
+import { entryOf, type Members } from '../../printers/decoded/entry.ts';
+import type { DecodedExportJson } from '../../printers/documents/decoded.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import type { ValueOptions } from '../../command-parts/values/flags.ts';
 
@@ -11,7 +12,10 @@ export async function decodedLines({ encryptionConfig }: ValueOptions): Promise<
   return async (kvs, ttlOf) => {
     const decode = await decoderFor(kvs, encryption);
     return kvs
-      .map((kv) => `${escapeNonAscii(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) }))}\n`)
+      .map(
+        (kv) =>
+          `${escapeNonAscii(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) } satisfies Members<DecodedExportJson>))}\n`,
+      )
       .join('');
   };
 }

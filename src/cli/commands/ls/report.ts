@@ -1,9 +1,10 @@
 import { formatSize } from '../../../base/index.ts';
 import type { ListEntry, TreeEntry } from '../../../operations/list/index.ts';
-import { type Column, type Report, streamReport } from '../../printers/report.ts';
+import { type JsonColumn, type Report, streamReport } from '../../printers/report.ts';
 import { keyLine, keyText } from '../../printers/stored.ts';
+import type { LsJson } from '../../printers/documents/keys.ts';
 
-const columns: readonly Column<ListEntry>[] = [
+const columns: readonly JsonColumn<ListEntry, LsJson>[] = [
   {
     name: 'name',
     value: ({ name }) => name,

@@ -15,7 +15,7 @@ import {
   type ReplacementReport,
 } from '../../../operations/replace-member/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
@@ -36,6 +36,7 @@ import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { findMember } from '../../command-parts/find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 import { findSettingKind, type SettingKind, startSettingsAs } from './start-settings.ts';
+import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
 
 const flags = {
   peerUrls: peerUrlsFlag,
@@ -104,8 +105,8 @@ const replacementReport = ({ steps, isDryRun }: ReplacementReport): Report => ({
       ? [...steps.map(({ title }, at) => `${at + 1}/${steps.length} ${title}`), 'nothing was done (--dry-run)']
       : [],
   shape: () =>
-    structOf({
-      steps: steps.map(({ title, command, result }) => structOf({ step: title, command, result })),
+    jsonObject<ReplaceJson>({
+      steps: steps.map(({ title, command, result }) => jsonObject({ step: title, command, result })),
       dry_run: isDryRun || undefined,
       ok: steps.every(({ result }) => result === 'done' || result === 'planned'),
     }),

@@ -1,8 +1,9 @@
 import { printable } from '../../../base/index.ts';
 import { type Change, changeKind, type RollbackPlan } from '../../../operations/rollback/index.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { type Shape, structOf } from '../../printers/shapes/struct.ts';
 import { type ChangeKind, changeMarks, keyText } from '../../printers/stored.ts';
+import type { RollbackJson } from '../../printers/documents/keys.ts';
 
 type Outcome = Pick<RollbackPlan, 'changes' | 'skipped' | 'permanent'>;
 
@@ -56,8 +57,9 @@ export const rollbackReport = ({
 }: RollbackSummary): Report => ({
   lines: () => [],
   // The keys are copied, because a view into the shared buffer would keep the values in memory too.
+  // The entries stay plain objects, because a for each of a million keys would take much more memory.
   shape: () =>
-    structOf({
+    structOf<Shape>({
       changes: Array.from(changes, (change) => ({ change: changeKind(change), key: Buffer.from(change.key) })),
       skipped,
       permanent,
@@ -65,7 +67,7 @@ export const rollbackReport = ({
       transactions,
       revision,
       undo,
-    }),
+    } satisfies RollbackJson),
   table() {
     const rows = [
       ...changes.map((change) => [

@@ -2,7 +2,7 @@ import { etcdctl, etcdutl, type KeyRange, messageOf, pipeline, prefixRange, prin
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../printers/stored.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -14,6 +14,7 @@ import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts
 import { printInBatches } from '../../command-parts/batches.ts';
 import { withKeys } from '../../command-parts/snapshot-keys.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
+import type { DiffJson } from '../../printers/documents/keys.ts';
 
 const flags = {
   prefix: bool(false, 'compare all keys that begin with the key'),
@@ -55,7 +56,7 @@ export const diffReport = (changes: readonly KeyChange[]): Report => ({
   *shape() {
     for (const change of changes) {
       const [before, after] = [change.before, change.after].map((side) => side && side.read());
-      yield structOf({ change: changeKind(change), key: changedKey(change), before, after });
+      yield jsonObject<DiffJson>({ change: changeKind(change), key: changedKey(change), before, after });
     }
   },
   table: ({ hex }) => ({ ...changeRows(changes, hex), texts: ['KEY'] }),

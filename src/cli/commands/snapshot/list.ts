@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { etcdutl, formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
-import { type Shape, structOf } from '../../printers/shapes/struct.ts';
+import { type Struct, jsonObject } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -12,6 +12,7 @@ import { only } from '../../command-parts/arguments.ts';
 import { shortAge, fileText } from './backup-check.ts';
 import { runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
+import type { ListedSnapshot, SnapshotListJson } from '../../printers/documents/snapshots.ts';
 
 function backupsReport(list: readonly KeptSnapshot[]): Report {
   const table = {
@@ -27,13 +28,21 @@ function backupsReport(list: readonly KeptSnapshot[]): Report {
   };
   return {
     lines: (view) => linesOf(table, view),
-    shape: () => structOf({ snapshots: list.map(backupShape) }),
+    shape: () => jsonObject<SnapshotListJson>({ snapshots: list.map(backupShape) }),
     table: () => table,
   };
 }
 
-const backupShape = ({ path, clusterId, history, savedAt, size, revision, problem }: KeptSnapshot): Shape =>
-  structOf({
+const backupShape = ({
+  path,
+  clusterId,
+  history,
+  savedAt,
+  size,
+  revision,
+  problem,
+}: KeptSnapshot): Struct<ListedSnapshot> =>
+  jsonObject({
     path,
     cluster_id: clusterId,
     history,

@@ -8,10 +8,11 @@ import {
 } from '../../../offline/snapshot/index.ts';
 import { isStored } from '../../command-parts/snapshot-source.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { hex } from '../../printers/text.ts';
 import type { Target } from './restore-target.ts';
 import { hostOf } from '../../../base/member-urls.ts';
+import type { RestoreJson } from '../../printers/documents/snapshots.ts';
 
 /** The arguments of `snapshot restore` that must be the same on every host of the cluster. */
 export interface Repeated {
@@ -187,11 +188,14 @@ export function restoreReport(restored: RestoredMember, steps: readonly string[]
       ...steps,
     ],
     shape: () =>
-      structOf({
+      jsonObject<RestoreJson>({
         member: name,
-        members: members.map((member) => structOf({ name: member.name, peer_urls: member.peerUrls })),
+        members: members.map((member) => jsonObject({ name: member.name, peer_urls: member.peerUrls })),
         learners_left_out: restored.learners,
-        ...facts,
+        revision,
+        revision_now: revisionNow,
+        cluster_id: facts.cluster_id,
+        moved_aside: facts.moved_aside,
         wal_moved_aside: movedAside.walDir,
         oldest_release: restored.oldestRelease,
       }),

@@ -21,7 +21,7 @@ import {
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { factTable, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -31,6 +31,7 @@ import { bool, type FlagValues, string, uint } from '../../flags/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
+import type { SavedJson } from '../../printers/documents/snapshots.ts';
 
 const directoryFlags = {
   dir: string('', 'save to a new file in this directory, and verify it'),
@@ -82,7 +83,7 @@ async function saveToDirectory(context: Context, options: BackupOptions, signal:
 
 const savedReport = ({ path, size, sha256, revision, keys, removed, isCurrent, warnings }: SavedSnapshot): Report => ({
   lines: () => [path],
-  shape: () => structOf({ path, size, sha256, revision, keys, removed, current: isCurrent, warnings }),
+  shape: () => jsonObject<SavedJson>({ path, size, sha256, revision, keys, removed, current: isCurrent, warnings }),
   table: () => factTable({ file: path, size: formatSize(size), revision, keys, sha256, removed }),
 });
 

@@ -5,6 +5,7 @@ import {
   alignColumns,
   cellOf,
   type Column,
+  type JsonColumn,
   type Report,
   rowShape,
   tableOf,
@@ -18,11 +19,12 @@ import { displayWidth } from '../../printers/table/width.ts';
 import { keyText } from '../../printers/stored.ts';
 import { nameField } from '../du/report.ts';
 import type { WriteOptions } from './options.ts';
+import type { WritesJson } from '../../printers/documents/keys.ts';
 
 /** The space that `alignColumns` leaves between two columns. */
 const GAP_COLUMNS = 2;
 
-const size: Column<WriteGroup> = {
+const size: JsonColumn<WriteGroup, WritesJson> = {
   name: 'bytes',
   title: 'SIZE',
   field: 'Size',
@@ -30,7 +32,7 @@ const size: Column<WriteGroup> = {
   text: ({ bytes }) => formatSize(bytes),
 };
 
-const counts: readonly Column<WriteGroup>[] = [
+const counts: readonly JsonColumn<WriteGroup, WritesJson>[] = [
   { name: 'puts', value: ({ puts }) => puts },
   { name: 'deletes', value: ({ deletes }) => deletes },
   size,

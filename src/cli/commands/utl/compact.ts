@@ -6,10 +6,11 @@ import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, string } from '../../flags/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
+import type { CompactJson } from '../../printers/documents/rescue.ts';
 
 const flags = {
   walDir: walDirFlag,
@@ -43,10 +44,23 @@ function report(result: Compacted): Report {
       `NOSPACE alarm: ${alarm}`,
       dryRun ? 'nothing was done (--dry-run)' : `next: start etcd${condition}`,
     ],
-    shape() {
-      const { isAboveQuota: aboveQuota = null, warnings, ...rest } = result;
-      return structOf({ ...rest, memberId: result.memberId.toString(16), aboveQuota, warnings });
-    },
+    shape: () =>
+      jsonObject<CompactJson>({
+        dataDir,
+        dryRun,
+        memberId: result.memberId.toString(16),
+        revision,
+        keys,
+        leases: result.leases,
+        users: result.users,
+        appliedEntries: result.appliedEntries,
+        removedRecords: result.removedRecords,
+        disarmedAlarms,
+        sizeBefore: result.sizeBefore,
+        sizeAfter: result.sizeAfter,
+        aboveQuota: isAboveQuota ?? null,
+        warnings: result.warnings,
+      }),
     table: () => ({
       head: ['DATA DIRECTORY', 'REVISION', 'KEYS', 'SIZE BEFORE', 'SIZE AFTER', 'NOSPACE ALARM', 'DRY RUN'],
       rows: [[printable(dataDir), `${revision}`, `${keys}`, before, after, alarm, `${dryRun}`]],

@@ -3,7 +3,14 @@ import { maxInt64, printable, quote } from '../../../base/index.ts';
 import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../../offline/rescue/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../../../protocol/wire/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { isZero, type Shape, Struct } from '../../printers/shapes/struct.ts';
+import { isZero, jsonObject, type Struct } from '../../printers/shapes/struct.ts';
+import type {
+  DoubtEntry,
+  InspectedMember,
+  InspectJson,
+  SalvageJson,
+  WalJson,
+} from '../../printers/documents/rescue.ts';
 
 /**
  * Text output is shortened: `salvage` lists only this many keys or revision ranges per warning, and long values are
@@ -11,9 +18,6 @@ import { isZero, type Shape, Struct } from '../../printers/shapes/struct.ts';
  */
 const MAX_LISTED = 20;
 const MAX_VALUE_BYTES = 64;
-
-const struct = (fields: Readonly<Record<string, Shape | undefined>>): Struct =>
-  new Struct(Object.entries(fields).map(([name, value]) => [name, value ?? null]));
 
 const ENTRY_HEAD = ['INDEX', 'TERM', 'COMMITTED', 'USER', 'KIND', 'REQUEST'];
 const STARTS = { yes: 'etcd will start', no: 'etcd will not start', unsafe: 'etcd may fail, or start with wrong data' };
@@ -32,7 +36,7 @@ export const inspectionReport = ({ members, furthest }: Inspections, hasDefiniti
       : []),
     `not checked: etcd's flags${hasDefinitions ? ' (except for the upgrade)' : ''}, the other members, and values that are not in the log (database pages have no checksums)`,
   ],
-  shape: () => struct({ members: members.map(inspectionShape), furthest }),
+  shape: () => jsonObject<InspectJson>({ members: members.map(inspectionShape), furthest }),
   table: () => ({
     head: ['DATA DIRECTORY', 'STARTS', 'FURTHEST', 'DETAILS'],
     rows: members.map((member) => [
@@ -74,17 +78,30 @@ function inspectionLines(member: Inspection): string[] {
   return [`${printable(dataDir)}: ${verdictOf(member)}`, ...details.flatMap((line) => (line ? `  ${line}` : []))];
 }
 
-const inspectionShape = (member: Inspection): Shape =>
-  struct({
-    ...member,
-    memberId: member.memberId?.toString(16),
-    clusterId: member.clusterId?.toString(16),
-    database:
-      member.database &&
-      struct({ index: member.database.index, revision: member.database.revision, partial: member.database.isPartial }),
-    log: member.log && struct(member.log),
-    nextRelease: member.nextRelease && struct({ ...member.nextRelease }),
+function inspectionShape(member: Inspection): Struct<InspectedMember> {
+  const { nextRelease: next, database, log } = member;
+  return jsonObject({
+    dataDir: member.dataDir,
+    walDir: member.walDir ?? null,
+    starts: member.starts,
+    release: member.release ?? null,
+    nextRelease: next ? jsonObject({ release: next.release, obstacles: next.obstacles, command: next.command }) : null,
+    needsRoot: member.needsRoot,
+    neverJoined: member.neverJoined,
+    memberId: member.memberId?.toString(16) ?? null,
+    clusterId: member.clusterId?.toString(16) ?? null,
+    name: member.name ?? null,
+    database: database
+      ? jsonObject({ index: database.index, revision: database.revision, partial: database.isPartial })
+      : null,
+    log: log ? jsonObject({ firstIndex: log.firstIndex, lastIndex: log.lastIndex, commit: log.commit }) : null,
+    term: member.term,
+    index: member.index,
+    findings: member.findings.map(({ part, severity, message }) => jsonObject({ part, severity, message })),
+    needsBackup: member.needsBackup,
+    nextSteps: member.nextSteps,
   });
+}
 
 const VERDICTS = {
   exact: 'all data comes from files with correct checksums',
@@ -102,10 +119,25 @@ export const salvageReport = (result: Salvaged): Report => ({
     ...result.doubts.flatMap(doubtLines),
     ...result.nextSteps.map((step) => `next: ${printable(step)}`),
   ],
-  shape() {
-    const { isAuthEnabled, doubts, ...rest } = result;
-    return struct({ ...rest, authEnabled: isAuthEnabled, doubts: doubts.map(doubtShape) });
-  },
+  shape: () =>
+    jsonObject<SalvageJson>({
+      verdict: result.verdict,
+      output: result.output,
+      database: result.database ?? null,
+      replayedEntries: result.replayedEntries,
+      index: result.index,
+      revision: result.revision,
+      compactRevision: result.compactRevision,
+      keys: result.keys,
+      leases: result.leases,
+      users: result.users,
+      roles: result.roles,
+      members: result.members,
+      warnings: result.warnings,
+      nextSteps: result.nextSteps,
+      authEnabled: result.isAuthEnabled,
+      doubts: result.doubts.map(doubtShape),
+    }),
   table() {
     const { verdict, output, revision, keys, isAuthEnabled, doubts } = result;
     return {
@@ -137,12 +169,12 @@ function doubtLines({ message, keys = [], revisions = [] }: Doubt): string[] {
   ];
 }
 
-const doubtShape = ({ kind, message, keys = [], revisions = [] }: Doubt): Shape =>
-  struct({
+const doubtShape = ({ kind, message, keys = [], revisions = [] }: Doubt): Struct<DoubtEntry> =>
+  jsonObject({
     kind,
     message,
     keys,
-    revisions: revisions.map(({ from, to }) => struct({ from, to: to === maxInt64 ? null : to })),
+    revisions: revisions.map(({ from, to }) => jsonObject({ from, to: to === maxInt64 ? null : to })),
   });
 
 /**
@@ -166,7 +198,7 @@ export const entriesReport = (entries: readonly ListedEntry[]): Report => ({
   shape: () =>
     entries
       .map(({ index, term, isCommitted, kind, user, content }) =>
-        struct({ index, term, committed: isCommitted, user, kind, request: content }),
+        jsonObject<WalJson>({ index, term, committed: isCommitted, user, kind, request: content }),
       )
       .values(),
   table: () => ({

@@ -5,10 +5,10 @@ import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { changeKind } from '../stored.ts';
 import { hex } from '../text.ts';
 import { YamlBinary } from './yaml-text.ts';
+import type { DecodedDiffJson, DecodedPairJson } from '../documents/decoded.ts';
 
-interface Members {
-  readonly [name: string]: JsonInput | undefined;
-}
+/** Only the names are checked, because YAML without `--decode` prints some of these fields in other forms. */
+export type Members<Json> = { readonly [Name in keyof Json]?: JsonInput | undefined };
 
 /** Returns the JSON fields of a key-value pair with its value decoded. */
 export function entryOf(
@@ -16,7 +16,7 @@ export function entryOf(
   decode: Decoder,
   idText: (id: bigint) => string = hex,
   isImplicit = false,
-): Members {
+): Members<DecodedPairJson> {
   const key = utf8DecodeStrict(kv.key);
   const decoded = decode(kv);
   const isBinary = isImplicit && decoded.type === 'base64';
@@ -38,14 +38,14 @@ export function entryOf(
 }
 
 /** Returns the JSON fields of a key that differs between two snapshots. */
-export function differenceOf(change: KeyChange, decode: Decoder): Members {
+export function differenceOf(change: KeyChange, decode: Decoder): Members<DecodedDiffJson> {
   const before = change.before && entryOf(change.before.read(), decode);
   const after = change.after && entryOf(change.after.read(), decode);
   return { change: changeKind(change), before, after };
 }
 
 /** Returns additional fields that explain why a value is incomplete or could not be decoded. */
-function remarks(decoded: DecodedValue): Members {
+function remarks(decoded: DecodedValue): Members<DecodedPairJson> {
   if (decoded.type === 'encrypted' || decoded.type === 'damaged') return { reason: decoded.reason };
   if (decoded.type !== 'kubernetes') return {};
   const { unknownFields = [], undecoded } = decoded;

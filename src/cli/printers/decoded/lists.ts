@@ -5,8 +5,9 @@ import type { DecodedOptions, Printer } from '../printer.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName, hex } from '../text.ts';
 import { watchHeader } from '../watch-header.ts';
-import { differenceOf, entryOf } from './entry.ts';
+import { differenceOf, entryOf, type Members } from './entry.ts';
 import { yamlText } from './yaml-text.ts';
+import type { DecodedEvent, DecodedGetJson, DecodedWatchJson } from '../documents/decoded.ts';
 
 type Methods = 'decodedGet' | 'decodedWatch' | 'decodedDiff' | 'decodedManifests';
 
@@ -72,19 +73,26 @@ function listPrinter(
         before: { header: headerOf(header, how) },
         name: 'kvs',
         items: mapped(kvs, (kv) => entryOf(kv, decode, idText(how), how?.isImplicit)),
-        after: { count, more },
+        after: { count, more } satisfies Members<DecodedGetJson>,
       }),
     decodedWatch: (update, decode, how) =>
       write({
         before: { header: headerOf(watchHeader(update), how) },
         name: 'events',
-        items: mapped(update.events, ({ type, kv, prev_kv, manager }) => ({
-          type: eventTypeName(type),
-          ...(kv && entryOf(kv, decode, idText(how), how?.isImplicit)),
-          prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how), how?.isImplicit),
-          manager,
-        })),
-        after: { compact_revision: update.compactRevision, canceled: update.canceled, created: update.created },
+        items: mapped(
+          update.events,
+          ({ type, kv, prev_kv, manager }): Members<DecodedEvent> => ({
+            type: eventTypeName(type),
+            ...(kv && entryOf(kv, decode, idText(how), how?.isImplicit)),
+            prev_kv: prev_kv && entryOf(prev_kv, decode, idText(how), how?.isImplicit),
+            manager,
+          }),
+        ),
+        after: {
+          compact_revision: update.compactRevision,
+          canceled: update.canceled,
+          created: update.created,
+        } satisfies Members<DecodedWatchJson>,
       }),
   };
 }
