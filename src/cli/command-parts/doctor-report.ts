@@ -10,7 +10,7 @@ import {
 } from '../../operations/doctor/report.ts';
 import type { Paint } from '../printers/options.ts';
 import type { Report, View } from '../printers/report.ts';
-import { type Shape, structOf } from '../printers/shapes/struct.ts';
+import { jsonObject, type Shape, type Struct, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
 import { doctorMetrics } from './doctor-metrics.ts';
 import {
@@ -20,6 +20,7 @@ import {
   paragraphLines,
   withConclusionInView,
 } from './doctor-terminal.ts';
+import type { CheckEntry, DoctorJson, Measured, PastEventEntry } from '../printers/documents/doctor.ts';
 
 /** These options change only the text on a terminal. */
 export interface TerminalOptions {
@@ -284,42 +285,42 @@ function doctorShape(report: DoctorReport): Shape {
   const history = results
     .flatMap((result) => result.history ?? [])
     .map(({ member, kind, count, text, firstTime, lastTime }) =>
-      structOf({ member, kind, count, text, first_time: firstTime, last_time: lastTime }),
+      jsonObject<PastEventEntry>({ member, kind, count, text, first_time: firstTime, last_time: lastTime }),
     );
-  return structOf({
+  return jsonObject<DoctorJson>({
     ok: isOk,
     checks: results.flatMap(entriesOf),
     history: history.length === 0 ? undefined : history,
     time: overview?.time,
     cluster_id: overview?.clusterId,
     members: overview?.members.map(({ name, id, role, version, dbSize, uptimeMs }) =>
-      structOf({ name, id, role, version, db_size: dbSize, uptime_ms: uptimeMs }),
+      jsonObject({ name, id, role, version, db_size: dbSize, uptime_ms: uptimeMs }),
     ),
     first_fix: firstFix && printable(firstFix),
     took_ms: Math.round(tookMs),
   });
 }
 
-function entriesOf(result: CheckResult): Shape[] {
+function entriesOf(result: CheckResult): Struct<CheckEntry>[] {
   const { check, measured, findings, skipped } = result;
   const all: Omit<Remark, 'check'>[] = [
     ...findings,
     ...skipped.map((skip) => ({ ...skip, level: 'skipped' as const })),
   ];
   const remarks = all.map(({ member, level, code, text, fix, edits, values }) =>
-    structOf({
+    jsonObject<CheckEntry>({
       check,
       member,
       level,
       code,
       text,
       fix,
-      edits: edits?.map((edit) => structOf({ ...edit })),
+      edits: edits?.map(({ flag, value }) => jsonObject({ flag, value })),
       values: values && structOf(values),
     }),
   );
   if (!hasPassed(result)) return remarks;
-  const each = measured.map(({ member, values }) => structOf({ member, values: structOf(values) }));
-  const figures = measured[0] && { values: structOf(measured[0].values), measured: each };
-  return [structOf({ check, level: 'ok', code: 'ok', ...figures }), ...remarks];
+  const each = measured.map(({ member, values }) => jsonObject<Measured>({ member, values: structOf(values) }));
+  const values = measured[0] && structOf(measured[0].values);
+  return [jsonObject({ check, level: 'ok', code: 'ok', values, measured: values && each }), ...remarks];
 }

@@ -65,7 +65,8 @@ export type JsonColumn<Row, Json> = {
   [Name in keyof Json & string]: Column<Row, Name, Exclude<Json[Name], undefined>>;
 }[keyof Json & string];
 
-export const rowShape = <Row>(columns: readonly Column<Row>[], row: Row): Struct =>
+/** `Json` is the type that the columns were declared with, as `JsonColumn`. */
+export const rowShape = <Row, Json = unknown>(columns: readonly Column<Row>[], row: Row): Struct<Json> =>
   new Struct(columns.flatMap((column) => given(column.name, column.value(row))));
 
 export const titleOf = ({ name, title }: Pick<Column<never>, 'name' | 'title'>): string =>

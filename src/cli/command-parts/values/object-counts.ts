@@ -1,7 +1,7 @@
 import { assert, printable } from '../../../base/index.ts';
 import type { DoctorReport } from '../../../operations/doctor/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { Struct, jsonObject } from '../../printers/shapes/struct.ts';
+import { jsonObject, Struct } from '../../printers/shapes/struct.ts';
 import type { ObjectCounts } from '../../printers/documents/doctor.ts';
 
 /**

@@ -3,7 +3,7 @@ import { connectionFlags } from '../../connection/index.ts';
 import type { ContextEntry } from '../../connection/contexts/index.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Report } from '../../printers/report.ts';
-import { type Field, type Shape, Struct, jsonObject } from '../../printers/shapes/struct.ts';
+import { type Field, jsonObject, type Shape, Struct } from '../../printers/shapes/struct.ts';
 import type { ContextJson, ContextListJson } from '../../printers/documents/contexts.ts';
 
 /** Returns the endpoints of a context, or the reason why the context cannot be used. */

@@ -2,9 +2,18 @@
 import { basename } from 'node:path';
 import { formatSize, printable, rawTextBytes } from '../../../base/index.ts';
 import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
-import { type Column, linesOf, type Report, rowShape, tableOf, type View, writeFields } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import {
+  type JsonColumn,
+  linesOf,
+  type Report,
+  rowShape,
+  tableOf,
+  type View,
+  writeFields,
+} from '../../printers/report.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { backupCheckMetrics } from './verify-metrics.ts';
+import type { BackupCheckJson, BackupJson } from '../../printers/documents/snapshots.ts';
 
 const AGE_UNITS = [
   ['d', 86_400_000],
@@ -30,7 +39,7 @@ const sourceText = ({ timeFrom, copyOf }: CheckedBackup): string =>
  * One column says how each backup's age was determined. It appears only on a terminal, because an extra column would
  * break scripts that read columns by position.
  */
-const columnsAt = (nowMs: number, view?: View): Column<CheckedBackup>[] => [
+const columnsAt = (nowMs: number, view?: View): JsonColumn<CheckedBackup, BackupJson>[] => [
   {
     name: 'ageSeconds',
     title: 'AGE',
@@ -74,13 +83,13 @@ export function backupCheckReport(check: BackupCheck): Report {
   return {
     lines: (view) => [...linesOf(tableOf(columnsAt(nowMs, view), backups, view), view), summary.join(', ')],
     shape: () =>
-      structOf({
+      jsonObject<BackupCheckJson>({
         ok,
-        problems: problems.map(({ code, message }) => structOf({ code, message })),
-        warnings: warnings.map(({ code, message }) => structOf({ code, message })),
+        problems: problems.map(({ code, message }) => jsonObject({ code, message })),
+        warnings: warnings.map(({ code, message }) => jsonObject({ code, message })),
         newest: newest ? rowShape(columns, newest) : null,
         backups: backups.map((backup) => rowShape(columns, backup)),
-        ignored: ignored.map(({ path, detail }) => structOf({ path, detail })),
+        ignored: ignored.map(({ path, detail }) => jsonObject({ path, detail })),
       }),
     table: (view) => tableOf(columnsAt(nowMs, view), backups, view),
     metrics: () => backupCheckMetrics(check),

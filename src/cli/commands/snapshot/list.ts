@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { etcdutl, formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
-import { type Struct, jsonObject } from '../../printers/shapes/struct.ts';
+import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';

@@ -2,7 +2,7 @@ import { etcdutl, type FileSystem, formatSize, nodeFiles, printable } from '../.
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';
-import { structOf } from '../../printers/shapes/struct.ts';
+import { jsonObject } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -15,6 +15,7 @@ import { type BackupCheckOptions, isBackupFolder, runBackupCheck } from '../../c
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { hintsFor, isStored, type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
 import { type BackupFigures, verificationMetrics, verifyMetricsSpec } from './verify-metrics.ts';
+import type { VerifyJson } from '../../printers/documents/snapshots.ts';
 
 /** `figures` is set only for the metrics of a sound database. */
 type Verified = Verification & { readonly figures?: BackupFigures | undefined };
@@ -120,7 +121,7 @@ export function verificationReport(verification: Verification): Report {
       ...problems,
       ...(left > 0 ? [`and ${left} more`] : []),
     ],
-    shape: () => structOf({ ...facts, problemCount, problems }),
+    shape: () => jsonObject<VerifyJson>({ sound, digest, pages, records, leases, problemCount, problems }),
     table: () => [
       factTable({ ...facts, problems: problemCount }),
       ...(problems.length > 0 ? [{ head: ['PROBLEM'], rows: problems.map((problem) => [problem]), texts: [] }] : []),
