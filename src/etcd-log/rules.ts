@@ -142,7 +142,8 @@ export const rules = {
   elected: { pattern: /^raft\.node: \w+ (?:elected|changed) leader/, marks: 'progress', ends: ['leader'] },
   'peer-added': { pattern: /^added member(?: \w+ \[.*\] to cluster \w+)?$/, marks: 'progress', addsPeer: true },
   'peer-back': {
-    pattern: /^peer (?:\w+ )?became active|^removed (?:remote )?peer/,
+    // In 3.4, the line about the stream is a warning, so a log without the level `info` has only that line.
+    pattern: /^peer (?:\w+ )?became active|^established TCP streaming|^removed (?:remote )?peer/,
     marks: 'progress',
     ends: ['peer'],
   },
@@ -652,7 +653,7 @@ export const rules = {
   },
   'peer-restart': {
     pattern:
-      /^(?:lost (?:the )?TCP streaming|closed (?:an existing |the )?TCP|established TCP streaming|failed to (?:get version|(?:read|write) \w+ on stream|write database snapshot|process Raft message|process raft message|send out)|cannot get the version|dropped (?:internal )?(?:Raft message|Msg)|dropped (?:Msg|internal raft)|server has stopped|stopped publish|aborting cluster version|closing (?:peer|client) listener|server is likely overloaded|avoid queries with large|stopped (?:TCP )?streaming|rejected (?:Raft message|stream|the stream)|reject message from removed|ignored? (?:out-of-date|old) read index|skipped leadership|leadership transfer failed|failed to (?:transfer|update cluster version|update cluster|promote))/,
+      /^(?:lost (?:the )?TCP streaming|closed (?:an existing |the )?TCP|failed to (?:get version|(?:read|write) \w+ on stream|write database snapshot|process Raft message|process raft message|send out)|cannot get the version|dropped (?:internal )?(?:Raft message|Msg)|dropped (?:Msg|internal raft)|server has stopped|stopped publish|aborting cluster version|closing (?:peer|client) listener|server is likely overloaded|avoid queries with large|stopped (?:TCP )?streaming|rejected (?:Raft message|stream|the stream)|reject message from removed|ignored? (?:out-of-date|old) read index|skipped leadership|leadership transfer failed|failed to (?:transfer|update cluster version|update cluster|promote))/,
     marks: 'noise',
   },
   'client-gone': {

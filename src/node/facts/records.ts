@@ -103,6 +103,7 @@ export interface StopReason {
 }
 
 export interface SupervisedRun {
+  /** 0 if the record of the start was rotated away, so that everything before the run's end belongs to the run. */
   readonly startMs: number;
   /** Undefined if the run has not ended, or if the supervisor no longer knows when. */
   readonly endMs?: number | undefined;

@@ -170,6 +170,13 @@ describe('which lines are a problem', () => {
     expect(assess(member).problems).toMatchObject([{ rule: 'peer-silent', details: { peer: 'bb' } }]);
   });
 
+  it("without the level info, etcd 3.4's warning about a new stream shows that a peer is back", async () => {
+    const peer = { 'remote-peer-id': 'aa' };
+    const lost = zap(1, 'warn', 'prober detected unhealthy status', { ...peer, error: 'connect: connection refused' });
+    const back = zap(2, 'warn', 'established TCP streaming connection with remote peer', peer);
+    expect(assess(await onlyMember(goodStart() + lost + back)).problems).toEqual([]);
+  });
+
   it("a client's key cannot pass for a message of etcd", async () => {
     const key = 'x 2030-01-01 00:00:02.000000 C | etcdmain: member 1 has already been bootstrapped';
     const old = `2030-01-01 00:00:01.000000 W | etcdserver: read-only range request "key:\\"${key}\\" " with result "size:4" took too long (101ms) to execute\n`;

@@ -18,7 +18,9 @@ export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
   const runs = new Set<UnitRun<JournalEntry> | undefined>();
   for (const entry of entries) if (unit.add(entry.message, entry) !== undefined) runs.add(unit.last);
   return [...runs].flatMap((run) =>
-    run?.start ? { startMs: run.start.timeMs, endMs: run.exit?.timeMs, end: run.end } : [],
+    run?.start || (run?.exit && run.end)
+      ? { startMs: run.start?.timeMs ?? 0, endMs: run.exit?.timeMs, end: run.end }
+      : [],
   );
 }
 

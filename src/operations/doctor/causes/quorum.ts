@@ -12,7 +12,7 @@ import {
 } from '../../cluster/index.ts';
 import { ALONE_FIX, PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../advice/reach.ts';
 import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
-import { answeringVoters, type Facts, voterStates } from '../evidence/facts.ts';
+import { answeringVoters, type Facts, hasQuorumIn, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
 import { areAllVotersWell, doesMajorityRun, isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
 import { failureOf } from '../evidence/peers.ts';
@@ -53,6 +53,19 @@ async function fromStatuses(facts: Facts): Promise<Detections> {
           ? ALONE_FIX
           : PEERS_FIX,
     values,
+  };
+}
+
+/** A member goes on naming a leader for an election timeout after the quorum is lost, or for longer if it is stuck. */
+async function fromLostVoters(facts: Facts): Promise<Detections> {
+  const voters = await voterStates(facts);
+  const down = (await voterConditions(facts)).filter(({ kind }) => kind === 'down');
+  const [answering, needed] = [voters.length - down.length, majorityOf(voters.length)];
+  if (!voters.some(followsLeader) || answering >= needed || (await hasQuorumIn(facts))) return false;
+  return {
+    text: `there is no quorum: ${down.length} of ${voters.length} voting members are down, ${needed} are needed`,
+    fix: startOthersFix(down.map(({ failure }) => failure)),
+    values: { answering, needed },
   };
 }
 
@@ -99,12 +112,13 @@ export const noLeader = failure('no-leader', {
   summary: 'No member has a leader, so the cluster refuses writes.',
   explains: [
     'member-without-leader',
+    'read-failed',
     'learner-without-leader',
     'peers-unreachable',
     'endpoint-unreachable',
     'no-answer',
   ],
-  leader: [fromStatuses, fromLogin],
+  leader: [fromStatuses, fromLostVoters, fromLogin],
   members: fromPeerPorts,
 });
 

@@ -92,7 +92,7 @@ function combined(logged: Run | undefined, supervised: SupervisedRun | undefined
   const end = endOf(logged, supervised?.end ?? exit?.end, hasExited);
   const isComplete = ending !== undefined && 'isComplete' in ending && ending.isComplete;
   return {
-    startMs: supervised?.startMs ?? logged?.first.timeMs,
+    startMs: supervised?.startMs || logged?.first.timeMs,
     endMs: supervised?.endMs ?? exit?.line.timeMs ?? logged?.last.timeMs ?? supervised?.startMs,
     hasEndTime: hasExited || (end !== undefined && end.kind !== 'silent'),
     end,

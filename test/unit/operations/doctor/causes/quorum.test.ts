@@ -18,6 +18,10 @@ import {
 const leaderless = (id: number) => up(id, { leader: 0n });
 const gauge = (hasLeader: boolean) => () => withoutList({ leaderGauges: async () => new Map([['a1', hasLeader]]) });
 
+const lost = (id: number) => failing(id, { connection: { witness: 'm1', isUp: false } });
+const withBothPeersLost = (outcome: { error: string } | { value: unknown }) =>
+  cluster([up(1), lost(2), lost(3)], { reads: async () => [{ member: up(1).member, ...outcome }] });
+
 describeCause('no-leader', {
   reports: {
     'the last answering voter of three': [
@@ -28,6 +32,10 @@ describeCause('no-leader', {
       withoutService({ [peerUrl(1)]: etcdOf(0n) }),
       { ...fails(undefined, { answering: 1, needed: 2 }), check: 'members' },
     ],
+    'a voter that still names a leader, but fails a read and has lost both peers': [
+      withBothPeersLost({ error: 'context deadline exceeded' }),
+      { ...fails(undefined, { answering: 1, needed: 2 }), check: 'leader' },
+    ],
     'metrics that show no leader': [gauge(false), fails('a1')],
   },
   ignores: {
@@ -35,6 +43,7 @@ describeCause('no-leader', {
     'voters that could not be asked': cluster([failing(1), failing(2), failing(3)]),
     'a silent endpoint of which one peer runs': withoutService({ [peerUrl(1)]: etcdOf(0n), [peerUrl(2)]: etcdOf(0n) }),
     'metrics that show a leader': gauge(true),
+    'a voter whose peers seem to be down, but that serves a linearizable read': withBothPeersLost({ value: {} }),
   },
 });
 
