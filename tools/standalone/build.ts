@@ -8,6 +8,7 @@ import { compileStart } from './loader/compile-start.ts';
 import { interpreterOf, readElf } from './loader/elf.ts';
 import { librariesFor, UnfitMachine } from './loader/libraries.ts';
 import { bunFor, executableName, hostTarget, type Target } from './targets.ts';
+import { withoutSignature } from './unsign.ts';
 
 /** The names of the executable, which are hard links to one file. */
 export const TOOLS = ['etcdctl', 'etcdutl', 'etcd'] as const;
@@ -46,6 +47,7 @@ export function buildStandalone({ target, directory, bytecode = false }: Standal
     const args = ['tools/standalone/compile.ts', file, `bun-${target}`, bunFor(target), form];
     execFileSync(bunFor(hostTarget()), args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
     const glibcVersion = target === 'linux-x64' ? bundleGlibc(file) : undefined;
+    if (target === 'darwin-x64') overwrite(file, withoutSignature(readFileSync(file)));
     for (const tool of toolFiles(target).slice(1)) linkSync(file, `${partial}/${tool}`);
     // The previous files may be running, so each is replaced atomically.
     for (const tool of toolFiles(target)) renameSync(`${partial}/${tool}`, `${directory}/${tool}`);

@@ -5,6 +5,7 @@
  * compile-start.ts compiles it during the build. It cannot use a library, writable data or SSE registers (the hook must
  * preserve them), and must fit in one page.
  */
+#include <cpuid.h>
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -192,6 +193,17 @@ static word map(long file, const Elf64_Ehdr *head) {
   return base;
 }
 
+/* Bun is compiled for x86-64-v2, and would die of an illegal instruction before it could say so. */
+static void check_processor(void) {
+  const unsigned needed = bit_SSE3 | bit_SSSE3 | bit_SSE4_1 | bit_SSE4_2 | bit_POPCNT | bit_CMPXCHG16B;
+  unsigned eax, ebx, features, edx;
+  __cpuid(1, eax, ebx, features, edx);
+  if ((features & needed) != needed)
+    fail("etcdctl: cannot start: this executable needs a processor with SSE4.2 and POPCNT (x86-64-v2).\n"
+         "  In a virtual machine, set the CPU type to \"host\" instead of kvm64 or qemu64.\n"
+         "  Or use the build for Node.js, which runs on this processor: the release's npm package, etcdctl-VERSION.tgz.\n");
+}
+
 /* Bun opens /dev/null for a closed standard stream, and aborts without it. A read-only descriptor discards our output. */
 static void open_standard_streams(void) {
   if (call3(SYS_access, "/dev/null", F_OK, 0) == 0) return;
@@ -213,6 +225,7 @@ static int has_small_stack(void) {
  * make room for our variables, and returns the entry point of the dynamic linker.
  */
 word begin(word *from) {
+  check_processor();
   open_standard_streams();
   Elf64_Ehdr head[HEAD / sizeof(Elf64_Ehdr)];
   long file = open_linker(head);
