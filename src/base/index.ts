@@ -31,6 +31,7 @@ export {
 } from './key-range.ts';
 export { BackgroundWriter } from './background-writer.ts';
 export { EarlySync } from './early-sync.ts';
+export { isExecutable } from './executable.ts';
 export { failUnlessFinished } from './exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 export {
@@ -46,6 +47,7 @@ export {
 } from './files.ts';
 export { formatDuration, formatMs, parseDuration } from './go-duration.ts';
 export { groupBy } from './group-by.ts';
+export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './hangup.ts';
 export { atTurnEnd, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
 export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go-number.ts';

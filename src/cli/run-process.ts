@@ -1,4 +1,4 @@
-import { failUnlessFinished } from '../base/index.ts';
+import { failUnlessFinished, keepIgnoringHangup } from '../base/index.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
@@ -9,6 +9,7 @@ import { reportError } from './program/report-error.ts';
 export const runProcess = (tool: CommandNode): Promise<void> => failUnlessFinished(() => runAndExit(tool));
 
 async function runAndExit(tool: CommandNode): Promise<never> {
+  keepIgnoringHangup();
   let exitCode: number;
   try {
     exitCode = await main(tool, originalArguments(process.argv.slice(2)), processIo(originalEnvironment(process.env)));

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import { sep } from 'node:path';
 import process from 'node:process';
-import { hasRawBytes } from '../../base/index.ts';
+import { hasRawBytes, inheritingHangup } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
@@ -19,9 +19,10 @@ export async function childExit(command: readonly string[], options: ChildOption
   // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
   const start = IS_WINDOWS ? (await import('cross-spawn')).default : spawn;
   return new Promise((resolve) => {
-    const child = start(file, args, {
+    const env = { ...process.env, ...options.env };
+    const child = start(...inheritingHangup(file, args, env['PATH']), {
       stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
-      env: { ...process.env, ...options.env },
+      env,
       ...(options.signal && { signal: options.signal }),
     });
     child.stdin?.end();

@@ -1,21 +1,11 @@
 /**
  * Lets a child process start etcdctl and etcdutl by name even if they are not installed, for example in a git clone.
  */
-import {
-  accessSync,
-  constants,
-  copyFileSync,
-  existsSync,
-  mkdtempSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { messageOf, shellQuote } from '../../base/index.ts';
+import { isExecutable, messageOf, shellQuote } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { childExit } from './child.ts';
 
@@ -75,15 +65,6 @@ function isInstalled(tool: string, path: string): boolean {
   return path
     .split(delimiter)
     .some((directory) => extensions.some((extension) => isExecutable(join(directory, `${tool}${extension}`))));
-}
-
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return statSync(file).isFile();
-  } catch {
-    return false;
-  }
 }
 
 /**

@@ -1,8 +1,9 @@
 import process from 'node:process';
-import { failUnlessFinished } from '../../base/index.ts';
+import { failUnlessFinished, keepIgnoringHangup } from '../../base/index.ts';
 import { postponeOptimizer } from './late-optimizer.ts';
 import { main } from './main.ts';
 
+keepIgnoringHangup();
 const args = process.argv.slice(2);
 if (args[0] === 'gateway' || args[0] === 'grpc-proxy') {
   void failUnlessFinished(async () => (await import('./gateway/main.ts')).runProxy(args));

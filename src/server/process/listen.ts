@@ -16,3 +16,7 @@ export function placeOf(url: string): Place {
   const { host: name = '', port = '0' } = splitHostPort(host) ?? {};
   return { kind: 'tcp', url, isSecure, host: name, port: Number(port) };
 }
+
+/** Replaces the port 0 of a URL with the port that the system has chosen. */
+export const boundUrl = (url: string, bound: Address | undefined): string =>
+  bound?.kind === 'tcp' ? url.replace(/:0+$/, `:${bound.port}`) : url;

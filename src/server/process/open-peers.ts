@@ -11,6 +11,7 @@ import { cipherList } from './tls/cipher-suites.ts';
 import { type TlsFiles, tlsFiles, type TlsMaterial } from './tls/material.ts';
 import { revocations } from './tls/revocations.ts';
 import { tlsVersion } from './tls/versions.ts';
+import { boundUrl } from './listen.ts';
 
 export interface Peers {
   readonly network: HttpPeers;
@@ -48,8 +49,8 @@ export async function openPeers(settings: ServerSettings, metrics: Metrics, log:
     handle: (request, response) => void network.handle(request, response),
     log,
   });
-  for (const url of settings.listenPeerUrls) {
-    log({ level: 'info', message: 'serving peer traffic', fields: { address: url } });
+  for (const [at, url] of settings.listenPeerUrls.entries()) {
+    log({ level: 'info', message: 'serving peer traffic', fields: { address: boundUrl(url, peers.addresses[at]) } });
   }
   return { network, peers };
 }

@@ -1,6 +1,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { Server as SocketServer, Socket } from 'node:net';
 import type { LogSink } from '../../base/index.ts';
+import type { Address } from '../../protocol/grpc/index.ts';
 import { openListener, toOriginForm } from '../api/index.ts';
 import { type Place, placeOf } from './listen.ts';
 import { type PeerTlsOptions, securePeers } from './secure-peers.ts';
@@ -14,6 +15,8 @@ export interface PeerListenerOptions {
 }
 
 export interface Listeners {
+  /** The bound address of each URL. */
+  readonly addresses: readonly Address[];
   /** Stops listening and destroys all connections. */
   close(): Promise<void>;
 }
@@ -24,6 +27,7 @@ export interface Listeners {
  */
 export async function listenForPeers(options: PeerListenerOptions): Promise<Listeners> {
   const servers: SocketServer[] = [];
+  const addresses: Address[] = [];
   const sockets = new Set<Socket>();
   const close = async (): Promise<void> => {
     const closed = servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())));
@@ -43,13 +47,13 @@ export async function listenForPeers(options: PeerListenerOptions): Promise<List
           socket.once('close', () => sockets.delete(socket));
         });
       }
-      await openListener(server, place);
+      addresses.push(await openListener(server, place));
     }
   } catch (error) {
     await close();
     throw error;
   }
-  return { close };
+  return { addresses, close };
 }
 
 function serverAt(place: Place, { tls, handle, log }: PeerListenerOptions): SocketServer {

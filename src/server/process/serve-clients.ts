@@ -2,19 +2,26 @@ import type { LogSink } from '../../base/index.ts';
 import type { Family } from '../metrics/index.ts';
 import type { Member } from '../member/index.ts';
 import { ProtocolListener, type Listener, type Served, serveMember, type ServerTls } from '../api/index.ts';
-import { placeOf } from './listen.ts';
+import { boundUrl, placeOf } from './listen.ts';
 import type { ServerSettings } from './settings.ts';
 import { refusalOf } from './tls/allowed.ts';
 import { cipherList } from './tls/cipher-suites.ts';
 import { tlsFiles } from './tls/material.ts';
 import { revocations } from './tls/revocations.ts';
 import { tlsVersion } from './tls/versions.ts';
+import { type Address, formatAddress } from '../../protocol/grpc/index.ts';
+
+export interface ClientListeners {
+  readonly gate: ProtocolListener;
+  /** The URLs of --listen-client-urls, with the ports that were bound. */
+  readonly urls: readonly string[];
+}
 
 /**
  * Listens on all client and metrics URLs. Connections wait until `serveClients` is called.
  * @throws Error with the address if listening fails. All listeners are then closed.
  */
-export async function listenForClients(settings: ServerSettings, log: LogSink): Promise<ProtocolListener> {
+export async function listenForClients(settings: ServerSettings, log: LogSink): Promise<ClientListeners> {
   const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls } = settings;
   // If there are separate URLs for HTTP, the client URLs serve only gRPC.
   const clients = listenClientHttpUrls.length > 0 ? ('grpc' as const) : undefined;
@@ -25,13 +32,16 @@ export async function listenForClients(settings: ServerSettings, log: LogSink): 
   ];
   const tls = clientTls(settings);
   const gate = new ProtocolListener(log);
+  const bound: Address[] = [];
   try {
-    for (const listener of listeners) await gate.open(listener, tls);
+    for (const listener of listeners) bound.push(await gate.open(listener, tls));
   } catch (error) {
     await gate.close();
     throw error;
   }
-  return gate;
+  const boundAt = (url: string): Address | undefined =>
+    bound[listeners.findIndex(({ address }) => formatAddress(address) === formatAddress(placeOf(url)))];
+  return { gate, urls: listenClientUrls.map((url) => boundUrl(url, boundAt(url))) };
 }
 
 /** gRPC's default for the minimum time between client pings. */

@@ -50,7 +50,7 @@ export async function startServer(
     const metrics = new Metrics();
     // Bind all ports and read the TLS files first. If that fails, no data directory has been created and no member has
     // joined the cluster.
-    const gate = await listenForClients(settings, logOf('serve', log));
+    const { gate, urls } = await listenForClients(settings, logOf('serve', log));
     closers.push(() => gate.close());
     const { network, peers } = await openPeers(settings, metrics, logOf('peer', log));
     closers.push(() => peers.close());
@@ -73,7 +73,7 @@ export async function startServer(
     const graceMs = REQUEST_TIMEOUT_MS + 2 * settings.electionMs;
     closers.push(() => served.close(graceMs));
     await whenReady;
-    for (const url of settings.listenClientUrls) logServing(url, logOf('serve', log));
+    for (const url of urls) logServing(url, logOf('serve', log));
     // Scripts that start servers wait for this message and then connect immediately.
     log({ level: 'info', message: 'ready to serve client requests', fields: {} });
     return { whenEnded: member.whenEnded, stop };

@@ -3,8 +3,10 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { CliError } from '../../errors/errors.ts';
+import { ignoresHangup } from '../../../base/index.ts';
 
-const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+const endingSignals = ENDING_SIGNALS.filter((signal) => signal !== 'SIGHUP' || !ignoresHangup());
 const running = new Set<ChildProcess>();
 let isWatching = false;
 

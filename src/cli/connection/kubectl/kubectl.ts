@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process';
 import { delimiter } from 'node:path';
-import { InputLimitError, inputLimits, printable, shellWord } from '../../../base/index.ts';
+import { inheritingHangup, InputLimitError, inputLimits, printable, shellWord } from '../../../base/index.ts';
 import type { Io } from '../../io/io.ts';
 import { cacheVariables } from '../../process/sudo.ts';
 import { endWithProcess } from './children.ts';
@@ -124,7 +124,8 @@ export class Kubectl {
     // The ETCDCTL_* variables are not passed on, because they may hold etcd's password.
     const inherited = Object.entries(this.#io.env).filter(([name]) => !name.startsWith('ETCDCTL_'));
     const env = { ...GO_VARIABLES, ...cacheVariables(this.#io), ...Object.fromEntries(inherited), ...this.#variables };
-    return spawn('kubectl', [...this.#flags, ...args], { env, stdio, detached, windowsHide: detached });
+    const command = inheritingHangup('kubectl', [...this.#flags, ...args], this.#io.env['PATH']);
+    return spawn(...command, { env, stdio, detached, windowsHide: detached });
   }
 
   /** Stops kubectl if it does not deliver a result in time. Time spent logging in is not counted. */

@@ -1,8 +1,7 @@
 /** Recognizes the files that backup tools put snapshots in, by their first bytes. */
-import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import process from 'node:process';
-import { type FileSystem, readFully } from '../../../../base/index.ts';
+import { type FileSystem, isExecutable, readFully } from '../../../../base/index.ts';
 
 /** Enough bytes to recognize a tar archive. */
 export const HEAD_BYTES = 512;
@@ -77,15 +76,6 @@ export function formatOf(head: Buffer): Format | undefined {
 function findProgram(name: string): string | undefined {
   const directories = (process.env['PATH'] ?? '/usr/bin:/bin').split(delimiter).filter((each) => isAbsolute(each));
   return directories.map((each) => join(each, process.platform === 'win32' ? `${name}.exe` : name)).find(isExecutable);
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { messageOf } from '../../../../base/index.ts';
+import { inheritingHangup, messageOf } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 
 const MAX_MESSAGE_CHARACTERS = 1000;
@@ -20,7 +20,7 @@ export async function* decompressWith(
     new SnapshotError('packed', `cannot unpack the file with ${program}: ${reason}`, {
       hint: 'unpack the file first',
     });
-  const child = spawn(program, ['-dc'], { windowsHide: true });
+  const child = spawn(...inheritingHangup(program, ['-dc'], process.env['PATH']), { windowsHide: true });
   await once(child, 'spawn').catch((error: unknown) => {
     throw failure(messageOf(error));
   });
