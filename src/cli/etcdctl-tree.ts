@@ -164,6 +164,17 @@ export const etcdctlTree: CommandNode = {
   name: 'etcdctl',
   summary: 'A command line client for etcd v3, for Node.js.',
   readsVariables: true,
+  firstSteps: {
+    connecting: `The default endpoint is 127.0.0.1:2379. For another cluster, give
+--endpoints, and for TLS also --cacert, --cert and --key. Variables such as
+ETCDCTL_ENDPOINTS work too, and "context add NAME" saves the settings. On a
+node of etcd, --local finds them. To try the commands, run "sandbox".`,
+    examples: [
+      'etcdctl --endpoints=https://HOST:2379 --cacert=ca.crt --cert=client.crt --key=client.key endpoint health',
+      'sudo etcdctl --local doctor',
+      'etcdctl sandbox -- etcdctl put greeting hello',
+    ],
+  },
   persistentFlags: globalFlags,
   children: [...kv, ...cluster, ...concurrency, ...auth, ...utility],
 };

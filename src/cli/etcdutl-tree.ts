@@ -9,6 +9,13 @@ export const etcdutlTree: CommandNode = {
   name: 'etcdutl',
   summary: "A command line tool for etcd's data files, for Node.js.",
   persistentFlags: utlFlags,
+  firstSteps: {
+    examples: [
+      'etcdutl snapshot status backup.db',
+      'etcdutl snapshot restore backup.db --data-dir=restored',
+      'etcdutl inspect /var/lib/etcd',
+    ],
+  },
   children: [
     parent('check', 'Check a data directory before an upgrade', [
       leaf('v2store', 'Check for content of the v2 API', () => import('./commands/utl/check-v2store.ts')),

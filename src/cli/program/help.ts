@@ -31,10 +31,10 @@ export function printHelp(io: Io, command: TreeCommand): void {
   const { path, definition } = command;
   const width = wrappingWidth(io.stdout);
   configure(io, command, (helper) => {
-    const examples = definition === undefined ? '' : examplesBlock(path, definition, width);
+    const examples = definition === undefined ? '' : examplesBlock(examplesOf(path, definition), width);
     const description = helpProse(helper.commandDescription(command), width);
     const usage = usageBlock(command, helper, examples, width).trimEnd();
-    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}`;
+    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(command.node, width)}`;
   });
   command.outputHelp();
 }
@@ -135,8 +135,17 @@ export function examplesOf(path: readonly CommandNode[], { examples }: AnyComman
   return [...new Set(examples.map((example) => example.replace(own, names(path))))];
 }
 
-function examplesBlock(path: readonly CommandNode[], command: AnyCommand, width: Width): string {
-  const lines = examplesOf(path, command).join('\n').replaceAll(/^/gm, '  ').split('\n');
+const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
+
+function firstStepsBlock({ firstSteps }: CommandNode, width: Width): string {
+  if (firstSteps === undefined) return '';
+  const { connecting, examples } = firstSteps;
+  const howToConnect = connecting === undefined ? '' : `\nTo connect:\n${helpProse(indented(connecting), width)}\n`;
+  return howToConnect + examplesBlock(examples, width);
+}
+
+function examplesBlock(examples: readonly string[], width: Width): string {
+  const lines = indented(examples.join('\n')).split('\n');
   return `\nExamples:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
 }
 

@@ -5,6 +5,7 @@ import { apiTwo } from '../connection/index.ts';
 import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import { secondsHint } from '../flags/seconds-hint.ts';
 import type { Io } from '../io/io.ts';
+import type { CommandNode } from './command-node.ts';
 import type { TreeCommand } from './program.ts';
 import { conditionFlagHint, recipeFor, timeFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
@@ -86,7 +87,7 @@ function unknownCommand(
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
   if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
-  const recipe = path.length === 1 && path[0]?.readsVariables === true ? recipeFor(cause.typed) : [];
+  const recipe = recipeAt(path, cause.typed);
   // A recipe is not wrapped, so that it can be pasted.
   if (recipe.length > 0) return new CliError(ExitCode.Error, message, { details: recipe });
   if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
@@ -95,8 +96,24 @@ function unknownCommand(
   return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${parent} --help' for usage.`, { cause });
 }
 
+/** Returns the error of `help` for a word that is not a command. It has the same hints as the word without `help`. */
+export function unknownTopic(topic: string, path: readonly CommandNode[], typed: string): CliError {
+  const message = `unknown help topic: ${topic}`;
+  const name = [...path.slice(1).map((node) => node.name), typed].join(' ');
+  const details = [
+    ...(path[0]?.readsVariables === true ? v2Hints(name, [], () => true) : []),
+    ...recipeAt(path, typed),
+  ];
+  if (details.length > 0) return new CliError(ExitCode.Error, message, { details });
+  const suggestions = didYouMean(suggestCommands(path, typed));
+  return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
+}
+
+const recipeAt = (path: readonly CommandNode[], typed: string): readonly string[] =>
+  path.length === 1 && path[0]?.readsVariables === true ? recipeFor(typed) : [];
+
 /** cobra's list of suggestions, to follow a message. It is empty if there are none. */
-export const didYouMean = (commands: readonly string[]): string =>
+const didYouMean = (commands: readonly string[]): string =>
   commands.length === 0 ? '' : `\n\nDid you mean this?\n${commands.map((name) => `\t${name}\n`).join('')}`;
 
 /** @param unknown the word after the command's path, if it is not a subcommand */

@@ -38,6 +38,12 @@ describe.each([
   ['etcdctl', await allCommands(etcdctlTree)],
   ['etcdutl', await allCommands(etcdutlTree)],
 ] as const)('the help of %s', (tool, commands) => {
+  it('the top-level help ends with three valid examples', async () => {
+    const [, examples = ''] = (await runOffline(tool, ['--help'])).out.split('\nExamples:\n');
+    const lines = commandLines(parse(examples)).map((words) => words.filter((word) => word !== 'sudo'));
+    expect((await Promise.all(lines.map(validate))).filter((name) => name !== '')).toHaveLength(3);
+  });
+
   it.each(commands.map(([name]) => name))('%s has valid examples', async (name) => {
     const { out } = await runOffline(tool, [...name.split(' '), '--help']);
     const examples = /^Examples:\n(.*?)\n\n/ms.exec(out)?.[1] ?? '';

@@ -201,11 +201,21 @@ describe('help', () => {
       expect({ code, err }).toEqual({ code: 0, err: '' });
       const headings = ['Key-value', 'Cluster maintenance', 'Concurrency', 'Authentication', 'Utility'];
       expect(out.match(/^\w[\w-]*( \w+)? commands$/gm)).toEqual(headings.map((heading) => `${heading} commands`));
-      expect(
-        out.endsWith(
-          '\nUse "etcdctl [command] --help" for more information about a command.\nUse "etcdctl options" for a list of global command-line options (applies to all commands).\n',
-        ),
-      ).toBe(true);
+      expect(out).toContain(
+        '\nUse "etcdctl [command] --help" for more information about a command.\nUse "etcdctl options" for a list of global command-line options (applies to all commands).\n',
+      );
+      expect(out).toMatch(/\nTo connect:\n[^]*--endpoints[^]*--local[^]*\n\nExamples:\n(?: {2}.*etcdctl .*\n){3}$/);
+    },
+  );
+
+  it.each(['copy', 'grep', 'diff', 'mkdir', 'backup', 'user password'])(
+    '`help %s` gives the same hints as the unknown command itself',
+    async (words) => {
+      const hintsOf = async (line: string): Promise<string[]> =>
+        (await runCli(line.split(' '), undefined)).err.split('\n').filter((text) => /^\s+\S/.test(text));
+      const hints = await hintsOf(words);
+      expect(hints).not.toEqual([]);
+      expect(await hintsOf(`help ${words}`)).toEqual(hints);
     },
   );
 

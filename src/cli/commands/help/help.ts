@@ -1,11 +1,8 @@
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import type { CommandNode } from '../../program/command-node.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
 import { helpProse, printHelp } from '../../program/help.ts';
 import { findCommand, type TreeCommand } from '../../program/program.ts';
-import { suggestCommands } from '../../program/suggestions.ts';
-import { didYouMean } from '../../program/usage-hint.ts';
+import { unknownTopic } from '../../program/usage-hint.ts';
 import type { Topic } from './topics.ts';
 
 /** Creates a tool's `help` command. The tool is a parameter, because its command tree contains this command. */
@@ -29,9 +26,7 @@ export const helpCommand = (tool: CommandNode): AnyCommand =>
 async function commandNamed(tool: CommandNode, words: readonly string[]): Promise<TreeCommand> {
   const command = await findCommand(tool, words);
   if (command?.words.length === 0) return command;
-  const suggestions = didYouMean(suggestCommands(command?.path ?? [tool], (command?.words ?? words)[0] ?? ''));
-  const advice = `Run '${tool.name} --help' for usage.`;
-  throw new CliError(ExitCode.Error, `unknown help topic: ${words.join(' ')}${suggestions}\n${advice}`);
+  throw unknownTopic(words.join(' '), command?.path ?? [tool], (command?.words ?? words)[0] ?? '');
 }
 
 async function findTopic(word = ''): Promise<Topic | undefined> {

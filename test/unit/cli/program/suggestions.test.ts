@@ -15,7 +15,7 @@ describe('an unknown command', () => {
     ['etcdctl restore', 'snapshot restore', 'rollback'],
     ['etcdctl Backup', 'snapshot save'],
     ['etcdctl SET k v', 'put'],
-    ['etcdctl help set', 'put'],
+    ['etcdctl help write', 'put'],
     ['etcdctl hashkv', 'endpoint hashkv'],
     ['etcdctl GET k', 'del', 'get', 'put'],
     ['etcdctl member delete m1', 'remove'],
