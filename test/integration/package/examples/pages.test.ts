@@ -18,13 +18,15 @@ const block = (language: string, ...lines: string[]): string => ['```' + languag
 
 describe('the check of a page', () => {
   it("the checker for the manual's examples reports wrong output, wrong exit codes and failed set-up commands", async () => {
+    const code = '|| echo "exit code $?"';
     const page = [
       '<!-- setup: false\ntrue -->\n',
       block('console', '$ echo a \\', '  b', 'a b', '$ cat <<END', 'x', 'END', 'x', '$ echo 1', '2'),
-      block('console', '$ false  # exit code 1', '$ true  # exit code 1', '$ test a = b', '$ echo Error:', 'Error:'),
+      block('console', `$ false ${code}`, 'exit code 1', `$ true ${code}`, 'exit code 1'),
+      block('console', '$ test a = b', '$ echo Error:', 'Error:'),
     ];
     const commands = (await checkPage(page.join(''))).map((problem) => problem.split('\n')[0]);
-    expect(commands).toEqual(['$ false', '$ echo 1', '$ true  # exit code 1', '$ test a = b', '$ echo Error:']);
+    expect(commands).toEqual(['$ false', '$ echo 1', `$ true ${code}`, '$ test a = b', '$ echo Error:']);
   });
 
   it.each([
@@ -36,6 +38,7 @@ describe('the check of a page', () => {
     'echo a | etcdctl put b',
     'true &&\n  etcdctl put a b',
     'ETCDCTL_USER=me etcdctl get a',
+    'npm test  # a comment',
   ])("the checker for the manual's examples rejects %s, even in a code block that it does not run", async (command) => {
     expect(await checkPage(`<!-- not run: a reason -->\n${block('sh', command)}`)).toHaveLength(1);
   });

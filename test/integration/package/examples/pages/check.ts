@@ -7,21 +7,27 @@ import { outsideSandbox, unknownCommands } from './command-lines.ts';
 import { type Outcome, runSession } from './session.ts';
 import { isShown } from './shown-output.ts';
 
+/** A `#` within quotes or in a here-document is text. */
+const hasComment = (command: string): boolean => /(^|\s)#/.test(command.replaceAll(/'[^']*'|"[^"]*"|<<[^]*/g, "''"));
+
 async function problemsBeforeRun({ line, setup, steps, notRun }: Block): Promise<string[]> {
   const commandsOf = (among: readonly Step[]): string[] => among.map(({ command }) => command);
+  const commented = commandsOf(steps).filter(hasComment);
   const [running, others] = notRun === undefined ? [[...setup, ...steps], []] : [setup, steps];
   const outside = commandsOf(running).flatMap(outsideSandbox);
   const problems = [
+    ...commented.map((command) => `an interactive zsh takes a comment for arguments: ${command}`),
     ...outside.map((word) => `${word} is outside the sandbox: mark the block "not run"`),
     ...(await Promise.all(commandsOf(others).map(unknownCommands))).flat(),
   ];
   return problems.map((problem) => `line ${line}: ${problem}`);
 }
 
+/** With this ending, the exit code is a part of the output. */
+const SHOWS_EXIT_CODE = '|| echo "exit code $?"';
+
 function problemsOf({ command, shown, printed, exitCode }: Outcome): string[] {
-  const stated = /#.*\bexit code (\d+)/.exec(command)?.[1];
-  const hasItsCode =
-    stated === undefined ? (exitCode !== 0) === /^Error:/m.test(shown ?? '') : exitCode === Number(stated);
+  const hasItsCode = command.includes(SHOWS_EXIT_CODE) || (exitCode !== 0) === /^Error:/m.test(shown ?? '');
   if (hasItsCode && (shown === undefined || isShown(printed, shown))) return [];
   return [
     `$ ${command}\n${printed}(exit code ${exitCode})${shown === undefined ? '' : `, but the page has:\n${shown}`}`,
