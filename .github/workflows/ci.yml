@@ -46,7 +46,7 @@ jobs:
         os: [windows-latest, macos-latest]
         node: [20, 24]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
         with:
@@ -56,6 +56,8 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm ci
       - run: npm start
+      - if: runner.os == 'macOS'
+        run: npm test
       - run: npm run test:platform
       - run: npm run build:standalone
       - run: npm run test:platform -- dist/standalone

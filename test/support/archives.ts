@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { crc32, deflateRawSync } from 'node:zlib';
+import { crc32, deflateRawSync, gzipSync } from 'node:zlib';
 
 export type Members = Readonly<Record<string, Buffer | string>>;
 
@@ -14,10 +14,14 @@ export function tarOf(members: Members, ...flags: string[]): Buffer {
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name), content);
     }
-    return execFileSync('tar', [...flags, '-cf', '-', '--', ...Object.keys(members)], {
+    // BSD's tar pads its compressed output, and on macOS it adds files with metadata unless this variable is set.
+    const others = flags.filter((flag) => flag !== '-z');
+    const archive = execFileSync('tar', [...others, '-cf', '-', '--', ...Object.keys(members)], {
       cwd: directory,
+      env: { ...process.env, COPYFILE_DISABLE: '1' },
       maxBuffer: 1e8,
     });
+    return flags.includes('-z') ? gzipSync(archive) : archive;
   } finally {
     rmSync(directory, { recursive: true });
   }

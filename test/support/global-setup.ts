@@ -7,10 +7,11 @@ import { readRecord, RECORD_VARIABLE } from '../parity/harness/record.ts';
 import { summarise } from '../parity/harness/summary.ts';
 import { uncovered } from '../parity/uncovered.ts';
 import { describeReleases } from './binaries.ts';
+import { describeLacks } from './system.ts';
 
 /** Returns the teardown function, which runs after the last test. */
 export default function setup(): () => void {
-  console.log(`\n${describeReleases()}`);
+  console.log(['', describeReleases(), ...describeLacks()].join('\n'));
   const directory = mkdtempSync(join(tmpdir(), 'parity-record-'));
   const path = join(directory, 'entries');
   writeFileSync(path, '');

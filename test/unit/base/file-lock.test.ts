@@ -5,11 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { lockFile, tryLockFile } from '../../../src/base/file-lock.ts';
-
-const hasUtility = spawnSync('flock', ['--version']).error === undefined;
-const hasLockList = process.platform === 'linux';
-if (!hasUtility) console.log('*** SKIPPED: no flock utility on PATH, so that taking the lock is not tested ***');
-if (!hasLockList) console.log('*** SKIPPED: not Linux, so that its list of locks is not tested ***');
+import { needs } from '../../support/skipped.ts';
 
 let dir: string;
 let path: string;
@@ -29,7 +25,9 @@ function withoutUtility(): void {
   process.env.PATH = dir;
 }
 
-describe.skipIf(!hasUtility)('a lock', () => {
+describe('a lock', () => {
+  needs('flock');
+
   it.each([
     ['exclusive', 'exclusive', false],
     ['exclusive', 'shared', false],
@@ -87,7 +85,10 @@ describe.skipIf(!hasUtility)('a lock', () => {
   });
 });
 
-describe.skipIf(!hasUtility || !hasLockList)('without the utility', () => {
+describe('without the utility', () => {
+  needs('flock');
+  needs('/proc');
+
   it.each([
     ['exclusive', 'exclusive', false],
     ['exclusive', 'shared', false],

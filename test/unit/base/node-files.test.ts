@@ -1,13 +1,4 @@
-import fs, {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import fs, { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -21,6 +12,7 @@ import {
   writeFully,
   writeFullyAsync,
 } from '../../../src/base/index.ts';
+import { itWith } from '../../support/skipped.ts';
 
 declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } };
 
@@ -205,7 +197,7 @@ describe('directories', () => {
   });
 
   // On a file system like /proc, Node's own recursive mkdir loops forever.
-  it.skipIf(!existsSync('/proc/self'))('creating directories below /proc fails instead of looping forever', () => {
+  itWith('/proc')('creating directories below /proc fails instead of looping forever', () => {
     expect(failure(() => nodeFiles.makeDirectories('/proc/x/y')).message).toBe(
       'mkdir /proc/x: no such file or directory',
     );

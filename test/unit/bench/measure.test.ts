@@ -1,11 +1,11 @@
-import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { inTurn, quantile } from '../../bench/measure.ts';
+import { itWith } from '../../support/skipped.ts';
 
 const MIB = 2 ** 20;
 const ALLOCATE = `const held = Buffer.alloc(${100 * MIB}, 1); setTimeout(() => held, 300)`;
 
-it.runIf(existsSync('/proc/self/status'))(
+itWith('/proc')(
   "when a program is started through a shell, the benchmark measures the program's memory and not the shell's",
   async () => {
     const script = `"${process.execPath}" -e "${ALLOCATE}"; true`;

@@ -4,6 +4,7 @@ import { findInstallation, findLocalMember, supervisionOf } from '../../../src/n
 import { nodeLayouts } from '../../support/node-layouts.ts';
 import { connect, ports } from '../cli/connection/local/node.ts';
 import { type Changes, DockerHost, type Name, STOPPED } from '../../support/docker-host.ts';
+import { needs } from '../../support/skipped.ts';
 
 const VOLUME = '/var/lib/docker/volumes/mm/_data';
 const GUEST = 64321;
@@ -240,6 +241,8 @@ describe("a container's files", () => {
 });
 
 describe.runIf(process.getuid?.() === 0)('root reads on behalf of a container: only root can', () => {
+  needs('/proc');
+
   const asGuest = { ...STOPPED, settings: { User: String(GUEST) } };
 
   it("root reads a file in a volume or a mounted file only if the container's user can read it", () => {

@@ -8,6 +8,7 @@ import { findLocalMember } from '../../../src/node/member/local-member.ts';
 import { asArgs, nodeLayouts } from '../../support/node-layouts.ts';
 import { NodeRoot } from '../../support/node-root.ts';
 import { connect, PKI, ports } from '../cli/connection/local/node.ts';
+import { needs } from '../../support/skipped.ts';
 
 const USER = 64321;
 const UNIT = '/etc/systemd/system/etcd.service';
@@ -17,6 +18,7 @@ const UNIT_WITH_PASSWORD =
   '[Service]\nUser=guest\nEnvironment=ETCD_DATA_DIR=/d ETCD_ROOT_PASSWORD_FILE=/secret\nExecStart=etcd';
 
 beforeEach(({ skip }) => skip(process.geteuid?.() !== 0, 'only root can act for another user'));
+needs('/proc');
 
 /** A node with the user guest, and with a file that only root can read. */
 function guestNode(files: Record<string, string> = {}): NodeRoot {

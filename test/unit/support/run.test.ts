@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { run, shellQuote, type RunOptions, type RunResult } from '../../support/run.ts';
+import { itWith, needs } from '../../support/skipped.ts';
 
 function sh(script: string, options: Omit<RunOptions, 'argv'> = {}): Promise<RunResult> {
   return run({ argv: ['sh', '-c', script], env: { PATH: process.env.PATH }, ...options });
@@ -45,7 +46,7 @@ describe('stdin', () => {
     expect((await sh('cat; echo end')).stdout.toString()).toBe('end\n');
   });
 
-  it('run() can start a command with stdin closed', async () => {
+  itWith('/proc')('run() can start a command with stdin closed', async () => {
     const result = await sh('[ -e /proc/self/fd/0 ] || echo closed; exit 3', { stdin: 'closed' });
     expect(result.exitCode).toBe(3);
     expect((await sh('cat', { stdin: 'closed' })).stderr.toString()).toContain('Bad file descriptor');
@@ -58,6 +59,8 @@ describe('stdin', () => {
 });
 
 describe('terminal', () => {
+  needs("util-linux's script");
+
   it("with terminal: true, run() connects the command's stdin, stdout and stderr to a terminal, and returns the exit code", async () => {
     const result = await sh('test -t 0 && test -t 1 && test -t 2 && echo "it\'s a tty"; exit 5', { terminal: true });
     expect(result.stdout.toString()).toBe("it's a tty\r\n");

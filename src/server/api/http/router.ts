@@ -1,4 +1,4 @@
-import { formatJson, messageOf } from '../../../base/index.ts';
+import { attempt, formatJson, messageOf } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { alarmName, type MemberApi } from '../../member/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
@@ -42,11 +42,12 @@ export const metricsOnly =
 
 /** Answers /debug/vars with those variables of Go's expvar package that this server can provide. */
 async function variables(member: MemberApi): Promise<HttpAnswer> {
-  const { rss, heapTotal, heapUsed } = process.memoryUsage();
+  // On Linux, Node.js reads the figures from /proc, which may be missing.
+  const memory = attempt(() => process.memoryUsage());
   const { member_id: id, raft_term: term } = member.header();
   const { leader, raftAppliedIndex, raftIndex } = await member.maintenance.status({ asRoot: true });
   const body = formatJson({
-    memstats: { Sys: rss, HeapSys: heapTotal, HeapInuse: heapUsed },
+    memstats: memory === undefined ? {} : { Sys: memory.rss, HeapSys: memory.heapTotal, HeapInuse: memory.heapUsed },
     'raft.status': {
       id: formatId(id),
       term,

@@ -5,12 +5,13 @@ import { counter, gauge } from './families.ts';
 /** The standard process metrics of Prometheus clients. Without /proc, only some of them are available. */
 export function processFamilies(): Family[] {
   const { user, system } = process.cpuUsage();
+  const resident = tryRead(() => process.memoryUsage.rss());
   return [
     ...descriptorFamilies(),
     ...addressSpaceFamilies(),
     ...networkFamilies(),
     counter('process_cpu_seconds_total', 'CPU time used, in seconds.', (user + system) / 1e6),
-    gauge('process_resident_memory_bytes', 'Resident memory in bytes.', process.memoryUsage.rss()),
+    ...(resident === undefined ? [] : [gauge('process_resident_memory_bytes', 'Resident memory in bytes.', resident)]),
     gauge(
       'process_start_time_seconds',
       'Unix time of the start of the process, in seconds.',

@@ -14,6 +14,7 @@ import { run } from '../../../support/run.ts';
 import { databaseText } from './database-text.ts';
 import { createMissingFiles, filesBelow, unpackFiles } from './files-of-37.ts';
 import { databaseOf, migrateByOurs, migrateByTheirs, type Migration, TARGETS } from './migrations.ts';
+import { has, LOCKS } from '../../../support/system.ts';
 
 const RESULTS = new URL('testdata/etcdutl-3.7.json', import.meta.url);
 const [newest] = findReleases(process.env, ['3.7']);
@@ -115,7 +116,8 @@ beforeAll(async () => {
 });
 
 describe.each(trials)('%s', (name, trial) => {
-  it("our etcdutl gives the recorded result of Go's etcdutl 3.7", async () => {
+  it("our etcdutl gives the recorded result of Go's etcdutl 3.7", async ({ skip }) => {
+    skip(name.startsWith('migrate') && !has(LOCKS), `needs ${LOCKS}`);
     expect(await resultOf(trial, ours)).toEqual(recorded[name]);
   });
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { run as runProcess } from '../../../support/run.ts';
+import { needs } from '../../../support/skipped.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -51,6 +52,8 @@ describe('etcdctl sandbox, as a process', () => {
 });
 
 describe('the command of a sandbox', () => {
+  needs('/proc on Linux');
+
   /** Neither the tools nor Node.js are on this PATH. */
   const installed = mkdtempSync(join(tmpdir(), 'sandbox-path-'));
   const temporary = mkdtempSync(join(tmpdir(), "sandbox's $tmp "));

@@ -22,6 +22,7 @@ import {
   touch,
   UID,
 } from './node-records.ts';
+import { needs } from '../../../support/skipped.ts';
 
 describe('the files of a static pod', () => {
   it("doctor reads the pod's previous container, also from before the manifest got a new UID, and no other pod", async () => {
@@ -155,6 +156,10 @@ describe('the journal and log files', () => {
       ['Starting etcd', exit('killed, status=9/KILL'), "etcd.service: Failed with result 'oom-kill'."],
       ['out-of-memory'],
     ],
+    [
+      [exit('killed, status=9/KILL'), 'Stopped etcd', 'Starting etcd', 'Started etcd'],
+      ['killed', undefined],
+    ],
     [['Starting etcd', 'etcd.service: start operation timed out. Terminating.'], ['start-timeout']],
     [
       ['etcd.service: Failed at step EXEC spawning /x', 'Starting etcd', exit('exited, status=203/EXEC')],
@@ -167,6 +172,8 @@ describe('the journal and log files', () => {
 });
 
 describe('what root reads for another user', () => {
+  needs('/proc');
+
   function withSecret(root: NodeRoot): NodeRoot {
     root.put('/etc/passwd', `guest:x:${GUEST}:${GUEST}::/:\n`);
     chmodSync(root.path, 0o755);

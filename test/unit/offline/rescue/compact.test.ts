@@ -1,40 +1,14 @@
-import {
-  chmodSync,
-  chownSync,
-  linkSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readlinkSync,
-  renameSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import type { CompactDependencies } from '../../../../src/offline/rescue/compact/compact.ts';
 import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../../../src/protocol/wire/index.ts';
+import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { openDatabase, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
-import { runOffline } from '../../../support/cli.ts';
 import type { MemoryFiles } from '../../../support/memory-files.ts';
-import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { Random } from '../../../support/random.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
-
-const alarm = (type: AlarmType, memberID = 1n): Request => ({
-  alarm: { action: AlarmRequest_AlarmAction.ACTIVATE, memberID, alarm: type },
-});
-const del = (key: string): Request => ({ delete_range: { key: Buffer.from(key) } });
-
-/** A log that ends at revision 5, with the key `a`. */
-const fullLog = (): Log =>
-  new Log().add(put('a', 'old'), put('a', 'new'), put('b'), alarm(AlarmType.NOSPACE), del('b')).commit();
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+import { alarm, del, fullLog } from './full-log.ts';
 
 /** @param more adds entries that the database lacks */
 async function filesOf(log: Log, more: (log: Log) => unknown = () => undefined): Promise<MemoryFiles> {
@@ -244,89 +218,4 @@ describe('compact changes nothing', () => {
     expect(contentOf(files).slice(0, 2)).toEqual([['db'], database]);
     expect((await forced(() => undefined)).warnings[0]).toContain('a running etcd may go unnoticed');
   });
-});
-
-describe('etcdutl', () => {
-  const root = mkdtempSync(join(tmpdir(), 'compact-'));
-  afterAll(() => rmSync(root, { recursive: true }));
-
-  async function dataDir(log: Log, wal = 'member/wal'): Promise<string> {
-    const directory = mkdtempSync(join(root, 'm'));
-    for (const name of [wal, 'member/snap']) mkdirSync(join(directory, name), { recursive: true });
-    writeFileSync(join(directory, wal, basename(WAL)), log.bytes());
-    writeFileSync(join(directory, 'member/snap/db'), await log.database());
-    return directory;
-  }
-
-  it('offline compact needs --wal-dir for a separate WAL directory, and exits with 1 if the result exceeds the quota', async () => {
-    const directory = await dataDir(fullLog(), 'log');
-    const compactWith = (...flags: string[]) => runOffline('etcdutl', ['compact', directory, ...flags]);
-    expect(await compactWith()).toMatchObject({ code: 1, err: expect.stringContaining('--wal-dir') });
-    const walDir = `--wal-dir=${directory}/log`;
-    expect((await compactWith(walDir, '--quota-backend-bytes=many')).err).toContain('want a size');
-    expect(await compactWith(walDir, '--dry-run')).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('nothing was done'),
-    });
-    const { code, out } = await compactWith(walDir, '--quota-backend-bytes=10kB', '-w', 'json');
-    expect([code, JSON.parse(out)]).toMatchObject([1, { memberId: '1', revision: 5, aboveQuota: true }]);
-  });
-
-  it('inspect suggests compact for a sole voter with a NOSPACE alarm', async () => {
-    const inspect = async (directory: string) => (await runOffline('etcdutl', ['inspect', directory])).out;
-    const directory = await dataDir(fullLog());
-    const [command = ''] = printedCommands(await inspect(directory));
-    expect(await runOffline('etcdutl', printedArguments(command))).toMatchObject({ code: 0 });
-    expect(await inspect(directory)).not.toContain('NOSPACE');
-    const three = await inspect(await dataDir(new Log({ members: 3n }).add(alarm(AlarmType.NOSPACE)).commit()));
-    expect(printedCommands(three)).toEqual([expect.stringMatching(/^etcdctl .*alarm resolve/)]);
-  });
-
-  describe.skipIf(process.platform === 'win32')('with a symbolic link', () => {
-    function link(directory: string, name: string): [string, string] {
-      const [path, target] = [join(directory, name), join(mkdtempSync(join(root, 'disk')), 'real')];
-      renameSync(path, target);
-      symlinkSync(target, path);
-      return [path, target];
-    }
-
-    it.each(['compact ', 'defrag --data-dir='])(
-      'etcdutl %sDIR replaces the target of a symlinked database, and keeps the link',
-      async (command) => {
-        const directory = await dataDir(fullLog());
-        const [path, target] = link(directory, 'member/snap/db');
-        const { ino } = statSync(target);
-        expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
-        expect(readlinkSync(path)).toBe(target);
-        expect(statSync(target).ino).not.toBe(ino);
-      },
-    );
-
-    it.each(['member/snap/db', 'member/wal'])(
-      'inspect names the missing target of the symbolic link %s',
-      async (name) => {
-        const directory = await dataDir(fullLog());
-        const [, target] = link(directory, name);
-        rmSync(target, { recursive: true });
-        const out = expect.stringContaining(`symbolic link to ${target}, which does not exist`);
-        expect(await runOffline('etcdutl', ['inspect', directory])).toMatchObject({ code: 1, out });
-      },
-    );
-  });
-
-  it.each(['compact ', 'defrag --data-dir='])(
-    "etcdutl %sDIR keeps the database's owner and mode, and does not change a hard-linked copy",
-    async (command) => {
-      const directory = await dataDir(fullLog());
-      const path = join(directory, 'member/snap/db');
-      chmodSync(path, 0o640);
-      if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
-      linkSync(path, join(directory, 'backup'));
-      const [{ uid, gid, mode, ino }, bytes] = [statSync(path), readFileSync(path)];
-      expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
-      expect(statSync(path)).toMatchObject({ uid, gid, mode });
-      expect(statSync(path).ino).not.toBe(ino);
-      expect(readFileSync(join(directory, 'backup'))).toEqual(bytes);
-    },
-  );
 });

@@ -141,7 +141,7 @@ it('snapshot save --dir removes its abandoned partial files, even if the disk is
 });
 
 it('localDisk reads mtimes and free space from the real disk', () => {
-  expect(localDisk.modifiedMs(process.execPath)).toBe(statSync(process.execPath).mtimeMs);
+  expect(localDisk.modifiedMs('package.json')).toBe(statSync('package.json').mtimeMs);
   expect(localDisk.modifiedMs('no-such-file')).toBeUndefined();
   expect(localDisk.freeBytes('.') % 512).toBe(0);
 });

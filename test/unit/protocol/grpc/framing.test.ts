@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Deframer, encodeFrame, FRAME_HEADER_BYTES, framePrefix } from '../../../../src/protocol/grpc/framing.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { itWith } from '../../../support/skipped.ts';
 
 const NO_LIMIT = 2 ** 31 - 1;
 
@@ -97,7 +98,7 @@ describe('limits', () => {
     );
   });
 
-  it('the deframer rejects a huge length without allocating memory for it', () => {
+  itWith('/proc on Linux')('the deframer rejects a huge length without allocating memory for it', () => {
     expect(() => deframe([new Uint8Array([0, 255, 255, 255, 255])])).toThrow(
       'grpc: received message larger than max (4294967295 vs. 2147483647)',
     );

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Dialer } from '../../../../src/server/peer/request.ts';
 import type { PeerTls } from '../../../../src/server/peer/tls-agent.ts';
 import { issueAuthority } from '../../../support/pki.ts';
+import { needs } from '../../../support/skipped.ts';
 
 let server: Server;
 let ca = '';
@@ -54,6 +55,8 @@ describe('who dials another member over TLS', () => {
 });
 
 describe('who dials another member from an address of its own', () => {
+  needs('loopback addresses besides 127.0.0.1');
+
   it.each(['http', 'https'])('a connection over %s comes from the configured local address', async (scheme) => {
     const seen: (string | undefined)[] = [];
     const count = (socket: Socket): void => void seen.push(socket.remoteAddress);

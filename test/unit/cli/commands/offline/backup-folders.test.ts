@@ -10,6 +10,7 @@ import { type Members, tarOf, zipOf, zstdOf } from '../../../../support/archives
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { databaseOf, someHistory, useScratch, v2Database, withDigest } from './scratch.ts';
+import { itWith } from '../../../../support/skipped.ts';
 
 const scratch = useScratch();
 const database = Buffer.from(databaseOf(someHistory()));
@@ -199,14 +200,17 @@ describe('snapshot verify of backups', () => {
     }
   });
 
-  it('a fresh copy, a fresh archive or a future date does not make an old backup count as recent', async () => {
-    const folders = [
-      folderOf({ [named(9)]: snapshot, 'latest.db': snapshot }),
-      folderOf({ 'all.tar': tarOf({ 's.db': snapshot }, `--mtime=${rfc3339(ago(9))}`) }),
-      folderOf({ 's.db': snapshot }, ago(-48)),
-    ];
-    for (const folder of folders) expect((await verify(folder, '--max-age=4h')).problems).toEqual(['stale']);
-  });
+  itWith("GNU's tar")(
+    'a fresh copy, a fresh archive or a future date does not make an old backup count as recent',
+    async () => {
+      const folders = [
+        folderOf({ [named(9)]: snapshot, 'latest.db': snapshot }),
+        folderOf({ 'all.tar': tarOf({ 's.db': snapshot }, `--mtime=${rfc3339(ago(9))}`) }),
+        folderOf({ 's.db': snapshot }, ago(-48)),
+      ];
+      for (const folder of folders) expect((await verify(folder, '--max-age=4h')).problems).toEqual(['stale']);
+    },
+  );
 
   it('snapshot verify fails if the newest backup is encrypted, but only warns about other encrypted files', async () => {
     expect(await verify(folderOf({ [named(1, '.zst.age')]: encrypted }))).toEqual({

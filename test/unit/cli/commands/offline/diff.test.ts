@@ -3,6 +3,8 @@ import { tryLockFile } from '../../../../../src/base/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { History } from '../../../offline/snapshot/history.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { itWith } from '../../../../support/skipped.ts';
+import { LOCKS } from '../../../../support/system.ts';
 
 const scratch = useScratch();
 
@@ -125,7 +127,7 @@ describe('snapshot diff', () => {
     expect(await diff(...argv)).toMatchObject({ code: 128, out: '', err: expect.stringContaining(message) });
   });
 
-  it('snapshot diff releases the locks of both files after any failure', async () => {
+  itWith(LOCKS)('snapshot diff releases the locks of both files after any failure', async () => {
     const paths = ['a', 'b'].map((name) => scratch.put(name, databaseOf(someHistory())));
     const [first = '', second = ''] = paths;
     const lock = tryLockFile(second, 'exclusive');

@@ -5,6 +5,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { databaseOf, MEMBER, someHistory, useScratch, withDigest } from './scratch.ts';
+import { itWith } from '../../../../support/skipped.ts';
+import { LOCKS } from '../../../../support/system.ts';
 
 const scratch = useScratch();
 
@@ -58,7 +60,7 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
     expect([out, err].map((text) => /the restored data needs[^,\n]*/.exec(text)?.[0])).toEqual([note, note]);
   });
 
-  it.skipIf(process.platform === 'win32').each(['member', 'member/snap', 'member/wal', 'member/snap/db'])(
+  itWith(LOCKS).each(['member', 'member/snap', 'member/wal', 'member/snap/db'])(
     'snapshot restore --as writes through the symbolic link %s, and refuses the link if its target is missing',
     async (name) => {
       const dataDir = scratch.path(`${tool}-link-${name.replaceAll('/', '-')}`);

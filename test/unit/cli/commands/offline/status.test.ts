@@ -3,6 +3,8 @@ import { tryLockFile } from '../../../../../src/base/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fake-io.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { itWith } from '../../../../support/skipped.ts';
+import { LOCKS } from '../../../../support/system.ts';
 
 const scratch = useScratch();
 const database = databaseOf(someHistory());
@@ -60,19 +62,22 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot status', (tool) => {
     expect(await status(...argv)).toMatchObject({ code, out: '', err });
   });
 
-  it('snapshot status reports why it cannot lock the file, and releases its own lock at the end', async () => {
-    const path = scratch.put('locked', database);
-    const lock = tryLockFile(path, 'exclusive');
-    const refused = await status(path, '--timeout=1ms');
-    lock?.release();
-    expect(refused).toMatchObject({ code: 1, out: '' });
-    expect(refused.err).toContain(`Error: lock ${path}: another process has it open`);
-    expect(refused.err).toContain('--timeout');
-    expect(await status(path, '--timeout=1ms')).toMatchObject({ code: 0 });
-    const again = tryLockFile(path, 'exclusive');
-    expect(again).toBeDefined();
-    again?.release();
-  });
+  itWith(LOCKS)(
+    'snapshot status reports why it cannot lock the file, and releases its own lock at the end',
+    async () => {
+      const path = scratch.put('locked', database);
+      const lock = tryLockFile(path, 'exclusive');
+      const refused = await status(path, '--timeout=1ms');
+      lock?.release();
+      expect(refused).toMatchObject({ code: 1, out: '' });
+      expect(refused.err).toContain(`Error: lock ${path}: another process has it open`);
+      expect(refused.err).toContain('--timeout');
+      expect(await status(path, '--timeout=1ms')).toMatchObject({ code: 0 });
+      const again = tryLockFile(path, 'exclusive');
+      expect(again).toBeDefined();
+      again?.release();
+    },
+  );
 
   it('snapshot status removes its temporary copy of stdin when it is interrupted', async () => {
     const before = scratch.names();

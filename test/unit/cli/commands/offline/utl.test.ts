@@ -3,6 +3,8 @@ import { tryLockFile } from '../../../../../src/base/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { History } from '../../../offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { itWith } from '../../../../support/skipped.ts';
+import { LOCKS } from '../../../../support/system.ts';
 
 const scratch = useScratch();
 const utl = (...argv: string[]) => runOffline('etcdutl', argv);
@@ -56,7 +58,7 @@ describe('etcdutl hashkv', () => {
     expect(err).toMatch(`Error: ${message}\nUsage:\n  etcdutl hashkv <filename> [flags]\n`);
   });
 
-  it('etcdutl hashkv waits for the file lock until --timeout', async () => {
+  itWith(LOCKS)('etcdutl hashkv waits for the file lock until --timeout', async () => {
     const file = scratch.put('locked', databaseOf(history));
     const lock = tryLockFile(file, 'exclusive');
     const waiting = utl('hashkv', file, '--timeout=0');
@@ -76,7 +78,7 @@ function longHistory(): History {
 }
 
 describe('defrag of a data directory', () => {
-  it.each(['etcdctl', 'etcdutl'] as const)('%s defrag --data-dir keeps all data', async (tool) => {
+  itWith(LOCKS).each(['etcdctl', 'etcdutl'] as const)('%s defrag --data-dir keeps all data', async (tool) => {
     const dataDir = await dataDirectory(scratch, `defrag-${tool}`, databaseOf(longHistory()));
     const before = (await utl('hashkv', dataDir)).out;
     const { code, out, err } = await runOffline(tool, ['defrag', '--data-dir', dataDir]);
@@ -99,7 +101,7 @@ describe('defrag of a data directory', () => {
     expect(err).toMatch('Error: required flag(s) "data-dir" not set\nUsage:\n  etcdutl defrag [flags]\n');
   });
 
-  it('etcdutl defrag waits for the file lock until --timeout, and explains a broken file', async () => {
+  itWith(LOCKS)('etcdutl defrag waits for the file lock until --timeout, and explains a broken file', async () => {
     const dataDir = scratch.path('broken');
     const file = scratch.put('broken/member/snap/db', 'no database');
     const lock = tryLockFile(file, 'shared');
@@ -117,7 +119,7 @@ describe('defrag of a data directory', () => {
 });
 
 describe('etcdutl migrate', () => {
-  it('etcdutl migrate changes the storage version, or reports that it already matches', async () => {
+  itWith(LOCKS)('etcdutl migrate changes the storage version, or reports that it already matches', async () => {
     const dataDir = await dataDirectory(scratch, 'migrated', databaseOf(someHistory()));
     const migrate = (target: string) => utl('migrate', '--data-dir', dataDir, '--target-version', target);
     const version = async () => (await utl('snapshot', 'status', dataDir)).out.trimEnd().split(', ').at(4) ?? '';

@@ -8,6 +8,8 @@ import { ContextStore } from '../../../../../src/cli/connection/contexts/store.t
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fake-client.ts';
 import { Home } from '../../../../support/home.ts';
+import { itWith } from '../../../../support/skipped.ts';
+import { LOCKS } from '../../../../support/system.ts';
 
 let home: Home;
 beforeEach(() => {
@@ -66,7 +68,7 @@ it('context add with only --protected keeps the connection', async () => {
   expect(home.read('prod')).toEqual({ version: 1, ...connection, protected: true });
 });
 
-it('the context store holds its lock until the file is replaced', async () => {
+itWith(LOCKS)('the context store holds its lock until the file is replaced', async () => {
   const folder = `${home.path}/.config/etcdctl/contexts`;
   const isFree = (): boolean => {
     const lock = tryLockFile(folder, 'shared');

@@ -1,0 +1,37 @@
+/** What some tests need from the system besides a POSIX shell. macOS and small containers lack several of these. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+
+const versionOf = (program: string): string => spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout ?? '';
+
+const FEATURES = {
+  '/proc': () => existsSync('/proc/self/fd'),
+  // macOS has the netmask of the whole network too, but answers only at the address itself.
+  'loopback addresses besides 127.0.0.1': () =>
+    process.platform !== 'darwin' &&
+    Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ cidr }) => cidr === '127.0.0.1/8')),
+  "GNU's tar": () => versionOf('tar').includes('GNU tar'),
+  "util-linux's script": () => versionOf('script').includes('util-linux'),
+  flock: () => spawnSync('flock', ['--version']).error === undefined,
+  'flock, or the file locks of macOS': (): boolean => process.platform === 'darwin' || has('flock'),
+  // On Linux without /proc, Node.js knows neither its own path nor its resident memory.
+  '/proc on Linux': (): boolean => process.platform !== 'linux' || has('/proc'),
+} satisfies Record<string, () => boolean>;
+
+export type Feature = keyof typeof FEATURES;
+
+export const LOCKS: Feature = 'flock, or the file locks of macOS';
+
+const known = new Map<Feature, boolean>();
+
+export function has(feature: Feature): boolean {
+  if (!known.has(feature)) known.set(feature, FEATURES[feature]());
+  return known.get(feature) === true;
+}
+
+/** The lines with which a run begins. */
+export const describeLacks = (): string[] =>
+  (Object.keys(FEATURES) as Feature[])
+    .filter((feature) => !has(feature))
+    .map((feature) => `*** SKIPPED: the tests that need ${feature}, which this system lacks ***`);
