@@ -17,7 +17,6 @@ export {
 export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } from './clock.ts';
 export { closingQuote } from './closing-quote.ts';
-export { crc32c, crc32cRange, Crc32cStream } from './crc32c.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
 export {
@@ -29,8 +28,6 @@ export {
   rangeContains,
   singleKey,
 } from './key-range.ts';
-export { BackgroundWriter } from './background-writer.ts';
-export { EarlySync } from './early-sync.ts';
 export { isExecutable } from './executable.ts';
 export { failUnlessFinished } from './exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
@@ -52,7 +49,6 @@ export { atTurnEnd, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
 export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go-number.ts';
 export { quote, quoteRune } from './go-quote.ts';
-export { scanQuoted, type ScannedQuote, unquote } from './go-unquote.ts';
 export {
   atLeast,
   checkLimit,
@@ -67,7 +63,6 @@ export {
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { fileError, nodeFiles, systemPath, unsyncedFiles } from './node-files.ts';
-export { type JsonObject, type JsonValue, parseJson } from './parse-json.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './printed-chain.ts';
 export { decodeSavedText } from './saved-text.ts';

@@ -10,7 +10,6 @@ import {
   loadResolver,
   readEnvironment,
   type Settings,
-  UNSUPPORTED_FORMAT,
   variableName,
 } from './connection/index.ts';
 import { CliError } from './errors/errors.ts';
@@ -22,7 +21,7 @@ import { Notices } from './io/notices.ts';
 import { formats, METRICS_FORMAT, type Printer, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand } from './program/program.ts';
 import { reportError } from './program/report-error.ts';
-import { flagsInGo, isGoCommandLine } from './program/go-commands.ts';
+import { isGoCommandLine } from './program/go-commands.ts';
 import { withChosenEndpoints } from './program/chosen-endpoints.ts';
 
 /** Runs cobra's hidden `__complete` commands, which completion scripts call. */
@@ -120,17 +119,9 @@ async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyComma
   const isVariable = !invocation.given.has('writeOut') && path[0]?.readsVariables === true;
   const format = isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
   if (format !== METRICS_FORMAT) return runCommand(run, path, command, parsed);
-  if (command.metrics === undefined) {
-    // Go's commands treat the format like any other unknown format.
-    const isOwn = flagsInGo(`${path[0]?.name} ${nameOf(path)}`) === undefined;
-    return runCommand(run, path, command, parsed).catch((error: unknown) => {
-      if (!(isOwn && error instanceof CliError && error.message === UNSUPPORTED_FORMAT)) throw error;
-      const details = ['hint: only doctor and snapshot verify have -w prometheus'];
-      throw new CliError(error.exitCode, error.message, { details });
-    });
-  }
+  const { runForMetrics, runWithoutMetrics } = await import('./program/metrics-run.ts');
+  if (command.metrics === undefined) return runWithoutMetrics(path, () => runCommand(run, path, command, parsed));
   const spec = command.metrics({ env: io.env, typed: given(values, invocation), args: invocation.args });
-  const { runForMetrics } = await import('./program/metrics-run.ts');
   return runForMetrics(io, spec, (metricsPrinter) => runCommand({ ...run, metricsPrinter }, path, command, parsed));
 }
 

@@ -1,4 +1,5 @@
-import { type JsonObject, type JsonValue, utf8DecodeStrict } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import { utf8DecodeStrict } from '../../base/index.ts';
 import { isObject, objectAt } from '../../kubernetes/fields.ts';
 import { type DecodedValue, encryptedBy } from '../../kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';

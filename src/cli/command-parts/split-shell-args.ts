@@ -1,4 +1,5 @@
-import { closingQuote, messageOf, rawText, unquote } from '../../base/index.ts';
+import { unquote } from '../../base/go-unquote.ts';
+import { closingQuote, messageOf, rawText } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 
 interface Word {

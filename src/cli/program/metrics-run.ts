@@ -1,13 +1,16 @@
 /** Runs a command with `-w prometheus`. The run prints its metrics exactly once, however it ends. */
 import { type Family, formatFamilies } from '../../base/exposition.ts';
 import { groupBy, hasRawBytes, printable, rawTextBytes, unprintable } from '../../base/index.ts';
-import { defaultSettings } from '../connection/index.ts';
+import { defaultSettings, UNSUPPORTED_FORMAT } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { createPrinter, type Printer } from '../printers/index.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
 import type { MetricsSpec } from './command.ts';
 import { damageOf } from './offline-hints.ts';
+import { CliError } from '../errors/errors.ts';
+import { flagsInGo } from './go-commands.ts';
+import type { CommandNode } from './command-node.ts';
 
 /**
  * The verdict is the exit code, so a failure before or after the report can never be printed as a success.
@@ -35,6 +38,18 @@ export async function runForMetrics(
   } finally {
     const gauges = [...verdictGauges(prefix, exitCode, reported?.findings ?? []), ...(reported?.gauges ?? [])];
     io.stdout.write(formatFamilies(gauges.map((gauge) => familyOf(gauge, target))));
+  }
+}
+
+/** Runs a command that lacks the format. Go's commands treat it like any other unknown format, and ours give a hint. */
+export async function runWithoutMetrics(path: readonly CommandNode[], run: () => Promise<number>): Promise<number> {
+  try {
+    return await run();
+  } catch (error) {
+    const isOwn = flagsInGo(path.map(({ name }) => name).join(' ')) === undefined;
+    if (!(isOwn && error instanceof CliError && error.message === UNSUPPORTED_FORMAT)) throw error;
+    const details = ['hint: only doctor and snapshot verify have -w prometheus'];
+    throw new CliError(error.exitCode, error.message, { details });
   }
 }
 

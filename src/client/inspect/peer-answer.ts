@@ -2,7 +2,7 @@
  * Finds out what answers at a peer URL. A member serves its peer port even without a quorum, and requires no login
  * there.
  */
-import { type JsonValue, parseJson } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
 import { readServedCertificate } from './certificates.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
 import { objectAt, objectsAt, remove, valueAt } from '../fields.ts';
 
 export interface ManifestOptions {

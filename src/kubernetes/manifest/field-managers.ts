@@ -5,7 +5,8 @@
  * the API server assigns all fields to whoever creates the object. A patch therefore restores them after the object has
  * been created.
  */
-import { formatJson, type JsonObject, shellQuote } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
+import { formatJson, shellQuote } from '../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../fields.ts';
 
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';

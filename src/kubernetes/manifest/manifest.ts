@@ -1,4 +1,5 @@
-import { formatJson, type JsonObject, type JsonValue } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import { formatJson } from '../../base/index.ts';
 import { groupKindOf, isObject, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';
 import { LAST_APPLIED } from './field-managers.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
 import { groupKindOf, nameOf, objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
 import { isApplied } from './field-managers.ts';
 

@@ -1,5 +1,6 @@
 /** Asks systemd and its journal about the units of a node. */
-import { attempt, type JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
+import { attempt } from '../../base/index.ts';
 import { isObject, textAt } from '../../kubernetes/fields.ts';
 import { below, exists } from '../files/node-root.ts';
 import { LAST_LINES } from './found-logs.ts';

@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
+import { EarlySync } from '../../base/early-sync.ts';
 import {
   discardTree,
   partFilesOf,
   systemClock,
-  EarlySync,
   type File,
   FileError,
   type FileSystem,

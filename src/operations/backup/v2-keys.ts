@@ -1,5 +1,6 @@
 /** Finds out whether a cluster has keys of the v2 API, which are in no snapshot. */
-import { attempt, type JsonValue, messageOf, parseJson, quote } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { attempt, messageOf, quote } from '../../base/index.ts';
 import { objectsAt, textAt } from '../../kubernetes/fields.ts';
 import type { Inspector } from '../cluster/index.ts';
 

@@ -1,5 +1,6 @@
 /** Reads a member's page /debug/vars. */
-import { attempt, type JsonValue, parseJson } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { attempt } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import type { MetricsDependencies } from './member-metrics.ts';
 

@@ -2,7 +2,8 @@
  * Reads the facts that an upgrade depends on from a running cluster. It never requests /health, which can write to the
  * log.
  */
-import { type JsonValue, messageOf } from '../../base/index.ts';
+import type { JsonValue } from '../../base/parse-json.ts';
+import { messageOf } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { objectsAt, valueAt } from '../../kubernetes/fields.ts';
 import { DowngradeRequest_DowngradeAction } from '../../protocol/wire/index.ts';

@@ -1,11 +1,10 @@
 import { dirname } from 'node:path';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import {
   decodeSavedText,
   type FileSystem,
   formatJson,
-  type JsonValue,
   messageOf,
-  parseJson,
   readBytes,
   replacePrivateText,
 } from '../../base/index.ts';

@@ -1,4 +1,5 @@
-import { type JsonObject, printable, utf8Encode } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
+import { printable, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import {

@@ -1,4 +1,5 @@
-import { type JsonObject, prefixRange } from '../../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
+import { prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
 import type { Store } from '../history/index.ts';

@@ -13,7 +13,8 @@
  * was already gone, the line has its ID in `lease` instead.
  */
 import { isUtf8 } from 'node:buffer';
-import { type JsonObject, type JsonValue, parseJson, TextError } from '../../base/index.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';

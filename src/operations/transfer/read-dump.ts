@@ -4,15 +4,13 @@
  *
  *     {"header":{"revision":7},"kvs":[{"key":"L2E=","mod_revision":7,"value":"MQ==","lease":75}],"count":1}
  */
+import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import {
   checkLimit,
   type InputLimit,
   InputLimitError,
   inputLimits,
-  type JsonObject,
-  type JsonValue,
   messageOf,
-  parseJson,
   quote,
   TextError,
 } from '../../base/index.ts';

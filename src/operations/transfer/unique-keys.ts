@@ -1,4 +1,5 @@
-import { compareBytes, crc32c, quote } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import { compareBytes, quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { latin1 } from './leases.ts';
 

@@ -1,5 +1,6 @@
 import type { Capture } from '../backend/index.ts';
-import { crc32c, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import { utf8Decode, utf8Encode } from '../../base/index.ts';
 import { BUCKETS, META } from '../../storage/schema/index.ts';
 
 /** Keys in the bucket `meta` whose values may differ between members with the same data. */

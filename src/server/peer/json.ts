@@ -1,4 +1,5 @@
-import { formatJson, type JsonInput, type JsonValue, parseJson, TextError } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { formatJson, type JsonInput, TextError } from '../../base/index.ts';
 import type { MemberVersions } from '../member/index.ts';
 import type { HashKVResponse, Member } from '../../protocol/wire/index.ts';
 import { PeerError } from './errors.ts';

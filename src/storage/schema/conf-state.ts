@@ -1,4 +1,5 @@
-import { formatJson, type JsonValue, parseJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { formatJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
 import type { ConfState as WireConfState } from '../../protocol/wire/disk.ts';
 
 /** Raft's membership configuration: the ids of the members, grouped by role. */

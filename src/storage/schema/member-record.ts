@@ -1,4 +1,5 @@
-import { formatJson, type JsonValue, parseJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { formatJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
 
 /** A member of the cluster. Its name is empty until it has started for the first time. */
 export interface MemberRecord {

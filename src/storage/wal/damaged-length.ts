@@ -5,7 +5,8 @@
  * length is never written in part: one of the lengths is damaged. The protobuf decoder of etcd up to 3.6 reports such a
  * record as an unexpected end of the file, so those releases cut the log there as if the write had been torn.
  */
-import { crc32c, type FileSystem, readFully } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import { type FileSystem, readFully } from '../../base/index.ts';
 import type { WalPosition } from './errors.ts';
 import { FRAME_HEADER_BYTES } from './frame.ts';
 import { RecordType } from './records.ts';

@@ -1,4 +1,5 @@
-import { crc32c, type File, type FileSystem } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import type { File, FileSystem } from '../../base/index.ts';
 import { WalRecord } from '../../protocol/wire/disk.ts';
 import { WalError, type WalPosition } from './errors.ts';
 import { FRAME_HEADER_BYTES } from './frame.ts';

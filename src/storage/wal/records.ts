@@ -1,4 +1,4 @@
-import { crc32c, crc32cRange } from '../../base/index.ts';
+import { crc32c, crc32cRange } from '../../base/crc32c.ts';
 import { type EntryFields, lengthSize, writeEntry, writeLength } from '../schema/index.ts';
 import { WalRecord } from '../../protocol/wire/disk.ts';
 import { frame, FRAME_HEADER_BYTES, frameInPlace } from './frame.ts';

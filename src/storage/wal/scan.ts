@@ -1,4 +1,4 @@
-import { crc32c } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
 import { FRAME_HEADER_BYTES, readFrameHeader } from './frame.ts';
 import { decodeRecord } from './record-reader.ts';
 import { RecordType } from './records.ts';

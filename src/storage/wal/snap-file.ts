@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { crc32c, discardTree, type FileSystem, readFully, writeFully } from '../../base/index.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import { discardTree, type FileSystem, readFully, writeFully } from '../../base/index.ts';
 import { type ConfState, RaftSnapshot, SnapshotFile } from '../../protocol/wire/disk.ts';
 import { isSnapFileName, snapFileName } from '../schema/index.ts';
 import { WalError } from './errors.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/parse-json.ts';
 import { startCluster as startOwnCluster } from '../../../src/embed/index.ts';
 import { nameOf, objectAt, objectsAt, remove, textAt } from '../../../src/kubernetes/fields.ts';
 import { describeNewestEtcd } from '../../support/describe-etcd.ts';

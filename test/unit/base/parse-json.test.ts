@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatJson, parseJson, TextError } from '../../../src/base/index.ts';
+import { parseJson } from '../../../src/base/parse-json.ts';
+import { formatJson, TextError } from '../../../src/base/index.ts';
 import { messageOf } from './testdata.ts';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatJson, type JsonObject, type JsonValue, parseJson } from '../../../src/base/index.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../src/base/parse-json.ts';
+import { formatJson } from '../../../src/base/index.ts';
 import { type DecodedValue, decoderFor } from '../../../src/kubernetes/index.ts';
 import { skipped } from '../../support/skipped.ts';
 

@@ -1,5 +1,6 @@
 /** Reads the logs and the status of etcd's pods through kubectl. Loaded only with `--kube-pod`. */
-import { type JsonObject, kubectl as kubectlCommand } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
+import { kubectl as kubectlCommand } from '../../../base/index.ts';
 import { objectAt, objectsAt, textAt } from '../../../kubernetes/fields.ts';
 import type { MemberRecords, StopReason, SupervisedRun, SupervisorRecords } from '../../../node/facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';

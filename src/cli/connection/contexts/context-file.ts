@@ -1,13 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
-import {
-  decodeSavedText,
-  etcdctl,
-  formatJson,
-  type JsonObject,
-  type JsonValue,
-  messageOf,
-  parseJson,
-} from '../../../base/index.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
 import { expandHome } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';

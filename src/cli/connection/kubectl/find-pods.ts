@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
 import { objectsAt } from '../../../kubernetes/fields.ts';
 import type { Io } from '../../io/io.ts';
 import { KubectlError, routeError } from './errors.ts';

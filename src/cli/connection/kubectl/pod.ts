@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../../../kubernetes/fields.ts';
 import { etcdContainerOf } from '../../../node/pods/container.ts';
 import { routeError } from './errors.ts';

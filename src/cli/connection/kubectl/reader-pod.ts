@@ -1,7 +1,8 @@
 /** Reads files of a node through a short-lived pod, for etcd images that have no program to read them. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type JsonObject, messageOf, printable } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
+import { messageOf, printable } from '../../../base/index.ts';
 import { objectsAt, textAt } from '../../../kubernetes/fields.ts';
 import { readFromPod } from './certificates.ts';
 import { atExit, deferSignals } from './children.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { equalBytes, formatJson, type JsonObject, printable } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
+import { equalBytes, formatJson, printable } from '../../../base/index.ts';
 import {
   type DecodedValue,
   type Decoder,

@@ -1,6 +1,7 @@
 /** Reads how a container ended from containerd's own files. Their format is private, so they are optional. */
 import { join } from 'node:path';
-import { attempt, type JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
+import { attempt } from '../../../base/index.ts';
 import { textAt } from '../../../kubernetes/fields.ts';
 import type { SupervisedRun } from '../../facts/index.ts';
 import type { NamedFiles } from '../../files/named-files.ts';

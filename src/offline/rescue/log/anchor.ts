@@ -1,4 +1,4 @@
-import { crc32c } from '../../../base/index.ts';
+import { crc32c } from '../../../base/crc32c.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 import { operationsOf } from './requests.ts';

@@ -1,5 +1,5 @@
 /** Evaluates the comparisons of transactions when some fields of the compared key, such as its version, are unknown. */
-import { crc32c } from '../../../base/index.ts';
+import { crc32c } from '../../../base/crc32c.ts';
 import type { KeyValueReader } from '../../../storage/schema/index.ts';
 import { type Compare, Compare_CompareResult, Compare_CompareTarget } from '../../../protocol/wire/index.ts';
 

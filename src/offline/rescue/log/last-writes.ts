@@ -2,7 +2,8 @@
  * Simulates the writes in a log whose starting state is unknown. Unless the log shows otherwise, the simulation assumes
  * that etcd accepted each request and that each transaction's comparisons held.
  */
-import { crc32c, equalBytes, maxInt64, rangeContains } from '../../../base/index.ts';
+import { crc32c } from '../../../base/crc32c.ts';
+import { equalBytes, maxInt64, rangeContains } from '../../../base/index.ts';
 import type { Compare, PutRequest, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
 import { max, type RevisionRange } from '../ranges.ts';
 import type { Records, Row } from '../records.ts';

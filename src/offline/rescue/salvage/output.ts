@@ -1,13 +1,7 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
-import {
-  BackgroundWriter,
-  partFilesOf,
-  discardTree,
-  type File,
-  type FileSystem,
-  writeFully,
-} from '../../../base/index.ts';
+import { BackgroundWriter } from '../../../base/background-writer.ts';
+import { partFilesOf, discardTree, type File, type FileSystem, writeFully } from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BUCKETS, encodeRevisionKey, META } from '../../../storage/schema/index.ts';

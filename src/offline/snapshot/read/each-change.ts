@@ -1,4 +1,4 @@
-import { crc32c } from '../../../base/index.ts';
+import { crc32c } from '../../../base/crc32c.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { decodeMainRevision, encodeRevisionKey, KEY_BUCKET, KeyValueReader } from '../../../storage/schema/index.ts';

@@ -1,4 +1,5 @@
-import { Crc32cStream, crc32c, type FileSystem, nodeFiles, utf8Encode } from '../../../base/index.ts';
+import { Crc32cStream, crc32c } from '../../../base/crc32c.ts';
+import { type FileSystem, nodeFiles, utf8Encode } from '../../../base/index.ts';
 import {
   type Bucket,
   type Database,

@@ -1,4 +1,5 @@
-import { Crc32cStream, type FileSystem, nodeFiles } from '../../../base/index.ts';
+import { Crc32cStream } from '../../../base/crc32c.ts';
+import { type FileSystem, nodeFiles } from '../../../base/index.ts';
 import {
   type BucketVisitor,
   Checker,

@@ -1,12 +1,6 @@
 import { tmpdir } from 'node:os';
-import {
-  BackgroundWriter,
-  equalBytes,
-  type File,
-  FileError,
-  type FileSystem,
-  readFullyAsync,
-} from '../../../base/index.ts';
+import { BackgroundWriter } from '../../../base/background-writer.ts';
+import { equalBytes, type File, FileError, type FileSystem, readFullyAsync } from '../../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOfFile } from '../source/packed/formats.ts';

@@ -1,4 +1,5 @@
-import { equalBytes, parseJson } from '../../../base/index.ts';
+import { parseJson } from '../../../base/parse-json.ts';
+import { equalBytes } from '../../../base/index.ts';
 import {
   AUTH,
   CLUSTER,

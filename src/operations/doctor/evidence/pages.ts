@@ -1,5 +1,6 @@
 /** Reads the HTTP pages that a member serves beside gRPC. */
-import { attempt, type JsonValue, parseJson } from '../../../base/index.ts';
+import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { attempt } from '../../../base/index.ts';
 import type { MetricsDependencies } from '../../cluster/index.ts';
 import type { MemberMetrics } from './metrics.ts';
 

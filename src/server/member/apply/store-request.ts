@@ -1,4 +1,5 @@
-import { concatBytes, formatJson, type JsonObject, type JsonValue, parseJson, TextError } from '../../../base/index.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { concatBytes, formatJson, TextError } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { InternalRaftRequest, StoreRequest } from '../../../protocol/wire/disk.ts';
 import type { Content } from './kind.ts';

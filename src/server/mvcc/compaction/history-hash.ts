@@ -1,4 +1,5 @@
-import { crc32c, utf8Encode } from '../../../base/index.ts';
+import { crc32c } from '../../../base/crc32c.ts';
+import { utf8Encode } from '../../../base/index.ts';
 import type { Segment } from '../history/segment.ts';
 import type { KeySpace } from '../key-space.ts';
 

@@ -1,4 +1,4 @@
-import { crc32cRange } from '../../../base/index.ts';
+import { crc32cRange } from '../../../base/crc32c.ts';
 import { encodeRevisionKey, writeRevisionKey } from '../../../storage/schema/index.ts';
 
 /** The maximum number of records in a segment, and the number of ids that it reserves. */

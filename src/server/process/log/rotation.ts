@@ -1,4 +1,5 @@
-import { parseJson, TextError, type JsonValue } from '../../../base/index.ts';
+import { parseJson, type JsonValue } from '../../../base/parse-json.ts';
+import { TextError } from '../../../base/index.ts';
 
 /** How a log file is rotated: the fields of --log-rotation-config-json. */
 export interface Rotation {

@@ -1,7 +1,9 @@
 import * as fc from 'fast-check';
 import { dump, load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
-import { parseJson, unquote, utf8DecodeStrict } from '../../../../src/base/index.ts';
+import { unquote } from '../../../../src/base/go-unquote.ts';
+import { parseJson } from '../../../../src/base/parse-json.ts';
+import { utf8DecodeStrict } from '../../../../src/base/index.ts';
 import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { MemberListResponse } from '../../../../src/protocol/wire/gen/rpc/cluster.ts';
 import { render, renderText } from './render.ts';

@@ -1,6 +1,6 @@
 import { assert, asyncProperty } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { crc32c } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { hashKv } from '../../../../src/offline/snapshot/read/hash-kv.ts';
 import { MemoryFiles } from '../../../support/memory-files.ts';
 import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';

@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';
-import { crc32c } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { MemoryFiles } from '../../../support/memory-files.ts';
 
 export interface StoredRecord {

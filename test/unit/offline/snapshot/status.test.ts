@@ -1,6 +1,6 @@
 import { assert, asyncProperty } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { crc32c } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { BulkWriter, openDatabase, runSteps } from '../../../../src/storage/bbolt/index.ts';
 import { KeyTable } from '../../../../src/offline/snapshot/read/key-table.ts';
 import { countLiveKeys } from '../../../../src/offline/snapshot/read/live-keys-count.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { crc32c } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { requireUniqueKeys } from '../../../../src/operations/transfer/index.ts';
 import { SECTION_CHARACTERS } from '../../../../src/operations/transfer/mapping/yaml-sections.ts';
 import { pairsOf } from './importing.ts';

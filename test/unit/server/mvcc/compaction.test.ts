@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { crc32c, type LogEvent } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
+import type { LogEvent } from '../../../../src/base/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import {
   ALL,

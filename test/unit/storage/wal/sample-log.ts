@@ -1,4 +1,5 @@
-import { crc32c, type FileSystem } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../../src/base/crc32c.ts';
+import type { FileSystem } from '../../../../src/base/index.ts';
 import {
   EMPTY_SNAPSHOT,
   type Entry,

@@ -1,11 +1,11 @@
 /** Findings about namespaces whose deletion is stuck, or that were removed without their objects. */
+import type { JsonObject } from '../../../../base/parse-json.ts';
 import {
   chain,
   formatJson,
   formatMs,
   groupBy,
   isConnectedThroughKubectl,
-  type JsonObject,
   kubectl,
   pipeline,
   shellQuote,

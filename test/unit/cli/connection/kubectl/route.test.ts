@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import type { JsonObject } from '../../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../../src/base/parse-json.ts';
 import { KubectlError } from '../../../../../src/cli/connection/kubectl/errors.ts';
 import { Forwards } from '../../../../../src/cli/connection/kubectl/forwards.ts';
 import { Kubectl } from '../../../../../src/cli/connection/kubectl/kubectl.ts';
