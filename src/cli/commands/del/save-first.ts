@@ -15,12 +15,16 @@ import { withSavedFirst } from '../snapshot/save-first.ts';
 
 type Request = KeyRange & { readonly prev_kv: boolean };
 
-/** Deletes a range unless one of its keys was written after a revision. Returns undefined in that case. */
+/**
+ * Deletes a range unless one of its keys was written after a revision. Returns undefined in that case.
+ * @param requireSaved compares the keys with the snapshot, if etcd cannot compare them
+ */
 async function deleteUnlessNewer(
   context: Context,
   { kv }: Client,
   request: Request,
   revision: bigint,
+  requireSaved: () => Promise<void>,
 ): Promise<DeleteRangeResponse | undefined> {
   const { key, range_end } = request;
   const isSaved = {
@@ -36,9 +40,11 @@ async function deleteUnlessNewer(
     const response = responses.at(0)?.response_delete_range;
     return response && { ...response, header };
   } catch (error) {
-    // When etcd 3.3 is full, it refuses every transaction. No other client can write a key then either.
-    if (failedWith(error, 'no-space')) return kv.deleteRange(request, context.freshBounds());
-    throw error;
+    if (!failedWith(error, 'no-space')) throw error;
+    // When etcd 3.3 is full, it refuses every transaction. From now on no other client can write a key either, but the
+    // write that filled the database may have come after the first comparison.
+    await requireSaved();
+    return kv.deleteRange(request, context.freshBounds());
   }
 }
 
@@ -47,9 +53,12 @@ export function deleteAfterSave(context: Context, request: Request, path: string
   const signal = context.io.interrupts();
   return withSavedFirst(context, path, signal, async (database, revision) => {
     const { key, range_end } = request;
-    await requireKeys({ access: clusterAccess(context), signal }, database, { key, range_end });
-    signal.throwIfAborted();
-    const response = await deleteUnlessNewer(context, await context.client(), request, revision);
+    const requireSaved = async (): Promise<void> => {
+      await requireKeys({ access: clusterAccess(context), signal }, database, { key, range_end });
+      signal.throwIfAborted();
+    };
+    await requireSaved();
+    const response = await deleteUnlessNewer(context, await context.client(), request, revision, requireSaved);
     if (response !== undefined) return response;
     throw new CliError(ExitCode.Error, 'a key was written after the snapshot: nothing was deleted', {
       details: ['hint: stop the writers of these keys, and give --save-first=NEW_FILE'],

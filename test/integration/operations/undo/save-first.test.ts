@@ -21,6 +21,13 @@ describe.each(members)('del --save-first on %s', (_name, start) => {
     return {
       file,
       put,
+      fill: () =>
+        until(() =>
+          put('/filler', 'x'.repeat(300_000)).then(
+            () => false,
+            () => true,
+          ),
+        ),
       save: () => runCli(['snapshot', 'save', file, ...connection], openClient),
       del: (open: (config: ClientConfig) => Promise<Client> = openClient) =>
         runCli(['del', '/app/', '--prefix', `--save-first=${file}`, ...connection], open),
@@ -43,25 +50,27 @@ describe.each(members)('del --save-first on %s', (_name, start) => {
     expect(await count()).toBe(2n);
   });
 
-  it('del deletes nothing if another client writes a key just before the deletion', async () => {
-    const { put, del, count } = await setUp();
+  it.each([
+    ['just before the deletion', false],
+    ['just before the database becomes full', true],
+  ])('del deletes nothing if another client writes a key %s', async (_, becomesFull) => {
+    const { put, fill, del, count } = await setUp();
     const result = await del(async (config) => {
       const client = await openClient(config);
-      const txn: Client['kv']['txn'] = async (...args) => (await put('/app/b', 'unsaved'), client.kv.txn(...args));
+      const txn: Client['kv']['txn'] = async (...args) => {
+        await put('/app/b', 'unsaved');
+        if (becomesFull) await fill();
+        return client.kv.txn(...args);
+      };
       return { ...client, kv: { ...client.kv, txn } };
     });
-    expect(result).toMatchObject({ code: 1, err: expect.stringContaining('nothing was deleted') });
+    expect(result).toMatchObject({ code: 1, err: expect.stringMatching(/nothing was (deleted|changed)/) });
     expect(await count()).toBe(2n);
   });
 
   it('del saves and deletes in a database that is full', async () => {
-    const { put, del, count } = await setUp();
-    await until(() =>
-      put('/filler', 'x'.repeat(300_000)).then(
-        () => false,
-        () => true,
-      ),
-    );
+    const { fill, del, count } = await setUp();
+    await fill();
     expect(await del()).toMatchObject({ code: 0, out: '1\n' });
     expect(await count()).toBe(0n);
   });
