@@ -5,10 +5,10 @@ import { readUnit } from '../../../src/node/supervisors/systemd/records.ts';
 const BOOT_MS = 1_000_000;
 
 /** Returns the records of a unit whose journal is empty. */
-function recordsWith(shown: Readonly<Record<string, string>>) {
+function recordsWith(shown: Readonly<Record<string, string>>, initStartMs?: number) {
   const journal = new Journal('', async () => Buffer.alloc(0));
   journal.properties = async (_, ...names) => new Map(Object.entries(shown).filter(([name]) => names.includes(name)));
-  return readUnit(journal, 'etcd.service', [], BOOT_MS);
+  return readUnit(journal, 'etcd.service', [], BOOT_MS, initStartMs);
 }
 
 const started = { ExecMainStartTimestampMonotonic: '5000000', ExecMainExitTimestampMonotonic: '0' };
@@ -18,6 +18,10 @@ it("without a journal, systemd's counter and its present run are still known", a
     restarts: { count: 7, sinceMs: BOOT_MS, isBackingOff: false },
     runs: [{ startMs: BOOT_MS + 5000 }],
   });
+});
+
+it("in a container, systemd's counter begins with the start of systemd, and not with the host's boot", async () => {
+  expect((await recordsWith({ NRestarts: '3' }, BOOT_MS + 4000)).restarts?.sinceMs).toBe(BOOT_MS + 4000);
 });
 
 it.each([

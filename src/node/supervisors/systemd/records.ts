@@ -35,10 +35,10 @@ const RUN_PROPERTIES = [
 ];
 
 /** systemd has counted since its release 235. It resets the count when somebody starts the unit. */
-function restartsOf(properties: ReadonlyMap<string, string>, bootMs: number | undefined): RestartCounter | undefined {
+function restartsOf(properties: ReadonlyMap<string, string>, sinceMs: number | undefined): RestartCounter | undefined {
   const count = Number(properties.get('NRestarts'));
   if (!Number.isInteger(count)) return undefined;
-  return { count, sinceMs: bootMs, isBackingOff: properties.get('SubState')?.startsWith('auto-restart') === true };
+  return { count, sinceMs, isBackingOff: properties.get('SubState')?.startsWith('auto-restart') === true };
 }
 
 /** systemd itself knows the latest run, even if the journal is empty or cannot be read. */
@@ -76,12 +76,16 @@ function memoryLimitOf(
   return { bytes: Number(properties.get(setting)), setting, place: file ?? unit, changedMs };
 }
 
-/** @param settingsFiles the files with etcd's settings that people edit */
+/**
+ * @param settingsFiles the files with etcd's settings that people edit
+ * @param initStartMs when systemd was started. In a container, that is long after the boot
+ */
 export async function readUnit(
   journal: Journal,
   unit: string,
   settingsFiles: readonly string[],
   bootMs: number | undefined,
+  initStartMs = bootMs,
 ): Promise<SupervisorRecords> {
   const [entries, properties] = await Promise.all([
     // Any user can write the field UNIT, but only the journal writes the fields with an underscore.
@@ -96,7 +100,7 @@ export async function readUnit(
     sinceMs: bootMs,
     changedMs: changes.length === 0 ? undefined : Math.max(...changes),
     memoryLimit: memoryLimitOf(unit, properties, unitFiles),
-    restarts: restartsOf(properties, bootMs),
+    restarts: restartsOf(properties, initStartMs),
   });
 }
 

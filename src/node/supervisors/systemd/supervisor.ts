@@ -3,6 +3,8 @@ import { systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
 import type { MemberDefinition } from '../../definition/definition.ts';
 import type { Control, Supervisor } from '../supervisor.ts';
+import { startTimeMs } from '../../files/proc.ts';
+import { below } from '../../files/node-root.ts';
 
 export const controlOfUnit = (unit: string): Control => ({
   kind: 'commands',
@@ -29,7 +31,7 @@ export const supervisorOfUnit = (unit: string): Supervisor => ({
     const edited = recordOf(member.distribution).service === undefined ? settingsFiles(member.nextStart) : [];
     const lines = journal.json([match]);
     const [supervisor] = await Promise.all([
-      readUnit(journal, unit, edited, bootMs),
+      readUnit(journal, unit, edited, bootMs, startTimeMs(below(member.root, '/proc/1'))),
       logs.add(`the journal of ${unit}`, () => lines),
     ]);
     return {

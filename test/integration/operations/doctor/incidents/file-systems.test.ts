@@ -7,7 +7,7 @@ import { SERIES } from '../../../../support/binaries.ts';
 import { shellQuote } from '../../../../support/run.ts';
 import { describeIncidents } from './incident.ts';
 import { withClient } from './load.ts';
-import { onNode } from './on-node.ts';
+import { editsIn, follow, onNode } from './on-node.ts';
 import { eventually, type Host } from './scene.ts';
 
 const needsMounts =
@@ -118,6 +118,24 @@ describeIncidents('on its node, the file system of the data', [
       expect(readFileSync(join(scene.directory, 'other-disk/backup.db')).includes('written-before')).toBe(true);
       expect(await scene.shell('ls m1.data m1.data/member/snap')).not.toMatch(/backup|tmp/);
       await restart(scene.host(1));
+    },
+    remains: ['data-in-memory'],
+  },
+  {
+    cause: 'a disk that the write-ahead log has filled',
+    code: 'disk-nearly-full',
+    ...needsMounts,
+    build: async (scene) => {
+      await scene.mountTmpfs(scene.host(1).dataDir, 700);
+      const host = await scene.one();
+      // This file stands for old segments, which would take minutes of writes.
+      await scene.shell('fallocate -l 550M m1.data/member/wal/segments');
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      expect(editsIn(fix), fix).toEqual({ 'snapshot-count': '5000' });
+      await scene.shell('rm m1.data/member/wal/segments');
+      return follow(scene, scene.host(1), fix);
     },
     remains: ['data-in-memory'],
   },
