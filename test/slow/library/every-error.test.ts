@@ -93,7 +93,7 @@ async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>
 
 const QUEUE_STEPS = {
   starting: ['LeaseGrant 1', 'LeaseKeepAlive 1', 'Txn 1'],
-  later: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Watch 2', 'Range 4', 'LeaseRevoke 1'],
+  later: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Watch 2', 'Range 4', 'Range 5', 'LeaseRevoke 1'],
 };
 const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2'];
 
@@ -101,13 +101,13 @@ const HELPERS = [
   {
     name: 'lead',
     starting: QUEUE_STEPS.starting,
-    later: [...QUEUE_STEPS.later, ...SECOND_TURN, 'Range 5', 'Watch 3'],
+    later: [...QUEUE_STEPS.later, ...SECOND_TURN, 'Range 6', 'Watch 3'],
     play: (run: Run) => contend(run, (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
   },
   {
     name: 'withLock',
     // Each call has its own starting phase. A fault during the release can extend into the second call.
-    starting: [...QUEUE_STEPS.starting, 'Watch 2', 'Range 4', 'LeaseRevoke 1', ...SECOND_TURN, 'Watch 3'],
+    starting: [...QUEUE_STEPS.starting, 'Watch 2', 'Range 4', 'Range 5', 'LeaseRevoke 1', ...SECOND_TURN, 'Watch 3'],
     later: ['Range 1', 'Watch 1', 'Range 2', 'Range 3'],
     play: (run: Run) =>
       contend(run, async (work) => {
