@@ -44,9 +44,16 @@ export async function runSpread(
     const openClient = (): ReturnType<Context['connect']> => context.connect({});
     return runShare({ plan, config }, { ...control, openClient, answered: () => control.answered(1) });
   }
-  return merge(
-    await Promise.all(divide(plan, count).map((part) => runThread(program, { plan: part, config }, control))),
-  );
+  const runs = divide(plan, count).map((part) => runThread(program, { plan: part, config }, control));
+  try {
+    return merge(await Promise.all(runs));
+  } catch (error) {
+    if (!control.stop.aborted) throw error;
+    // An interrupt fails a thread that is still connecting. The caller has to delete the keys of the other threads.
+    const results = (await Promise.allSettled(runs)).flatMap((run) => (run.status === 'fulfilled' ? run.value : []));
+    if (results.length === 0) throw error;
+    return merge(results);
+  }
 }
 
 /** The path of the thread's program in the standalone build, inserted by the build. */
