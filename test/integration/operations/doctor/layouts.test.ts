@@ -36,6 +36,9 @@ async function doctor({ home, credentials }: Nodes, flags: readonly string[]) {
   };
 }
 
+/** The dial timeout also covers a login, whose bcrypt is slow on a busy machine. */
+const PATIENT = ['--command-timeout=30s', '--dial-timeout=30s'];
+
 const canBeGrpcOnly = ({ series, version }: EtcdRelease): boolean =>
   Number(version.split('.')[2]) >= ({ '3.3': Infinity, '3.4': 25, '3.5': 8, '3.6': 0, '3.7': 0 }[series] ?? 0);
 
@@ -64,7 +67,7 @@ describe.concurrent.each(cases)('%s', (_name, layout, release) => {
     const flags = await layout.connect(cluster, followers);
 
     // On a busy machine, the requests of a healthy run can take longer than the default timeout.
-    const healthy = await doctor(cluster, layout.waitsForTimeout ? flags : [...flags, '--command-timeout=30s']);
+    const healthy = await doctor(cluster, layout.waitsForTimeout ? flags : [...flags, ...PATIENT]);
     expect(healthy, healthy.text).toMatchObject({ exitCode: 0, findings: [] });
     expect([...new Set(healthy.skips.map(({ code }) => code))].sort(), healthy.text).toEqual(layout.skips ?? []);
     expect(healthy.skips.filter(({ check }) => check === 'leader' || check === 'alarms')).toEqual([]);

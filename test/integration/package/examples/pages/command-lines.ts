@@ -20,7 +20,11 @@ function commandLines(node: SyntaxNode, lines: string[][] = []): string[][] {
 /** Programs that run the tools, as in `sudo etcdctl …` and `kubectl exec POD -- etcdctl …`. */
 const WRAPPERS = ['sudo', 'ssh', 'env', 'exec', 'time', 'timeout', 'xargs', 'npx', 'kubectl', 'docker', '--'];
 
+/** Programs for which the tools are only files. */
+const INSTALLERS = ['cp', 'ln', 'tar'];
+
 async function unknownIn(words: readonly string[]): Promise<string[]> {
+  if (words[0] === 'sudo' && INSTALLERS.includes(words[1] ?? '')) return [];
   const at = words.findIndex((word) => /^(?:\/.*\/)?etcd[cu]tl$/.test(word));
   if (at < 0 || (at > 0 && !WRAPPERS.includes(words[0] ?? ''))) return [];
   const tool = words[at]?.endsWith('etcdutl') ? etcdutlTree : etcdctlTree;
