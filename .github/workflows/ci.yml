@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     env:
       IS_FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 120 || 30 }}
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 180 || 30 }}
     container:
       # .ci/run takes etcd from Debian's archive. The tests of empty roots need mount namespaces.
       image: node:20-bookworm

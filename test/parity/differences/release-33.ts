@@ -47,6 +47,11 @@ const CHANGES: readonly Change[] = [
     cases: /^etcdctl (get|--command-timeout=5 get x|member add x \S+)$/,
     aspects: ['messages'],
   },
+  {
+    reason: 'its error on the terminal ends with a full stop',
+    cases: /^user add told two passwords$/,
+    aspects: ['stdout'],
+  },
 ];
 
 /** Deliberate differences that do not show: 3.3 does the same as ours, or ours with the layout as 3.3. */
