@@ -63,6 +63,11 @@ export const EXCUSES = {
     ceiling: 1,
     reason: 'The lines that were given do not name a lost peer, or do not name the lost quorum.',
   },
+  'return without a line': {
+    ceiling: 1,
+    reason:
+      'A tail of a log without the level info may end with a loss, because the return is not logged. It may fail.',
+  },
   'peer just lost': {
     ceiling: 3,
     reason: 'A peer that has only just gone may be restarting, so the log has to warn, and need not fail.',

@@ -119,10 +119,15 @@ class Case {
     const hasFailed = truth.standing.includes('flag') || truth.standing.includes('port');
     if (code === 'log-not-understood' && hasFailed && typeof this.#view === 'number')
       return /not defined|already in use/.test(this.#lines) ? undefined : 'reason cut off';
+    const loss = code === 'no-leader' ? QUORUM_LINES : NAMES.peer?.includes(code) ? PEER_LINES : undefined;
+    if (loss !== undefined && setup.isQuiet && typeof this.#view === 'number' && this.#names(loss))
+      return 'return without a line';
     if (code !== 'restart-loop' || this.#view === 'endpoints') return undefined;
     if (truth.recentCrashes >= MIN_LOOP) return 'recent loop';
     // The member is down, so this failure hides nothing.
-    if (truth.process !== 'running' && this.#mayBeSignalLoop) return 'stops without a sender';
+    // Kills before an anonymous stop add up with the failed starts after it.
+    const joinsKills = this.#isLog && truth.anonymousStops > 0 && truth.recentCrashes > 0;
+    if (truth.process !== 'running' && (this.#mayBeSignalLoop || joinsKills)) return 'stops without a sender';
     return this.#view === 'local' && truth.countedEnds >= MIN_LOOP && truth.lacksRecords
       ? 'ends without a record'
       : undefined;
