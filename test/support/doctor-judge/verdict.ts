@@ -104,6 +104,11 @@ class Case {
     this.#lines = linesOf(at.log, view);
   }
 
+  /** Every run begins with this warning. */
+  get #lastRun(): string {
+    return this.#lines.split(/simple token is not/).at(-1) ?? '';
+  }
+
   #codes(level: string): string[] {
     return this.#findings.flatMap((each) => (each.level === level ? each.code : []));
   }
@@ -170,7 +175,7 @@ class Case {
     const isKnown = this.#codes('unknown').length === 0;
     if (isKnown && (exitCode !== 0) === this.#codes('fail').length > 0) return;
     const { isQuiet, wrapper } = this.#at.setup;
-    const lastRun = this.#lines.split(/simple token is not/).at(-1) ?? '';
+    const lastRun = this.#lastRun;
     const showsService =
       /ready to serve/.test(lastRun) ||
       (isQuiet && wrapper === 'systemd' && this.#view === 'log' && /Started etcd/.test(lastRun));
@@ -205,7 +210,7 @@ class Case {
     if (fault === 'loop') return this.#hiddenLoop();
     if (!this.#isLog) return undefined;
     if (fault === 'kill' && wrapper !== 'systemd') return 'kill without a line';
-    if (fault === 'stop' && wrapper !== 'systemd' && isQuiet && !this.#lines.includes('grpc server due'))
+    if (fault === 'stop' && wrapper !== 'systemd' && isQuiet && !this.#lastRun.includes('grpc server due'))
       return 'stop without a line';
     if (fault === 'quota' && !ALARM_LINE.test(this.#lines)) return 'alarm without a line';
     if (fault === 'quorum') return this.#names(QUORUM_LINES) ? undefined : 'peer without a line';
