@@ -172,7 +172,7 @@ node of etcd, --local finds them. To try the commands, run "sandbox".`,
     examples: [
       'etcdctl --endpoints=https://HOST:2379 --cacert=ca.crt --cert=client.crt --key=client.key endpoint health',
       'sudo etcdctl --local doctor',
-      'etcdctl sandbox -- etcdctl put greeting hello',
+      'etcdctl sandbox',
     ],
   },
   persistentFlags: globalFlags,
