@@ -63,7 +63,7 @@ async function fromLostVoters(facts: Facts): Promise<Detections> {
   const [answering, needed] = [voters.length - down.length, majorityOf(voters.length)];
   if (!voters.some(followsLeader) || answering >= needed || (await hasQuorumIn(facts))) return false;
   return {
-    text: `there is no quorum: ${down.length} of ${voters.length} voting members are down, ${needed} are needed`,
+    text: `there is no quorum: at most ${answering} of ${voters.length} voting members answer, ${needed} are needed`,
     fix: startOthersFix(down.map(({ failure }) => failure)),
     values: { answering, needed },
   };
