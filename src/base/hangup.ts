@@ -1,5 +1,5 @@
 /**
- * Keeps the promise of `nohup`, which starts a program with SIGHUP ignored. Go's tools and their children inherit that
+ * Supports `nohup`, which starts a program with SIGHUP ignored. Go's tools and their children inherit that
  * setting. Node.js resets it before our first line runs, and both runtimes reset it in every child process.
  */
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';

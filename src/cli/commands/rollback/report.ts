@@ -57,7 +57,7 @@ export const rollbackReport = ({
 }: RollbackSummary): Report => ({
   lines: () => [],
   // The keys are copied, because a view into the shared buffer would keep the values in memory too.
-  // The entries stay plain objects, because a for each of a million keys would take much more memory.
+  // The entries stay plain objects, because a `Struct` for each of a million keys would take much more memory.
   shape: () =>
     structOf<Shape>({
       changes: Array.from(changes, (change) => ({ change: changeKind(change), key: Buffer.from(change.key) })),
