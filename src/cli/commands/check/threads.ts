@@ -1,10 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { messageOf } from '../../../base/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { type LoadResult, merge } from './latencies.ts';
+import { Latencies, type LoadResult, merge } from './latencies.ts';
 import type { LoadPlan } from './load.ts';
 import { divide, runShare, type Share } from './share.ts';
 
@@ -44,16 +45,22 @@ export async function runSpread(
     const openClient = (): ReturnType<Context['connect']> => context.connect({});
     return runShare({ plan, config }, { ...control, openClient, answered: () => control.answered(1) });
   }
-  const runs = divide(plan, count).map((part) => runThread(program, { plan: part, config }, control));
-  try {
-    return merge(await Promise.all(runs));
-  } catch (error) {
-    if (!control.stop.aborted) throw error;
-    // An interrupt fails a thread that is still connecting. The caller has to delete the keys of the other threads.
-    const results = (await Promise.allSettled(runs)).flatMap((run) => (run.status === 'fulfilled' ? run.value : []));
-    if (results.length === 0) throw error;
-    return merge(results);
-  }
+  return mergeThreads(divide(plan, count).map((part) => runThread(program, { plan: part, config }, control)));
+}
+
+/**
+ * Waits for all threads. A thread that fails, for example while it connects, counts as an error of the load, because
+ * the caller still has to delete the keys of the other threads.
+ * @throws the error of the first thread if every thread fails
+ */
+export async function mergeThreads(threads: readonly Promise<LoadResult>[]): Promise<LoadResult> {
+  const outcomes = await Promise.allSettled(threads);
+  const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+  const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []));
+  if (results.length === 0) throw errors[0];
+  const failures = new Latencies();
+  for (const error of errors) failures.failed(messageOf(error));
+  return merge([...results, failures.result(0)]);
 }
 
 /** The path of the thread's program in the standalone build, inserted by the build. */
