@@ -1,11 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../../../base/index.ts';
 import type { Family } from '../../metrics/index.ts';
 import { counter, gauge } from './families.ts';
 
 /** The standard process metrics of Prometheus clients. Without /proc, only some of them are available. */
 export function processFamilies(): Family[] {
   const { user, system } = process.cpuUsage();
-  const resident = tryRead(() => process.memoryUsage.rss());
+  const resident = attempt(() => process.memoryUsage.rss());
   return [
     ...descriptorFamilies(),
     ...addressSpaceFamilies(),
@@ -21,7 +22,7 @@ export function processFamilies(): Family[] {
 }
 
 function descriptorFamilies(): Family[] {
-  const open = tryRead(() => readdirSync('/proc/self/fd').length);
+  const open = attempt(() => readdirSync('/proc/self/fd').length);
   const limit = limitOf(/^Max open files\s+(\d+)/m);
   return [
     ...(open === undefined
@@ -36,7 +37,7 @@ function descriptorFamilies(): Family[] {
 }
 
 function addressSpaceFamilies(): Family[] {
-  const kib = tryRead(() => Number(/^VmSize:\s+(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]));
+  const kib = attempt(() => Number(/^VmSize:\s+(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]));
   const limit = limitOf(/^Max address space\s+(\d+|unlimited)/m);
   return [
     ...(kib === undefined ? [] : [gauge('process_virtual_memory_bytes', 'Virtual memory in bytes.', kib * 1024)]),
@@ -48,7 +49,7 @@ function addressSpaceFamilies(): Family[] {
 
 /** Traffic of the whole network namespace, as in Go's Prometheus client. */
 function networkFamilies(): Family[] {
-  const octets = tryRead(() => {
+  const octets = attempt(() => {
     const [names = '', values = ''] = readFileSync('/proc/self/net/netstat', 'utf8').match(/^IpExt: .*$/gm) ?? [];
     const at = (name: string): number => Number(values.split(' ')[names.split(' ').indexOf(name)]);
     return { received: at('InOctets'), sent: at('OutOctets') };
@@ -67,14 +68,6 @@ function networkFamilies(): Family[] {
 const UNLIMITED = 2 ** 64;
 
 function limitOf(line: RegExp): number | undefined {
-  const text = tryRead(() => line.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]);
+  const text = attempt(() => line.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]);
   return text === 'unlimited' ? UNLIMITED : text === undefined ? undefined : Number(text);
-}
-
-function tryRead<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
