@@ -72,6 +72,21 @@ describe.each([
     expect(readFileSync(join(cwd, 'done'), 'utf8')).toBe('yes\n');
   });
 
+  it('under nohup, watch and its command survive a hangup', async () => {
+    const watch = [programOf('etcdctl'), 'watch', '--rev=1', 'watched', '--', 'sh', '-c', JOB]
+      .map(shellQuote)
+      .join(' ');
+    await run({ argv: [programOf('etcdctl'), 'put', 'watched', '1'], env: envOf() });
+    const { cwd, job, pid } = await startJob(() => `nohup ${watch}`);
+    const ended = once(job, 'exit');
+    process.kill(-pid, 'SIGHUP');
+    writeFileSync(join(cwd, 'finish'), '');
+    await until(() => existsSync(join(cwd, 'done')) || job.signalCode !== null || job.exitCode !== null);
+    expect([job.exitCode, job.signalCode]).toEqual([null, null]);
+    process.kill(-pid, 'SIGKILL');
+    expect(await ended).toEqual([null, 'SIGKILL']);
+  });
+
   it('without nohup, a hangup ends lock', async () => {
     const { job, pid } = await startJob((lock) => lock);
     process.kill(-pid, 'SIGHUP');

@@ -182,6 +182,24 @@ it('a watch restarts kubectl if kubectl exits, and stops kubectl when etcdctl re
   expect(await exited).toEqual([null, 'SIGHUP']);
 });
 
+it('under nohup, a watch through kubectl survives a hangup of its process group', async () => {
+  const argv = ['-c', 'nohup "$@"', 'bash', subject('etcdctl'), ...`${route} watch hup --rev=1`.split(' ')];
+  const watch = spawn('bash', argv, { env, detached: true });
+  const exited = once(watch, 'exit');
+  let out = '';
+  watch.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
+  try {
+    await etcdctl(`${route} put hup 1`);
+    await eventually(() => expect(out).toBe('PUT\nhup\n1\n'));
+    process.kill(-watch.pid!, 'SIGHUP');
+    await etcdctl(`${route} put hup 2`);
+    await eventually(() => expect(out).toBe('PUT\nhup\n1\nPUT\nhup\n2\n'));
+  } finally {
+    watch.kill('SIGTERM');
+  }
+  expect(await exited).toEqual([null, 'SIGTERM']);
+});
+
 it('a context that is created from a kubectl exec alias remembers which kubectl context was current', async () => {
   const text = `alias etcdctl='kubectl exec -it etcd-2 -- etcdctl ${filesIn('/pki')}'`;
   expect(await etcdctl('context add prod - --protected', { text })).toMatchObject({ code: 0, err: '' });
