@@ -47,6 +47,8 @@ export class KeyStore {
   statusMemberId = 1n;
   maxTxnOps = 128;
   maxRequestBytes = 1_500_000;
+  /** Sizes that the member reports. */
+  sizes: { dbSize?: bigint; dbSizeInUse?: bigint; dbSizeQuota?: bigint } = {};
   /** Runs before each request, and may fail it. */
   before: (method: string, request: object) => Error | void = () => undefined;
   /**
@@ -187,6 +189,7 @@ export class KeyStore {
             leader: 1n,
             raftIndex: this.raftIndex,
             raftAppliedIndex: this.raftIndex,
+            ...this.sizes,
           })),
       },
       cluster: { memberList: {} },

@@ -21,8 +21,7 @@ export class Cluster extends KeyStore {
   readonly writes: Init<TxnRequest>[] = [];
   /** Runs instead of each of those transactions. The first has the number 1. */
   onWrite: (send: Send, number: number) => Promise<TxnResponse> = (send) => send();
-  /** Sizes that the member reports. */
-  sizes: { dbSize?: bigint; dbSizeInUse?: bigint; dbSizeQuota?: bigint } = { dbSize: 0n, dbSizeQuota: 2n ** 31n };
+  override sizes: KeyStore['sizes'] = { dbSize: 0n, dbSizeQuota: 2n ** 31n };
   isRoot = true;
 
   /** Lets another client act just before one transaction. */
@@ -51,12 +50,11 @@ export class Cluster extends KeyStore {
         throw rpcError('etcdserver: too many operations in txn request', 3);
       return canWrite(request) ? this.onWrite(() => kv.txn(request), this.writes.push(request)) : kv.txn(request);
     };
-    const status: Client['maintenance']['status'] = async () => ({ ...(await maintenance.status()), ...this.sizes });
     const roleList = () => (this.isRoot ? Promise.resolve({ header: undefined, roles: [] }) : Promise.reject(denied()));
     const client: Client = {
       ...this.client,
       kv: replacing(kv, { txn }),
-      maintenance: replacing(maintenance, { status, alarm: async () => ({ header: undefined, alarms: [] }) }),
+      maintenance: replacing(maintenance, { alarm: async () => ({ header: undefined, alarms: [] }) }),
       auth: replacing(auth, { roleList }),
     };
     const { tty, env } = options;
