@@ -15,6 +15,7 @@ const TESTS = [
   'test/unit/offline/rescue/decide-*.test.ts',
   'test/unit/cli/connection/contexts/*.test.ts',
   'test/unit/operations/doctor/causes/{endings,restart-loop}.test.ts',
+  'test/unit/operations/doctor/histories.test.ts',
   'test/unit/etcd-log/*.test.ts',
   // Much of the code is tested through its commands. These tests are slower, so they come last.
   'test/unit/cli/commands/edits/*.test.ts',
