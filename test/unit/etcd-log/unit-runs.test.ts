@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { UnitRuns } from '../../../src/etcd-log/unit-runs.ts';
 
-const MESSAGES = {
+const MESSAGES: Record<string, string> = {
   starting: 'Starting etcd.service - etcd...',
   started: 'Started etcd.service - etcd.',
   cannotRun: 'etcd.service: Failed at step EXEC spawning /usr/bin/etcd: No such file or directory',
@@ -19,7 +19,7 @@ function split(script: string): string {
       return [word];
     }
     const before = runs.last;
-    runs.add(MESSAGES[word], { timeMs });
+    runs.add(MESSAGES[word]!, { timeMs });
     return before === undefined || before === runs.last ? [word] : ['|', word];
   });
   return words.join(' ');
