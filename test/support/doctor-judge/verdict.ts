@@ -129,9 +129,9 @@ class Case {
       return 'return without a line';
     if (code !== 'restart-loop' || this.#view === 'endpoints') return undefined;
     if (truth.recentCrashes >= MIN_LOOP) return 'recent loop';
-    // The member is down, so this failure hides nothing.
     // Kills before an anonymous stop add up with the failed starts after it.
     const joinsKills = this.#isLog && truth.anonymousStops > 0 && truth.recentCrashes > 0;
+    // The member is down, so this failure hides nothing.
     if (truth.process !== 'running' && (this.#mayBeSignalLoop || joinsKills)) return 'stops without a sender';
     return this.#view === 'local' && truth.countedEnds >= MIN_LOOP && truth.lacksRecords
       ? 'ends without a record'

@@ -25,7 +25,7 @@ describe("the runs of a log within the supervisor's runs", () => {
     expect(pastRuns(runs, unit([sinceBeforeTheLog]))).toMatchObject([{ ...sinceBeforeTheLog, logged: runs.at(-1) }]);
   });
 
-  it('a run whose start was rotated away has no time of its start', () => {
+  it('a run has no start time if the record of its start was rotated away', () => {
     expect(pastRuns([], unit([{ startMs: 0, endMs: ago(5), end: { kind: 'killed' } }]))).toMatchObject([
       { startMs: undefined, endMs: ago(5) },
     ]);
@@ -89,7 +89,7 @@ describe('the state of a member', () => {
     });
   });
 
-  it('a log that stops without a farewell is a silent end if the member has no process', async () => {
+  it('a run has ended silently if its log has no shutdown and the member has no process', async () => {
     expect(await historyIn({ log: logOf([READY]), isRunning: false })).toMatchObject({
       condition: 'down',
       stopped: { end: { kind: 'silent' } },
