@@ -132,7 +132,7 @@ const otherEntries = [
   '^src/node/(examine|facts)/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
-  '^src/(client/tls-file|protocol/grpc/tunnel|kubernetes/fields)\\.ts$',
+  '^src/(client/(endpoints|tls-file)|protocol/grpc/tunnel|kubernetes/fields)\\.ts$',
   '^src/protocol/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.

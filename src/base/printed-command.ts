@@ -5,6 +5,7 @@
  *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
  */
+import { OFFLINE_COMMANDS, READING_COMMANDS } from './gen/command-kinds.ts';
 import { rawText } from './raw-text.ts';
 import { shellWord } from './shell-quote.ts';
 
@@ -44,12 +45,8 @@ interface Token {
   readonly isOperand: boolean;
 }
 
-/** The commands of etcdctl that contact no cluster. */
-const OFFLINE = /^(completion|context|help|options|sandbox|version|snapshot (?!save))/;
-
-/** The commands of etcdctl that change nothing. They warn if an alias overrules their context, and that is enough. */
-const READS_ONLY =
-  /^(get|ls|du|top|history|export|watch|browse|doctor|endpoint \w+|(alarm|lease|member|role|user) (list|get|timetolive)|auth status)\b/;
+const isAmong = (commands: readonly string[], line = ''): boolean =>
+  commands.some((name) => `${line} `.startsWith(`${name} `));
 
 // The connection settings that are added to suggested commands. They are global because the client and the operations
 // build hints without knowing the flags of the running command. That is safe, because a process runs only one command
@@ -86,7 +83,8 @@ export const systemScript = (line: string): string =>
  */
 export const etcdctl: CommandTag = (literals, ...values) => {
   const { flags, contextEndpoints: endpoints } = inEffect;
-  const isPinned = endpoints !== undefined && !READS_ONLY.test(literals[0] ?? '');
+  // A command that only reads warns if an alias overrules its context, and that is enough.
+  const isPinned = endpoints !== undefined && !isAmong(READING_COMMANDS, literals[0]);
   return etcdctlAt(isPinned ? { ...flags, endpoints } : flags)(literals, ...values);
 };
 
@@ -95,7 +93,7 @@ export const etcdctlAt =
   (connection: PrintedFlags): CommandTag =>
   (literals, ...values) => {
     const own = tokensOf(literals, values);
-    const added = OFFLINE.test(literals[0] ?? '') ? [] : flagTokens(connection);
+    const added = isAmong(OFFLINE_COMMANDS, literals[0]) ? [] : flagTokens(connection);
     return format(etcdctlProgram(), [...own, ...added.filter((flag) => !isReplaced(flag, own))]);
   };
 
@@ -137,7 +135,7 @@ export function redirectCommands(text: string, connection: PrintedFlags, reword:
     if (!part.startsWith(program)) return reword(part);
     const current = [...words(inEffect.flags), ...words({ endpoints: inEffect.contextEndpoints })];
     const own = current.reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
-    if (OFFLINE.test(own)) return part;
+    if (isAmong(OFFLINE_COMMANDS, own)) return part;
     const added = words(connection).filter((word) => !own.includes(word.replace(/=.*/s, '=')));
     return `${systemCommand('etcdctl')} ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;
   };

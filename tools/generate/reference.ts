@@ -1,6 +1,6 @@
 /**
- * Makes docs/reference.md from the command trees, the lists of doctor's codes, and the tables of docs/json.md:
- * `npm run generate:reference`.
+ * Makes docs/reference.md and the kinds of commands from the command trees, the lists of doctor's codes, and the tables
+ * of docs/json.md: `npm run generate:reference`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
 import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
 import { aliasOf, type CommandNode, groups } from '../../src/cli/program/command-node.ts';
 import { root } from '../project.ts';
+import { COMMAND_KINDS_FILE, commandKindsText } from './command-kinds.ts';
 import { doctorFiles } from './doctor-codes.ts';
 import { withJsonTables } from './json-reference.ts';
 import { flagsInGo } from '../../src/cli/program/go-commands.ts';
@@ -89,6 +90,7 @@ const code = (text: string): string => `\`${text}\``;
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   writeFileSync(join(root, 'docs', 'reference.md'), await referenceText());
+  writeFileSync(join(root, COMMAND_KINDS_FILE), await commandKindsText());
   for (const [path, text] of doctorFiles()) writeFileSync(join(root, path), text);
   const jsonPage = join(root, 'docs', 'json.md');
   writeFileSync(jsonPage, withJsonTables(readFileSync(jsonPage, 'utf8')));

@@ -76,6 +76,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       usage: `[options] ${usage}`,
       flags: { ...flags, ...timeLimitFlags },
       completions: 'keys',
+      takesKey: true,
       mutatesCluster: false,
       options: (values, invocation) => options(undefined, values, invocation),
     }),

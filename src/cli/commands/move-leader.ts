@@ -61,6 +61,7 @@ export const command = defineCommand({
   examples: ['etcdctl move-leader m2'],
   flags: {},
   completions: 'members',
+  surveysMembers: true,
   mutatesCluster: true,
   prints: () => ['moveLeader'],
   options(_flags, { args }) {

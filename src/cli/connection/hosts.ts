@@ -1,3 +1,5 @@
+import { readEndpoints } from '../../client/endpoints.ts';
+
 /** Formats endpoints for display, without their scheme and the default port. */
 export const hostsOf = (endpoints: readonly string[]): string =>
   endpoints.map((endpoint) => endpoint.replace(/^https?:\/\//, '').replace(/:2379$/, '')).join(', ');
@@ -6,7 +8,15 @@ export const hostsOf = (endpoints: readonly string[]): string =>
 export const includesEndpoint = (endpoints: readonly string[], endpoint: string): boolean =>
   endpoints.map(addressOf).includes(addressOf(endpoint));
 
-const addressOf = (endpoint: string): string =>
-  hostsOf([endpoint.trim().toLowerCase().replace(/\/$/, '')])
-    .replace(/^\[([^:\]]+)\]/, '$1')
-    .replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');
+/** Returns the host and the port that the client dials. Undefined for a Unix socket, and for an invalid endpoint. */
+export function tcpAddressOf(endpoint: string): { readonly host: string; readonly port: number } | undefined {
+  const [parsed] = readEndpoints([endpoint], false);
+  if (parsed === undefined || 'problem' in parsed || parsed.address.kind !== 'tcp') return undefined;
+  const host = parsed.address.host.toLowerCase();
+  return { host: host === 'localhost' || host === '::1' ? '127.0.0.1' : host, port: parsed.address.port };
+}
+
+function addressOf(endpoint: string): string {
+  const address = tcpAddressOf(endpoint);
+  return address === undefined ? endpoint.trim() : `${address.host}:${address.port}`;
+}

@@ -21,7 +21,7 @@ export { readCredentials } from './credentials.ts';
 export { addedUp, distinctEndpoints, type EndpointList, narrowed, onlyEndpoints } from './endpoint-lists.ts';
 export { apiTwo, expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
-export { hostsOf, includesEndpoint } from './hosts.ts';
+export { hostsOf, includesEndpoint, tcpAddressOf } from './hosts.ts';
 export { printedConnection } from './printed-connection.ts';
 export {
   defaultSettings,
@@ -29,6 +29,7 @@ export {
   isDocument,
   type Settings,
   type SettingsSource,
+  type TargetTraits,
   UNSUPPORTED_FORMAT,
 } from './settings.ts';
 

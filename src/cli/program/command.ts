@@ -1,7 +1,7 @@
 import type { Context } from './context.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
 import type { Printer, PrinterMethod } from '../printers/printer.ts';
-import type { Settings } from '../connection/index.ts';
+import type { Settings, TargetTraits } from '../connection/index.ts';
 
 /** The parsed command line without flag values, as a command receives it. */
 export interface Invocation {
@@ -43,7 +43,7 @@ export type CompletionSource = ClusterNames | 'contexts' | 'kinds' | { readonly 
  * the cluster and may throw a CliError. `run` receives the validated options, and a context for
  * everything else.
  */
-interface CommandBase<Specs extends FlagSpecs, Options> {
+interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
   readonly usage: string;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
@@ -73,8 +73,8 @@ interface CommandBase<Specs extends FlagSpecs, Options> {
     options: Options,
     search: { readonly localRoot: string; readonly localMember: string },
   ) => Promise<boolean>;
-  /** The command also runs if the pod of `--kube-pod` is not running. */
-  readonly examinesStoppedPod?: boolean;
+  /** The first argument is a key or a prefix. If etcd denies the request, the error lists the keys that the user may use. */
+  readonly takesKey?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */
   readonly needsNoCluster?: (options: Options) => boolean;
   /** The command has no deadline. It retries while the server is unreachable, and reports the reason on stderr. */

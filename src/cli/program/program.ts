@@ -27,6 +27,10 @@ export interface Parsed {
   readonly lists: (key: string) => (readonly string[])[];
 }
 
+/** The flags on the command line, with their values. */
+export const typedFlags = ({ values, invocation }: Parsed): ReadonlyMap<string, unknown> =>
+  new Map([...invocation.given].map((name) => [name, values[name]]));
+
 /** Runs the selected command. That is a parent command if the command line names none of its subcommands. */
 type Action = (command: TreeCommand, parsed: Parsed) => void | Promise<void>;
 

@@ -1,4 +1,5 @@
 /** Finds the commands that messages suggest in the source code, and checks them against the command tree. */
+import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { etcdctlAt } from '../../../src/base/index.ts';
@@ -6,6 +7,7 @@ import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName, scanFlags } from '../../../src/cli/flags/index.ts';
 import { findCommand } from '../../../src/cli/program/program.ts';
+import { COMMAND_KINDS_FILE, commandKindsText } from '../../../tools/generate/command-kinds.ts';
 import { allCommands } from '../../support/command-tree.ts';
 import { isBuilt, parse, placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
@@ -127,6 +129,10 @@ describe('printed commands', () => {
     'etcdctl`alarm list`',
   ])('the check of suggested commands rejects %s', async (source) => {
     expect(await problems(parse('x.ts', source))).toHaveLength(1);
+  });
+
+  it('the generated kinds of commands match their declarations (npm run generate:reference)', async () => {
+    expect(readFileSync(COMMAND_KINDS_FILE, 'utf8')).toBe(await commandKindsText());
   });
 
   it('a suggested command includes the connection flags only if it contacts a cluster', async () => {

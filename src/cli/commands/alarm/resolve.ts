@@ -171,6 +171,7 @@ other, and disarm the alarm. Watches that start at a compacted revision are canc
     exactly(0, invocation, 'alarm resolve command accepts no arguments');
     return { isDryRun: dryRun, keep, maxUsage };
   },
+  surveysMembers: true,
   mutatesCluster: ({ isDryRun }) => !isDryRun,
   run,
 });

@@ -1,5 +1,5 @@
 import type { Context } from '../../program/context.ts';
-import { endpointsOfOneCluster } from '../../program/one-cluster.ts';
+import { endpointsOfOneCluster } from '../../program/target/one-cluster.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
 import type { Connection, EndpointList } from '../../connection/index.ts';
 

@@ -8,7 +8,7 @@ import {
   expandHome,
   fileFlags,
   homeDirectory,
-  includesEndpoint,
+  tcpAddressOf,
   isInCluster,
   withoutOverridden,
 } from '../../connection/index.ts';
@@ -130,4 +130,4 @@ async function isReachable(
   return results.includes(true);
 }
 
-const isLocalhost = (url: string): boolean => includesEndpoint(['127.0.0.1'], url.replace(/:\d+\/?$/, ''));
+const isLocalhost = (url: string): boolean => tcpAddressOf(url)?.host === '127.0.0.1';

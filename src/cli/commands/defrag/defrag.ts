@@ -77,6 +77,7 @@ export const command = defineCommand({
       isDryRun: dryRun,
     };
   },
+  surveysMembers: true,
   mutatesCluster: ({ dataDir, isDryRun }) => dataDir === '' && !isDryRun,
   run,
 });

@@ -129,6 +129,7 @@ export const command = defineCommand({
     ),
     dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
   },
+  takesKey: true,
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['del'],
   options(flags, invocation): Options {

@@ -114,6 +114,9 @@ async function runOnLog(context: Context, options: Options): Promise<number> {
 
 async function run(context: Context, options: Options): Promise<number> {
   if (options.isLogOnly) return runOnLog(context, options);
+  const { route } = context.settings;
+  if (route?.pods.isPartial)
+    context.note(`Warning: without the right to list pods, only ${route.target.pod} can be reached`);
   // Always say which member `--local` found. Other commands print that line only on a terminal or after a failure, so
   // print it here if stderr is not a terminal.
   if (context.settings.local && !context.io.stderr.isTty) context.note(context.settings.local.summary);
@@ -229,6 +232,8 @@ export const command = defineCommand<typeof flags, Options>({
     'etcdctl doctor -w prometheus',
     'etcdctl doctor --upgrade-to=3.6',
   ],
+  endpointUse: 'compared',
+  surveysMembers: true,
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
   examinesStoppedPod: true,

@@ -155,6 +155,7 @@ changed it meanwhile. If it cannot be written, your text is kept in a file.`,
   examples: ['etcdctl edit /app/config', 'etcdctl edit /app/config --dry-run'],
   completions: 'keys',
   flags: { dryRun: bool(false, 'run the editor and check the text, but write nothing') },
+  takesKey: true,
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['line', 'report'],
   options: ({ dryRun }, invocation): Options => {

@@ -43,6 +43,8 @@ async function run(context: Context, { wholeCluster, revision }: Options): Promi
 export const command = defineCommand({
   usage: '[options]',
   examples: ['etcdctl endpoint hashkv --cluster'],
+  endpointUse: 'each',
+  surveysMembers: true,
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHashKv'],

@@ -87,6 +87,8 @@ function columnOf(text: string): StatusColumn {
 export const command = defineCommand<typeof flags, Options>({
   usage: '[options]',
   examples: ['etcdctl endpoint status --cluster -w table'],
+  endpointUse: 'each',
+  surveysMembers: true,
   mutatesCluster: false,
   flags,
   prints: ({ columns }) => [columns.length === 0 ? 'endpointStatus' : 'endpointColumns'],

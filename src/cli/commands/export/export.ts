@@ -48,6 +48,7 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
 export const command = defineCommand({
   usage: '[options] [prefix]',
   completions: 'keys',
+  takesKey: true,
   mutatesCluster: false,
   long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
 Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.

@@ -220,6 +220,7 @@ export const command = defineCommand({
     'etcdctl get --namespace shop --kind deployments,services --decode',
     ...restoreExamples((flag) => `etcdctl get --namespace shop ${flag} --rev 4711`),
   ],
+  takesKey: true,
   mutatesCluster: false,
   flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },
   prints: ({ values }) => [rangeMethod(values)],

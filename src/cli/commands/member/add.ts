@@ -43,6 +43,7 @@ export const command = defineCommand({
   usage: '<memberName> [options]',
   examples: ['etcdctl member add m4 --learner --peer-urls=https://10.0.0.4:2380'],
   flags,
+  printsMemberUrls: true,
   mutatesCluster: true,
   prints: () => ['memberAdd'],
   options: (values, { args }) => ({

@@ -9,6 +9,7 @@ const flags = {
 export const command = defineCommand({
   usage: '[options]',
   examples: ['etcdctl member list -w table'],
+  printsMemberUrls: true,
   mutatesCluster: false,
   flags,
   prints: () => ['memberList'],

@@ -24,6 +24,7 @@ export const command = defineCommand({
   examples: ['etcdctl member remove m3'],
   flags: {},
   completions: 'members',
+  surveysMembers: true,
   mutatesCluster: true,
   prints: () => ['memberRemove'],
   options: (_flags, invocation) => only(invocation, 'member ID is not provided'),

@@ -163,6 +163,7 @@ one that is running is removed last, when the new member has been promoted. Befo
 has no learners, the new member is added as a voter.`,
   flags,
   completions: 'members',
+  surveysMembers: true,
   mutatesCluster: ({ isDryRun }) => !isDryRun,
   prints: () => ['line', 'report'],
   options: (values, invocation): Options => ({

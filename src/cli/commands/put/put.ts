@@ -140,6 +140,7 @@ export const command = defineCommand({
       'write an encrypted Kubernetes object only if this EncryptionConfiguration decrypts it',
     ),
   },
+  takesKey: true,
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['put'],
   options: (flags, { args, given }): Options => ({

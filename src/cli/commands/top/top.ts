@@ -29,6 +29,7 @@ async function printKeys(context: Context, request: KeyOptions): Promise<void> {
 export const command = defineCommand({
   usage: '[options] [prefix]',
   completions: 'keys',
+  takesKey: true,
   mutatesCluster: false,
   needsNoCluster: ({ path }: KeyOptions | WriteOptions) => path !== undefined,
   long: `Show the keys under a prefix that are largest, or were changed most often. The keys are read from a follower in small

@@ -43,6 +43,7 @@ export const command = defineCommand({
     'etcdctl watch /app/migrated --until=exists --timeout=1m',
   ],
   completions: 'keys',
+  takesKey: true,
   mutatesCluster: false,
   flags,
   waits: true,

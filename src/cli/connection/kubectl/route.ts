@@ -3,6 +3,8 @@ import { Deadline, shellWord } from '../../../base/index.ts';
 import type { Client, ClientConfig } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { Connection } from '../contexts/connection.ts';
+import { tcpAddressOf } from '../hosts.ts';
+import type { TargetTraits } from '../settings.ts';
 import type { Io } from '../../io/io.ts';
 import { readCertificates, readSource, suggestedFiles } from './certificates.ts';
 import { KubectlError, routeError } from './errors.ts';
@@ -53,12 +55,6 @@ const DEFAULT_CLIENT_PORT = 2379;
  */
 const START_MARGIN_MS = 3000;
 
-/**
- * These commands check whether members respond in time. Their port-forwards are opened first, so kubectl's start-up is
- * not counted.
- */
-const surveysMembers = /^(doctor|defrag|alarm resolve|endpoint|member (remove|replace)|move-leader)\b/;
-
 type OpenClient<Notices> = (config: ClientConfig, notices: Notices) => Promise<Client>;
 
 export interface Route {
@@ -71,7 +67,7 @@ export interface Route {
    * Opens the port-forwards that a command such as `endpoint status` needs from the start. Returns a function that
    * opens its clients.
    */
-  clientsFor<Notices>(command: string, openClient: OpenClient<Notices>): Promise<OpenClient<Notices>>;
+  clientsFor<Notices>(command: TargetTraits, openClient: OpenClient<Notices>): Promise<OpenClient<Notices>>;
 }
 
 /** Returns the kubectl for the namespace of a connection's pod, and starts to read the pods. */
@@ -141,12 +137,8 @@ export async function openRoute(
   }
   const target = { ...targetOf(connection), namespace: pods.named.namespace, pod };
   const clientsFor: Route['clientsFor'] = async (command, openClient) => {
-    if (pods.isPartial && command === 'doctor') {
-      io.stderr.write(`Warning: without the right to list pods, only ${pod} can be reached\n`);
-    }
-    if (surveysMembers.test(command)) await Promise.allSettled(pods.all.map(openBriefly));
-    // These commands print the member list, so they must show the advertised URLs unchanged.
-    if (/^member (list|add)/.test(command)) return openClient;
+    if (command.surveysMembers) await Promise.allSettled(pods.all.map(openBriefly));
+    if (command.printsMemberUrls) return openClient;
     return async (each, notices) => {
       const opened = await openClient(each, notices);
       return each.tunnel === undefined ? opened : withReachableMembers(opened);
@@ -156,8 +148,7 @@ export async function openRoute(
   return { client, route: { target, kubectl, pods, clientsFor, hasPod: (kubePod) => names.includes(kubePod) } };
 }
 
-const portOf = ([endpoint = '']: readonly string[]): number =>
-  Number(/:(\d+)\/?$/.exec(endpoint)?.[1] ?? DEFAULT_CLIENT_PORT);
+const portOf = ([endpoint = '']: readonly string[]): number => tcpAddressOf(endpoint)?.port ?? DEFAULT_CLIENT_PORT;
 
 const isPlaintext = ({ endpoints }: ClientConfig): boolean => endpoints.every((url) => url.startsWith('http:'));
 

@@ -1,15 +1,20 @@
 /** Asks whether repeated `--endpoints` name one cluster, before one of our own commands acts on any of them. */
-import { printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
-import { ClientError } from '../../client/index.ts';
-import { distinctEndpoints, type EndpointList, includesEndpoint, type Settings } from '../connection/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
-import { isPersonAtShell } from '../io/audience.ts';
-import type { Invocation } from './command.ts';
-import type { LiveContext } from './live-context.ts';
-import type { ConfigChanges, Context } from './context.ts';
-import { type ClusterIdentity, identifyCluster, mayBeOneCluster } from '../../operations/cluster/index.ts';
+import { printable } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { ClientError } from '../../../client/index.ts';
+import {
+  distinctEndpoints,
+  type EndpointList,
+  includesEndpoint,
+  type Settings,
+  type TargetTraits,
+} from '../../connection/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { isPersonAtShell } from '../../io/audience.ts';
+import type { Invocation } from '../command.ts';
+import type { ConfigChanges, Context } from '../context.ts';
+import { type ClusterIdentity, identifyCluster, mayBeOneCluster } from '../../../operations/cluster/index.ts';
 
 interface Answer extends ClusterIdentity {
   readonly list: EndpointList;
@@ -76,20 +81,15 @@ export async function endpointsOfOneCluster(context: Context, question: Question
 /**
  * Returns the settings for a command whose lists of `--endpoints` differ. Go's commands use all lists, and so does
  * `doctor`, which reports different clusters itself.
- * @param context is closed afterwards
  */
 export async function checkEndpointLists(
-  context: LiveContext,
-  command: string,
+  context: Context,
+  { endpointUse }: TargetTraits,
   { lists, mustBeOneCluster }: NonNullable<Invocation['endpointLists']>,
 ): Promise<Settings> {
   const { io, settings } = context;
   if (!mustBeOneCluster && isPersonAtShell(io)) context.note(addUpHint(lists.at(-1) ?? []));
-  if (!mustBeOneCluster || command === 'doctor') return settings;
-  try {
-    const endpoints = await endpointsOfOneCluster(context, { lists, prefersSecond: command === 'snapshot save' });
-    return { ...settings, client: { ...settings.client, endpoints } };
-  } finally {
-    context.close();
-  }
+  if (!mustBeOneCluster || endpointUse === 'compared') return settings;
+  const endpoints = await endpointsOfOneCluster(context, { lists, prefersSecond: endpointUse === 'one' });
+  return { ...settings, client: { ...settings.client, endpoints } };
 }

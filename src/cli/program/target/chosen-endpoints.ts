@@ -1,18 +1,17 @@
 /** Decides which of the endpoints on a command line a command uses. */
-import { addedUp, narrowed, onlyEndpoints, variableName } from '../connection/index.ts';
-import type { Io } from '../io/io.ts';
-import type { Parsed } from './program.ts';
+import { addedUp, narrowed, onlyEndpoints, type TargetTraits, variableName } from '../../connection/index.ts';
+import type { Io } from '../../io/io.ts';
+import type { Parsed } from '../program.ts';
 
-/** Go's `snapshot save` refuses several endpoints. The subcommands of `endpoint` report on each endpoint separately. */
-const addsUp = (command: string, isGo: boolean): boolean =>
-  command.startsWith('endpoint ') || (isGo && command !== 'snapshot save');
+/** A command of Go's that reads one member refuses several endpoints, so no script depends on their adding up. */
+const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
+  endpointUse === 'each' || (isGo && endpointUse !== 'one');
 
 /**
  * Returns the command line with a single `--endpoints`, which stands for all its lists, or for `--only-endpoints`.
- * @param command such as `member list`
  * @param isGo whether Go's etcdctl accepts the command line
  */
-export function withChosenEndpoints(io: Io, command: string, isGo: boolean, parsed: Parsed): Parsed {
+export function withChosenEndpoints(io: Io, command: TargetTraits, isGo: boolean, parsed: Parsed): Parsed {
   const { values, invocation, lists } = parsed;
   if (!('onlyEndpoints' in values)) return parsed;
   const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);

@@ -1,0 +1,112 @@
+/** Runs a command that contacts a cluster, in three steps: resolve its target, check the target, and run. */
+import {
+  bypassedContext,
+  defaultSettings,
+  formatOf,
+  type GlobalValues,
+  isDocument,
+  readEnvironment,
+  type Settings,
+  variableName,
+} from '../connection/index.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import type { Printer } from '../printers/printer.ts';
+import type { AnyCommand } from './command.ts';
+import type { CommandNode } from './command-node.ts';
+import type { Context } from './context.ts';
+import { LiveContext } from './live-context.ts';
+import { inheritedFlags, type Parsed, typedFlags } from './program.ts';
+import { checkTarget, type CommandLine, resolveTarget, type Run } from './target/target.ts';
+
+export async function runOnline(
+  run: Run,
+  path: readonly CommandNode[],
+  command: AnyCommand,
+  parsed: Parsed,
+): Promise<number> {
+  const line = await readCommandLine(run, path, command, parsed);
+  const { options } = line;
+  if (command.needsNoCluster?.(options))
+    return (await command.run(await contextWithoutCluster(run, line), options)) ?? ExitCode.Success;
+
+  const startMs = performance.now();
+  const fail = (error: unknown): Promise<never> => failWithoutTarget(run, line, error, startMs);
+  const target = await resolveTarget(run, line).catch(fail);
+  const print = await printerFor(run, line, target.settings, parsed.values['dryRun'] === true);
+  const settings = await checkTarget(run, line, target, print);
+
+  const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
+  const context = new LiveContext(run.io, settings, print, target.openClient, waits, run.notices);
+  try {
+    return await runOnTarget(context, line);
+  } finally {
+    if (run.io.endsWithCommand !== true) context.close();
+  }
+}
+
+/** Merges the flags with their variables, and lets the command validate them. */
+async function readCommandLine(
+  { io, notices }: Run,
+  path: readonly CommandNode[],
+  command: AnyCommand,
+  parsed: Parsed,
+): Promise<CommandLine> {
+  const { values, invocation } = parsed;
+  const typed = typedFlags(parsed);
+  const replaced = typed.has('onlyEndpoints') ? [variableName('endpoints')] : [];
+  const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
+  const merged = { ...values, ...Object.fromEntries(reading.values) };
+  const options = await command.options(merged, invocation);
+  if (reading.fatal !== undefined) throw new CliError(ExitCode.Error, reading.fatal);
+  for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
+  const flags = merged as unknown as GlobalValues;
+  return { command, options, invocation, flags, typed, set: new Set([...invocation.given, ...reading.values.keys()]) };
+}
+
+async function printerFor(
+  run: Run,
+  { command, options }: CommandLine,
+  settings: Settings,
+  isOwn?: boolean,
+): Promise<Printer> {
+  const { createPrinter } = await import('../printers/index.ts');
+  return run.metricsPrinter ?? createPrinter(run.io, settings, command.prints?.(options) ?? [], isOwn);
+}
+
+async function contextWithoutCluster(run: Run, line: CommandLine): Promise<Context> {
+  const { writeOut, hex } = line.flags;
+  const settings = { ...defaultSettings, format: formatOf(writeOut, line.command.metrics !== undefined), hex };
+  return new LiveContext(run.io, settings, await printerFor(run, line, settings), run.openClient, false, run.notices);
+}
+
+/** Lets the command print its own report of the failure, and throws the error again. */
+async function failWithoutTarget(run: Run, line: CommandLine, error: unknown, startMs: number): Promise<never> {
+  const { command, options, flags } = line;
+  const examines = flags.local || flags.localRoot !== '' || flags.localMember !== '' ? command.examinesNode : undefined;
+  const prints = isDocument(flags.writeOut) ? command.printsFailure : undefined;
+  if (examines === undefined && prints === undefined) throw error;
+  const context = await contextWithoutCluster(run, line);
+  if (!(await examines?.(context, options, flags))) await prints?.(context.print, options, error, startMs);
+  throw error;
+}
+
+async function runOnTarget(
+  context: Context,
+  { command, options, invocation: { given } }: CommandLine,
+): Promise<number> {
+  const { io, settings } = context;
+  const mutation =
+    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
+  const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
+  const bypassed = mayBeBypassed ? bypassedContext(io, given) : undefined;
+  const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
+  try {
+    if (!settings.context && !bypassed && typeof mutation === 'boolean') return await run();
+    return await (await import('./guard.ts')).runGuarded(context, { mutation, given, bypassed }, run);
+  } catch (error) {
+    if (!command.takesKey || (settings.client.user ?? settings.client.tls) === undefined) throw error;
+    throw await (await import('./denied-hint.ts')).withAllowedKeys(context, error, mutation === true);
+  }
+}
