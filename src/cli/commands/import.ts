@@ -1,6 +1,7 @@
-import { printable } from '../../base/index.ts';
+import { etcdctl, printable, rawText } from '../../base/index.ts';
 import { Spool } from '../../base/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
+import { asFolder } from '../../operations/keys/index.ts';
 import {
   applyImport,
   checkImport,
@@ -20,6 +21,7 @@ import { chunksOf } from '../process/pipes.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
+import { confirmFolders, warnOfFolders } from '../command-parts/folder-doubt.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import type { ImportJson } from '../printers/documents/keys.ts';
@@ -66,6 +68,8 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     },
   };
   const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
+  const doubt = plan.renaming.doubt(['--from-prefix', '--to-prefix']);
+  warnOfFolders(context, doubt, commandWithSlashes(options));
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
   if (options.dryRun) {
     for (const line of previewOf(plan, options)) context.note(line);
@@ -73,6 +77,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   }
   await checkImport(dependencies, plan);
   if (!options.dryRun) {
+    await confirmFolders(context, doubt);
     // Until here, a signal may end the process at once, because nothing has been written.
     const signal = context.io.interrupts();
     try {
@@ -86,9 +91,20 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
 }
 
+function commandWithSlashes(options: Options): string {
+  const { path, flatten, ifExists, expiredLeases, includeLocks, resume, dryRun } = options;
+  const flags = {
+    fromPrefix: rawText(asFolder(options.fromPrefix)) || undefined,
+    toPrefix: rawText(asFolder(options.toPrefix)),
+    ifExists: ifExists === 'fail' ? undefined : ifExists,
+    expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
+  };
+  return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume, dryRun }}`;
+}
+
 /** Shows how the first keys of the input are stored. It shows no values, which may be secrets. */
-function previewOf({ examples, firstKeys, nested }: ImportPlan, { flatten }: Options): string[] {
-  const lines = examples.map(({ from, to }) => `${printable(from)} becomes ${printable(to)}`);
+function previewOf({ renaming, firstKeys, nested }: ImportPlan, { flatten }: Options): string[] {
+  const lines = renaming.examples();
   if (flatten && lines.length === 0) return firstKeys.map((key) => `${printable(key)} becomes a key`);
   if (nested.count === 0) return lines;
   return [

@@ -1,25 +1,15 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
-import { hasPrefix, type KeyRange, prefixRange, printable, singleKey } from '../../base/index.ts';
+import { type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { OperationError } from '../../base/operation-error.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
+import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
 import { type GuardedChange, isApplied, isLockKey, latin1 } from '../transfer/index.ts';
+import { type CopyOptions, folderKeyWarning, missingSource, requireSeparate } from './copy-names.ts';
 import { isApiServerObject, isInRegistry } from './objects.ts';
 import { Tally } from './outcome.ts';
-
-export interface CopyOptions {
-  readonly source: Uint8Array;
-  readonly target: Uint8Array;
-  /** Whether `source` and `target` are prefixes. */
-  readonly isPrefix: boolean;
-  /** Whether the transaction that writes a target also deletes its source. */
-  readonly isMove: boolean;
-  readonly ifExists: 'fail' | 'skip' | 'replace';
-}
 
 export type Copy = GuardedChange & Required<Pick<GuardedChange, 'source'>> & Pick<KeyValue, 'value' | 'lease'>;
 
@@ -28,6 +18,7 @@ export interface CopyPlan {
   /** The revision at which the sources and targets were read. */
   readonly revision: bigint;
   readonly copies: List<Copy>;
+  readonly renaming: Renaming;
   /** The number of copies that replace a key. */
   readonly replaced: number;
   /** The number of targets that a copy need not write, because they have the value and the lease of their source. */
@@ -77,20 +68,6 @@ const NO_TARGETS: ReadonlyMap<string, KeyValue> = new Map();
 export const belongsToLock = (...pairs: readonly (KeyValue | undefined)[]): boolean =>
   pairs.some((kv) => kv !== undefined && isLockKey(kv.key, kv.lease));
 
-function requireSeparate({ source, target, isPrefix }: CopyOptions): void {
-  const [isInside, isOutside] = [hasPrefix(target, source), hasPrefix(source, target)];
-  if (isInside && isOutside)
-    throw new OperationError('overlap', 'the source and the target are the same: nothing was changed');
-  if (!isPrefix || !(isInside || isOutside)) return;
-  const [longer, shorter] = isInside ? [target, source] : [source, target];
-  throw new OperationError('overlap', 'the prefixes overlap: nothing was changed', {
-    details: [
-      `the keys that begin with "${printable(longer)}" also begin with "${printable(shorter)}"`,
-      'hint: end both prefixes with their separator, such as "/", or take two steps through a third prefix',
-    ],
-  });
-}
-
 /**
  * Reads the sources and their targets at one revision.
  * @param spool holds the values until they are written
@@ -103,6 +80,9 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
   const reader = await openKeyReader(dependencies, range.key);
   const { revision, count, pages } = await readPages(reader.range, range);
   if (count === 0n) throw await missingSource(reader, options);
+  const warning = await folderKeyWarning(reader, options);
+  if (warning !== undefined) dependencies.onWarning(warning);
+  const renaming = new Renaming(options.source, options.target);
   const targetRange = { ...rangeOf(options.target, options), revision, count_only: true };
   const isTargetEmpty = (await reader.range(targetRange)).count === 0n;
   const copies = new SpooledList(copyPacking(isMove, isTargetEmpty), spool);
@@ -111,6 +91,7 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
   const add = (source: KeyValue, targets: ReadonlyMap<string, KeyValue>): void => {
     const target = targets.get(latin1(targetOf(source.key, options)));
     const copy = copyOf(source, target, options);
+    renaming.add(source.key);
     if (belongsToLock(source, target)) plan.locks.add(source.key);
     else if (!isMove && ifExists !== 'fail' && isApplied(copy, target)) plan.equal++;
     else if (target !== undefined && ifExists !== 'replace') plan.existing.add(target.key);
@@ -130,7 +111,7 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
     for (const source of sources) add(source, targets);
     dependencies.onProgress?.((done += sources.length), Number(count));
   }
-  return { ...plan, options, revision, copies: copies.items() };
+  return { ...plan, options, revision, renaming, copies: copies.items() };
 }
 
 /** Returns the existing targets of sources that are in ascending order, by their keys. */
@@ -150,13 +131,4 @@ async function readTargets(
   const wanted = new Set(sources.map((source) => latin1(targetOf(source.key, options))));
   for await (const kv of eachKey(pages)) if (wanted.has(latin1(kv.key))) targets.set(latin1(kv.key), kv);
   return targets;
-}
-
-async function missingSource(reader: KeyReader, { source, isPrefix }: CopyOptions): Promise<OperationError> {
-  // This only decides a hint, and the user may not be allowed to read the range.
-  const below = isPrefix ? undefined : await reader.range({ ...prefixRange(source), count_only: true }).catch(() => {});
-  const what = isPrefix ? `no key begins with ${printable(source)}` : `there is no key ${printable(source)}`;
-  return new OperationError('missing-source', `${what}: nothing was changed`, {
-    details: below?.count ? ['hint: add --prefix for the keys that begin with it'] : [],
-  });
 }

@@ -4,7 +4,8 @@
  */
 export { type Condition, requireCondition, writeIf } from './condition.ts';
 export { applyCopy, checkCopy, type CopyResult } from './copy.ts';
-export { type CopyOptions, type CopyPlan, planCopy } from './copy-plan.ts';
+export { asFolders, copyCommand, type CopyOptions, targetInFolder } from './copy-names.ts';
+export { type CopyPlan, planCopy } from './copy-plan.ts';
 export { deleteUnchanged, deletionPacking, type Deletion } from './delete.ts';
 export { isApiServerObject } from './objects.ts';
 export { type Outcome, type Tally } from './outcome.ts';

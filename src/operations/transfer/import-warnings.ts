@@ -4,22 +4,7 @@ import { isKubernetes } from '../../kubernetes/index.ts';
 import type { Entry } from './format.ts';
 import { latin1 } from './leases.ts';
 
-const SLASH = 0x2f;
 const REGISTRY = Buffer.from('/registry/');
-
-export interface Renamed {
-  readonly from: Uint8Array;
-  readonly to: Uint8Array;
-}
-
-/** Warns if replacing the prefix drops or doubles a slash, as in `/app/` to `/copy`. */
-export function slashWarning(prefixes: Renamed, example: Renamed | undefined): string | undefined {
-  const [hadSlash, hasSlash] = [prefixes.from.at(-1) === SLASH, prefixes.to.at(-1) === SLASH];
-  if (example === undefined || hadSlash === hasSlash || prefixes.to.length === 0) return undefined;
-  // Putting a folder before keys that do not begin with a slash is as intended.
-  if (prefixes.from.length === 0 && example.from[0] !== SLASH) return undefined;
-  return `only ${hadSlash ? '--from-prefix' : '--to-prefix'} ends with "/", so ${quote(example.from)} becomes ${quote(example.to)}`;
-}
 
 /**
  * Locks and elections name their keys after a lease ID, in hex or decimal. An export has no ID for a lease with a TTL,

@@ -1,20 +1,13 @@
-import { assert, compareBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { assert, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import type { Client } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { connectToCurrent } from '../keys/index.ts';
+import { connectToCurrent, Renaming } from '../keys/index.ts';
 import { MAX_TXN_OPS } from './batches.ts';
 import type { Entry } from './format.ts';
-import {
-  isKubernetesObject,
-  kubernetesWarning,
-  lockWarning,
-  looksLikeLock,
-  type Renamed,
-  slashWarning,
-} from './import-warnings.ts';
+import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
 import { checkSpace, NoSpaceError, type SpaceDependencies } from './space.ts';
@@ -57,8 +50,7 @@ export interface ImportPlan {
   readonly report: ImportReport;
   /** The number of keys that are not imported because they belong to a lock, or because their lease is gone. */
   readonly leftOut: number;
-  /** The first few keys whose prefix is replaced. */
-  readonly examples: readonly Renamed[];
+  readonly renaming: Renaming;
   /** The first few keys, as they are written. */
   readonly firstKeys: readonly Uint8Array[];
   readonly nested: NestedValues;
@@ -90,7 +82,7 @@ export async function planImport(
   input: AsyncIterable<readonly Entry[]>,
   options: ImportOptions,
 ): Promise<ImportPlan> {
-  const { all, hasLocks, hasLeaseIds, hasObjects, nested } = await collect(input, spool, options);
+  const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
   const client = await connectToCurrent(access, first.key, onWarning);
   const bounds = () => access.freshBounds();
@@ -101,9 +93,7 @@ export async function planImport(
   const report = reportOf(findings, options);
   const changes = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
-  const examples = examplesOf(entries, options);
   const doubts = [
-    slashWarning({ from: options.fromPrefix, to: options.toPrefix }, examples[0]),
     ...warnings,
     refusal === undefined && hasLocks ? lockWarning(changes) : undefined,
     refusal === undefined && hasObjects ? kubernetesWarning(changes) : undefined,
@@ -112,7 +102,7 @@ export async function planImport(
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
   const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
   const leftOut = all.length - entries.length;
-  return { report, leftOut, examples, firstKeys, nested, refusal, incompleteness, client, changes };
+  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, client, changes };
 }
 
 /** Stores the keys under their new names, and notes which checks they need. */
@@ -121,9 +111,10 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   const parsed = new SpooledList(entryPacking, spool);
   const found = { hasLocks: false, hasLeaseIds: false, hasObjects: false };
   const nested: NestedValues = { count: 0, examples: [] };
+  const renaming = new Renaming(options.fromPrefix, options.toPrefix);
   const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
   for await (const batch of input) {
-    for (const entry of hasPrefixes ? renamed(batch, options) : batch) {
+    for (const entry of hasPrefixes ? renamed(batch, options, renaming) : batch) {
       found.hasLocks ||= looksLikeLock(entry);
       found.hasLeaseIds ||= entry.lease !== undefined;
       found.hasObjects ||= isKubernetesObject(entry);
@@ -136,7 +127,7 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   if (all.length === 0 && options.fromPrefix.length > 0) {
     throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
   }
-  return { all, nested, ...found };
+  return { all, nested, renaming, ...found };
 }
 
 function changesOf(
@@ -152,14 +143,6 @@ function changesOf(
     const { key, value, ttl, lease = finding.lease } = entry;
     return { key, value, ttl, modRevision: finding.modRevision, lease };
   });
-}
-
-function examplesOf(entries: List<Entry>, { fromPrefix, toPrefix }: ImportOptions): Renamed[] {
-  if (compareBytes(fromPrefix, toPrefix) === 0) return [];
-  return Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => ({
-    from: Buffer.concat([fromPrefix, key.subarray(toPrefix.length)]),
-    to: Buffer.from(key),
-  }));
 }
 
 const expiredError = (count: number): OperationError =>
@@ -219,7 +202,11 @@ export async function applyImport(
 }
 
 /** Yields the keys with the prefix to import, under their new names. */
-function* renamed(entries: Iterable<Entry>, { fromPrefix, toPrefix }: ImportOptions): Generator<Entry, undefined> {
+function* renamed(
+  entries: Iterable<Entry>,
+  { fromPrefix, toPrefix }: ImportOptions,
+  renaming: Renaming,
+): Generator<Entry, undefined> {
   for (const entry of entries) {
     if (!hasPrefix(entry.key, fromPrefix)) continue;
     const key = Buffer.concat([toPrefix, entry.key.subarray(fromPrefix.length)]);
@@ -232,6 +219,7 @@ function* renamed(entries: Iterable<Entry>, { fromPrefix, toPrefix }: ImportOpti
         },
       );
     }
+    renaming.add(entry.key);
     yield { ...entry, key };
   }
 }

@@ -1,9 +1,10 @@
 /** `cp` and `mv` differ only in whether the source is deleted. */
+import type { CopyOptions } from '../../../operations/edit/index.ts';
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, string } from '../../flags/index.ts';
-import { type Options, run } from './run.ts';
+import { run } from './run.ts';
 
 const policies = ['fail', 'skip', 'replace'] as const;
 
@@ -23,7 +24,7 @@ export function defineCopy({
     },
     mutatesCluster: ({ dryRun }) => !dryRun,
     prints: () => ['line', 'report'],
-    options: (flags, { args }): Options => {
+    options: (flags, { args }): CopyOptions => {
       const [source = '', target = ''] = args;
       if (args.length !== 2) {
         const hint = args.length > 2 ? [`hint: to ${verb} several keys, give their common beginning and --prefix`] : [];

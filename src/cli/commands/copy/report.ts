@@ -1,3 +1,4 @@
+import { printable } from '../../../base/index.ts';
 import { keyCount } from '../../command-parts/outcome.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
@@ -13,11 +14,13 @@ export interface CopyCounts {
 
 interface Details {
   readonly isMove: boolean;
+  /** The target, if the user has named only its folder. */
+  readonly newKey: Uint8Array | undefined;
   /** The revision of each transaction. Undefined for a dry run. */
   readonly revisions: readonly bigint[] | undefined;
 }
 
-export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, revisions }: Details): Report {
+export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, newKey, revisions }: Details): Report {
   const counts = { ...rest, left_out: leftOut };
   const { added, replaced, equal, skipped } = rest;
   const keys = keyCount(added + replaced);
@@ -31,7 +34,10 @@ export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, revisions
     skipped,
     'left out': leftOut,
   });
-  const text = [written, ...others.flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []))].join(', ');
+  const text = [
+    newKey ? `${written} to ${printable(newKey)}` : written,
+    ...others.flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : [])),
+  ].join(', ');
   return {
     lines: () => [revisions ? text : `${text}; nothing was changed (--dry-run)`],
     shape: () =>
@@ -41,9 +47,15 @@ export function copyReport({ leftOut, ...rest }: CopyCounts, { isMove, revisions
         equal,
         skipped,
         left_out: leftOut,
+        target: newKey,
         revisions,
         dry_run: revisions ? undefined : true,
       }),
-    table: () => factTable({ ...counts, ...(revisions && { steps: revisions.length }) }),
+    table: () =>
+      factTable({
+        ...counts,
+        ...(newKey && { target: printable(newKey) }),
+        ...(revisions && { steps: revisions.length }),
+      }),
   };
 }

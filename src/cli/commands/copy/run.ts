@@ -1,14 +1,18 @@
-import { etcdctl, printable, quote } from '../../../base/index.ts';
+import { printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyCopy,
+  asFolders,
   checkCopy,
+  copyCommand,
   type CopyOptions,
   type CopyPlan,
   type CopyResult,
   planCopy,
+  targetInFolder,
 } from '../../../operations/edit/index.ts';
+import { confirmFolders, warnOfFolders } from '../../command-parts/folder-doubt.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError, tallyLines } from '../../command-parts/outcome.ts';
 import { showUndo } from '../../command-parts/undo-hint.ts';
@@ -21,35 +25,33 @@ import { spoolOptions } from '../../io/spooled-output.ts';
 import type { Context } from '../../program/context.ts';
 import { type CopyCounts, copyReport } from './report.ts';
 
-export interface Options extends CopyOptions {
-  readonly dryRun: boolean;
-}
-
 /** How much of the values is held in memory if the temporary file cannot be written. */
 const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
-const MAX_EXAMPLES = 3;
-const SLASH = 0x2f;
 
-export function run(context: Context, options: Options): Promise<void> {
+export function run(context: Context, options: CopyOptions): Promise<void> {
   const spool = new Spool({ ...spoolOptions(context.io), maxMemoryBytes: MAX_MEMORY_BYTES });
   return copyWith(context, spool, options).finally(() => spool.close());
 }
 
-async function copyWith(context: Context, spool: Spool, options: Options): Promise<void> {
+async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Promise<void> {
+  const newKey = targetInFolder(typed);
+  const options = { ...typed, target: newKey ?? typed.target };
   const { io, print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
   const warn = (text: string): void => context.note(`Warning: ${text}`);
+  const doubt = plan.renaming.doubt(['the source', 'the target']);
+  warnOfFolders(context, doubt, copyCommand(asFolders(options)));
   const inspector = createInspector(settings.client);
   const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan);
   warningsOf(plan).forEach(warn);
   if (options.dryRun) {
-    for (const copy of plan.copies.slice(0, MAX_EXAMPLES))
-      context.inform(`${printable(copy.source.key)} becomes ${printable(copy.key)}`);
+    for (const line of plan.renaming.examples()) context.inform(line);
     const expected = { added: plan.copies.length - plan.replaced, replaced: plan.replaced };
-    print.report(copyReport(countsOf(plan, expected), { isMove, revisions: undefined }));
+    print.report(copyReport(countsOf(plan, expected), { isMove, newKey, revisions: undefined }));
     return requireComplete(plan, { ...expected, remaining: isMove ? plan.existing.count + plan.locks.count : 0 });
   }
+  await confirmFolders(context, doubt);
   if (plan.changesRegistry) await confirmObjects(context);
   // Until here, a signal may end the process at once, because nothing has been written.
   const signal = io.interrupts();
@@ -57,7 +59,7 @@ async function copyWith(context: Context, spool: Spool, options: Options): Promi
   const result = await applyCopy(checked, { signal, onProgress: (done) => bar.update(done, plan.copies.length) });
   bar.clear();
   const { revisions, stop } = result;
-  if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, revisions }));
+  if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, newKey, revisions }));
   showUndo(context, revisions, { keys: isMove ? [source, target] : [target], isPrefix });
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
@@ -74,21 +76,11 @@ const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' 
 });
 
 /** The targets that a copy has written exist, whereas the keys that a move has written are no longer sources. */
-function continuation({ source, target, isPrefix: prefix, isMove, ifExists }: CopyOptions): string {
-  const isDefault = ifExists === 'fail';
-  return isMove
-    ? etcdctl`mv ${source} ${target} ${{ prefix, ifExists: isDefault ? undefined : ifExists }}`
-    : etcdctl`cp ${source} ${target} ${{ prefix, ifExists: isDefault ? 'skip' : ifExists }}`;
-}
+const continuation = (options: CopyOptions): string =>
+  copyCommand(options.isMove || options.ifExists !== 'fail' ? options : { ...options, ifExists: 'skip' });
 
-function warningsOf({ options, copies, locks, objects, changesRegistry }: CopyPlan): string[] {
+function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
   const warnings: string[] = [];
-  const [first] = copies;
-  const [hadSlash, hasSlash] = [options.source.at(-1) === SLASH, options.target.at(-1) === SLASH];
-  if (first !== undefined && hadSlash !== hasSlash) {
-    const renaming = `${quote(first.source.key)} becomes ${quote(first.key)}`;
-    warnings.push(`only the ${hadSlash ? 'source' : 'target'} ends with "/", so ${renaming}`);
-  }
   if (locks.count > 0) warnings.push(tallyLines('keys of locks or elections are left alone', locks).join('\n'));
   if (objects.count > 0) {
     const facts = 'An object has its name inside its value, and encryption binds it to its key';

@@ -95,6 +95,8 @@ export interface ImportJson extends WrittenCounts {
 export interface CopyJson extends WrittenCounts {
   /** The number of keys that were left out because they belong to locks. */
   readonly left_out: number;
+  /** The new key. Present if a single key goes into a folder. */
+  readonly target?: Uint8Array;
   /** The revision of each transaction. Absent for a dry run. */
   readonly revisions?: readonly bigint[];
   /** Present for a dry run. */

@@ -128,7 +128,7 @@ describe('import', () => {
 
   it.each([
     ['/app/', '/copy/', '/copy/a', ''],
-    ['/app/', '/copy', '/copya', '--from-prefix'],
+    ['/app/', '/copy-', '/copy-a', '--from-prefix'],
     ['/app', '/copy/', '/copy//a', '--to-prefix'],
     ['', '/copy/', '/copy//app/a', '--to-prefix'],
     ['/app/', '', 'a', ''],

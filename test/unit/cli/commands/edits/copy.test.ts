@@ -82,8 +82,8 @@ describe('keys that nobody else touches', () => {
   });
 
   it.each([
-    ['mv /a/ /b --prefix', 'only the source ends with "/", so "/a/1" becomes "/b1"'],
-    ['cp /a/1 /b/', 'only the target ends with "/", so "/a/1" becomes "/b/"'],
+    ['mv /a/ /b- --prefix', 'only the source ends with "/", so "/a/1" becomes "/b-1"'],
+    ['cp /a /b/ --prefix', 'only the target ends with "/", so "/a/1" becomes "/b//1"'],
   ])('%s warns about the slash', async (line, warning) => {
     expect(await new Cluster(two).run(line)).toMatchObject({ code: 0, err: `Warning: ${warning}\n` });
   });
@@ -135,7 +135,7 @@ describe('a target that exists', () => {
 describe('a refusal before the first write', () => {
   const choose = '\n  hint: --if-exists=skip leaves existing targets as they are, --if-exists=replace replaces them';
   const overlap =
-    'the prefixes overlap: nothing was changed\n  the keys that begin with "/a/x/" also begin with "/a/"\n  hint: end both prefixes with their separator, such as "/", or take two steps through a third prefix';
+    'the prefixes overlap: nothing was changed\n  the keys that begin with "/a/x/" also begin with "/a/"\n  hint: take two steps through a third prefix';
 
   it.each([
     ['mv /a/1 /a/1', 'the source and the target are the same: nothing was changed'],
@@ -144,7 +144,10 @@ describe('a refusal before the first write', () => {
     ['cp /a/x/ /a/ --prefix', overlap],
     ['mv /c/ /d/ --prefix', 'no key begins with /c/: nothing was changed'],
     ['mv /c /d', 'there is no key /c: nothing was changed'],
-    ['mv /a/ /d/', 'there is no key /a/: nothing was changed\n  hint: add --prefix for the keys that begin with it'],
+    [
+      'mv /a/ /d/',
+      'there is no key /a/: nothing was changed\n  hint: for the keys in that folder: etcdctl mv /a/ /d/ --prefix',
+    ],
     ['mv /a/1 /a/2', `the target /a/2 exists: nothing was changed${choose}`],
     [CP, `2 targets, such as /b/1, exist: nothing was changed${choose}`],
   ])('%s is refused', async (line, message) => {

@@ -1,0 +1,102 @@
+/** The rule for folders, which cp, mv and import share. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
+import { Cluster, numbered } from './cluster.ts';
+
+const keys = { ...numbered('/pg/', 4), '/pg2/leader': 'v' };
+const folder = mkdtempSync(join(tmpdir(), 'folders-'));
+const file = join(folder, 'keys.json');
+writeFileSync(file, JSON.stringify(keys));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const newKeys = (cluster: Cluster): string[] => Object.keys(cluster.keys()).filter((key) => !(key in keys));
+const followHint = (cluster: Cluster, err: string) => cluster.run(printedArguments(printedCommands(err)[0]!));
+
+describe.each(['cp', 'mv', 'import'])('%s', (command) => {
+  const lineOf = (from: string, to: string): string =>
+    command === 'import'
+      ? `import ${file} --from-prefix=${from} --to-prefix=${to}`
+      : `${command} ${from} ${to} --prefix`;
+
+  describe.each([
+    ['/pg', /folder: 4, for example "\/pg\/000" becomes "\/main\/000"\n.*beside it: 1, .*"\/main2\/leader"/, 5],
+    ['/pg/', /"\/pg\/000" becomes "\/main000"/, 4],
+  ])('from %s to /main', (from, examples, count) => {
+    const line = lineOf(from, '/main');
+
+    it('a person who declines changes nothing, and the hint renames only the folder', async () => {
+      const cluster = new Cluster(keys);
+      const { code, err } = await cluster.run(line, { tty: true, stdin: 'n\n' });
+      expect([code, err, cluster.keys()]).toEqual([1, expect.stringMatching(examples), keys]);
+      expect(await followHint(cluster, err)).toMatchObject({ code: 0, err: '' });
+      expect(newKeys(cluster)).toEqual(Object.keys(numbered('/main/', 4)));
+    });
+
+    it.each([
+      ['a person who agrees', '', { tty: true, stdin: 'y\n' }],
+      ['a person with --yes', ' --yes', { tty: true }],
+      ['a script', '', {}],
+      ['a script on a terminal', '', { tty: true, isBehindExec: true }],
+    ])('%s is warned, and the prefix stays a prefix of bytes', async (_, flag, io) => {
+      const cluster = new Cluster(keys);
+      expect(await cluster.run(line + flag, io)).toMatchObject({ code: 0, err: expect.stringMatching(examples) });
+      expect(newKeys(cluster)).toHaveLength(count);
+    });
+
+    it('--dry-run shows each group without a prompt, and its hint is a dry run too', async () => {
+      const cluster = new Cluster(keys);
+      const { code, err } = await cluster.run(`${line} --dry-run`, { tty: true });
+      await followHint(cluster, err);
+      expect([code, err, cluster.keys()]).toEqual([0, expect.stringMatching(examples), keys]);
+    });
+  });
+
+  it.each([
+    ['/pg2', '/main'],
+    ['/pg/00', '/pg/x'],
+  ])('renaming %s to %s needs no warning, because all keys are in one group', async (from, to) => {
+    expect(await new Cluster(keys).run(lineOf(from, to))).toMatchObject({ code: 0, err: '' });
+  });
+});
+
+it.each([
+  ['/app', expect.stringContaining('"db" becomes "/appdb"')],
+  ['app:', ''],
+  ['/app/', ''],
+])('import --to-prefix=%s alone warns only if it glues two names together', async (prefix, err) => {
+  expect(await new Cluster().run(`import --to-prefix=${prefix}`, { stdin: '{"db":"x"}' })).toMatchObject({
+    code: 0,
+    err,
+  });
+});
+
+it.each([
+  ['mv /pg /main', '/main/'],
+  ['mv /pg /old/', '/old/pg/'],
+  ['mv /pg /pg-old --prefix', '/pg-old/'],
+  ['mv /pg/0 /main/0', '/main/'],
+])('%s is refused with a hint that leaves the sibling alone', async (line, target) => {
+  const cluster = new Cluster(keys);
+  await followHint(cluster, (await cluster.run(line)).err);
+  expect(cluster.keys()).toEqual({ ...numbered(target, 4), '/pg2/leader': 'v' });
+});
+
+it('a single key keeps its name in a target that ends with a slash, and the output names the new key', async () => {
+  const cluster = new Cluster({ '/pg/leader': 'v' });
+  expect(await cluster.run('mv /pg/leader /old/')).toMatchObject({ out: '1 key moved to /old/leader\n', err: '' });
+  expect((await cluster.run('cp /old/leader / -w json')).out).toContain(`"target":"${btoa('/leader')}"`);
+  expect((await cluster.run('mv /old/leader /old/')).err).toContain('the source and the target are the same');
+  expect(cluster.keys()).toEqual({ '/leader': 'v', '/old/leader': 'v' });
+});
+
+it.each([
+  [{}, ''],
+  [keys, expect.stringContaining('The keys below it are left alone: 4\n')],
+])('a source that ends with a slash is one key, with a warning if keys lie below it (%#)', async (others, err) => {
+  const cluster = new Cluster({ '/pg/': 'marker', ...others });
+  expect(await cluster.run('mv /pg/ /old/')).toMatchObject({ code: 0, out: '1 key moved\n', err });
+  expect(cluster.keys()).toEqual({ '/old/': 'marker', ...others });
+});
