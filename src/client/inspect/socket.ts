@@ -11,11 +11,14 @@ import { chooseProxy } from '../node-maker.ts';
 import { within } from '../pause.ts';
 import { readTls } from '../tls.ts';
 
-/** Connects by the same route as gRPC, and closes the socket after `use`, or when the time is up. */
+/**
+ * Connects by the same route as gRPC, and closes the socket after `use`, or when the time is up.
+ * @param limit a timeout in milliseconds, or a signal that says when the time is up
+ */
 export async function withSocket<T>(
   endpoint: Endpoint,
   reach: Reach,
-  timeoutMs: number,
+  limit: number | AbortSignal,
   use: (socket: Socket) => Promise<T>,
 ): Promise<T> {
   const { address } = endpoint;
@@ -23,8 +26,9 @@ export async function withSocket<T>(
   const proxy = (await chooseProxy([endpoint], reach))?.(endpoint);
   // Unlike the timer of AbortSignal.timeout, this timer keeps the process running after the socket has closed.
   const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(), Math.min(Math.ceil(timeoutMs), MAX_TIMER_MS));
-  const { signal } = controller;
+  const timeoutMs = typeof limit === 'number' ? Math.min(Math.ceil(limit), MAX_TIMER_MS) : MAX_TIMER_MS;
+  const timer = setTimeout(() => controller.abort(), timeoutMs);
+  const signal = typeof limit === 'number' ? controller.signal : limit;
   let socket: Socket | undefined;
   try {
     socket = proxy === undefined ? connect(address) : await openTunnel(proxy, address, signal);
