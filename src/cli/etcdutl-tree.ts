@@ -17,6 +17,7 @@ export const etcdutlTree: CommandNode = {
     ],
   },
   children: [
+    leaf('backup', 'Copy a data directory with its keys of the v2 API', () => import('./commands/utl/backup.ts')),
     parent('check', 'Check a data directory before an upgrade', [
       leaf('v2store', 'Check for content of the v2 API', () => import('./commands/utl/check-v2store.ts')),
     ]),

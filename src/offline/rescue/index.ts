@@ -17,4 +17,5 @@ export { salvage } from './salvage/salvage.ts';
 export { readStoredIdentity, readStoredMembers } from './stored-member.ts';
 export { readStoredState } from './upgrade/stored-state.ts';
 export { findCustomV2Content } from './upgrade/v2-content.ts';
+export { backUpDataDir } from './v2-backup.ts';
 export type { RescueDependencies } from './workspace.ts';

@@ -1,0 +1,44 @@
+/** The part that `etcdctl backup` and `etcdutl backup` share. */
+import { etcdctl, FileError, nodeFiles } from '../../base/index.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import { bool, type FlagValues, string } from '../flags/index.ts';
+import type { Io } from '../io/io.ts';
+import { orInterrupted } from './interruptible.ts';
+
+export const backupFlags = (copiesV3: boolean) => ({
+  dataDir: string('', "the member's data directory"),
+  walDir: string('', "the member's write-ahead log, if it is outside the data directory"),
+  backupDir: string('', 'the directory for the copy'),
+  backupWalDir: string('', "the directory for the copy's write-ahead log"),
+  withV3: bool(copiesV3, 'also copy the keys of the v3 API; the member must be stopped'),
+});
+
+export async function runBackup(
+  io: Io,
+  { dataDir, walDir, backupDir, backupWalDir, withV3 }: FlagValues<ReturnType<typeof backupFlags>>,
+  lockTimeoutMs: number,
+): Promise<void> {
+  const { backUpDataDir, dataDirPaths } = await import('../../offline/rescue/index.ts');
+  const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
+  const signal = io.interrupts();
+  const save = etcdctl`snapshot save FILE`;
+  try {
+    await orInterrupted(signal, () =>
+      backUpDataDir({ files: nodeFiles, source, target, withV3, lockTimeoutMs, signal }),
+    );
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    if (dataDir === '') {
+      const hint = `hint: give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
+      throw new CliError(ExitCode.Error, error.message, { details: [hint] });
+    }
+    if (error.code !== 'EWOULDBLOCK') throw error;
+    const details = [`hint: --with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
+    throw new CliError(ExitCode.Error, `timed out waiting to acquire lock on ${source.database}`, { details });
+  }
+  if (!withV3)
+    io.stderr.write(
+      `Warning: this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}\n`,
+    );
+}
